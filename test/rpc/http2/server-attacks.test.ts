@@ -2,6 +2,8 @@
  * Clients that try to wear the server out. Each is ended for it, or bounded; its memory is given back; and another
  * client is served meanwhile.
  */
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import type { Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { errorCode, frameFlag, frameType } from '../../../rpc/http2/frames.ts';
 import { collectGarbage } from '../../support/collect-garbage.ts';
@@ -276,23 +278,38 @@ test('windows that grow by a byte each cost no more than they bring', async () =
   expect(front.server.load).toEqual(nothing);
 });
 
+/** The server's end of the next connection that this process accepts. */
+async function nextAccepted(): Promise<Socket> {
+  return await new Promise((resolve) => {
+    subscribe('net.server.socket', function onAccepted(message, channel) {
+      unsubscribe(channel, onAccepted);
+      resolve((message as { socket: Socket }).socket);
+    });
+  });
+}
+
 test('a client that asks and does not read is read no more, once a mebibyte waits for it', async () => {
+  // With the usual bounds its calls are refused before that.
+  other.socket.destroy();
+  await front.server.stop(0);
+  front = await startFront({ answerBytesMax: 1e8, callsMax: 1e5, streamsPerConnectionMax: 1e5 });
+  other = await RawPeer.open(front.server.port);
+  await other.settled();
+  const accepted = nextAccepted();
   using peer = await RawPeer.open(front.server.port, hello);
+  const serverEnd = await accepted;
   peer.socket.pause();
   peer.send(frame(4, 0, 0, Buffer.of(0, 4, 0x7f, 255, 255, 255)));
   peer.send(frame(8, 0, 0, Buffer.of(0x7f, 0, 0, 0)));
   const message = Buffer.alloc(900, 1);
-  peer.send(repeat(40_000, (at) => call(2 * at + 1, '/t/Echo', message)));
-  await expect
-    .poll(async () => {
-      const before = front.requests.length;
-      await othersAreServed();
-      await new Promise((resolve) => setImmediate(resolve));
-      return front.requests.length - before;
-    })
-    .toBe(1);
-  // Apart from what the system's buffers hold.
-  expect(front.server.load.calls).toBeLessThan(3000);
+  // The system's buffers fill first, and how much they hold differs from machine to machine.
+  for (let calls = 0; calls < 100_000 && !serverEnd.isPaused(); calls += 50) {
+    peer.send(repeat(50, (at) => call(2 * (calls + at) + 1, '/t/Echo', message)));
+    await other.settled();
+    other.frames.length = 0;
+  }
+  expect(serverEnd.isPaused()).toBe(true);
+  expect(serverEnd.writableLength).toBeLessThan(2 * 1024 * 1024);
   expect(await othersAreServed()).toEqual(served);
 });
 

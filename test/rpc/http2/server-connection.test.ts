@@ -65,8 +65,6 @@ test('a connection that is quiet keeps no room for what it writes', async () => 
     peer.frames.length = 0;
   }
   quiet.requests.length = 0;
-  // What is garbage is counted until V8 has swept it, which it does on the side.
-  heldBytes();
   const before = heldBytes();
   await clock.advance(10_000);
   await expect.poll(() => before - heldBytes()).toBeGreaterThan(90 * 32_768);

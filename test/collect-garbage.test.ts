@@ -1,0 +1,18 @@
+/** Tests that bound memory rely on this: what is counted after a collection is held by somebody. */
+import { expect, test } from 'vitest';
+import { collectGarbage } from './support/collect-garbage.ts';
+
+function heldBytes(): number {
+  collectGarbage();
+  return process.memoryUsage().arrayBuffers;
+}
+
+test('buffers that nobody refers to are counted no more', () => {
+  const buffers: Buffer[] = [];
+  const before = heldBytes();
+  for (let round = 0; round < 10; round += 1) {
+    while (buffers.length < 8000) buffers.push(Buffer.allocUnsafeSlow(4096));
+    buffers.length = 0;
+    expect(heldBytes() - before).toBeLessThan(4_000_000);
+  }
+});
