@@ -15,3 +15,8 @@ export function readVersion(): string {
   }
   return 'unknown';
 }
+
+/** What must be the same for a seed to mean the same run: versions of Node.js differ in the last bit of powers, and so of simulated times. */
+export function describeBuild(): string {
+  return `version ${readVersion()} on Node.js ${process.versions.node}`;
+}

@@ -12,7 +12,7 @@ import { performance } from 'node:perf_hooks';
 import { setImmediate as turn } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { readVersion } from '../cmd/version.ts';
+import { describeBuild } from '../cmd/version.ts';
 import { addFigures, describeFailure, describeFigures, noChoice, noFigures } from '../sim/index.ts';
 import { secondsDefault, simulate } from '../sim/index.ts';
 import type { RunFigures } from '../sim/index.ts';
@@ -242,7 +242,7 @@ async function work({ first, end, step, seconds }: Slice): Promise<number> {
 
 /** The version, and the commit if there is one: a package that was unpacked has none. */
 function findBuild(): string {
-  const version = `version ${readVersion()}`;
+  const version = describeBuild();
   try {
     const commit = execFileSync('git', ['rev-parse', '--short', 'HEAD'], { encoding: 'utf8' });
     return `${version}, commit ${commit.trim()}`;

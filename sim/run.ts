@@ -13,8 +13,10 @@ import type { Strike } from './faults/schedule.ts';
 import { ClientOracle } from './oracle/client-oracle.ts';
 import type { RunChoice } from './options.ts';
 import { HistoryRecorder } from './oracle/history-recorder.ts';
+import { LogTimeWatch } from './oracle/log-time-watch.ts';
 import { MembershipInvariants } from './oracle/membership-invariants.ts';
 import { ProtocolInvariants } from './oracle/protocol-invariants.ts';
+import { ProgressWatch } from './oracle/progress-watch.ts';
 import { QuorumWatch } from './oracle/quorum-watch.ts';
 import { StallWatch } from './oracle/stall-watch.ts';
 import { drawPlan } from './plan.ts';
@@ -109,6 +111,8 @@ class Run implements NodeProbe {
   readonly #memberships: MembershipInvariants;
   readonly #stalls: StallWatch;
   readonly #quorums: QuorumWatch;
+  readonly #progress: ProgressWatch;
+  readonly #logTimes = new LogTimeWatch(this.#findings);
   #protocol: ProtocolInvariants | undefined;
 
   constructor(options: RunOptions) {
@@ -128,6 +132,7 @@ class Run implements NodeProbe {
     );
     this.#stalls = new StallWatch(node.core.stallStepDownMs, this.#findings);
     this.#quorums = new QuorumWatch(node.core.electionTimeoutMs, this.#findings);
+    this.#progress = new ProgressWatch(node.core.inflightMessagesMax, this.#findings);
     this.#memberships = new MembershipInvariants(
       {
         numberOf: (id) => this.#cluster.roll.numberOf(id),
@@ -260,6 +265,7 @@ class Run implements NodeProbe {
     this.#cluster.trace(host, () => formatEnvelope(envelope, to));
     this.#protocol?.onSent(host, envelope);
     this.#quorums.onSent(host, envelope);
+    this.#progress.onSent(envelope);
   }
 
   onReceived(host: Host, envelope: Envelope): void {
@@ -269,6 +275,7 @@ class Run implements NodeProbe {
   onApplied(host: Host, entries: readonly Entry[], results: readonly Applied[]): void {
     this.#protocol?.onApplied(host, entries, results);
     entries.forEach((entry, position) => {
+      this.#logTimes.onApplied(entry);
       const applied = results[position];
       if (applied !== undefined) this.#oracle.onApplied(host.name, entry, applied);
       if (entry.kind === 'config') {
@@ -367,8 +374,11 @@ class Run implements NodeProbe {
     if (status === undefined || this.#protocol === undefined) return;
     const isWritten = this.#protocol.issuedLengthOf(host) === status.lastIndex;
     this.#memberships.check(host, status, isWritten);
+    this.#progress.check(host.name, status);
+    const process = this.#cluster.processOn(host.number);
+    if (process !== undefined) this.#logTimes.check(host.name, process.stateMachine);
     // A node that stops runs no more, and waits for its disk; it has told nobody that it leads since.
-    if (this.#cluster.processOn(host.number)?.isClosing === true) return;
+    if (process?.isClosing === true) return;
     this.#stalls.check(host, status);
     this.#quorums.check(host, status);
   }

@@ -10,7 +10,7 @@ import {
 import type { RunChoice } from '../../sim/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
-import { readVersion } from '../version.ts';
+import { describeBuild } from '../version.ts';
 import type { CommandIo } from './command-io.ts';
 import { UsageError } from './errors.ts';
 import type { RawSimOptions } from './sim-options.ts';
@@ -35,7 +35,7 @@ export async function runSim(
     return exitCodes.done;
   }
   if (raw.shrink === true) result = await shrink(result, simulate);
-  await io.writeOut(`${describeFailure(result, `version ${readVersion()}`)}\n`);
+  await io.writeOut(`${describeFailure(result, describeBuild())}\n`);
   return exitCodes.violation;
 }
 

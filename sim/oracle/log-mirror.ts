@@ -37,6 +37,12 @@ export class LogMirror {
     return { index, term: this.#issued[index - 1]?.term ?? 0 };
   }
 
+  /** The last entry that is durable, and that no write under way replaces. */
+  get lastKept(): Stored | undefined {
+    const cuts = this.#underWay.map(({ truncateFrom }) => (truncateFrom ?? Infinity) - 1);
+    return this.durableAt(Math.min(this.#durable.length, ...cuts));
+  }
+
   get durableVote(): Vote {
     return this.#durableVote;
   }

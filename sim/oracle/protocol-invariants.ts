@@ -4,11 +4,11 @@
  *
  * I-1 one leader per term            I-8  term and commit never go back
  * I-2 a leader only appends          I-9  applied is committed and durable here
- * I-3 equal ids mean equal logs      I-11 what is said to others is durable (P-1, P-2, P-3)
- * I-4 leaders have all committed     I-12 no leader of a later term while a lease is held
- * I-5 the same entries are applied   I-13 no commit of a later term while a lease is held
- * I-6 committed is durable           I-17 no vote while a promise runs
- * I-7 what is committed never changes
+ * I-3 equal ids mean equal logs      I-10 no vote for a log that is behind
+ * I-4 leaders have all committed     I-11 what is said to others is durable (P-1, P-2, P-3)
+ * I-5 the same entries are applied   I-12 no leader of a later term while a lease is held
+ * I-6 committed is durable           I-13 no commit of a later term while a lease is held
+ * I-7 committed never changes        I-17 no vote while a promise runs
  */
 import { asTerm } from '../../base/brand.ts';
 import type {
@@ -70,6 +70,8 @@ export class ProtocolInvariants implements Omit<NodeProbe, 'onReceived' | 'onDel
   readonly #seen = new Map<string, { readonly crc: number; readonly before: number }>();
   /** Term and machine of campaigns that a leader asked for. */
   readonly #transferVotes = new Set<string>();
+  /** Where the log of each candidate ended, by term and id. */
+  readonly #candidateLogs = new Map<string, EntryId>();
   /** By index minus one. */
   readonly #committed: Committed[];
   #topCommittedTerm = 0;
@@ -196,6 +198,7 @@ export class ProtocolInvariants implements Omit<NodeProbe, 'onReceived' | 'onDel
         );
         return;
       case 'requestVote': {
+        this.#candidateLogs.set(`${term} ${from}`, message.last);
         if (message.transfer) this.#transferVotes.add(`${term} ${host.number}`);
         // A leader of the term was heard in the same turn: its log may have replaced ours, and nobody counts these votes.
         const isGivenUp = node.status?.().role === 'follower';
@@ -391,7 +394,7 @@ export class ProtocolInvariants implements Omit<NodeProbe, 'onReceived' | 'onDel
     }
   }
 
-  /** I-8 and I-17: votes are fixed within a term, and none is given while a promise runs. */
+  /** I-8, I-10 and I-17: votes are fixed within a term, and none is given to a log that is behind, or while a promise runs. */
   #checkVote(node: Node, { term, votedFor }: NonNullable<LogWrite['hardState']>): void {
     const { host } = node;
     const before = node.issuedVote;
@@ -408,6 +411,15 @@ export class ProtocolInvariants implements Omit<NodeProbe, 'onReceived' | 'onDel
       () => `${host.name} changes its vote in term ${term} (E-7)`,
     );
     if (this.#options.numberOf(votedFor) === host.number) return;
+    const [theirs, own] = [this.#candidateLogs.get(`${term} ${votedFor}`), node.mirror.lastKept];
+    this.#findings.demand(
+      theirs !== undefined &&
+        (own === undefined ||
+          (theirs.term === own.term ? theirs.index >= own.index : theirs.term > own.term)),
+      'I-10',
+      () =>
+        `${host.name} has ${nameOf(own)}, and votes in term ${term} for a log that ends at ${nameOf(theirs)} (E-6)`,
+    );
     // A transfer asks for votes in spite of promises (10.1).
     if (this.#transferVotes.has(`${term} ${this.#options.numberOf(votedFor)}`)) return;
     // Messages leave before the write of the same turn is issued: a promise of this turn may have come after the vote.
@@ -483,6 +495,6 @@ function isSame(left: Stored | undefined, right: Stored | undefined): boolean {
   );
 }
 
-function nameOf(entry: Stored | undefined): string {
+function nameOf(entry: EntryId | undefined): string {
   return entry === undefined ? 'nothing' : `${entry.index}/${entry.term}`;
 }

@@ -1,7 +1,7 @@
 /** What runs can hardly be made to show. Whether the checks notice what they must is shown by the planted faults. */
 import { expect, test } from 'vitest';
 import { asLogIndex, asNodeId, asTerm, asWallMs } from '../../../base/brand.ts';
-import type { CoreStatus, Entry, LogWrite, Membership } from '../../../raft/index.ts';
+import type { CoreStatus, Entry, EntryId, LogWrite, Membership } from '../../../raft/index.ts';
 import { ProtocolInvariants } from '../../../sim/oracle/protocol-invariants.ts';
 import { Findings } from '../../../sim/world/findings.ts';
 import { Host } from '../../../sim/world/host.ts';
@@ -9,6 +9,7 @@ import { Scheduler } from '../../../sim/world/scheduler.ts';
 import { statusOf } from '../../support/sim/node-status.ts';
 
 const [a, b] = [asNodeId('a'.repeat(16)), asNodeId('b'.repeat(16))];
+const numberOf = (id: string): number => (id === a ? 1 : 2);
 const first = { index: asLogIndex(1), term: asTerm(1), crc: 0 };
 const second: Entry = {
   index: asLogIndex(2),
@@ -21,25 +22,32 @@ const second: Entry = {
 const membership: Membership = { voters: [a], learners: [], members: new Map() };
 const joint: Membership = { ...membership, votersOld: [a, b] };
 
+function makeWorld() {
+  const scheduler = new Scheduler();
+  const hostOf = (number: number): Host => new Host({ number, seed: 1, clockRate: 1 }, scheduler);
+  const hosts = [hostOf(1), hostOf(2)] as const;
+  const findings = new Findings(() => 0);
+  const options = { electionTimeoutMs: 500, first, founderCount: 2, numberOf };
+  const checker = new ProtocolInvariants(options, hosts, findings);
+  const boot = (host: Host, status: () => CoreStatus): void => {
+    host.boot();
+    const hardState = { term: first.term, votedFor: undefined, commitIndex: first.index };
+    const ends = { firstIndex: 1, lastIndex: 1, termAt: () => first.term };
+    const base = { index: asLogIndex(0), term: asTerm(0) };
+    checker.onStarted(host, { log: { base, ...ends, hardState }, lastApplied: 1, status });
+  };
+  return { hosts, findings, checker, boot };
+}
+
 /**
  * What is found if entry 2 is durable on its leader alone, which commits it by `counted`, tells the other node, and dies in the same turn.
  */
 function foundAfter(counted: Membership): string | undefined {
-  const scheduler = new Scheduler();
-  const leader = new Host({ number: 1, seed: 1, clockRate: 1 }, scheduler);
-  const follower = new Host({ number: 2, seed: 1, clockRate: 1 }, scheduler);
-  const findings = new Findings(() => 0);
-  const numberOf = (id: string): number => (id === a ? 1 : 2);
-  const options = { electionTimeoutMs: 500, first, founderCount: 2, numberOf };
-  const checker = new ProtocolInvariants(options, [leader, follower], findings);
+  const { hosts, findings, checker, boot } = makeWorld();
+  const [leader, follower] = hosts;
   const start = (host: Host, role: CoreStatus['role'], inForce: Membership): void => {
-    host.boot();
     let status = { ...statusOf(role, inForce), commitIndex: first.index };
-    const hardState = { term: first.term, votedFor: undefined, commitIndex: first.index };
-    const ends = { firstIndex: 1, lastIndex: 1, termAt: () => first.term };
-    const base = { index: asLogIndex(0), term: asTerm(0) };
-    const log = { base, ...ends, hardState };
-    checker.onStarted(host, { log, lastApplied: 1, status: () => status });
+    boot(host, () => status);
     const write: LogWrite = { seq: 1, mustSync: true, entries: [second] };
     checker.onWriteIssued(host, write);
     if (host === leader) checker.onWriteDone(host, write);
@@ -62,4 +70,44 @@ function foundAfter(counted: Membership): string | undefined {
 test('a commit is judged by the majority that its leader counted, also if that dies in the same turn', () => {
   expect(foundAfter(membership)).toBeUndefined();
   expect(foundAfter(joint)).toBe('I-6');
+});
+
+/** Two nodes in `role`, which have the first entry. */
+function startTwo(role: CoreStatus['role']) {
+  const world = makeWorld();
+  const status = { ...statusOf(role, membership), commitIndex: first.index };
+  for (const host of world.hosts) world.boot(host, () => status);
+  const [candidate, voter] = world.hosts;
+  const store = (host: Host, write: Partial<LogWrite>): void => {
+    const whole = { seq: 1, mustSync: true, entries: [], ...write };
+    world.checker.onWriteIssued(host, whole);
+    world.checker.onWriteDone(host, whole);
+  };
+  const hardState = { term: asTerm(3), votedFor: a, commitIndex: first.index };
+  const campaign = (last: EntryId): void => {
+    store(candidate, { hardState });
+    const message = { kind: 'requestVote', last, transfer: false, nonce: 1 } as const;
+    world.checker.onSent(candidate, { from: a, to: b, term: hardState.term, message });
+  };
+  return { findings: world.findings, voter, store, campaign, hardState };
+}
+
+test.each([
+  ['candidate', 'I-11'],
+  ['follower', undefined],
+] as const)('a %s whose requests for votes name a log that it has not breaks %s', (role, rule) => {
+  const { findings, campaign } = startTwo(role);
+  campaign(second);
+  expect(findings.first?.rule).toBe(rule);
+});
+
+test.each([
+  ['keeps', {}, 'I-10'],
+  ['has given up', { truncateFrom: second.index }, undefined],
+])('a vote for a log that lacks an entry which the voter %s', (_, cut, rule) => {
+  const { findings, voter, store, campaign, hardState } = startTwo('follower');
+  store(voter, { entries: [second] });
+  campaign(first);
+  store(voter, { ...cut, hardState });
+  expect(findings.first?.rule).toBe(rule);
 });

@@ -1,6 +1,6 @@
 /**
  * Faults to plant into whole nodes, one rule each, which simulated runs must find; see planting.ts for how they are
- * planted. Each says how many seeds from 1 on are enough: about four times the most that was ever needed, because that is a matter of luck, and
+ * planted. Each says how many seeds from 1 on are enough: more than was ever needed, mostly several times as many, because that is a matter of luck, and
  * any change of the simulator or the nodes draws other runs.
  */
 import type { SimMutant } from './planting.ts';
@@ -187,6 +187,27 @@ export const simMutants: readonly SimMutant[] = [
     find: `else if (this.#matchIndex < lastIndex)`,
     replace: `else if (this.#matchIndex > lastIndex)`,
     seedsMax: 1080,
+  },
+  {
+    rule: 'I-22: appends leave although the window is full',
+    file: 'raft/core/progress',
+    find: `hasEntries && !this.inflight.isFull`,
+    replace: `hasEntries`,
+    seedsMax: 40,
+  },
+  {
+    rule: 'R-2: a late acknowledgement lowers what a peer is known to have',
+    file: 'raft/core/progress',
+    find: `const isNews = index > this.#matchIndex;`,
+    replace: `const isNews = index !== this.#matchIndex;`,
+    seedsMax: 40,
+  },
+  {
+    rule: 'I-21: log time follows a stamp that is earlier',
+    file: 'storage/kv/applied-state',
+    find: `laterOf(stampedAt, this.#applied.now)`,
+    replace: `stampedAt`,
+    seedsMax: 40,
   },
   {
     rule: 'Q-5: a read does not wait until its index is applied',

@@ -1,0 +1,8 @@
+/** Seeds that once failed, for which there is no smaller test. They mean these runs until the simulator draws differently. */
+import { expect, test } from 'vitest';
+import { noChoice, simulate } from '../../../sim/index.ts';
+
+test('seed 4789: one consumer is given the time for more than a hundred messages', async () => {
+  const { finding } = await simulate({ seed: 4789, seconds: 60, faults: noChoice });
+  expect(finding).toBeUndefined();
+});
