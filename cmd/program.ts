@@ -351,7 +351,8 @@ class ProgramRun {
   #simCommand(): Command {
     return declareSim(new Command('sim'))
       .addHelpText('after', simHelp)
-      .action(async (options: RawSimOptions) => {
+      .action(async (options: RawSimOptions, command: Command) => {
+        demandText(command);
         this.exitCode = await this.#deps.sim(options);
       });
   }
@@ -359,7 +360,8 @@ class ProgramRun {
   #chaosCommand(): Command {
     return declareChaos(new Command('chaos'))
       .addHelpText('after', chaosHelp)
-      .action(async (options: RawChaosOptions) => {
+      .action(async (options: RawChaosOptions, command: Command) => {
+        demandText(command);
         this.exitCode = await this.#deps.chaos(options);
       });
   }
@@ -444,4 +446,13 @@ function decodeStoredKey(bytes: Uint8Array): readonly KeyPart[] {
   const outcome = decodeKey(bytes);
   if (outcome.kind === 'key') return outcome.parts;
   throw new UsageError(`a stored key is malformed: ${outcome.message}`);
+}
+
+/** For commands that write for people only: a script must not get prose where it asked for JSON. */
+function demandText(command: Command): void {
+  const { output = 'table' } = command.optsWithGlobals<RawGlobalOptions>();
+  if (output === 'table') return;
+  throw new UsageError(
+    `--output: ${command.name()} writes text only; its exit code tells the verdict`,
+  );
 }

@@ -86,7 +86,7 @@ export function transferFailure(
       return new InvalidRequestError('Only a voter can lead.');
     case 'unreachable':
       return new TransferFailedError(
-        'no voter that could lead instead is in contact',
+        'the leader is not in contact with whoever was to take over (`kvorum members` shows who is silent)',
         'not-applied',
       );
     case 'clockOff':

@@ -1,6 +1,7 @@
 /** What a change or a transfer would do to the members that there are, in a sentence to agree to. Pure. */
 import type { AdminChange, MembersAnswer, MemberStatus } from '../../rpc/index.ts';
 import { exitCodes } from '../exit-codes.ts';
+import { silentMsMax } from './cluster-view.ts';
 import { CommandError } from './errors.ts';
 
 /** Throws a `CommandError` if the change names nobody. The leader checks the rest. */
@@ -19,7 +20,7 @@ export function previewChange(change: AdminChange, view: MembersAnswer): string 
     }
     case 'remove': {
       const member = requireMember(view, change.member);
-      return `remove ${describe(member)} for good; ${countAfter(view, { removed: votes(member) })}`;
+      return `remove ${describe(member)} for good; ${countAfter(view, { leaver: member })}`;
     }
     case 'promote': {
       const member = requireMember(view, change.member);
@@ -27,7 +28,7 @@ export function previewChange(change: AdminChange, view: MembersAnswer): string 
     }
     case 'demote': {
       const member = requireMember(view, change.member);
-      return `take the vote from ${describe(member)}; ${countAfter(view, { removed: votes(member) })}`;
+      return `take the vote from ${describe(member)}; ${countAfter(view, { leaver: member })}`;
     }
     case 'replace': {
       const { dead, replacement } = change;
@@ -40,7 +41,7 @@ export function previewChange(change: AdminChange, view: MembersAnswer): string 
       if (leaver === newcomer) throw invalid('A node cannot replace itself.');
       const name = newcomer === undefined ? `the node at ${replacement}` : describe(newcomer);
       if (newcomer?.voter === true) {
-        const count = countAfter(view, { removed: votes(leaver) });
+        const count = countAfter(view, { leaver });
         return `remove ${describe(leaver)} for good, for ${name} votes already; ${count}`;
       }
       return `remove ${describe(leaver)} for good, and let ${name} vote instead`;
@@ -57,10 +58,14 @@ export function previewTransfer(target: string | undefined, view: MembersAnswer)
   const { leaderId, members } = view;
   const from = members.find(({ id }) => id === leaderId)?.name ?? leaderId;
   if (target === undefined) return `hand leadership from ${from} to the voter whose log is longest`;
-  const { id, name, voter } = requireMember(view, target);
+  const member = requireMember(view, target);
+  const { id, name, voter } = member;
   if (id === leaderId) return `do nothing: ${name} leads already`;
   if (!voter) throw invalid('Only a voter can lead.');
-  return `hand leadership from ${from} to ${name}`;
+  const warning = isSilent(member, view)
+    ? `; but the leader does not hear ${name}, and refuses that`
+    : '';
+  return `hand leadership from ${from} to ${name}${warning}`;
 }
 
 function find({ members }: MembersAnswer, nameOrId: string): MemberStatus | undefined {
@@ -99,13 +104,22 @@ function votes({ voter }: MemberStatus): number {
   return voter ? 1 : 0;
 }
 
+function isSilent({ id, silentMs = Infinity }: MemberStatus, { leaderId }: MembersAnswer): boolean {
+  return id !== leaderId && silentMs > silentMsMax;
+}
+
 function countAfter(
-  { members }: MembersAnswer,
-  change: { readonly added?: number; readonly removed?: number },
+  view: MembersAnswer,
+  { added = 0, leaver }: { readonly added?: number; readonly leaver?: MemberStatus },
 ): string {
-  const now = members.filter(({ voter }) => voter).length;
-  const then = now + (change.added ?? 0) - (change.removed ?? 0);
+  const staying = view.members.filter((member) => member.voter && member !== leaver);
+  const then = staying.length + added;
   if (then === 0) throw invalid('The last voter cannot go.');
   const tolerated = Math.max(0, Math.ceil(then / 2) - 1);
-  return `then ${then} ${then === 1 ? 'node votes' : 'nodes vote'}, and ${tolerated} may fail`;
+  const count = `then ${then} ${then === 1 ? 'node votes' : 'nodes vote'}, and ${tolerated} may fail`;
+  const silent = staying.filter((member) => isSilent(member, view)).map(({ name }) => name);
+  if (silent.length === 0) return count;
+  // M-8
+  const refusal = silent.length > tolerated ? ', and refuses that without --force' : '';
+  return `${count}; but the leader does not hear ${silent.join(', ')}${refusal}`;
 }

@@ -37,7 +37,7 @@ const roundsMax = 3;
 /** Committed entries that a voter may lack: the bound that also keeps a learner from voting. */
 const lagEntriesMax = 1000;
 /** A leader may not have heard a voter for so long: two election timeouts of 1 s, the longest that are drawn unless they were set. */
-const silentMsMax = 2000;
+export const silentMsMax = 2000;
 
 /** Asks every endpoint and every member that one of them names. Never throws. */
 export async function viewCluster(

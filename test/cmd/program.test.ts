@@ -231,6 +231,10 @@ test('sim gets its options, and its exit code is that of the program', async () 
   expect(run.sim).toMatchObject({ seed: '7', faults: 'all', skip: '3', trace: true });
 });
 
+test.each(['sim', 'chaos'])('%s refuses to be asked for JSON, which it has not', async (name) => {
+  expect(await new Run().program(name, '--output', 'json')).toBe(exitCodes.usage);
+});
+
 test('a client trusts the certificates that --tls-ca names', async () => {
   const run = new Run();
   run.io.files.set('ca.pem', String(identity.cert));

@@ -117,3 +117,18 @@ test('a transfer to nobody, or to a learner, is refused as by the leader', () =>
   expect(() => previewTransfer('n9', two)).toThrow('the members are n1, n2, n3');
   expect(() => previewTransfer('n3', two)).toThrow('Only a voter can lead.');
 });
+
+test('M-8: what the leader would refuse because a voter is silent is not promised', () => {
+  const members = three.members.map((member) => ({
+    ...member,
+    silentMs: { n2: 10, n3: 9000 }[member.name],
+  }));
+  const view = { ...three, members };
+  expect(previewChange({ kind: 'remove', member: 'n2' }, view)).toMatch(
+    /0 may fail; but the leader does not hear n3, and refuses that without --force$/,
+  );
+  expect(previewChange({ kind: 'remove', member: 'n3' }, view)).toMatch(/0 may fail$/);
+  expect(previewChange(add, view)).toMatch(/1 may fail; but the leader does not hear n3$/);
+  expect(previewTransfer('n3', view)).toMatch(/does not hear n3, and refuses that$/);
+  expect(previewTransfer('n2', view)).toBe('hand leadership from n1 to n2');
+});
