@@ -1,8 +1,8 @@
 /**
- * What a run leaves in its directory, the most important first: wrong histories, the verdict, the page, then all that happened. So whatever
+ * What a run leaves in its directory, the most important first: the verdict, the histories, the page, then all that happened. So whatever
  * can't be written costs nothing that is worth more.
  */
-import { createWriteStream, writeFileSync } from 'node:fs';
+import { createWriteStream, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -19,10 +19,11 @@ export async function leaveEvidence(
   { record, histories }: ChaosResult,
   { directory, say }: { readonly directory: string; readonly say: (text: string) => Promise<void> },
 ): Promise<void> {
-  for (const { name, text } of histories) {
-    writeFileSync(join(directory, `history-${name}.jsonl`), text);
-  }
   await say(describeVerdict(record));
+  mkdirSync(join(directory, 'history'));
+  for (const { space, history } of histories) {
+    writeFileSync(join(directory, 'history', `${space}.jsonl.gz`), history);
+  }
   const page = join(directory, 'report.html');
   writeFileSync(page, renderReport(record));
   await say(`  ${pathToFileURL(page).href}`);

@@ -47,6 +47,9 @@ export type HealthSample = {
   readonly eventLoopDelayMs: number;
 };
 
+/** All that was asked of a key space and answered, packed by gzip, as `scripts/judge-history.ts` reads it. */
+export type PackedHistory = { readonly space: string; readonly history: Buffer };
+
 /** The verdict of one check. */
 export type CheckResult = {
   readonly name: string;

@@ -10,10 +10,17 @@ import { checkFaults } from './checks/faults.ts';
 import { checkHashes } from './checks/hashes.ts';
 import { checkHealth } from './checks/health.ts';
 import { checkRecovery, recoveryMsMax } from './checks/recovery.ts';
+import type { ChaosNode } from './cluster/chaos-node.ts';
 import { ChaosCluster, WaitedInVain } from './cluster/cluster.ts';
 import type { FaultKind } from './faults/catalogue.ts';
 import type { Gap } from './gaps.ts';
-import type { ChaosRecord, FaultSpan, HealthSample, LeaderChange } from './record.ts';
+import type {
+  ChaosRecord,
+  FaultSpan,
+  HealthSample,
+  LeaderChange,
+  PackedHistory,
+} from './record.ts';
 import { strike } from './schedule.ts';
 import { Workload } from './workload/index.ts';
 
@@ -50,8 +57,7 @@ export type ChaosDeps = {
 
 export type ChaosResult = {
   readonly record: ChaosRecord;
-  /** Histories that are not linearizable, as text to be judged again. */
-  readonly histories: readonly { readonly name: string; readonly text: string }[];
+  readonly histories: readonly PackedHistory[];
 };
 
 /** Rejects if the cluster never came up. */
@@ -111,7 +117,9 @@ class ChaosRun {
       });
       const loadBegan = this.#now();
       const watched = Promise.all([
-        this.#watchLeaders(cluster, watching.signal),
+        ...cluster.nodes.map(
+          async (node) => await this.#watchOffice(cluster, node, watching.signal),
+        ),
         this.#watchMajority(cluster, watching.signal),
       ]);
       await this.#pass(calmMs);
@@ -135,7 +143,7 @@ class ChaosRun {
         checkHealth(this.#health, this.#faults),
         checkAvailability(this.#calls, { load, dark: this.#dark }),
         checkClient(this.#calls, { faults: this.#faults, dark: this.#dark }),
-        checkFaults(kinds, this.#faults),
+        checkFaults(kinds, this.#faults, cluster.countInstalls()),
       ];
       return {
         record: {
@@ -151,7 +159,7 @@ class ChaosRun {
           health: this.#health,
           checks,
         },
-        histories: workload.histories.map(({ space, text }) => ({ name: space, text })),
+        histories: workload.histories,
       };
     } finally {
       watching.abort();
@@ -200,12 +208,12 @@ class ChaosRun {
     signal.removeEventListener('abort', onEnd);
   }
 
-  async #watchLeaders(cluster: ChaosCluster, signal: AbortSignal): Promise<void> {
+  /** Of each node by itself: one that does not answer must not make the others seem late. */
+  async #watchOffice(cluster: ChaosCluster, node: ChaosNode, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      const leaders = (await cluster.statuses()).filter(({ status }) => status.role === 'leader');
-      for (const { node, status } of leaders) {
-        const isKnown = this.#leaders.some(({ term }) => term >= status.term);
-        if (!isKnown) this.#leaders.push({ at: this.#now(), node: node.name, term: status.term });
+      const status = (await cluster.ask(node))?.status;
+      if (status?.role === 'leader' && status.term > (this.#leaders.at(-1)?.term ?? 0)) {
+        this.#leaders.push({ at: this.#now(), node: node.name, term: status.term });
       }
       await this.#pass(leaderPollMs);
     }

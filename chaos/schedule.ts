@@ -65,7 +65,7 @@ async function strikeInTurn(
 ): Promise<void> {
   const { cluster, seed, signal, now, onFault } = options;
   const random = streamOf(seed, name);
-  while (!signal.aborted && kinds.length > 0) {
+  for (let round = 1; !signal.aborted && kinds.length > 0; round += 1) {
     for (const kind of shuffle(kinds, random)) {
       if (!(await pass(between(random, ...restMs), signal))) return;
       const lasts = between(random, ...lastMs);
@@ -73,7 +73,9 @@ async function strikeInTurn(
       const work = async (): Promise<void> => {
         if (signal.aborted) return;
         const { fault } = catalogue[kind];
-        onFault(await strikeOnce(kind, fault, { cluster, random, last, now }));
+        // How often a fault draws may depend on the machine, which must not shift those that follow.
+        const own = streamOf(seed, `${kind} ${round}`);
+        onFault(await strikeOnce(kind, fault, { cluster, random: own, last, now }));
       };
       // So a fault that is to be alone waits for the end of a mild one, and holds up the next.
       if (isMild(kind) || 'isAlone' in catalogue[kind]) await turns.take(work);

@@ -22,6 +22,7 @@ const violationCode = 10;
 const planted = [
   { rule: 'Q-6: a leader serves reads without asking for its lease', faults: 'pause,isolation' },
   { rule: 'P-3: an acknowledgement leaves before the entry is durable', faults: 'power-cut' },
+  { rule: 'W-1: a batch counts as durable when it is written', faults: 'power-cut' },
 ];
 
 /** A terminal sends the signal to the run of chaos, too: its nodes end first, and then the copies can go. */

@@ -1,24 +1,12 @@
 /**
- * Whether what clients were answered could have come from one copy of the database. Each key space is judged by itself; then its history is
- * forgotten, unless it is wrong.
+ * Whether what clients were answered could have come from one copy of the database. Each key space is judged by itself.
  */
-import { encodeHistory, judgeHistory, reportVerdict } from '../../sim/linearizability/index.ts';
+import { judgeHistory, reportVerdict } from '../../sim/linearizability/index.ts';
 import type { Entry, Operation } from '../../sim/linearizability/index.ts';
 import type { CheckResult } from '../record.ts';
 import { figure, firstOf } from './figure.ts';
 
-/** Wrong histories that are kept. One is enough to find a fault; the others may show it better. */
-const keptMax = 5;
-
-/** To be saved and judged again. */
-export type WrongHistory = {
-  readonly space: string;
-  /** As `scripts/judge-history.ts` reads it. */
-  readonly text: string;
-};
-
 export class LinearizabilityCheck {
-  readonly #wrong: WrongHistory[] = [];
   #wrongCount = 0;
   #spaces = 0;
   #operations = 0;
@@ -32,11 +20,6 @@ export class LinearizabilityCheck {
     if (verdict.kind === 'linearizable') return;
     this.#wrongCount += 1;
     this.#drawing ??= `${space}: ${reportVerdict(verdict, history)}`;
-    if (this.#wrong.length < keptMax) this.#wrong.push({ space, text: encodeHistory(history) });
-  }
-
-  get histories(): readonly WrongHistory[] {
-    return this.#wrong;
   }
 
   result(): CheckResult {

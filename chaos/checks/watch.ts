@@ -32,6 +32,11 @@ export class WatchCheck {
     this.#latest.delete(watch);
   }
 
+  /** Its stream is over, with no error, and nobody had asked for that. */
+  onSilentEnd(watch: string): void {
+    this.#add(`${watch} ended without an error`);
+  }
+
   onState(watch: string, state: readonly WatchedAccount[]): void {
     this.#states += 1;
     const before = this.#latest.get(watch);

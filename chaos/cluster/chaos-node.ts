@@ -5,9 +5,9 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, fstatSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { calm } from './conditions.ts';
+import { calm, powerOff } from './conditions.ts';
 import type { Conditions, HarnessSetup, Pulse } from './conditions.ts';
 import { findBug } from './find-bug.ts';
 import { launchUnder } from './launch.ts';
@@ -17,6 +17,8 @@ const program = join(import.meta.dirname, '..', '..', 'cmd', 'kvorum.js');
 const restartMs = 500;
 /** On cores that are much too busy a start takes 5 s. */
 const startMsMax = 20_000;
+/** A process that has not heard by then that its power is gone is killed, and its disk forgets nothing. */
+const powerOffMsMax = 2000;
 const withoutTls = { KVORUM_TLS_CERT: undefined, KVORUM_TLS_KEY: undefined };
 /** The exit code of a node that found corruption (cmd/exit-codes.ts). */
 const corruptionCode = 9;
@@ -42,11 +44,12 @@ export type ChaosNodeOptions = {
 export class ChaosNode {
   readonly name: string;
   readonly #options: ChaosNodeOptions;
-  #program:
-    | { readonly name: string; readonly args: readonly string[]; readonly logPath: string }
-    | undefined;
+  #program: { readonly name: string; readonly args: readonly string[] } | undefined;
   #conditions = calm;
   #child: ChildProcess | undefined;
+  /** All that the disk of this process was told to do. */
+  #diskErrors = new Set<Conditions['diskError']>();
+  #endCount = 0;
   /** False while it is to be down. */
   #isWanted = false;
   /** The signal that was sent to the process to end it. */
@@ -71,6 +74,28 @@ export class ChaosNode {
     return this.#child !== undefined;
   }
 
+  /** How many processes have ended here, for whatever reason. */
+  get endCount(): number {
+    return this.#endCount;
+  }
+
+  /** Gives a function that reads what the node has logged since this call. Only after `begin`. */
+  logFromNow(): () => string {
+    const path = this.#logPath;
+    const start = statSync(path).size;
+    return () => {
+      const file = openSync(path, 'r');
+      const bytes = Buffer.alloc(fstatSync(file).size - start);
+      readSync(file, bytes, 0, bytes.length, start);
+      closeSync(file);
+      return bytes.toString();
+    };
+  }
+
+  get #logPath(): string {
+    return join(this.#options.directory, `${this.nodeName}.log`);
+  }
+
   /** It should take part in the cluster: its process runs, is not to end, and has served or had the time to begin. */
   get isAtWork(): boolean {
     if (!this.isRunning || this.#isPaused || this.#asked !== undefined) return false;
@@ -84,17 +109,17 @@ export class ChaosNode {
 
   /** From now on the node `name` runs here, with these arguments of `kvorum`. None may run here now. */
   begin(name: string, args: readonly string[]): void {
-    this.#program = { name, args, logPath: join(this.#options.directory, `${name}.log`) };
+    this.#program = { name, args };
     this.start();
   }
 
   start(): void {
     this.#isWanted = true;
     if (this.#child !== undefined || this.#program === undefined) return;
-    const { args, logPath } = this.#program;
+    const { args } = this.#program;
     const { detours, onPulse, name } = this.#options;
-    const log = openSync(logPath, 'a');
-    const logStart = fstatSync(log).size;
+    const log = openSync(this.#logPath, 'a');
+    const readLog = this.logFromNow();
     const launch = launchUnder({ detours, conditions: this.#conditions });
     const child = spawn(process.execPath, [...launch.nodeArgs, program, ...args], {
       // The channel ends with this process, and the node with the channel: none outlives the run.
@@ -107,6 +132,7 @@ export class ChaosNode {
     });
     closeSync(log);
     this.#child = child;
+    this.#diskErrors = new Set([this.#conditions.diskError]);
     this.#asked = undefined;
     this.#startedAtMs = performance.now();
     this.#hasServed = false;
@@ -114,9 +140,9 @@ export class ChaosNode {
     child.on('message', (pulse: Pulse) => onPulse(pulse));
     child.once('exit', (code, signal) => {
       if (this.#child === child) this.#child = undefined;
-      const isToTear = this.#conditions.diskError === 'torn';
-      const written = readFileSync(logPath).subarray(logStart).toString();
-      const bug = findBug(written, { code, signal, asked: this.#asked, isToTear });
+      this.#endCount += 1;
+      const end = { code, signal, asked: this.#asked, diskErrors: this.#diskErrors };
+      const bug = findBug(readLog(), end);
       const isDamaged = code === corruptionCode;
       if (this.#isWanted || isDamaged || bug !== undefined) {
         const how = `${name} ended with ${signal ?? code}${bug === undefined ? '' : `: ${bug}`}`;
@@ -130,6 +156,7 @@ export class ChaosNode {
   /** Disk and clocks from now on, also after a restart. */
   set conditions(conditions: Partial<Conditions>) {
     this.#conditions = { ...this.#conditions, ...conditions };
+    this.#diskErrors.add(this.#conditions.diskError);
     // A node that dies just now gets them when it starts again.
     if (this.#child?.connected === true) this.#child.send(this.#conditions, () => undefined);
   }
@@ -150,20 +177,28 @@ export class ChaosNode {
     await this.#end('SIGKILL');
   }
 
+  /** As `kill`, and its disk forgets what was not synced. */
+  async cutPower(): Promise<void> {
+    await this.#end(powerOff);
+  }
+
   /** In order, as operators do it. */
   async stop(): Promise<void> {
     await this.#end('SIGTERM');
   }
 
-  async #end(signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
+  async #end(how: 'SIGKILL' | 'SIGTERM' | typeof powerOff): Promise<void> {
     this.#isWanted = false;
     clearTimeout(this.#restart);
     const child = this.#child;
     if (child === undefined) return;
-    this.#asked = signal;
+    this.#asked = how === powerOff ? 'SIGKILL' : how;
     const ended = once(child, 'exit');
     child.kill('SIGCONT');
-    child.kill(signal);
+    if (how === powerOff) {
+      child.send(powerOff, () => undefined);
+      setTimeout(() => child.kill('SIGKILL'), powerOffMsMax).unref();
+    } else child.kill(how);
     await ended;
   }
 }

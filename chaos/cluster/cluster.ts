@@ -2,7 +2,7 @@
  * A cluster of real processes on this machine, with a link between every two of them. Machines are numbered from 1; a machine keeps its
  * ports, whichever node runs on it.
  */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { asLogIndex } from '../../base/brand.ts';
@@ -81,22 +81,39 @@ export class ChaosCluster {
     return this.#nodes.map((_, position) => `127.0.0.1:${this.#portsOf(position).grpc}`);
   }
 
+  get token(): string {
+    return this.#options.token;
+  }
+
   get httpUrls(): readonly string[] {
     return this.#nodes.map((_, position) => `http://127.0.0.1:${this.#portsOf(position).http}`);
   }
 
   /** What each node that answers says of itself. */
   async statuses(): Promise<readonly Answering[]> {
-    const answers = await Promise.allSettled(
-      this.#nodes.map(async (node, position): Promise<Answering> => {
-        if (this.#watcher === undefined) throw new Error('nobody watches yet');
-        const endpoint = this.#watched[position] ?? '';
-        const status = await this.#watcher.status(endpoint, { timeoutMs: statusMs });
-        node.onAnswer();
-        return { node, status };
-      }),
-    );
-    return answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
+    const answers = await Promise.all(this.#nodes.map(async (node) => await this.ask(node)));
+    return answers.filter((answer) => answer !== undefined);
+  }
+
+  /** What `node` says of itself; undefined if it does not within a second. */
+  async ask(node: ChaosNode): Promise<Answering | undefined> {
+    const endpoint = this.#watched[this.#nodes.indexOf(node)] ?? '';
+    const status = await this.#watcher
+      ?.status(endpoint, { timeoutMs: statusMs })
+      .catch(() => undefined);
+    if (status === undefined) return undefined;
+    node.onAnswer();
+    return { node, status };
+  }
+
+  /** How many snapshots all nodes have installed, as their logs say. */
+  countInstalls(): number {
+    const { directory } = this.#options;
+    return readdirSync(directory)
+      .filter((name) => name.endsWith('.log'))
+      .flatMap(
+        (name) => readFileSync(join(directory, name), 'utf8').match(/"snapshot installed"/g) ?? [],
+      ).length;
   }
 
   /** Whether some node is at work and hears so many others that they are a majority: then the cluster has to serve. */
@@ -132,7 +149,11 @@ export class ChaosCluster {
   }
 
   /** Asks until something is there. Rejects with `WaitedInVain`. */
-  async until<T>(what: string, timeoutMs: number, ask: () => Promise<T | undefined>): Promise<T> {
+  async until<T>(
+    what: string,
+    timeoutMs: number,
+    ask: () => Promise<T | undefined> | T | undefined,
+  ): Promise<T> {
     const { clock } = this.#deps;
     const deadline = clock.monotonic() + timeoutMs;
     for (;;) {
@@ -282,8 +303,8 @@ export class ChaosCluster {
       `--grpc=127.0.0.1:${grpc}`,
       `--peer=127.0.0.1:${peer}`,
       `--token-file=${this.#tokenPath}`,
-      // So that who lacks more gets a snapshot.
-      '--compact-after=1000',
+      // So that logs are cut every second or two, and a snapshot is soon needed.
+      '--compact-after=300',
     ];
   }
 

@@ -3,7 +3,7 @@
 export type Conditions = {
   /** Every write to disk and every sync takes so much longer, in ms. */
   readonly diskDelayMs: number;
-  /** What writes and syncs fail with: a disk that is full, or broken. `torn`: the power fails in the middle of the next write. */
+  /** What writes and syncs fail with: a disk that is full, or broken. `torn`: the power fails in the middle of the next write to the log. */
   readonly diskError: 'ENOSPC' | 'EIO' | 'torn' | undefined;
   /** How far the wall clock is off, in ms. */
   readonly wallOffsetMs: number;
@@ -17,6 +17,9 @@ export const calm: Conditions = {
   wallOffsetMs: 0,
   clockRate: 1,
 };
+
+/** Sent in the place of conditions: the node is to end at once, and its disk to forget what was not synced. */
+export const powerOff = 'power off';
 
 /** What the harness in a node is started with, in the environment. */
 export const setupVariable = 'KVORUM_CHAOS_SETUP';

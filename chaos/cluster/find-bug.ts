@@ -1,12 +1,13 @@
 /** Whether a node ended because of a bug, and not because of what a run does to it. */
+import type { Conditions } from './conditions.ts';
 
 export type NodeEnd = {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
   /** What the run had sent it. */
   readonly asked: 'SIGKILL' | 'SIGTERM' | undefined;
-  /** It was to kill itself in the middle of its next write. */
-  readonly isToTear: boolean;
+  /** All that the disk of this process was told to do, at any time. */
+  readonly diskErrors: ReadonlySet<Conditions['diskError']>;
 };
 
 /** What a node says last, as `cmd/serve.ts` has it. */
@@ -19,9 +20,9 @@ const lastWords = [
 
 /** What is wrong, in words; undefined for an end that is in order, or that faults explain. `log` is what this process has written. */
 export function findBug(log: string, end: NodeEnd): string | undefined {
-  const { code, signal, asked, isToTear } = end;
+  const { code, signal, asked, diskErrors } = end;
   if (signal === 'SIGKILL') {
-    const isOurs = asked === 'SIGKILL' || isToTear;
+    const isOurs = asked === 'SIGKILL' || diskErrors.has('torn');
     return isOurs ? undefined : 'somebody else killed it, such as a system without memory';
   }
   // Before its first line a process does not know yet how to stop in order.
@@ -34,17 +35,23 @@ export function findBug(log: string, end: NodeEnd): string | undefined {
     const thrown = lines.find((line) => /^\S*Error\b/.test(line));
     return thrown ?? 'its log does not say why';
   }
+  // A connection of anybody may have been given the port of a node while that was down.
+  const excuses = [
+    'EADDRINUSE',
+    ...(['ENOSPC', 'EIO'] as const).filter((error) => diskErrors.has(error)),
+  ];
   // No fault explains why a node cannot stop in order: none goes on meanwhile but those that make it slower.
-  return reasons.map(describe).find(({ isKnown }) => !isKnown || asked === 'SIGTERM')?.text;
+  const reason = reasons.find(
+    (line) => asked === 'SIGTERM' || !excuses.some((excuse) => line.includes(excuse)),
+  );
+  return reason === undefined ? undefined : describe(reason);
 }
 
-function describe(line: string): { readonly text: string; readonly isKnown: boolean } {
+function describe(line: string): string {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- what our own node has written
   const { err, msg } = JSON.parse(line) as {
-    readonly err?: { readonly code?: string; readonly message: string };
+    readonly err?: { readonly message: string };
     readonly msg: string;
   };
-  // Errors that the program knows have codes, as those of the system have; what Node.js says of wrong calls begins so.
-  const isKnown = err?.code !== undefined && !err.code.startsWith('ERR_');
-  return { text: err?.message ?? msg, isKnown };
+  return err?.message ?? msg;
 }

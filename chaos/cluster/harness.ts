@@ -8,9 +8,10 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import { calm, setupVariable } from './conditions.ts';
+import { calm, powerOff, setupVariable } from './conditions.ts';
 import type { Conditions, HarnessSetup, Pulse } from './conditions.ts';
 import { takeDetours } from './detours.ts';
+import { UnsyncedWrites } from './unsynced-writes.ts';
 
 const pulseMs = 1000;
 
@@ -18,46 +19,98 @@ const pulseMs = 1000;
 // oxlint-disable-next-line node/no-process-env, typescript/no-unsafe-type-assertion -- the only way in before the program begins
 const setup = JSON.parse(process.env[setupVariable] ?? '{}') as Partial<HarnessSetup>;
 let conditions = setup.conditions ?? calm;
+const unsynced = new UnsyncedWrites();
+/** With which each descriptor was opened, of those that `storage/disk` has. */
+const openFlags = new Map<unknown, number>();
 
 takeDetours(
   new Map(Object.entries(setup.detours ?? {}).map(([port, other]) => [Number(port), other])),
 );
+followFiles();
 spoilDisk();
+syncBuiltinESMExports();
 spoilClocks();
 listen();
 beat();
 
-/** Replaces the calls with which the log is written, for every module that imports them. */
+type Call = (args: readonly unknown[]) => void;
+
+/** Puts `instead` in the place of a call of `node:fs`, for every module that imports it. */
+function intercept(
+  name: 'open' | 'close' | 'write' | 'fdatasync' | 'fsync',
+  instead: (args: readonly unknown[], proceed: Call) => void,
+): void {
+  const direct = fs[name];
+  const proceed: Call = (args) => void Reflect.apply(direct, fs, args);
+  Object.defineProperty(fs, name, { value: (...args: unknown[]) => instead(args, proceed) });
+}
+
+/** Calls the last of `args`. */
+function callBack(args: readonly unknown[], ...results: readonly unknown[]): void {
+  const done = args.at(-1);
+  if (typeof done === 'function') Reflect.apply(done, undefined, results);
+}
+
+function hasFlag(descriptor: unknown, flag: number): boolean {
+  return ((openFlags.get(descriptor) ?? 0) & flag) !== 0;
+}
+
+/** Keeps `unsynced` up to date with what reaches the system. */
+function followFiles(): void {
+  const { O_DSYNC, O_RDWR, O_WRONLY } = fs.constants;
+  intercept('open', (args, proceed) => {
+    const [path, flags] = args;
+    if (typeof flags !== 'number') return proceed(args);
+    const onOpen = (error: unknown, descriptor: number | undefined): void => {
+      if (descriptor !== undefined) openFlags.set(descriptor, flags);
+      callBack(args, error, descriptor);
+    };
+    // What a write replaces is read through the same descriptor.
+    const readable = (flags & O_WRONLY) === 0 ? flags : (flags & ~O_WRONLY) | O_RDWR;
+    return proceed([path, readable, ...args.slice(2, -1), onOpen]);
+  });
+  intercept('write', (args, proceed) => {
+    const [descriptor, length, position] = [Number(args[0]), Number(args[3]), Number(args[4])];
+    if (openFlags.has(descriptor) && !hasFlag(descriptor, O_DSYNC)) {
+      unsynced.beforeWrite(descriptor, position, length);
+    }
+    proceed(args);
+  });
+  for (const name of ['fdatasync', 'fsync', 'close'] as const) {
+    intercept(name, (args, proceed) => {
+      if (openFlags.has(args[0])) unsynced.keep(Number(args[0]));
+      if (name === 'close') openFlags.delete(args[0]);
+      proceed(args);
+    });
+  }
+}
+
+/** Makes the calls with which the log is written slow, or fail. */
 function spoilDisk(): void {
   for (const name of ['write', 'fdatasync', 'fsync'] as const) {
-    const direct = fs[name];
-    const spoiled = (...args: unknown[]): void => {
-      const { diskDelayMs, diskError } = conditions;
-      const done = args.at(-1);
-      if (diskError === 'torn') {
-        if (name === 'write') tear(args);
-        return;
-      }
-      if (diskError !== undefined && typeof done === 'function') {
-        const text = diskError === 'ENOSPC' ? 'no space left on device' : 'i/o error';
-        const error = Object.assign(new Error(`${diskError}: ${text}, ${name}`), {
-          code: diskError,
-        });
-        setImmediate(() => void Reflect.apply(done, undefined, [error]));
-        return;
-      }
-      if (diskDelayMs === 0) Reflect.apply(direct, fs, args);
-      else setTimeout(() => void Reflect.apply(direct, fs, args), diskDelayMs);
-    };
-    Object.defineProperty(fs, name, { value: spoiled });
+    intercept(name, (args, proceed) => {
+      const { diskDelayMs, diskError: code } = conditions;
+      // Only the log is written with this flag.
+      if (code === 'torn' && name === 'write' && hasFlag(args[0], fs.constants.O_DSYNC)) tear(args);
+      else if (code === 'ENOSPC' || code === 'EIO') {
+        const text = code === 'ENOSPC' ? 'no space left on device' : 'i/o error';
+        const error = Object.assign(new Error(`${code}: ${text}, ${name}`), { code });
+        setImmediate(() => callBack(args, error));
+      } else if (diskDelayMs === 0) proceed(args);
+      else setTimeout(() => proceed(args), diskDelayMs);
+    });
   }
-  syncBuiltinESMExports();
 }
 
 /** Writes the first half, and ends the process. */
 function tear([descriptor, bytes, offset, length, position]: readonly unknown[]): void {
   const half = Math.floor(Number(length) / 2);
   Reflect.apply(fs.writeSync, fs, [descriptor, bytes, offset, half, position]);
+  losePower();
+}
+
+function losePower(): void {
+  unsynced.takeBack();
   process.kill(process.pid, 'SIGKILL');
 }
 
@@ -77,10 +130,11 @@ function spoilClocks(): void {
 }
 
 function listen(): void {
-  process.on('message', (message: Conditions) => {
+  process.on('message', (message: Conditions | typeof powerOff) => {
     // The time until now went by at the old rate.
     performance.now();
-    conditions = message;
+    if (message === powerOff) losePower();
+    else conditions = message;
   });
   // Who only listens must not keep the program from ending.
   process.channel?.unref();

@@ -29,6 +29,7 @@ import {
   restart,
   rollingRestart,
 } from './process-faults.ts';
+import { crashInSnapshot } from './snapshot-fault.ts';
 
 type Catalogue = Readonly<
   Record<
@@ -72,6 +73,7 @@ export const catalogue = {
   transfer: { fault: transferLeadership },
   voters: { fault: changeVoters },
   'lost-disk': { fault: replaceNode },
+  snapshot: { fault: crashInSnapshot, isAlone: true },
 } satisfies Catalogue;
 
 export type FaultKind = keyof typeof catalogue;

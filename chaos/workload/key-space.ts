@@ -4,7 +4,11 @@
  * Each write also sets the mark of its client to a value that is written once: so the keys of a space hang together, and the verdict on the
  * order of its commits is exact. A client that does not know what became of a write goes on under another number, so that the mark
  * which tells it stays.
+ *
+ * Clients that take any way soon all wait for a leader that is cut off, just when it might answer from its past. So each node also has
+ * a client of its own, and is asked for a read at a steady pace whether or not it answers.
  */
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Random } from '../../base/random.ts';
 import { pick, seededRandom } from '../../sim/index.ts';
 import type { Check, Entry, Mutation, Operation } from '../../sim/linearizability/index.ts';
@@ -18,6 +22,8 @@ import type { TimedStore } from './timed-store.ts';
 
 /** Between two operations of a client: nodes and clients share the cores. */
 const pauseMs = 10;
+/** The same for those that stay with one node. */
+const steadyPauseMs = 100;
 const registers = ['r0', 'r1', 'r2', 'r3'] as const;
 const counters = ['c0', 'c1'] as const;
 const listLimitMax = 6;
@@ -28,6 +34,8 @@ export type KeySpaceOptions = {
   readonly clients: number;
   /** At least one; each call takes any of them. */
   readonly stores: readonly TimedStore[];
+  /** One for each node, which asks no other. */
+  readonly nodes: readonly Store[];
   readonly seed: number;
   /** Milliseconds, never going back. */
   readonly now: () => number;
@@ -43,26 +51,29 @@ export class KeySpace {
   readonly #registers: readonly string[];
   readonly #counters: readonly string[];
   readonly #range: { readonly start: string; readonly end: string };
-  /** Of the clients, by their numbers: those that were left, too. */
+  /** Of the clients that write: those that were left, too. */
   readonly #marks: string[] = [];
   #nextValue = 1;
+  #nextClient = 0;
 
-  constructor({ name, clients, stores, seed, now, signal }: KeySpaceOptions) {
+  constructor({ name, clients, stores, nodes, seed, now, signal }: KeySpaceOptions) {
     this.name = name;
     this.#history = new SpaceHistory(now);
     this.#registers = registers.map((key) => `${name}/${key}`);
     this.#counters = counters.map((key) => `${name}/${key}`);
     this.#range = rangeOf(`${name}/`);
-    const running = Array.from({ length: clients }, async (_, position) => {
+    const roaming = Array.from({ length: clients }, async (_, position) => {
       const random = seededRandom(seed * 1000 + position);
-      let client = this.#newClient();
-      const turn = async (): Promise<void> => {
-        const isSure = await this.#operate({ client, store: pickStore(random, stores) }, random);
-        if (!isSure) client = this.#newClient();
-      };
-      await repeat(turn, { pauseMs, signal });
+      await this.#work(() => pickStore(random, stores), random, { pauseMs, signal });
     });
-    this.ended = Promise.all(running).then(() => undefined);
+    const staying = nodes.flatMap((node, position) => {
+      const random = seededRandom(seed * 1000 + clients + position);
+      return [
+        this.#work(() => node, random, { pauseMs: steadyPauseMs, signal }),
+        this.#readSteadily(node, signal),
+      ];
+    });
+    this.ended = Promise.all([...roaming, ...staying]).then(() => undefined);
   }
 
   get operations(): readonly Operation[] {
@@ -75,11 +86,37 @@ export class KeySpace {
 
   /** What is there, by a further operation of the history; undefined if `store` does not answer. */
   async readAll(store: Store): Promise<readonly Entry[] | undefined> {
-    return await this.#history.list({ client: this.#marks.length, store }, this.#range);
+    return await this.#history.list({ client: this.#nextClient++, store }, this.#range);
   }
 
-  #newClient(): number {
-    return this.#marks.push(`${this.name}/m${this.#marks.length}`) - 1;
+  async #work(
+    choose: () => Store,
+    random: Random,
+    pace: Parameters<typeof repeat>[1],
+  ): Promise<void> {
+    let client = this.#newWriter();
+    await repeat(async () => {
+      const isSure = await this.#operate({ client, store: choose() }, random);
+      if (!isSure) client = this.#newWriter();
+    }, pace);
+  }
+
+  /** Each read is by a client that has no other under way; the deadline of calls bounds how many there are. */
+  async #readSteadily(store: Store, signal: AbortSignal): Promise<void> {
+    const keys = [...this.#counters, ...this.#registers];
+    const idle: number[] = [];
+    const reads: Promise<unknown>[] = [];
+    while (!signal.aborted) {
+      const client = idle.pop() ?? this.#nextClient++;
+      reads.push(this.#history.get({ client, store }, keys).then(() => idle.push(client)));
+      await pause(steadyPauseMs);
+    }
+    await Promise.all(reads);
+  }
+
+  #newWriter(): number {
+    this.#marks.push(`${this.name}/m${this.#nextClient}`);
+    return this.#nextClient++;
   }
 
   /** False if nobody knows what became of it. */

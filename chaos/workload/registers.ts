@@ -10,23 +10,18 @@ import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import { decodeHistory, encodeHistory } from '../../sim/linearizability/index.ts';
 import { findLoss, judgeEndurance, LinearizabilityCheck } from '../checks/linearizability.ts';
-import type { SettledSpace, WrongHistory } from '../checks/linearizability.ts';
-import type { CheckResult } from '../record.ts';
+import type { SettledSpace } from '../checks/linearizability.ts';
+import type { CheckResult, PackedHistory } from '../record.ts';
 import { KeySpace } from './key-space.ts';
+import type { KeySpaceOptions } from './key-space.ts';
 import { insist } from './pacing.ts';
 import { listWell, rangeOf } from './store.ts';
-import type { TimedStore } from './timed-store.ts';
 
 const spaceMs = 10_000;
 const pack = promisify(gzip);
 const unpack = promisify(gunzip);
 
-export type RegisterOptions = {
-  readonly clients: number;
-  readonly stores: readonly TimedStore[];
-  readonly seed: number;
-  readonly now: () => number;
-};
+export type RegisterOptions = Omit<KeySpaceOptions, 'name' | 'signal'>;
 
 export class RegisterLoad {
   readonly #options: RegisterOptions;
@@ -35,7 +30,7 @@ export class RegisterLoad {
   readonly #settled: SettledSpace[] = [];
   /** Left, and nobody has answered a read since. */
   readonly #unread: KeySpace[] = [];
-  readonly #packed: { readonly space: string; readonly history: Buffer }[] = [];
+  readonly #packed: PackedHistory[] = [];
   readonly #running: Promise<void>;
 
   constructor(options: RegisterOptions) {
@@ -43,9 +38,9 @@ export class RegisterLoad {
     this.#running = this.#run();
   }
 
-  /** Those that are not linearizable, after `judge`. */
-  get histories(): readonly WrongHistory[] {
-    return this.#check.histories;
+  /** Of all key spaces, after `readLast`. */
+  get histories(): readonly PackedHistory[] {
+    return this.#packed;
   }
 
   async stop(): Promise<void> {

@@ -59,6 +59,8 @@ export class WatchLoad {
         for await (const state of kv.watch(keys, { signal })) {
           this.#check.onState(name, state.map(toAccount));
         }
+        if (!this.#stopping.signal.aborted) this.#check.onSilentEnd(name);
+        return;
       } catch {
         // It goes on by itself unless every node has refused it.
         const failure = { kind: 'watch', transport: 'client', outcome: 'failed' } as const;

@@ -7,8 +7,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { openKv } from '../../client/index.ts';
 import type { Kv } from '../../client/index.ts';
-import type { WrongHistory } from '../checks/linearizability.ts';
-import type { CheckResult } from '../record.ts';
+import type { CheckResult, PackedHistory } from '../record.ts';
 import { compareNodes } from './agreement.ts';
 import { BankLoad } from './bank.ts';
 import { ChangesLoad } from './changes.ts';
@@ -58,8 +57,8 @@ export class Workload {
     this.#parts.catch(() => undefined);
   }
 
-  /** After `judge`: key spaces whose histories are not linearizable, up to 5 of them, to be saved and judged again. */
-  get histories(): readonly WrongHistory[] {
+  /** After `judge`: of all key spaces, to be saved and judged again. */
+  get histories(): readonly PackedHistory[] {
     return this.#registers?.histories ?? [];
   }
 
@@ -108,7 +107,7 @@ export class Workload {
     ];
     const began = await kvs[0]?.set(['began'], true);
     const since = began?.versionstamp ?? '';
-    this.#registers = new RegisterLoad({ clients, stores, seed, now });
+    this.#registers = new RegisterLoad({ clients, stores, nodes: this.#nodes, seed, now });
     return {
       registers: this.#registers,
       bank: new BankLoad({ stores, seed }),

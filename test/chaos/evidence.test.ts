@@ -9,7 +9,7 @@ import { sampleRecord } from '../support/chaos-sample.ts';
 const check = { name: 'linearizability', passed: false, text: 'one is not' };
 const run = { seed: 1, nodeCount: 3, durationMs: 60_000, callsPerSecond: 60 };
 const record = sampleRecord({ ...run, checks: [check] });
-const histories = [{ name: 'registers-1', text: 'a history' }];
+const histories = [{ space: 'registers-1', history: Buffer.from('a history') }];
 
 let directory: string;
 let said: string[];
@@ -43,11 +43,11 @@ test('everything that happened can be read again, a call in each line', async ()
   ]);
 });
 
-test('the verdict and wrong histories are there even if the rest cannot be written', async () => {
+test('the verdict and the histories are there even if the rest cannot be written', async () => {
   mkdirSync(join(directory, 'report.html'));
   await expect(leaveEvidence({ record, histories }, { directory, say })).rejects.toThrow('EISDIR');
   expect(said).toEqual([expect.stringContaining('✘ linearizability')]);
-  expect(read('history-registers-1.jsonl')).toBe('a history');
+  expect(read('history/registers-1.jsonl.gz')).toBe('a history');
 });
 
 test('calls are never one text, which has a greatest length', async () => {

@@ -1,7 +1,7 @@
 /** What a node of a chaos run lives under, seen from inside of a process. */
 import { fork, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ChaosNode } from '../../chaos/cluster/chaos-node.ts';
-import { calm, setupVariable } from '../../chaos/cluster/conditions.ts';
+import { calm, powerOff, setupVariable } from '../../chaos/cluster/conditions.ts';
 import type { Conditions, HarnessSetup } from '../../chaos/cluster/conditions.ts';
 import { program } from '../support/cluster-process.ts';
 
@@ -20,7 +20,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Runs `code` in a process with the harness, and gives what it sends. */
+/** Runs `code` in a process with the harness, and gives what it sends. Then its power is cut. */
 async function run(setup: Partial<HarnessSetup>, code: string): Promise<unknown> {
   const path = join(folder, 'program.mjs');
   writeFileSync(path, code);
@@ -28,8 +28,10 @@ async function run(setup: Partial<HarnessSetup>, code: string): Promise<unknown>
     execArgv: ['--import', pathToFileURL(harness).href],
     env: { [setupVariable]: JSON.stringify({ detours: {}, conditions: calm, ...setup }) },
   });
+  const ended = once(child, 'exit');
   const [message] = (await once(child, 'message')) as [unknown];
-  child.kill();
+  child.send(powerOff, ignore);
+  await ended;
   return message;
 }
 
@@ -54,6 +56,22 @@ test('a disk is slow, full, or as it should be', async () => {
   });
   const slow = (await run(under({ diskDelayMs: 60 }), code)) as { readonly tookMs: number };
   expect(slow.tookMs).toBeGreaterThan(115);
+});
+
+test('a power cut takes back what was neither synced nor written durably', async () => {
+  const path = join(folder, 'forgetful');
+  const disk = pathToFileURL(join(dirname(program), '..', 'storage', 'disk', 'node-disk.js'));
+  const code = `
+    import { NodeDisk } from ${JSON.stringify(disk)};
+    const file = await new NodeDisk().open('${path}', { create: true });
+    await file.write(Buffer.from('synced'), 0);
+    await file.sync();
+    await file.write(Buffer.from('lost'), 4);
+    await file.writeDurable(Buffer.from('durable'), 8);
+    process.channel.ref();
+    process.send('written');`;
+  await run({}, code);
+  expect(readFileSync(path, 'latin1')).toBe('synced\0\0durable');
 });
 
 test('clocks are off, and run at another rate', async () => {

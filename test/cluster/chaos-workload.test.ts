@@ -61,5 +61,5 @@ test('a cluster that loses its leader passes every check of the load', async () 
     'watch',
     'agreement',
   ]);
-  expect(load.histories).toEqual([]);
+  expect(load.histories.map(({ space }) => space)).toContain('registers-0');
 });

@@ -24,9 +24,7 @@ test('a cluster that every kind of fault strikes gives no wrong answer', async (
   const struck = faults.filter(({ endedEarly }) => endedEarly !== true);
   expect(new Set(struck.map(({ kind }) => kind))).toEqual(new Set(faultKinds));
   expect(readFileSync(join(directory, 'report.html'), 'utf8')).toContain('No violation');
-  const nodes = join(directory, 'nodes');
-  const logs = readdirSync(nodes).filter((name) => name.endsWith('.log'));
-  const text = logs.map((name) => readFileSync(join(nodes, name), 'utf8')).join('');
-  expect(text).toContain('"snapshot installed"');
+  expect(run.output).toMatch(/[1-9]\d* snapshots were installed/);
+  expect(readdirSync(join(directory, 'history'))).toContain('registers-0.jsonl.gz');
   rmSync(folder, { recursive: true });
 }, 500_000);

@@ -6,19 +6,19 @@ const kill = { ...fault, kind: 'kill' };
 const early = { ...fault, kind: 'voters', endedEarly: true } as const;
 
 test('a kind that never did what it was to do is found', () => {
-  expect(checkFaults(['kill', 'voters'], [kill, early, early])).toEqual({
+  expect(checkFaults(['kill', 'voters'], [kill, early, early], 0)).toEqual({
     name: 'faults',
     passed: false,
-    text: '2 of 3 faults ended early; never did what they were to do: voters',
+    text: '2 of 3 faults ended early, and 0 snapshots were installed; never did what they were to do: voters',
   });
   const voters = { ...fault, kind: 'voters' };
-  expect(checkFaults(['kill', 'voters'], [kill, early, voters]).passed).toBe(true);
+  expect(checkFaults(['kill', 'voters'], [kill, early, voters], 0).passed).toBe(true);
 });
 
 test('a kind for which there was no time is told', () => {
-  expect(checkFaults(['kill', 'pause'], [kill])).toEqual({
+  expect(checkFaults(['kill', 'pause'], [kill], 2)).toEqual({
     name: 'faults',
     passed: true,
-    text: '0 of 1 faults ended early; the run was too short for pause',
+    text: '0 of 1 faults ended early, and 2 snapshots were installed; the run was too short for pause',
   });
 });

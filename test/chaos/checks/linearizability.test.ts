@@ -25,7 +25,7 @@ function get(at: number, value: string, versionstamp: number): Operation {
   return { client: 2, invokedAt: at, kind: 'get', keys: ['k'], outcome };
 }
 
-test('histories that one copy could have given pass, and are forgotten', () => {
+test('histories that one copy could have given pass', () => {
   const check = new LinearizabilityCheck();
   check.judge('a', [set(1, 'one'), get(3, 'one', 1)]);
   check.judge('b', [set(1, 'one'), set(3, 'two'), get(5, 'two', 3)]);
@@ -34,10 +34,9 @@ test('histories that one copy could have given pass, and are forgotten', () => {
     passed: true,
     text: '5 operations in 2 key spaces are linearizable',
   });
-  expect(check.histories).toEqual([]);
 });
 
-test('a stale read is drawn, and its history is kept', () => {
+test('a stale read is drawn, with the name of its key space', () => {
   const check = new LinearizabilityCheck();
   check.judge('a', [set(1, 'one'), get(3, 'one', 1)]);
   check.judge('b', [set(1, 'one'), set(3, 'two'), get(5, 'one', 1)]);
@@ -47,7 +46,6 @@ test('a stale read is drawn, and its history is kept', () => {
     text: 'of 5 operations in 2 key spaces, 1 key spaces are not linearizable',
   });
   expect(drawing).toMatch(/^b: [\s\S]*client 2/);
-  expect(check.histories.map(({ space }) => space)).toEqual(['b']);
 });
 
 test('a check that saw nothing has not passed', () => {

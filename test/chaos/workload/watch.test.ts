@@ -12,14 +12,15 @@ function stateAt(versionstamp: string, moved: bigint): readonly object[] {
   });
 }
 
-async function judge(told: readonly (readonly object[])[]): Promise<string> {
+async function judge(told: readonly (readonly object[])[], isCut = false): Promise<string> {
   const kv = {
     getMany: async () => await Promise.resolve(told.at(-1)),
     watch: (_: unknown, { signal }: { readonly signal: AbortSignal }) =>
       new ReadableStream({
         start: (controller) => {
           for (const state of told) controller.enqueue(state);
-          signal.addEventListener('abort', () => controller.close());
+          if (isCut) controller.close();
+          else signal.addEventListener('abort', () => controller.close());
         },
       }),
   };
@@ -31,4 +32,8 @@ test('what watches are told is judged', async () => {
   const good = [stateAt('01', 0n), stateAt('02', 30n)];
   expect(await judge(good)).toBe('1 watches were told 2 states in order, the last one included');
   expect(await judge(good.toReversed())).toMatch(/^watch 1 was told account 0 at 01 after 02/);
+});
+
+test('a watch that ends without a word is found', async () => {
+  expect(await judge([stateAt('01', 0n)], true)).toBe('watch 1 ended without an error');
 });
