@@ -1,6 +1,7 @@
 /**
  * Notices that operations got slower: what they cost three nodes on this machine in CPU time, against the stored baseline. Load and calibration take turns
- * in short rounds. A workload that looks slower is measured as often again before it is judged, and then with another cluster.
+ * in short rounds. A workload that looks slower is then measured beside the build of the baseline, which decides: on a virtual machine the
+ * same build costs half as much again at some hours, and the calibration does not follow.
  *
  *     node dist/scripts/bench-check.js [--write]
  *
@@ -19,12 +20,14 @@ import {
   findLosses,
   formatCosts,
   judgeBaseline,
+  judgeSideBySide,
   parseBaseline,
   type Baseline,
   type Machine,
 } from './bench/baseline.ts';
 import { calibrate } from './bench/calibration.ts';
-import { MeasuredCluster } from './bench/measured-cluster.ts';
+import { buildLastChangeOf } from './bench/earlier-build.ts';
+import { MeasuredCluster, type MeasuredClusterDeps } from './bench/measured-cluster.ts';
 import { machineCpuUs, Processes } from './bench/nodes.ts';
 import { runCommand } from './bench/run-command.ts';
 
@@ -33,8 +36,10 @@ const keys = 10_000;
 const rounds = 5;
 const time = { warmupMs: 100, durationMs: 500 };
 const lossExitCode = 10;
-/** A loss is one if the second cluster has it, too. */
-const clustersMax = 2;
+/** Clusters that are started anew differ by a third: a loss is one if each of so many pairs has it. */
+const pairsMax = 3;
+const pairedRounds = 7;
+const earlierBasePort = 25_890;
 const deps = { clock: new SystemClock(), random: new SystemRandom() };
 
 /** V8 compiles what is called often: the nodes are to be past that when it counts. */
@@ -56,72 +61,105 @@ async function main({ write: isToStore = false }: { write?: boolean }): Promise<
     return;
   }
   const baseline = parseBaseline(readFileSync(baselinePath, 'utf8'));
-  for (let clusters = 1; ; clusters += 1) {
-    const now = await measureAnew(baseline);
-    process.stdout.write(formatCosts(baseline, now));
-    const { passed, why } = judgeBaseline(baseline, now);
-    process.stdout.write(`${why}\n`);
-    if (passed) return;
-    if (clusters === clustersMax) {
-      process.exitCode = lossExitCode;
-      return;
-    }
-  }
+  const now = await measureAnew();
+  const { passed, why } = judgeBaseline(baseline, now);
+  process.stdout.write(`${formatCosts(baseline, now)}${why}\n`);
+  if (passed) return;
+  const suspected = findLosses(baseline, now);
+  const losses = await confirmLosses(workloads.filter(({ name }) => suspected.has(name)));
+  const names = losses.map(({ name }) => name).join(', ');
+  process.stdout.write(`slower than the build of the baseline: ${names || 'nothing'}\n`);
+  if (losses.length > 0) process.exitCode = lossExitCode;
 }
 
 /** Starts a cluster for it. */
-async function measureAnew(baseline?: Baseline): Promise<Baseline> {
+async function measureAnew(): Promise<Baseline> {
   const processes = new Processes();
   try {
-    const cluster = await MeasuredCluster.start('kvorum', { ...deps, processes, keys });
-    return await measureCosts(cluster, baseline);
+    return await measureCosts(await startHeated({ processes }));
   } finally {
     await processes.stop();
   }
 }
 
-async function measureCosts(
-  cluster: MeasuredCluster,
-  baseline: Baseline | undefined,
-): Promise<Baseline> {
+async function measureCosts(cluster: MeasuredCluster): Promise<Baseline> {
+  const others = watchOthers(cluster);
+  const seen = new Map<string, number[]>(workloads.map(({ name }) => [name, []]));
+  let before = calibrate();
+  for (let round = 0; round < rounds; round += 1) {
+    for (const workload of workloads) {
+      const cpuUs = await measureCpuUs(cluster, workload);
+      const after = calibrate();
+      // Per 10 000 operations, so that the figures are handy.
+      if (cpuUs !== undefined)
+        seen.get(workload.name)?.push((cpuUs * 10_000 * 2) / (before + after));
+      before = after;
+    }
+  }
+  const costs = Object.fromEntries(
+    [...seen].map(([name, found]) => [name, Math.round(costOf(found) * 100) / 100] as const),
+  );
+  return { machine: thisMachine(), othersRatio: others(), costs };
+}
+
+/** Those of `suspected` that also cost too much beside the commit that stored the baseline. */
+async function confirmLosses(suspected: readonly Workload[]): Promise<readonly Workload[]> {
+  const { commit, program } = buildLastChangeOf(baselinePath, new Processes().folder('earlier'));
+  let losses = suspected;
+  for (let pair = 1; pair <= pairsMax && losses.length > 0; pair += 1) {
+    process.stdout.write(`beside ${commit}, which stored the baseline:\n`);
+    losses = await findLossesBeside(program, losses);
+  }
+  return losses;
+}
+
+async function findLossesBeside(
+  program: string,
+  chosen: readonly Workload[],
+): Promise<readonly Workload[]> {
+  const [ours, theirs] = [new Processes(), new Processes()];
+  try {
+    const present = await startHeated({ processes: ours });
+    const earlier = await startHeated({ processes: theirs, program, basePort: earlierBasePort });
+    const losses: Workload[] = [];
+    for (const workload of chosen) {
+      const ratios: number[] = [];
+      for (let round = 0; round < pairedRounds; round += 1) {
+        const before = await measureCpuUs(earlier, workload);
+        const now = await measureCpuUs(present, workload);
+        if (before !== undefined && now !== undefined) ratios.push(now / before);
+      }
+      const { passed, why } = judgeSideBySide(workload.name, ratios);
+      process.stdout.write(`  ${why}\n`);
+      if (!passed) losses.push(workload);
+    }
+    return losses;
+  } finally {
+    await Promise.all([ours.stop(), theirs.stop()]);
+  }
+}
+
+async function startHeated(
+  place: Pick<MeasuredClusterDeps, 'processes' | 'program' | 'basePort'>,
+): Promise<MeasuredCluster> {
+  const cluster = await MeasuredCluster.start('kvorum', { ...deps, ...place, keys });
   for (const { subject, workload, heatMs } of workloads) {
     const one = { workload, concurrency: heatCallers };
     await cluster.measure(subject, one, { warmupMs: 0, durationMs: heatMs });
     calibrate();
   }
-  const others = watchOthers(cluster);
-  const seen = new Map<string, number[]>(workloads.map(({ name }) => [name, []]));
-  const summarize = (): Baseline => {
-    const costs = Object.fromEntries(
-      [...seen].map(([name, found]) => [name, Math.round(costOf(found) * 100) / 100] as const),
-    );
-    return { machine: thisMachine(), othersRatio: others(), costs };
-  };
-  await runRounds(cluster, workloads, seen);
-  const losses = baseline && findLosses(baseline, summarize());
-  const doubtful = workloads.filter(({ name }) => losses?.has(name));
-  if (doubtful.length > 0) await runRounds(cluster, doubtful, seen);
-  return summarize();
+  return cluster;
 }
 
-async function runRounds(
+/** What an operation costs the nodes in one round; undefined if none ended in it. */
+async function measureCpuUs(
   cluster: MeasuredCluster,
-  chosen: readonly Workload[],
-  seen: ReadonlyMap<string, number[]>,
-): Promise<void> {
-  let before = calibrate();
-  for (let round = 0; round < rounds; round += 1) {
-    for (const { name, subject, workload } of chosen) {
-      const run = await cluster.measure(subject, { workload, concurrency: callers }, time);
-      const errors = Object.keys(run.errors);
-      if (errors.length > 0) throw new Error(`${name} failed: ${errors.join(', ')}`);
-      const after = calibrate();
-      // Per 10 000 operations, so that the figures are handy.
-      if (run.operations > 0)
-        seen.get(name)?.push((run.serverCpuUs * 10_000 * 2) / (before + after));
-      before = after;
-    }
-  }
+  { name, subject, workload }: Workload,
+): Promise<number | undefined> {
+  const run = await cluster.measure(subject, { workload, concurrency: callers }, time);
+  const errors = Object.keys(run.errors);
+  if (errors.length > 0) throw new Error(`${name} failed: ${errors.join(', ')}`);
+  return run.operations > 0 ? run.serverCpuUs : undefined;
 }
 
 /** Gives, when it is called, the part of the machine's CPU time since now that neither the cluster nor this process took. */

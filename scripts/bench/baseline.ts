@@ -2,6 +2,7 @@
  * What operations cost when the baseline was stored, and whether they cost more now. A cost is CPU time of all nodes for an operation, divided by that of a fixed
  * amount of work in the same run (`calibration.ts`); other processes disturb it nevertheless, and only ever make it larger. Pure.
  */
+import { median } from './comparison.ts';
 
 /** Costs are comparable on one kind of machine only. */
 export type Machine = { readonly cpu: string; readonly cores: number; readonly node: string };
@@ -66,6 +67,16 @@ export function judgeBaseline(baseline: Baseline, now: Baseline): Judgement {
   if (losses.length === 0) return { passed: true, why: `nothing got slower by ${bound}` };
   const list = losses.map(([name, change]) => `${name} by ${percent(change)}`).join(', ');
   return { passed: false, why: `slower by ${bound}: ${list}` };
+}
+
+/**
+ * Judges a workload by rounds in which the build of the baseline and the present one took turns; each of `ratios` is what the
+ * present one cost, divided by what the other did. Noise strikes either of the two, so the median counts.
+ */
+export function judgeSideBySide(name: string, ratios: readonly number[]): Judgement {
+  const ratio = median(ratios);
+  if (ratio === undefined) return { passed: false, why: `${name}: nothing was measured` };
+  return { passed: ratio <= 1 + lossMax, why: `${name}: ${ratio.toFixed(2)} times the CPU time` };
 }
 
 function describeMachine({ cpu, cores, node }: Machine): string {

@@ -92,7 +92,7 @@ const ratios: readonly Ratio[] = [
 ];
 
 /** The middle value; of an even number the lower middle one. Undefined for none. */
-function median(values: readonly number[]): number | undefined {
+export function median(values: readonly number[]): number | undefined {
   return values.toSorted((a, b) => a - b)[Math.floor((values.length - 1) / 2)];
 }
 

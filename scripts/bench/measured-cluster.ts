@@ -38,6 +38,7 @@ export type MeasuredClusterDeps = {
   readonly keys: number;
   readonly basePort?: number;
   readonly nodeOptions?: readonly string[];
+  readonly program?: string;
 };
 
 /** How the requests of a case travel. */

@@ -19,6 +19,7 @@ import type { Processes } from '../bench/nodes.ts';
 const defaultBasePort = 25_790;
 /** How far the ports of Kvorum are from those of etcd. */
 const kvorumPortOffset = 722;
+const ownProgram = join(import.meta.dirname, '..', '..', 'cmd', 'kvorum.js');
 const pollMs = 20;
 const leaderMsMax = 30_000;
 
@@ -38,6 +39,8 @@ export type FailoverClusterDeps = {
   readonly basePort?: number;
   /** Options of Node.js for the nodes of Kvorum. */
   readonly nodeOptions?: readonly string[];
+  /** The program of another build of Kvorum. */
+  readonly program?: string;
 };
 
 export class FailoverCluster {
@@ -50,7 +53,7 @@ export class FailoverCluster {
 
   /** Starts all nodes; they need not serve yet. `processes` ends them. */
   constructor(name: ClusterName, deps: FailoverClusterDeps) {
-    const { processes, basePort = defaultBasePort, nodeOptions = [] } = deps;
+    const { processes, basePort = defaultBasePort } = deps;
     this.name = name;
     this.dialect = name === 'etcd' ? etcdDialect(deps.valueBytes) : kvorumDialect(deps.valueBytes);
     this.#processes = processes;
@@ -58,7 +61,7 @@ export class FailoverCluster {
     this.#nodes =
       name === 'etcd'
         ? etcdNodes(processes, basePort)
-        : kvorumNodes(processes, { basePort: basePort + kvorumPortOffset, nodeOptions });
+        : kvorumNodes(deps, basePort + kvorumPortOffset);
     for (const { endpoint } of this.#nodes) this.start(endpoint);
   }
 
@@ -124,11 +127,8 @@ function etcdNodes(processes: Processes, port: number): readonly NodeCommand[] {
   }));
 }
 
-function kvorumNodes(
-  processes: Processes,
-  { basePort, nodeOptions }: { readonly basePort: number; readonly nodeOptions: readonly string[] },
-): readonly NodeCommand[] {
-  const program = join(import.meta.dirname, '..', '..', 'cmd', 'kvorum.js');
+function kvorumNodes(deps: FailoverClusterDeps, basePort: number): readonly NodeCommand[] {
+  const { processes, nodeOptions = [], program = ownProgram } = deps;
   const shape = { nodes: 3, basePort };
   return planNodes(shape, processes.folder('kvorum'), 'error').map(({ grpcAddress, args }) => ({
     endpoint: grpcAddress,

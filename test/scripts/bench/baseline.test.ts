@@ -6,6 +6,7 @@ import {
   findLosses,
   formatCosts,
   judgeBaseline,
+  judgeSideBySide,
   parseBaseline,
 } from '../../../scripts/bench/baseline.ts';
 import type { Baseline } from '../../../scripts/bench/baseline.ts';
@@ -57,6 +58,15 @@ test('a workload that the baseline lacks is no loss', () => {
   expect(formatCosts(baseline, { ...baseline, costs: { scan: 5 } })).toContain(
     '| scan |  | 5.00 |  |',
   );
+});
+
+test('beside the build of the baseline, a loss is what most rounds have', () => {
+  expect(judgeSideBySide('put', [0.9, 1.25, 3]).passed).toBe(true);
+  expect(judgeSideBySide('put', [0.5, 1.3, 1.4])).toEqual({
+    passed: false,
+    why: 'put: 1.30 times the CPU time',
+  });
+  expect(judgeSideBySide('put', []).passed).toBe(false);
 });
 
 test('the lowest round is the cost', () => {

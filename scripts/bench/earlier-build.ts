@@ -1,0 +1,30 @@
+/** Kvorum as it was at an earlier commit of this repository, built with the packages of that time, to be measured beside the present one. */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+/**
+ * Builds the commit that changed `path` last, in `folder`, and gives its name and its program. Throws if the history is not
+ * there: in a shallow clone the present commit seems to have changed every file, and would be compared with itself.
+ */
+export function buildLastChangeOf(
+  path: string,
+  folder: string,
+): { readonly commit: string; readonly program: string } {
+  const root = run(dirname(path), 'git', ['rev-parse', '--show-toplevel']);
+  if (run(root, 'git', ['rev-parse', '--is-shallow-repository']) === 'true') {
+    throw new Error('an earlier commit is to be built: get it with git fetch --unshallow');
+  }
+  const commit = run(root, 'git', ['log', '-1', '--format=%h', '--', path]);
+  const archive = join(folder, 'source.tar');
+  mkdirSync(folder);
+  run(root, 'git', ['archive', '--output', archive, commit]);
+  run(folder, 'tar', ['-xf', archive]);
+  run(folder, 'npm', ['ci', '--silent', '--prefer-offline', '--ignore-scripts']);
+  run(folder, 'npm', ['run', '--silent', 'build']);
+  return { commit, program: join(folder, 'dist', 'cmd', 'kvorum.js') };
+}
+
+function run(cwd: string, command: string, args: readonly string[]): string {
+  return execFileSync(command, args, { cwd, encoding: 'utf8' }).trim();
+}
