@@ -141,7 +141,7 @@ export class Recovery {
     await this.#drain(queueUsers, well);
     // Nobody writes any more: time alone must remove what is due, also from an idle cluster.
     const isExpired = await this.#until(
-      this.#expiryMs(well),
+      this.#expiryMs(cluster.hosts.filter(({ isAlive }) => isAlive)),
       () => oracle.model.expiries.storedCount === 0,
     );
     findings.demand(
@@ -202,7 +202,7 @@ export class Recovery {
     await this.#until(serviceMs, () => queueUsers.isDone);
   }
 
-  /** Until every deadline has passed on every wall clock; log time may be ahead of all of them. */
+  /** Until every deadline has passed on every wall clock; log time may be ahead of all of them. Whoever runs may lead, also on a damaged disk. */
   #expiryMs(hosts: readonly Host[]): number {
     const { now } = this.#deps.oracle.model;
     const behind = hosts.map(({ clock }) => now - clock.wall());

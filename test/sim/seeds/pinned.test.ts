@@ -6,3 +6,8 @@ test('seed 4789: one consumer is given the time for more than a hundred messages
   const { finding } = await simulate({ seed: 4789, seconds: 60, faults: noChoice });
   expect(finding).toBeUndefined();
 });
+
+test('seed 18050: entries expire by the clock of a leader whose disk is damaged', async () => {
+  const { finding } = await simulate({ seed: 18_050, seconds: 60, faults: noChoice });
+  expect(finding).toBeUndefined();
+});
