@@ -256,8 +256,8 @@ export class ServerOutput {
   flush(): void {
     if (this.#isClosed || this.#writer.length === 0) return;
     this.#batches.push({ ended: this.#ended, sent: this.#sent, sinceMs: this.#owner.nowMs });
-    if (this.#ended.length > 0) this.#ended = [];
-    if (this.#sent.length > 0) this.#sent = [];
+    this.#ended = [];
+    this.#sent = [];
     this.#socket.write(this.#writer.take(), this.#onWritten);
   }
 

@@ -1,8 +1,11 @@
 /** Flow control of answers (RFC 9113 §6.9), and frames of one turn in one write. */
 import { once } from 'node:events';
 import { connect } from 'node:http2';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import type { Socket } from 'node:net';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { frameType, settingId } from '../../../rpc/http2/frames.ts';
+import { ServerOutput } from '../../../rpc/http2/server-output.ts';
+import type { Stream } from '../../../rpc/http2/stream.ts';
 import {
   call,
   headers,
@@ -147,3 +150,23 @@ test.each([0, 100, 4096, 65_536])(
     session.close();
   },
 );
+
+test('a message has left with its own write, once, and not with one before it that had none', () => {
+  const writes: (() => void)[] = [];
+  const socket = { write: (_: Buffer, done: () => void) => writes.push(done) };
+  const [ignore, onSent, over] = [vi.fn<() => void>(), vi.fn<() => void>(), vi.fn<() => void>()];
+  const owner = { onStreamEnded: ignore, onStreamAborted: ignore, onWritten: ignore, nowMs: 0 };
+  const output = new ServerOutput(socket as unknown as Socket, owner);
+  const stream = { id: 1, sendWindow: 100, unsent: [], over } as unknown as Stream;
+  output.credit(0, 1);
+  output.flush();
+  output.message(stream, Uint8Array.of(1), onSent);
+  output.end(stream, new Uint8Array());
+  output.flush();
+  writes[0]?.();
+  expect(onSent).not.toHaveBeenCalled();
+  expect(over).not.toHaveBeenCalled();
+  writes[1]?.();
+  expect(onSent).toHaveBeenCalledOnce();
+  expect(over).toHaveBeenCalledOnce();
+});
