@@ -20,6 +20,7 @@ const options = [
   '--no-typeurl',
   '--no-service',
 ];
+const writerImport = 'import { MessageWriter as $Writer } from "../message-writer.js";';
 const check = process.argv.includes('--check');
 const folder = mkdtempSync(join(tmpdir(), 'kvorum-gen-'));
 
@@ -56,11 +57,13 @@ try {
 /**
  * The runtime is CommonJS, so its names are reached through the default import. It gives 64-bit numbers
  * as objects of the package `long` wherever that happens to be installed; here they are always numbers, which
- * the codecs in rpc/ and storage/ check to be safe integers.
+ * the codecs in rpc/ and storage/ check to be safe integers. Encoders write to protos/message-writer.ts, which says why.
  */
 function adapt(code) {
   return code
     .replace('import * as $protobuf from', 'import $protobuf from')
+    .replace('\n\n// Common aliases', `\n${writerImport}\n\n// Common aliases`)
+    .replace(' $Writer = $protobuf.Writer,', '')
     .replaceAll(/\$util\.Long \? \$util\.Long\.fromBits\(0,0,(?:true|false)\) : 0/g, '0')
     .replaceAll(/reader\.([su]?int64|s?fixed64)\(\)/g, '$number(reader.$1())')
     .replace(

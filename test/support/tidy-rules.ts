@@ -15,7 +15,7 @@ type Grants = readonly string[] | typeof anything;
  * the process inward: cmd and client, node, sim, rpc, storage, raft, raft/core, base.
  */
 const arrows: Readonly<Record<string, Grants>> = {
-  'protos/gen': [],
+  'protos/gen': ['protos'],
   protos: [],
   base: [],
   'raft/core': ['base'],
@@ -347,7 +347,9 @@ function allImports(tree: Tree): readonly Import[] {
     if (folder === undefined) return [];
     return importsOf(text).map((specifier): Import => {
       if (specifier.startsWith('.')) {
-        return { file, folder, kind: 'relative', target: resolveImport(file, specifier) };
+        // Generated code is copied and not compiled, so it names what the compiler makes.
+        const source = folder === 'protos/gen' ? specifier.replace(/\.js$/, '.ts') : specifier;
+        return { file, folder, kind: 'relative', target: resolveImport(file, source) };
       }
       const [first = '', second = ''] = specifier.split('/');
       if (first.startsWith('node:')) {

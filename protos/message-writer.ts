@@ -1,0 +1,149 @@
+/**
+ * What the generated encoders write to, in the place of the writer of protobufjs, with the same bytes. That one makes an object for each
+ * tag, length and value, and calls a function of each in the end; a write passes through five encoders on its way through a cluster.
+ *
+ * The format: https://protobuf.dev/programming-guides/encoding/. Numbers of 64 bits are plain numbers, as everywhere in Kvorum.
+ */
+
+const firstBytes = 16 * 1024;
+/** A larger buffer is not kept for the next message. */
+const keptBytesMax = 2 * 1024 * 1024;
+const varintBytesMax = 10;
+/** Up to so many bytes a loop copies faster than a call. */
+const loopedBytesMax = 24;
+const half = 2 ** 32;
+const utf8 = new TextEncoder();
+
+/** Every method but `finish` gives the writer itself. Not to be used after `finish`. */
+export class MessageWriter {
+  /** The one that has finished last. One that never finishes, because its encoder throws, is just not used again. */
+  static #spare: MessageWriter | undefined;
+  #bytes = new Uint8Array(firstBytes);
+  #length = 0;
+  /** Where the contents of the messages begin that are open, the innermost last. */
+  readonly #starts: number[] = [];
+
+  static create(): MessageWriter {
+    const writer = MessageWriter.#spare ?? new MessageWriter();
+    MessageWriter.#spare = undefined;
+    return writer;
+  }
+
+  uint32(value: number): this {
+    this.#reserve(varintBytesMax);
+    this.#length = this.#varintAt(this.#length, value >>> 0);
+    return this;
+  }
+
+  /** A negative one takes ten bytes. */
+  int32(value: number): this {
+    return this.int64(value | 0);
+  }
+
+  bool(value: boolean): this {
+    return this.uint32(value ? 1 : 0);
+  }
+
+  uint64(value: number): this {
+    return this.int64(value);
+  }
+
+  int64(value: number): this {
+    return this.#halves(Math.floor(Math.trunc(value) / half), value);
+  }
+
+  /** Zigzag: the sign is the lowest bit. */
+  sint64(value: number): this {
+    const high = Math.floor(Math.trunc(value) / half);
+    const sign = high >> 31;
+    return this.#halves(((high << 1) | (value >>> 31)) ^ sign, (value << 1) ^ sign);
+  }
+
+  fixed32(value: number): this {
+    this.#reserve(4);
+    for (let shift = 0; shift < 32; shift += 8) this.#bytes[this.#length++] = value >>> shift;
+    return this;
+  }
+
+  bytes(value: Uint8Array): this {
+    const { length } = value;
+    this.uint32(length).#reserve(length);
+    if (length > loopedBytesMax) this.#bytes.set(value, this.#length);
+    else for (let at = 0; at < length; at += 1) this.#bytes[this.#length + at] = value[at] ?? 0;
+    this.#length += length;
+    return this;
+  }
+
+  string(value: string): this {
+    // One unit of UTF-16 is at most three bytes.
+    this.fork().#reserve(3 * value.length);
+    this.#length += utf8.encodeInto(value, this.#bytes.subarray(this.#length)).written;
+    return this.ldelim();
+  }
+
+  /** Begins a message within this one, behind one byte for its length. */
+  fork(): this {
+    this.#reserve(1);
+    this.#length += 1;
+    this.#starts.push(this.#length);
+    return this;
+  }
+
+  /** Ends it. It moves up if its length needs more than that byte. */
+  ldelim(): this {
+    const start = this.#starts.pop();
+    if (start === undefined) throw new Error('the end of a message that was not begun');
+    const length = this.#length - start;
+    if (length > 0x7f) {
+      const moreBytes = Math.floor((31 - Math.clz32(length)) / 7);
+      this.#reserve(moreBytes);
+      this.#bytes.copyWithin(start + moreBytes, start, this.#length);
+      this.#length += moreBytes;
+    }
+    this.#varintAt(start - 1, length);
+    return this;
+  }
+
+  /** The bytes are new and the caller's. */
+  finish(): Uint8Array {
+    const length = this.#length;
+    const message = Buffer.allocUnsafe(length);
+    if (length > loopedBytesMax) message.set(this.#bytes.subarray(0, length));
+    else for (let at = 0; at < length; at += 1) message[at] = this.#bytes[at] ?? 0;
+    this.#length = 0;
+    if (this.#bytes.length <= keptBytesMax) MessageWriter.#spare = this;
+    return message;
+  }
+
+  /** The varint of 64 bits; of each half the lower 32 count. */
+  #halves(highHalf: number, lowHalf: number): this {
+    this.#reserve(varintBytesMax);
+    let low = lowHalf >>> 0;
+    for (let high = highHalf >>> 0; high > 0; high >>>= 7) {
+      this.#bytes[this.#length++] = low | 0x80;
+      low = ((low >>> 7) | (high << 25)) >>> 0;
+    }
+    this.#length = this.#varintAt(this.#length, low);
+    return this;
+  }
+
+  /** Gives the position behind it. */
+  #varintAt(start: number, value: number): number {
+    let at = start;
+    let rest = value;
+    for (; rest > 0x7f; rest >>>= 7) this.#bytes[at++] = rest | 0x80;
+    this.#bytes[at] = rest;
+    return at + 1;
+  }
+
+  #reserve(count: number): void {
+    if (this.#length + count > this.#bytes.length) this.#grow(count);
+  }
+
+  #grow(count: number): void {
+    const needed = this.#length + count + firstBytes;
+    const bytes = new Uint8Array(Math.max(needed, 2 * this.#bytes.length));
+    bytes.set(this.#bytes.subarray(0, this.#length));
+    this.#bytes = bytes;
+  }
+}
