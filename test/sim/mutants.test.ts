@@ -26,6 +26,7 @@ const quickOnes: readonly (readonly [rule: string, foundAs: RegExp])[] = [
   ['D-4: checkpoints', /no stop|I-24|liveness/],
   ['E-12: a restarted node votes at once', /I-17/],
   ['X-2: a repeated request', /I-20/],
+  ['I-21: neither', /I-21/],
   ['M-3: one voter is changed', /I-15/],
   ['N-4: messages are handed out before', /queue/],
   ['changes: a client goes on', /changes/],

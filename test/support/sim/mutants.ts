@@ -203,10 +203,15 @@ export const simMutants: readonly SimMutant[] = [
     seedsMax: 40,
   },
   {
-    rule: 'I-21: log time follows a stamp that is earlier',
+    rule: 'I-21: neither leader nor state keeps log time from going back',
     file: 'storage/kv/applied-state',
     find: `laterOf(stampedAt, this.#applied.now)`,
     replace: `stampedAt`,
+    also: {
+      file: 'raft/core/leader',
+      find: `plausible > log.lastStamp ? plausible : log.lastStamp`,
+      replace: `plausible`,
+    },
     seedsMax: 40,
   },
   {

@@ -14,6 +14,8 @@ export type SimMutant = {
   readonly file: string;
   readonly find: string;
   readonly replace: string;
+  /** For a rule that is guarded twice, where one guard hides the lack of the other. */
+  readonly also?: Pick<SimMutant, 'file' | 'find' | 'replace'>;
   /** So many seeds from 1 on must be enough to find it; at most 4000. */
   readonly seedsMax: number;
 };
@@ -47,11 +49,14 @@ export async function loadSimMutant(
 
 /** Changes the copy of the tree in `folder`. Throws if the place is not found exactly once: then the source has moved on. */
 export function plantInto(
-  { rule, file, find, replace }: SimMutant,
+  mutant: SimMutant,
   { folder, ending }: { readonly folder: string; readonly ending: '.ts' | '.js' },
 ): void {
-  const path = join(folder, `${file}${ending}`);
-  const pieces = readFileSync(path, 'utf8').split(find);
-  if (pieces.length !== 2) throw new Error(`${rule}: ${pieces.length - 1} places in ${file}`);
-  writeFileSync(path, pieces.join(replace));
+  for (const { file, find, replace } of mutant.also ? [mutant, mutant.also] : [mutant]) {
+    const path = join(folder, `${file}${ending}`);
+    const pieces = readFileSync(path, 'utf8').split(find);
+    if (pieces.length !== 2)
+      throw new Error(`${mutant.rule}: ${pieces.length - 1} places in ${file}`);
+    writeFileSync(path, pieces.join(replace));
+  }
 }
