@@ -74,7 +74,10 @@ async function runTrial(cluster: FailoverCluster): Promise<number> {
   }
 }
 
-/** Until the node itself, asked for no more than what it has, gives the value that was the latest at the beginning. */
+/**
+ * Until the node answers a strong read, which both databases serve from its own state when that is up to date. No value could be expected
+ * of it: writes of the caller overlap, and the last one may stay unanswered.
+ */
 async function waitUntilCaughtUp(
   cluster: FailoverCluster,
   endpoint: string,
@@ -82,13 +85,12 @@ async function waitUntilCaughtUp(
 ): Promise<void> {
   const client = await waitForNode(endpoint);
   await writer.stop();
-  const latest = writer.lastValue;
   const deadline = performance.now() + caughtUpMsMax;
   try {
     while (performance.now() < deadline) {
-      const { path, message } = cluster.dialect.get(0, 'eventual');
+      const { path, message } = cluster.dialect.get(0, 'strong');
       const result = await client.unary(path, message);
-      if (result.kind === 'ok' && Buffer.from(result.message).includes(latest)) return;
+      if (result.kind === 'ok') return;
       await sleep(pollMs);
     }
   } finally {

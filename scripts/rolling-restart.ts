@@ -20,6 +20,8 @@ import { FailoverCluster } from './failover/cluster.ts';
 
 const timeoutMs = 10_000;
 const restartMsMax = 30_000;
+/** As systemd by default. To start a process stops this one for a while, and its clients are just moving to another node. */
+const restartPauseMs = 100;
 const warmUpMs = 2000;
 const calmMs = 1000;
 const valueBytes = 100;
@@ -81,6 +83,7 @@ class Load {
 /** Stops the node in order, starts it again, and settles when it serves strong reads. */
 async function restart(cluster: FailoverCluster, endpoint: string): Promise<void> {
   await cluster.stop(endpoint);
+  await sleep(restartPauseMs);
   cluster.start(endpoint);
   const client = new KvorumClient({ endpoints: [endpoint], timeoutMs: restartMsMax }, { clock });
   await client.get([encodeKey(['rolling', 0])]);

@@ -1,18 +1,18 @@
 /**
- * Load through Kvorum's client as a program makes it: so many callers, each of which waits for its answer before it asks again.
+ * Load through `openKv` as a program makes it, with exactly-once writes: so many callers, each of which waits for its answer before it asks again.
  * The client runs in this process and its time counts, unlike that of the lean generator, which is close to nothing.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
+import { OutcomeUnknownError, type Kv } from '../../client/index.ts';
 import {
-  encodeBenchKey,
   measure,
   Tally,
   type LoadResult,
   type LoadShape,
   type MeasuredTime,
 } from '../../cmd/bench/index.ts';
-import { KvorumCallError, type KvorumClient } from '../../rpc/index.ts';
+import { KvorumCallError } from '../../rpc/index.ts';
 
 export type ClientLoad = MeasuredTime & {
   readonly workload: 'put' | 'get';
@@ -22,15 +22,15 @@ export type ClientLoad = MeasuredTime & {
 
 export async function runClientLoad(
   load: ClientLoad,
-  { client, clock, random }: { client: KvorumClient; clock: Clock; random: Random },
+  { kv, clock, random }: { kv: Kv; clock: Clock; random: Random },
 ): Promise<LoadResult> {
   const { shape, workload } = load;
-  const value = { encoding: 'bytes', bytes: new Uint8Array(shape.valueBytes).fill(0xa5) } as const;
+  const value = new Uint8Array(shape.valueBytes).fill(0xa5);
   const tally = new Tally(clock);
   const call = async (): Promise<void> => {
-    const key = encodeBenchKey(Math.floor(random.next() * shape.keys));
-    if (workload === 'get') await client.get([key]);
-    else await client.atomic({ checks: [], mutations: [{ kind: 'set', key, value }] });
+    const key = ['bench', Math.floor(random.next() * shape.keys)];
+    if (workload === 'get') await kv.get(key);
+    else await kv.set(key, value);
   };
   const end = new AbortController();
   const callInTurn = async (): Promise<void> => {
@@ -40,7 +40,8 @@ export async function runClientLoad(
         await call();
         tally.succeed(sentMs);
       } catch (error) {
-        if (!(error instanceof KvorumCallError)) throw error;
+        if (!(error instanceof KvorumCallError || error instanceof OutcomeUnknownError))
+          throw error;
         tally.fail(error.code);
       }
     }

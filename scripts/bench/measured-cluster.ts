@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
+import { openKv } from '../../client/index.ts';
 import {
   runLoad,
   startFill,
@@ -14,7 +15,6 @@ import {
   type MeasuredTime,
 } from '../../cmd/bench/index.ts';
 import { LoadClient } from '../../rpc/http2/index.ts';
-import { KvorumClient } from '../../rpc/index.ts';
 import { FailoverCluster, type ClusterName } from '../failover/cluster.ts';
 import { runClientLoad } from './client-load.ts';
 import type { Case, Run, Subject } from './comparison.ts';
@@ -140,15 +140,15 @@ export class MeasuredCluster {
   async #loadThroughClient(load: Load): Promise<LoadResult> {
     const { clock, random, keys } = this.#deps;
     const { endpoints } = this.#cluster;
-    const client = new KvorumClient({ endpoints, timeoutMs: 10_000 }, { clock });
+    const kv = await openKv({ endpoints });
     try {
       const workload = oneKeyWorkload(load);
       return await runClientLoad(
         { ...load, workload, shape: { keys, valueBytes } },
-        { client, clock, random },
+        { kv, clock, random },
       );
     } finally {
-      client.close();
+      kv.close();
     }
   }
 

@@ -12,7 +12,6 @@ import { LoadClient } from '../../rpc/http2/index.ts';
 
 const patienceMs = 25;
 const retryPauseMs = 5;
-/** One key, so that a node can be asked whether it has the latest value. */
 const key = 0;
 
 export class Writer {
@@ -24,8 +23,6 @@ export class Writer {
   #writes = 0;
   /** Decides through which node it goes: the same one as long as all goes well. */
   #failures = 0;
-  /** Attempts are acknowledged in any order; this one was sent last among those that are. */
-  #lastAcknowledged: { readonly sentAt: number; readonly value: Buffer } | undefined;
   #waiting: { readonly since: number; readonly resolve: (at: number) => void } | undefined;
 
   static async start(
@@ -57,11 +54,6 @@ export class Writer {
     });
   }
 
-  /** The value of the latest acknowledged write. */
-  get lastValue(): Buffer {
-    return this.#lastAcknowledged?.value ?? Buffer.alloc(0);
-  }
-
   /** Ends the loop; what is in flight stays undecided. */
   async stop(): Promise<void> {
     this.#isStopped = true;
@@ -75,7 +67,7 @@ export class Writer {
       if (client === undefined) return;
       this.#writes += 1;
       const value = Buffer.alloc(this.#valueBytes, `${this.#writes}.`);
-      const attempt = this.#try(client, this.#dialect.put(key, value), value);
+      const attempt = this.#try(client, this.#dialect.put(key, value));
       const isDone = await Promise.race([attempt, sleep(patienceMs, 'late' as const)]);
       if (isDone === true) continue;
       this.#failures += 1;
@@ -83,12 +75,11 @@ export class Writer {
     }
   }
 
-  async #try(client: LoadClient, operation: Operation, value: Buffer): Promise<boolean> {
+  async #try(client: LoadClient, operation: Operation): Promise<boolean> {
     const sentAt = performance.now();
     const result = await client.unary(operation.path, operation.message);
     const isDone = result.kind === 'ok' && operation.accepts(result.message);
     if (!isDone) return false;
-    if (sentAt > (this.#lastAcknowledged?.sentAt ?? 0)) this.#lastAcknowledged = { sentAt, value };
     if (this.#waiting !== undefined && sentAt >= this.#waiting.since) {
       this.#waiting.resolve(performance.now());
       this.#waiting = undefined;
