@@ -27,6 +27,12 @@ export type SnapshotClientDeps = {
 const chunksAheadMax = 4;
 /** A quarter of a gigabyte takes 16 s; the disk and the loop have time for others in between. */
 const bytesPerSecondMax = 16 * 1024 * 1024;
+/**
+ * Reading takes at most this share of the time, so a node that is slow or busy sends less. Not less than the least, though: the log is
+ * kept for the receiver meanwhile, and only up to a bound.
+ */
+const readingShareMax = 1 / 6;
+const bytesPerSecondMin = 7 * 1024 * 1024;
 /** A receiver that says nothing for this long is given up. Verifying and installing a large state takes a while. */
 const silenceMsMax = 60_000;
 
@@ -143,6 +149,7 @@ export class SnapshotTransfer {
     let dueAt: number = clock.monotonic();
     try {
       while (!this.#isOver && this.#next < (this.#wanted ?? 0) + chunksAheadMax) {
+        const readAt = clock.monotonic();
         const chunk = await source.read(this.#next);
         // oxlint-disable-next-line typescript/no-unnecessary-condition -- it may have ended during the read.
         if (this.#isOver) return;
@@ -154,7 +161,7 @@ export class SnapshotTransfer {
         }
         this.#write({ kind: 'chunk', chunk });
         this.#next += 1;
-        dueAt += (chunk.bytes.length / bytesPerSecondMax) * 1000;
+        dueAt += paceMs(chunk.bytes.length, clock.monotonic() - readAt);
         await this.#pauseUntil(dueAt);
       }
     } catch (error) {
@@ -198,4 +205,11 @@ export class SnapshotTransfer {
     this.#stream?.close();
     this.#settle?.(outcome);
   }
+}
+
+/** From the beginning of a chunk that took `readMs` to read, to that of the next. */
+export function paceMs(bytes: number, readMs: number): number {
+  const fastestMs = (bytes / bytesPerSecondMax) * 1000;
+  const slowestMs = (bytes / bytesPerSecondMin) * 1000;
+  return Math.min(Math.max(readMs / readingShareMax, fastestMs), slowestMs);
 }

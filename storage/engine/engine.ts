@@ -48,6 +48,8 @@ export interface Engine {
    * Yields to the event loop while it builds a long batch.
    */
   write(writes: Iterable<EngineWrite>): Promise<void>;
+  /** Ends the table that is being filled, so that later writes go into another. Changes no contents. Not during a write. */
+  endTable?(): Promise<void>;
   /** LevelDB's tables as of now, for the scrub. Absent: there are none. */
   tables?(): readonly EngineFile[];
   close(): Promise<void>;

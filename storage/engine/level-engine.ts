@@ -111,6 +111,15 @@ export class LevelEngine implements Engine {
     }
   }
 
+  async endTable(): Promise<void> {
+    invariant(
+      this.#state === 'open',
+      () => `the end of a table in an engine that is ${this.#state}`,
+    );
+    // Each compaction on demand begins with that, and no key is in this range. If it fails, so does the next write.
+    await this.#level.compactRange('\u0100', '\u0100');
+  }
+
   tables(): readonly EngineFile[] {
     // A line for each: ` 17:8388608['first key' @ 12 : 1 .. 'last key' @ 9 : 1]`, where no key can break the line. The directory
     // would also show those that are being written.

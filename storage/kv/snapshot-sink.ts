@@ -1,8 +1,10 @@
 /**
- * A snapshot as it is received: chunk after chunk goes into a staged engine, each as one synced batch together with the
- * note that says so. So what is staged is always a whole number of chunks, also after a crash, and receiving goes
- * on behind them (S-5). Nothing of it is believed before `finish` has read it all back and compared it with
- * what the last chunk says (S-6).
+ * A snapshot as it is received: chunk after chunk goes into a staged engine, each as one synced batch, and a note says how far that has
+ * come. The note is never ahead of the records, so after a crash receiving goes on behind it (S-5); a chunk that comes again writes the
+ * same again. Nothing of it is believed before `finish` has read it all back and compared it with what the last chunk says (S-6).
+ *
+ * Records come in the order of their keys, so LevelDB's tables do not overlap and are written once. A note among them would make each
+ * table reach up to its key, and all would be compacted level by level. So large chunks are noted now and then, in a table apart.
  */
 import type { SnapshotChunk, SnapshotMeta, SnapshotSink } from '../../raft/index.ts';
 import { encodeMembership } from '../../raft/index.ts';
@@ -30,6 +32,10 @@ import type { SnapshotNote } from './snapshot-note.ts';
 
 /** A chunk that is longer is refused: the largest record and the usual chunk, several times over. */
 const chunkBytesMax = 4 * 1024 * 1024;
+/** A chunk of this size is large: all chunks of records are, but the last. */
+const largeChunkBytes = 256 * 1024;
+/** Of large chunks one in so many is noted: after a crash up to 16 MiB come again. */
+const chunksPerNote = 32;
 /** Records that are verified in one turn. */
 const verifyCount = 1000;
 
@@ -40,7 +46,7 @@ type SinkDeps = {
 };
 
 /** What a chunk changes. */
-type Step = { readonly note: SnapshotNote; readonly writes: () => Iterable<EngineWrite> };
+type Step = { readonly note: SnapshotNote; readonly records: readonly SnapshotRecord[] };
 
 export class StagedSnapshotSink implements SnapshotSink {
   readonly meta: SnapshotMeta;
@@ -90,7 +96,9 @@ export class StagedSnapshotSink implements SnapshotSink {
       this.#demandOpen();
       const step = this.#check(chunk);
       try {
-        await this.#staged.engine.write(step.writes());
+        if (chunk.bytes.length >= largeChunkBytes && step.records.length > 0)
+          await this.#writeLarge(chunk.number, step);
+        else await this.#staged.engine.write([...putRecords(step.records), putNote(step.note)]);
       } catch (error) {
         this.#state = 'failed';
         throw error;
@@ -158,6 +166,17 @@ export class StagedSnapshotSink implements SnapshotSink {
     await running;
   }
 
+  async #writeLarge(number: number, { note, records }: Step): Promise<void> {
+    const { engine } = this.#staged;
+    const place = number % chunksPerNote;
+    // Behind a note, which may be that of the header.
+    if (place === 1) await engine.endTable?.();
+    await engine.write(putRecords(records));
+    if (place !== 0) return;
+    await engine.endTable?.();
+    await engine.write([putNote(note)]);
+  }
+
   #demandOpen(): void {
     if (this.#state === 'open') return;
     throw new SnapshotRejectedError(`the snapshot ${this.meta.id} is ${this.#state}`);
@@ -182,7 +201,7 @@ export class StagedSnapshotSink implements SnapshotSink {
       throw new SnapshotRejectedError('the header of the snapshot is not what was announced');
     }
     const note = { header, next: 1, lastKey: '', totals: noTotals, stage: 'receiving' } as const;
-    return { note, writes: () => [putNote(note)] };
+    return { note, records: [] };
   }
 
   /** Verifies what was received, unless that was done before a crash, and makes it the contents of a state machine. */
@@ -218,7 +237,7 @@ function goOn(before: SnapshotNote, chunk: SnapshotChunk): Step {
   const next = before.next + 1;
   if (piece.kind === 'end') {
     const note = { ...before, next, totals: piece.totals, stage: 'received' } as const;
-    return { note, writes: () => [putNote(note)] };
+    return { note, records: [] };
   }
   const { records } = piece;
   const note = {
@@ -227,12 +246,11 @@ function goOn(before: SnapshotNote, chunk: SnapshotChunk): Step {
     lastKey: lastKeyInOrder(before.lastKey, records),
     totals: addToTotals(before.totals, { count: records.length, bytes: chunk.bytes }),
   };
-  return { note, writes: () => writesOf(records, note) };
+  return { note, records };
 }
 
-function* writesOf(records: readonly SnapshotRecord[], note: SnapshotNote): Generator<EngineWrite> {
-  for (const [key, value] of records) yield { kind: 'put', key, value };
-  yield putNote(note);
+function putRecords(records: readonly SnapshotRecord[]): readonly EngineWrite[] {
+  return records.map(([key, value]) => ({ kind: 'put', key, value }));
 }
 
 /** The key of the last record. Throws if they are not in order, or not such as a snapshot has. */

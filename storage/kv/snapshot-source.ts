@@ -147,9 +147,9 @@ export class ViewSnapshotSource implements SnapshotSource {
         countMax: Number.MAX_SAFE_INTEGER,
         bytesMax: this.#chunkBytes,
       });
-      const records = entries.flatMap(({ key, record }) =>
-        isReplicatedKey(key) ? [[key, record] as const] : [],
-      );
+      const records = entries
+        .filter(({ key }) => isReplicatedKey(key))
+        .map(({ key, record }) => [key, record] as const);
       const after = entries.at(-1)?.key;
       if (records.length > 0 || after === undefined) return { records, after };
     }

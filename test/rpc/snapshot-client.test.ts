@@ -3,7 +3,7 @@ import { asTerm } from '../../base/brand.ts';
 import type { SnapshotAnswer, SnapshotOutcome } from '../../raft/index.ts';
 import type { StreamHandlers } from '../../rpc/peer-channel.ts';
 import type { PeerServer } from '../../rpc/peer-server.ts';
-import { SnapshotClient, SnapshotTransfer } from '../../rpc/snapshot-client.ts';
+import { paceMs, SnapshotClient, SnapshotTransfer } from '../../rpc/snapshot-client.ts';
 import { decodeSnapshotRequest, encodeSnapshotResponse } from '../../rpc/snapshot-codec.ts';
 import type { SnapshotResponse } from '../../rpc/snapshot-codec.ts';
 import { ManualClock } from '../support/manual-clock.ts';
@@ -192,4 +192,9 @@ describe('over a real connection', () => {
     const outcome = await client.send({ peer: nodeId(9), term }, sourceOf([]), signal);
     expect(outcome).toEqual({ kind: 'failed', reason: `${nodeId(9)} is not a member` });
   });
+});
+
+it('sends more slowly the longer reading takes, between 16 and 7 MiB a second (rule S-4)', () => {
+  const paces = [0, 15, 5000].map((readMs) => Math.round(paceMs(1024 * 1024, readMs)));
+  expect(paces).toEqual([63, 90, 143]);
 });

@@ -103,3 +103,18 @@ function* manyWrites(count: number): Generator<EngineWrite> {
     yield { kind: 'put', key, value: key };
   }
 }
+
+test('a table that is ended is a file of its own, and those before stay as they are', async () => {
+  const home = makeHome();
+  const engine = await home.open();
+  await engine.write([{ kind: 'put', key: 'z', value: '1' }]);
+  await engine.endTable();
+  const [first] = engine.tables();
+  await engine.write([{ kind: 'put', key: 'a', value: '2' }]);
+  await engine.endTable();
+  expect(engine.tables()).toHaveLength(2);
+  expect(engine.tables()).toContainEqual(first);
+  expect([engine.get('z'), engine.get('a')]).toEqual(['1', '2']);
+  await engine.close();
+  home.dispose();
+});

@@ -14,6 +14,7 @@ import {
 } from '../../../storage/kv/snapshot-format.ts';
 import { immediateClock } from '../../support/immediate-clock.ts';
 import { openMachine } from '../../support/kv-fixture.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 import { SimDisk } from '../../../sim/disk/sim-disk.ts';
 import {
   STATE_DIRECTORY,
@@ -62,7 +63,6 @@ async function makeManyChunks(): Promise<readonly SnapshotChunk[]> {
   );
 }
 
-import { ManualClock } from '../../support/manual-clock.ts';
 describe('a snapshot that was received', () => {
   test('becomes the state, and the next entry is applied to it', async () => {
     const { machine: sender, chunks } = await makeSender();
@@ -454,3 +454,34 @@ test('what was given up is removed, and giving up twice does no harm', async () 
   await expect(sink.finish()).rejects.toThrow(SnapshotRejectedError);
   await receiver.close();
 });
+
+test.each([
+  [5, 1],
+  [32, 1],
+  [33, 33],
+  [35, 33],
+])(
+  'with %i chunks staged, all large, a new start goes on at %i and gets the whole (rule S-5)',
+  async (count, next) => {
+    const { machine: sender, chunks: own } = await makeSender();
+    const pieces = Array.from({ length: 35 }, (_, at) =>
+      encodeRecords([[`d\0\0\0\0k${100 + at}`, '3'.repeat(256 * 1024)]]),
+    );
+    const totals = pieces.reduce((sum, bytes) => addToTotals(sum, { count: 1, bytes }), noTotals);
+    const rest = [...pieces, encodeEnd(totals)].map((bytes, at) => sealChunk(ID, at + 1, bytes));
+    const chunks = [...own.slice(0, 1), ...rest];
+    const disk = new SimDisk(1);
+    const before = await openReceiver(disk);
+    const first = await before.receiveSnapshot(metaOf(sender));
+    for (const chunk of chunks.slice(0, count)) await first.write(chunk);
+    expect(first.next).toBe(count);
+    await before.close();
+    const receiver = await openReceiver(disk);
+    const sink = await receiver.receiveSnapshot(metaOf(sender));
+    expect(sink.next).toBe(next);
+    for (const chunk of chunks.slice(next)) await sink.write(chunk);
+    await sink.finish();
+    await sink.install();
+    expect(receiver.lastApplied).toBe(LAST);
+  },
+);
