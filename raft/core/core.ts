@@ -46,6 +46,12 @@ import type { CoreStatus } from './status.ts';
 import type { EntryId, HardState } from './types.ts';
 import { grantsPreVote, grantsVote } from './vote.ts';
 
+/**
+ * Of entries that are applied, and that no peer waits for here, so much stays in memory. Little, so that they die young: those that
+ * outlive two scavenges are copied twice, and pile up until the next full collection.
+ */
+const spareBytesMax = 128 * 1024;
+
 /** Terms above this are nonsense: no cluster gets there, and they would exhaust the numbers. */
 const termMax = 2 ** 48;
 
@@ -296,6 +302,8 @@ export class RaftCore {
     apply.onApplied(index);
     freshness.onApplied(index);
     persistence.log.evict({ upTo: index, bytesMax: config.windowBytesMax });
+    const upTo = this.#role.kind === 'leader' ? this.#role.matchedByAll(index) : index;
+    persistence.log.evict({ upTo, bytesMax: spareBytesMax });
   }
 
   /** The hash of this node's state as of an index at which nodes compare (H-2). */

@@ -95,6 +95,16 @@ export class Leader {
     return this.#peers.all;
   }
 
+  /** The last entry up to `index` that no peer lacks, but for those that are served from the disk in any case. */
+  matchedByAll(index: LogIndex): LogIndex {
+    const { windowStart } = this.#shared.persistence.log;
+    let matched = index;
+    for (const { matchIndex } of this.#peers.all.values()) {
+      if (matchIndex < matched && matchIndex + 1 >= windowStart) matched = matchIndex;
+    }
+    return matched;
+  }
+
   /** Appends commands that have passed every limit; the index of the first. */
   append(proposals: readonly Proposal[], stampedAt: WallMs, now: MonotonicMs): LogIndex {
     this.#now = now;

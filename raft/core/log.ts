@@ -75,6 +75,11 @@ export class RaftLog {
     return asLogIndex(this.#durableIndex);
   }
 
+  /** Entries from this index on are in memory. */
+  get windowStart(): number {
+    return this.#windowStart;
+  }
+
   /** The stamp of the last entry, which the next one must not fall below (N-2). */
   get lastStamp(): WallMs {
     return this.#lastStamp;
