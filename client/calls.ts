@@ -4,6 +4,7 @@
  */
 import { setMaxListeners } from 'node:events';
 import type { Clock } from '../base/clock.ts';
+import { InFlight } from '../base/in-flight.ts';
 import type { ProcessHold } from '../base/system.ts';
 import { backoffMsMax, firstBackoffMs, KvorumCallError } from '../rpc/client/index.ts';
 import type {
@@ -53,7 +54,8 @@ export class Calls {
   /** Aborted when the database is closed. */
   readonly #closing = new AbortController();
   /** Ends the calls that are under way, of which there are as many as the program makes. */
-  readonly #pending = new Set<(reason: Error) => void>();
+  readonly #pending = new InFlight<(reason: Error) => void>();
+  #callCount = 0;
   /** Those that have something to tell the cluster when the database is closed. */
   readonly #leaving = new Set<Promise<void>>();
   #closed: Promise<void> | undefined;
@@ -89,8 +91,8 @@ export class Calls {
   }
 
   /** As `work`, for which somebody waits: the process goes on until it has settled. */
-  async awaited<T>(work: Promise<T>): Promise<T> {
-    return await (this.#hold?.until(work) ?? work);
+  awaited<T>(work: Promise<T>): Promise<T> {
+    return this.#hold?.until(work) ?? work;
   }
 
   /** As `work`, which ends by itself when the database is closed; the end waits for that, within bounds. */
@@ -114,7 +116,7 @@ export class Calls {
 
   async #close(): Promise<void> {
     this.#closing.abort();
-    for (const reject of this.#pending) reject(new BadResource());
+    for (const reject of this.#pending.values()) reject(new BadResource());
     const closed = this.#writer.close().then(() => this.transport.close());
     const last = Promise.all([closed, this.#whenAllLeft()]).then(() => undefined);
     await (this.#closeNode?.(last) ?? last);
@@ -153,7 +155,7 @@ export class Calls {
     const timeoutMs = Math.max(0, deadline - this.clock.monotonic());
     const left = { ...demand, timeoutMs };
     try {
-      return await this.#run(async () => await this.transport.get(keys, left), demand.signal);
+      return await this.#run(() => this.transport.get(keys, left), demand.signal);
     } catch (error) {
       const isTooLarge = error instanceof KvorumCallError && error.code === 'ANSWER_TOO_LARGE';
       if (!isTooLarge || keys.length < 2) throw error;
@@ -206,15 +208,9 @@ export class Calls {
       progress.isSent = true;
     };
     try {
-      return await this.#run(
-        async () =>
-          await this.#writer.commit(
-            write,
-            { ...options, timeoutMs, isPatient: options.timeoutMs === undefined },
-            onSent,
-          ),
-        signal,
-      );
+      const isPatient = options.timeoutMs === undefined;
+      const how = { timeoutMs, isPatient, ...(signal !== undefined && { signal }) };
+      return await this.#run(() => this.#writer.commit(write, how, onSent), signal);
     } catch (error) {
       if (error instanceof KvorumCallError) {
         if (error.code === 'MUTATION_REJECTED')
@@ -227,8 +223,8 @@ export class Calls {
     }
   }
 
-  /** Rejects as soon as the caller or `close` ends it, with the reason, whatever the network does. */
-  async #run<T>(work: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  /** Rejects as soon as the caller or `close` ends it, with the reason, whatever the network does. Throws if it is ended already. */
+  #run<T>(work: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
     this.checkOpen();
     signal?.throwIfAborted();
     const outcome = new Promise<T>((resolve, reject) => {
@@ -236,14 +232,17 @@ export class Calls {
       // One signal may end any number of calls.
       if (signal !== undefined) setMaxListeners(0, signal);
       signal?.addEventListener('abort', onAbort);
-      this.#pending.add(reject);
+      const id = this.#callCount++;
+      this.#pending.set(id, reject);
       const release = (): void => {
         signal?.removeEventListener('abort', onAbort);
-        this.#pending.delete(reject);
+        this.#pending.delete(id);
       };
-      work().finally(release).then(resolve, reject);
+      const working = work();
+      working.then(release, release);
+      working.then(resolve, reject);
     });
-    return await this.awaited(outcome);
+    return this.awaited(outcome);
   }
 
   /** @throws TypeError if it is no time. */

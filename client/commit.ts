@@ -113,7 +113,7 @@ function encodeMutation(mutation: PlannedMutation, { parts, isVersionstamped }: 
   if (mutation.type === 'delete') return { kind: 'delete', key };
   const { bytes, encoding } = mutation.value;
   // The caller may write into its own bytes while they are on their way.
-  const value: Value = { bytes: new Uint8Array(bytes), encoding };
+  const value: Value = { bytes: Buffer.from(bytes), encoding };
   if (mutation.type === 'sum') {
     return { kind: 'sum', key, value, min: noBytes, max: noBytes, clamp: false };
   }

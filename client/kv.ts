@@ -279,8 +279,11 @@ export class Kv {
   ): Promise<KvCommitResult | KvCommitError> {
     if (this.#calls.closing.aborted) throw new BadResource();
     const { returnValues = false } = options;
-    const write = { ...encodeCommit(plan), returnsValues: returnValues };
-    const outcome = await this.#calls.commit(write, options);
+    const write = encodeCommit(plan);
+    const outcome = await this.#calls.commit(
+      returnValues ? { returnsValues: true, ...write } : write,
+      options,
+    );
     if (outcome.kind === 'committed') {
       const versionstamp = versionstampText(outcome.versionstamp);
       if (!returnValues) return { ok: true, versionstamp };

@@ -16,6 +16,7 @@ const valueBytesMax = 65_536;
 /** Position and greatest number of the version of V8's format in which nothing is read wrongly. */
 const versionAt = 1;
 const knownVersionMax = 16;
+const ownVersion = readOwnVersion();
 
 /**
  * What is stored for `value`. Bytes are shared with it until they are sent.
@@ -110,7 +111,7 @@ export function deserializeValue({ bytes, encoding }: Value): unknown {
 export function deserializeV8(stored: Uint8Array): unknown {
   const bytes = Buffer.from(stored);
   const version = bytes[versionAt] ?? 0;
-  if (version > ownVersion() && version <= knownVersionMax) bytes[versionAt] = ownVersion();
+  if (version > ownVersion && version <= knownVersionMax) bytes[versionAt] = ownVersion;
   try {
     const deserializer = new Deserializer(bytes);
     deserializer.readHeader();
@@ -124,7 +125,7 @@ export function deserializeV8(stored: Uint8Array): unknown {
   }
 }
 
-function ownVersion(): number {
+function readOwnVersion(): number {
   const serializer = new Serializer();
   serializer.writeHeader();
   return serializer.releaseBuffer()[versionAt] ?? 0;

@@ -1,6 +1,6 @@
 /**
- * Commits that are executed at most once: each goes through a session, which numbers it. A session holds 64 commits at a time, so
- * there are as many sessions as it takes, and one that was idle for long is left to expire.
+ * Commits that are executed at most once: each goes through a session, which numbers it. A session holds up to 64 commits at a time, and
+ * is cheapest with few; so a busy program has many sessions, and one that was idle for long is left to expire.
  */
 import type { Clock, Timer } from '../base/clock.ts';
 import { KvorumCallError } from '../rpc/client/index.ts';
@@ -19,6 +19,11 @@ const sessionTtlMs = 120_000;
 const idleMsMax = sessionTtlMs / 2;
 /** Together they hold 4096 commits at a time. Further ones wait. */
 const sessionsMax = 64;
+/**
+ * A session with so many commits at a time is crowded. With each commit every node writes and hashes all answers that its session keeps: at
+ * 64 that costs more than all the rest of the commit.
+ */
+const crowdedFrom = 4;
 /** Commits that wait for a place in a session, with some 7 KiB each besides what they write. Further ones fail as OVERLOADED. */
 const waitingMax = 65_536;
 const closeTimeoutMs = 1000;
@@ -113,8 +118,8 @@ export class Writer {
     );
   }
 
-  /** Calls `send` when there is a place, and those who came before have theirs. */
-  async #inTurn(
+  /** Calls `send` when there is a place, and those who came before have theirs. Throws if it cannot wait. */
+  #inTurn(
     send: (place: OpenSession) => Promise<AtomicOutcome>,
     deadline: () => number,
     signal: AbortSignal | undefined,
@@ -122,7 +127,10 @@ export class Writer {
     signal?.throwIfAborted();
     if (this.#isClosed) throw new BadResource();
     const free = this.#line.size === 0 ? this.#findPlace() : undefined;
-    if (free !== undefined) return await send(free);
+    if (free !== undefined) {
+      if (free.session.outstanding >= crowdedFrom && this.#mayOpen) void this.#openSpare();
+      return send(free);
+    }
     if (this.#line.size >= waitingMax) throw tooMany();
     if (this.#line.size === 0) {
       // A program that begins very many in one turn may take longer for that than it gives one of them.
@@ -130,7 +138,7 @@ export class Writer {
         this.#movedAt = this.#clock.monotonic();
       });
     }
-    return await new Promise<AtomicOutcome>((resolve, reject) => {
+    return new Promise<AtomicOutcome>((resolve, reject) => {
       const leave = (): void => {
         timer.cancel();
         this.#line.delete(waiting);
@@ -165,20 +173,36 @@ export class Writer {
     for (const waiting of this.#line) {
       const place = this.#findPlace();
       if (place === undefined) {
-        if (this.#sessions.size < sessionsMax && !this.#isOpening) void this.#open();
+        if (this.#mayOpen) void this.#open();
         return;
       }
       waiting.take(place);
     }
   }
 
+  get #mayOpen(): boolean {
+    return this.#sessions.size < sessionsMax && !this.#isOpening;
+  }
+
+  /** The first that is not crowded, so that later ones fall idle when there is less to do; else the least crowded. */
   #findPlace(): OpenSession | undefined {
     const idleSince = this.#clock.monotonic() - idleMsMax;
+    let best: OpenSession | undefined;
     for (const place of this.#sessions) {
-      if (place.usedAt < idleSince && place.session.isIdle) this.#sessions.delete(place);
-      else if (place.session.hasRoom) return place;
+      const { outstanding } = place.session;
+      if (outstanding === 0 && place.usedAt < idleSince) this.#sessions.delete(place);
+      else if (outstanding < crowdedFrom) return place;
+      else if (best === undefined || outstanding < best.session.outstanding) best = place;
     }
-    return undefined;
+    return best?.session.hasRoom === true ? best : undefined;
+  }
+
+  /** One for which nobody waits: if there is none, commits go on in those that there are. */
+  async #openSpare(): Promise<void> {
+    this.#isOpening = true;
+    if (!(await this.#tryOpen(openMsMax))) await this.#pause();
+    this.#isOpening = false;
+    this.#serve();
   }
 
   /** One session for all that wait, by whose deadlines it goes on. */
@@ -195,8 +219,7 @@ export class Writer {
     if (isOpen) this.#serve();
   }
 
-  async #tryOpen(): Promise<boolean> {
-    const timeoutMs = Math.min(this.#waitingMs(), openMsMax);
+  async #tryOpen(timeoutMs = Math.min(this.#waitingMs(), openMsMax)): Promise<boolean> {
     try {
       const session = await this.#client.openSession(sessionTtlMs, { timeoutMs });
       this.#sessions.add({ session, usedAt: this.#clock.monotonic() });

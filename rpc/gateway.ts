@@ -161,11 +161,11 @@ export class RequestGateway implements Gateway {
     this.#seenIndex = this.state.appliedIndex;
   }
 
-  async write(
+  write(
     command: ClientCommand,
     { deadline, holdMs = electionHoldMs }: RequestTimes,
   ): Promise<CommandResult> {
-    return await new Promise((resolve, reject) => {
+    return new Promise((resolve, reject) => {
       if (this.#stopping) {
         reject(new StoppingError());
         return;

@@ -76,6 +76,11 @@ export const atomicShape: MessageShape = {
 };
 /** A check or mutation, its own fields and those of its value, and some that later versions may add. */
 const atomicFieldsMax = (limits.checksMax + limits.mutationsMax) * 16 + settledMax;
+const atomicFields = {
+  fieldsMax: atomicFieldsMax,
+  shape: atomicShape,
+  message: `Too many checks, mutations or fields of them included in atomic write: ${limits.checksMax} checks and ${limits.mutationsMax} mutations are allowed.`,
+};
 
 export type GetCall = { readonly keys: readonly Uint8Array[]; readonly demand: ReadDemand };
 
@@ -118,10 +123,9 @@ export function encodeReadAt({ appliedIndex, stalenessMs }: ReadAt): {
   readonly stalenessMs?: number;
 } {
   const wholeMs = stalenessMs === undefined ? Number.POSITIVE_INFINITY : Math.ceil(stalenessMs);
-  return {
-    ...(appliedIndex > 0 && { readVersionstamp: versionstampAt(appliedIndex) }),
-    ...(wholeMs < 2 ** 32 && { stalenessMs: wholeMs }),
-  };
+  if (appliedIndex === 0) return wholeMs < 2 ** 32 ? { stalenessMs: wholeMs } : {};
+  const readVersionstamp = versionstampAt(appliedIndex);
+  return wholeMs < 2 ** 32 ? { readVersionstamp, stalenessMs: wholeMs } : { readVersionstamp };
 }
 
 /** Undefined: there is none. */
@@ -143,11 +147,7 @@ export function decodeAtomicRequest(
   bytes: Uint8Array,
   { database, now }: { readonly database: number; readonly now: WallMs },
 ): AtomicCommand {
-  countFields(bytes, {
-    fieldsMax: atomicFieldsMax,
-    shape: atomicShape,
-    message: `Too many checks, mutations or fields of them included in atomic write: ${limits.checksMax} checks and ${limits.mutationsMax} mutations are allowed.`,
-  });
+  countFields(bytes, atomicFields);
   const message = decodeMessage(bytes, (source) => AtomicRequest.decode(source));
   const { checks: wireChecks, mutations: wireMutations } = message;
   limitCount('checks', wireChecks.length, limits.checksMax);

@@ -82,10 +82,11 @@ export function decodeRange(
   if (start !== undefined) requireKeySize(start, limits.boundaryBytesMax);
   if (end !== undefined) requireKeySize(end, limits.boundaryBytesMax);
   const range = resolveSelector({
+    reverse: from.reverse,
+    cursor: from.cursor,
     ...(prefix !== undefined && { prefix }),
     ...(start !== undefined && { start }),
     ...(end !== undefined && { end }),
-    ...from,
   });
   if (range.kind === 'invalid') throw new InvalidRequestError(range.message);
   return range;

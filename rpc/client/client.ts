@@ -50,6 +50,10 @@ import { watchKeys } from './watch.ts';
 /** How long one attempt of a call may take that can be sent again in any case. */
 const repeatableAttemptMs = 2000;
 
+const atomicPath = '/kvorum.kv.v1.KV/Atomic';
+const openSessionPath = '/kvorum.kv.v1.KV/OpenSession';
+const closeSessionPath = '/kvorum.kv.v1.KV/CloseSession';
+
 export type KvorumClientOptions = {
   /** Of gRPC listeners, host:port or https://host:port; at least one. Tried in this order, starting with the one that worked last. */
   readonly endpoints: readonly string[];
@@ -246,7 +250,7 @@ export class KvorumClient {
     const answer = await this.#try(
       options,
       { mayRetry: mayRetryWrite, isLed: true },
-      (channel, timing) => channel.unary('/kvorum.kv.v1.KV/Atomic', request, timing),
+      (channel, timing) => channel.unary(atomicPath, request, timing),
     );
     return decodeAtomicResponse(answer);
   }
@@ -261,14 +265,14 @@ export class KvorumClient {
       {
         open: async (ttl, how) => {
           const request = encodeOpenSessionRequest(ttl);
-          return decodeOpenSessionResponse(await this.#callAgain('OpenSession', request, how));
+          return decodeOpenSessionResponse(await this.#callAgain(openSessionPath, request, how));
         },
         close: async (session, how) => {
-          await this.#callAgain('CloseSession', encodeCloseSessionRequest(session), how);
+          await this.#callAgain(closeSessionPath, encodeCloseSessionRequest(session), how);
         },
         atomic: async (write, session, how) =>
           decodeAtomicResponse(
-            await this.#callAgain('Atomic', this.#encodeWrite(write, session), how),
+            await this.#callAgain(atomicPath, this.#encodeWrite(write, session), how),
           ),
       },
       options,
@@ -276,24 +280,21 @@ export class KvorumClient {
   }
 
   /** A call that may be sent again although its fate is unknown, because executing it twice does no harm. */
-  async #callAgain(method: string, request: Uint8Array, options: CallOptions): Promise<Uint8Array> {
+  async #callAgain(path: string, request: Uint8Array, options: CallOptions): Promise<Uint8Array> {
     const attempts = new SessionAttempts();
     try {
       return await this.#try(
         options,
         { mayRetry: (error) => attempts.mayRetry(error), isLed: true },
-        async (channel, timing) => {
+        (channel, timing) => {
           // A node that was paused, or lost its leader, must not take all the time that there is.
           const deadline = Math.min(timing.deadline, this.#clock.wall() + repeatableAttemptMs);
-          return await channel.unary(`/kvorum.kv.v1.KV/${method}`, request, {
-            ...timing,
-            deadline,
-          });
+          return channel.unary(path, request, { deadline, signal: timing.signal });
         },
       );
     } catch (error) {
       if (!(error instanceof KvorumCallError)) throw error;
-      throw method === 'OpenSession' ? error.withOutcome('not-applied') : attempts.conclude(error);
+      throw path === openSessionPath ? error.withOutcome('not-applied') : attempts.conclude(error);
     }
   }
 

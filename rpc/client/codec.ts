@@ -181,15 +181,15 @@ export function encodeAtomicRequest(
   session?: SessionRequest,
 ): Uint8Array {
   return AtomicRequest.encode({
-    ...(session !== undefined && { session }),
-    ...(enqueues !== undefined && { enqueues: enqueues.map(encodeEnqueue) }),
-    ...(acknowledge !== undefined && { acknowledge: [...acknowledge] }),
-    ...(returnsValues === true && { returnValues: true }),
     checks: checks.map(({ key, versionstamp }) => ({
       key,
       ...(versionstamp !== undefined && { versionstamp }),
     })),
     mutations: mutations.map(encodeMutation),
+    session: session ?? null,
+    ...(enqueues !== undefined && { enqueues: enqueues.map(encodeEnqueue) }),
+    ...(acknowledge !== undefined && { acknowledge: [...acknowledge] }),
+    ...(returnsValues === true && { returnValues: true }),
   }).finish();
 }
 

@@ -118,8 +118,17 @@ export class Pipeline {
       }
       const id = this.#nextId;
       this.#nextId = (id + 1) % idsMax;
-      const request = { id, tag, bytes, timeoutMs, deadline, resolve, reject };
-      const pending: Pending = { ...request, wasSent: false, unfollow: undefined };
+      const pending: Pending = {
+        id,
+        tag,
+        bytes,
+        timeoutMs,
+        deadline,
+        resolve,
+        reject,
+        wasSent: false,
+        unfollow: undefined,
+      };
       if (this.#pending.size === 0) this.#deps.onBusy();
       this.#pending.set(id, pending);
       this.#queue.push(pending);

@@ -51,9 +51,9 @@ export class ClientSession<Options> {
     return this.#lastSeq < this.#ackedUpTo + outstandingMax;
   }
 
-  /** True if no write waits for its answer. */
-  get isIdle(): boolean {
-    return this.#lastSeq === this.#ackedUpTo;
+  /** Writes from the oldest on that waits for its answer; 0 if none does. */
+  get outstanding(): number {
+    return this.#lastSeq - this.#ackedUpTo;
   }
 
   /**
@@ -78,7 +78,8 @@ export class ClientSession<Options> {
   }
 
   #finish(seq: number): void {
-    this.#finished.add(seq);
+    if (seq === this.#ackedUpTo + 1) this.#ackedUpTo = seq;
+    else this.#finished.add(seq);
     while (this.#finished.delete(this.#ackedUpTo + 1)) this.#ackedUpTo += 1;
   }
 }

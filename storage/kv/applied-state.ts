@@ -270,7 +270,7 @@ export class AppliedState {
           if (!this.catalog.isLive(command.database)) return databaseIsGone;
           const versionstamp = versionstampAt(at.index);
           const outcome = executeAtomic(command, { versionstamp, now: at.now }, this.find);
-          return { ...outcome, writes: this.expiries.track(outcome.writes) };
+          return { result: outcome.result, writes: this.expiries.track(outcome.writes) };
         };
         const { session } = command;
         if (session === undefined) return run();
@@ -290,7 +290,7 @@ export class AppliedState {
       case 'endQueueTimers': {
         const isLive = (database: number): boolean => this.catalog.isLive(database);
         const effects = executeQueueCommand(command, at, { find: this.find, isLive });
-        return { ...effects, writes: this.expiries.track(effects.writes) };
+        return { result: effects.result, writes: this.expiries.track(effects.writes) };
       }
       case 'createDatabase':
       case 'dropDatabase':

@@ -44,7 +44,10 @@ const wireKind = wire.MutationKind;
 export function encodeCommand(command: Command): Uint8Array {
   switch (command.kind) {
     case 'atomic': {
-      return encode(command.origin, { [kindOfAtomic(command)]: encodeAtomic(command) });
+      const origin = command.origin === undefined ? null : encodeOrigin(command.origin);
+      const message: kvorum.storage.v1.ICommand = { origin };
+      message[kindOfAtomic(command)] = encodeAtomic(command);
+      return wire.Command.encode(message).finish();
     }
     case 'openSession':
       return encode(command.origin, {
@@ -115,13 +118,10 @@ function encodeAtomic(command: AtomicCommand): kvorum.storage.v1.IAtomic {
       enqueues: enqueues.map((enqueue) => encodeEnqueue(enqueue)),
     }),
     ...(acknowledgements !== undefined && { acknowledgements: [...acknowledgements] }),
-    ...(session !== undefined && {
-      session: {
-        id: count(session.id),
-        seq: count(session.seq),
-        ackedUpTo: count(session.ackedUpTo),
-      },
-    }),
+    session:
+      session === undefined
+        ? null
+        : { id: count(session.id), seq: count(session.seq), ackedUpTo: count(session.ackedUpTo) },
   };
 }
 

@@ -60,15 +60,17 @@ export class Expiries {
 
   /** The writes of a commit, and what they make of the index. They must be applied. */
   track(writes: Writes): Writes {
-    const changes = new Map<KeyText, RecordText | undefined>();
+    let changes: Map<KeyText, RecordText | undefined> | undefined;
     for (const [dataKey, record] of writes) {
       if (!isUserDataKey(dataKey)) continue;
       const before = this.#count === 0 ? undefined : keyOf(dataKey, this.#find(dataKey));
       const after = keyOf(dataKey, record);
+      if (before === undefined && after === undefined) continue;
+      changes ??= new Map();
       if (before !== undefined) changes.set(before, undefined);
       if (after !== undefined) changes.set(after, indexRecord);
     }
-    return changes.size === 0 ? writes : new Map([...writes, ...this.#counted(changes)]);
+    return changes === undefined ? writes : new Map([...writes, ...this.#counted(changes)]);
   }
 
   /** X-7, N-3: removes what the command of the leader of `term` names, is still stored so, and due by log time. */

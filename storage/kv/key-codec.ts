@@ -33,14 +33,13 @@ const tagHugePositive = 0x1d;
 export function encodeKey(parts: readonly KeyPart[]): Uint8Array {
   const bytes: number[] = [];
   for (const part of parts) encodePart(part, bytes);
-  return Uint8Array.from(bytes);
+  return new Uint8Array(bytes);
 }
 
 function encodePart(part: KeyPart, bytes: number[]): void {
   if (typeof part === 'string') {
     bytes.push(tag.string);
-    // A lone surrogate becomes U+FFFD.
-    pushEscaped(new TextEncoder().encode(part), bytes);
+    pushString(part, bytes);
   } else if (typeof part === 'bigint') {
     pushBigInt(part, bytes);
   } else if (typeof part === 'number') {
@@ -51,6 +50,20 @@ function encodePart(part: KeyPart, bytes: number[]): void {
     bytes.push(tag.bytes);
     pushEscaped(part, bytes);
   }
+}
+
+/** Most parts are short and ASCII, and to call the encoder costs more than all the rest of a key. */
+function pushString(text: string, bytes: number[]): void {
+  for (let at = 0; at < text.length; at += 1) {
+    const code = text.charCodeAt(at);
+    if (code === 0 || code > 0x7f) {
+      // A lone surrogate becomes U+FFFD.
+      pushEscaped(new TextEncoder().encode(text.slice(at)), bytes);
+      return;
+    }
+    bytes.push(code);
+  }
+  bytes.push(0);
 }
 
 function pushEscaped(body: Uint8Array, bytes: number[]): void {
@@ -81,8 +94,10 @@ function pushBigInt(value: bigint, bytes: number[]): void {
   }
 }
 
+const numberView = new DataView(new ArrayBuffer(8));
+
 function pushNumber(value: number, bytes: number[]): void {
-  const view = new DataView(new ArrayBuffer(8));
+  const view = numberView;
   view.setFloat64(0, value);
   const isNegative = view.getUint8(0) >= 0x80;
   if (Number.isNaN(value)) view.setBigUint64(0, isNegative ? 0xfff8n << 48n : 0x7ff8n << 48n);

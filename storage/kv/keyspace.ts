@@ -108,7 +108,7 @@ export function databasePrefixes(database: number): readonly KeyText[] {
 
 /** True for the key of an entry that a user wrote. */
 export function isUserDataKey(key: KeyText): boolean {
-  return key.startsWith(prefix.userData);
+  return key[0] === prefix.userData;
 }
 
 /** Everything under it is the apply journal; the part after it is the first log index of a checkpoint. */

@@ -137,8 +137,8 @@ export function decodeEnqueue(wire: kvorum.storage.v1.IEnqueue, isDelivered: boo
   const topic = topicOf(wire.topic);
   const key = wire.deduplicationKey ?? emptyBytes;
   return {
-    ...enqueue,
     delayMs: received(wire.delayMs),
+    ...enqueue,
     ...(topic !== '' && { topic }),
     ...(key.length > 0 && {
       deduplication: { key, windowMs: received(wire.deduplicationMs) },

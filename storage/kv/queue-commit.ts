@@ -116,7 +116,7 @@ export class QueueCommit {
     }
     const deadlineMs = Math.max(enqueue.deadlineMs, now + delayMs);
     this.#writes.set(
-      queueKey({ ...queue, deadlineMs, versionstamp, position }),
+      queueKey({ database, topic, deadlineMs, versionstamp, position }),
       encodeQueuedMessage(key === undefined ? message : { ...message, deduplicationKey: key }),
     );
     this.#count(queue, { messages: 1 });

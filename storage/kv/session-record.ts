@@ -80,7 +80,12 @@ export function encodeAnswer(seq: number, { digest, result }: Answer): AnswerTex
 
 /** The number of the request that was answered. */
 export function answerSeq(answer: AnswerText): number {
-  return Number.parseInt(answer, 10);
+  // By hand: it is asked of all answers of a session with each of its requests.
+  let seq = 0;
+  for (let at = 0; at < answer.length && answer[at] !== ':'; at += 1) {
+    seq = seq * 10 + (answer.charCodeAt(at) - 0x30);
+  }
+  return seq;
 }
 
 /** Throws `CorruptionError` for what is no answer. */

@@ -36,6 +36,9 @@ const sessionsMax = 100_000;
 const sweptMax = 1000;
 /** Session records that are read at once when the state is opened. */
 const readCount = 1000;
+/** Sessions that are kept decoded, and characters of the record of such a one. */
+const decodedMax = 1024;
+const decodedCharactersMax = 4096;
 
 /** The entry that is being applied; `now` is log time as of it. */
 export type ApplyPosition = {
@@ -44,10 +47,18 @@ export type ApplyPosition = {
   readonly now: WallMs;
 };
 
+type DecodedSession = {
+  readonly key: KeyText;
+  readonly text: RecordText;
+  readonly session: Session;
+};
+
 export class Sessions {
   readonly #find: FindRecord;
   readonly #index: SessionIndex;
   readonly #countMax: number;
+  /** By id, as they were written lately. One counts only if the state has the same text, so this decides nothing. */
+  readonly #decoded = new Map<number, DecodedSession>();
 
   /** `index` is that of the sessions that the state behind `find` has now. */
   constructor(
@@ -110,7 +121,6 @@ export class Sessions {
     run: () => { readonly result: AtomicResult; readonly writes: Writes },
   ): Effects {
     const { id, seq } = command.session;
-    const key = sessionKey(id);
     const session = this.#findSession(id, command.database);
     if (session === undefined) return refused('expired');
     const ackedUpTo = Math.max(session.ackedUpTo, command.session.ackedUpTo);
@@ -133,14 +143,27 @@ export class Sessions {
       answers: known === undefined ? [...answers, encodeAnswer(seq, { digest, result })] : answers,
     };
     this.#index.use(id, toUse(used));
-    return { result, writes: new Map(writes).set(key, encodeSession(used)) };
+    const all = new Map<KeyText, RecordText | undefined>();
+    for (const [key, record] of writes) all.set(key, record);
+    this.#put(id, used, all);
+    return { result, writes: all };
+  }
+
+  #put(id: number, session: Session, writes: Map<KeyText, RecordText | undefined>): void {
+    const key = this.#decoded.get(id)?.key ?? sessionKey(id);
+    const text = encodeSession(session);
+    writes.set(key, text);
+    if (this.#decoded.size >= decodedMax) this.#decoded.clear();
+    if (text.length <= decodedCharactersMax) this.#decoded.set(id, { key, text, session });
   }
 
   /** Of a session of another database, nothing must be learnt: it is not there. */
   #findSession(id: number, database: number): Session | undefined {
-    const text = this.#find(sessionKey(id));
-    const session = text === undefined ? undefined : decodeSession(text);
-    return session?.database === database ? session : undefined;
+    const decoded = this.#decoded.get(id);
+    const text = this.#find(decoded?.key ?? sessionKey(id));
+    if (text === undefined) return undefined;
+    const session = text === decoded?.text ? decoded.session : decodeSession(text);
+    return session.database === database ? session : undefined;
   }
 
   #remove(id: number, writes: Map<KeyText, RecordText | undefined>): void {

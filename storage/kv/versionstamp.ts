@@ -6,6 +6,7 @@
 import { asLogIndex, isCount } from '../../base/brand.ts';
 import type { LogIndex } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
+import { asBuffer } from './keyspace.ts';
 
 /** Length of every versionstamp. */
 export const versionstampBytes = 10;
@@ -33,9 +34,5 @@ export function logIndexOfVersionstamp(versionstamp: Uint8Array): LogIndex | und
 
 /** The 20 lowercase hex digits by which Deno shows a versionstamp. */
 export function formatVersionstamp(versionstamp: Uint8Array): string {
-  return Buffer.from(
-    versionstamp.buffer,
-    versionstamp.byteOffset,
-    versionstamp.byteLength,
-  ).toString('hex');
+  return asBuffer(versionstamp).toString('hex');
 }

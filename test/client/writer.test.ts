@@ -251,3 +251,24 @@ describe('commits', () => {
     expect(sent).toEqual([]);
   });
 });
+
+test.each([
+  [4, 1],
+  [32, 8],
+  [400, 64],
+])('%i commits at a time come to be spread over %i sessions', async (count, expected) => {
+  const used = new Set<number>();
+  const { writer, sessions } = writerOn(async (session) => {
+    used.add(session);
+    return await Promise.resolve(committed);
+  });
+  for (let round = 0; round < 70; round += 1) {
+    await Promise.all(
+      Array.from({ length: count }, async () => await writer.commit(write, options, noop)),
+    );
+  }
+  expect([sessions(), used.size]).toEqual([expected, expected]);
+  used.clear();
+  for (let round = 0; round < 3; round += 1) await writer.commit(write, options, noop);
+  expect([...used]).toEqual([1]);
+});
