@@ -3,10 +3,15 @@
  * most frequent answers, where a message object for each entry costs more than reading the entries.
  */
 
+/** Up to so many characters a loop copies faster than a call. */
+const loopedCharactersMax = 32;
+
 /** A field that holds latin1 text, one character per byte. Gives the position behind it, as do the others. */
 export function writeText(message: Buffer, start: number, tag: number, text: string): number {
   const at = writeHead(message, start, tag, text.length);
-  return at + message.write(text, at, 'latin1');
+  if (text.length > loopedCharactersMax) return at + message.write(text, at, 'latin1');
+  for (let index = 0; index < text.length; index += 1) message[at + index] = text.charCodeAt(index);
+  return at + text.length;
 }
 
 /** A field that holds bytes. */

@@ -22,6 +22,7 @@ export type Waiter = {
   isDue: boolean;
   /** Whoever asked for it may not have it any more: tokens or databases have changed since that was last looked at. */
   isInDoubt: boolean;
+  isInLine: boolean;
   /** How long it rests after it has looked. */
   readonly gapMs: number;
   /** When it has looked last, by the monotonic clock. */
@@ -43,8 +44,8 @@ export type WaitingLineDeps = {
 export class WaitingLine {
   readonly #deps: WaitingLineDeps;
   readonly #waiters = new Set<Waiter>();
-  /** Those that are called next, the longest waiting first: they are due or in doubt. */
-  readonly #line = new Set<Waiter>();
+  /** Those that are called next, the longest waiting first: they are due or in doubt, or have left since. */
+  readonly #line: Waiter[] = [];
   /** With its version: what the waiters that are not in doubt were last looked at by. */
   #catalog: Pick<CatalogReads, 'version'>;
   #catalogVersion: number;
@@ -67,6 +68,7 @@ export class WaitingLine {
       gapMs,
       isDue: true,
       isInDoubt: true,
+      isInLine: false,
       lookedAt: -Infinity,
       timer: undefined,
       answer: undefined,
@@ -145,7 +147,8 @@ export class WaitingLine {
     const { clock } = this.#deps;
     const restMs = waiter.gapMs === 0 ? 0 : waiter.lookedAt + waiter.gapMs - clock.monotonic();
     if (restMs <= 0) {
-      this.#line.add(waiter);
+      if (!waiter.isInLine) this.#line.push(waiter);
+      waiter.isInLine = true;
       this.takeTurn();
       return;
     }
@@ -157,7 +160,7 @@ export class WaitingLine {
   }
 
   #answer(waiter: Waiter, goesOn: boolean): number {
-    this.#line.delete(waiter);
+    waiter.isInLine = false;
     const { answer } = waiter;
     waiter.answer = undefined;
     return answer?.(goesOn) ?? 0;
@@ -167,12 +170,15 @@ export class WaitingLine {
     this.#isTurnDue = false;
     this.#deps.onTurn();
     let work = 0;
+    let served = 0;
     for (const waiter of this.#line) {
-      if (work >= workPerTurn) {
+      if (waiter.isInLine && work >= workPerTurn) {
         this.takeTurn();
-        return;
+        break;
       }
-      work += this.#answer(waiter, true);
+      served += 1;
+      if (waiter.isInLine) work += this.#answer(waiter, true);
     }
+    this.#line.splice(0, served);
   }
 }

@@ -29,6 +29,7 @@ export class Memtable {
   readonly #versions = new Map<KeyText, Version>();
   #sorted: KeyText[] = [];
   #unsorted: KeyText[] = [];
+  #greatest: KeyText = '';
   #bytes = 0;
 
   /** Approximate memory of all versions. */
@@ -55,6 +56,7 @@ export class Memtable {
     if (head === undefined) {
       this.#versions.set(key, { index: position.index, record, older: undefined });
       this.#unsorted.push(key);
+      if (key > this.#greatest) this.#greatest = key;
       this.#bytes += overheadBytes + key.length + size;
       return;
     }
@@ -78,6 +80,11 @@ export class Memtable {
   /** Newest versions, in no order. */
   newest(): Iterable<readonly [KeyText, Version]> {
     return this.#versions;
+  }
+
+  /** True if all keys are below `start`: a range from there needs no order, such as that of the timers, which a leader reads all the time. */
+  endsBefore(start: KeyText): boolean {
+    return this.#greatest < start;
   }
 
   /** Does a bounded step towards order; true when no more is needed for `seek` and `keyAt`. */

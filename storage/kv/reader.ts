@@ -326,7 +326,8 @@ class MergedScan implements RangeScan {
   async #order(): Promise<void> {
     for (;;) {
       const { memtables, pause } = this.#demandSource();
-      if (memtables.every((memtable) => memtable.sortSome())) return;
+      if (memtables.every((memtable) => memtable.endsBefore(this.#start) || memtable.sortSome()))
+        return;
       await pause();
     }
   }

@@ -390,7 +390,10 @@ export class Wal implements LogStore {
       const { write } = waiting;
       if (write.mustSync) {
         const hardState = write.hardState ?? deferred;
-        const batch = hardState === undefined ? write : { ...write, hardState };
+        const batch =
+          hardState === undefined || hardState === write.hardState
+            ? write
+            : { ...write, hardState };
         const frameBytes = paddedLength(batchFrameLength(batch));
         if (batches.length > 0 && !this.#chain.fits(length + frameBytes)) {
           break;
