@@ -47,7 +47,7 @@ export type CoreConfig = {
   readonly applyBatchBytesMax: number;
   /** Committed and unapplied entries; beyond it a leader refuses proposals (K-5). 50 000. */
   readonly applyLagEntriesMax: number;
-  /** Recent entries kept in memory for followers. 16 MiB: a peer that blinked catches up without the disk. */
+  /** Recent entries kept in memory while a peer lacks them. 16 MiB: a peer that blinked catches up without the disk. */
   readonly windowBytesMax: number;
   /** A leader whose oldest write has been under way for so long hands over (10.2). E: as long as a lost leader. */
   readonly stallStepDownMs: number;

@@ -130,7 +130,7 @@ export function segmentSalt(owner: LogOwner, number: number): number {
 }
 
 export function hexToBytes(hex: string): Uint8Array {
-  return Buffer.from(hex, 'hex');
+  return new Uint8Array(Buffer.from(hex, 'hex'));
 }
 
 export function bytesToHex(bytes: Uint8Array): string {

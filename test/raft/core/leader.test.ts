@@ -1,6 +1,7 @@
-/** What scripts do not show of a leader: the times that it stamps on entries. */
-import { expect, it } from 'vitest';
+/** What scripts do not show of a leader: the times that it stamps on entries, and which of them it keeps in memory. */
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
+import { RaftLog } from '../../../raft/core/log.ts';
 import { CoreCluster, idOf } from '../../support/raft/core-cluster.ts';
 import type { CoreNode } from '../../support/raft/core-cluster.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
@@ -82,4 +83,25 @@ it('hands over to a voter that can take over: not to one whose state is not that
     kind: 'begun',
     target: idOf(second),
   });
+});
+
+it('keeps in memory what a peer lacks, and little once all have it', () => {
+  const { cluster, leader } = startLed();
+  const append = vi.spyOn(RaftLog.prototype, 'append');
+  onTestFinished(() => append.mockRestore());
+  const firstLacking = leader.issued.length + 1;
+  cluster.cut(leader.number, (leader.number % 3) + 1);
+  cluster.propose(
+    leader.number,
+    Array.from({ length: 20 }, () => 'x'.repeat(50_000)),
+  );
+  const log = append.mock.contexts[0] as RaftLog;
+  run(cluster, 100);
+  expect(leader.lastApplied).toBe(log.last.index);
+  expect(log.windowStart).toBe(firstLacking);
+  cluster.healAll();
+  run(cluster, 300);
+  cluster.propose(leader.number, ['a']);
+  run(cluster, 100);
+  expect(log.last.index - log.windowStart).toBeLessThan(5);
 });

@@ -102,3 +102,10 @@ describe('a memtable', () => {
     fc.assert(property, { seed: 1, numRuns: 300 });
   });
 });
+
+test('a memtable ends before a range only if none of its keys can be in it', () => {
+  const table = new Memtable();
+  put(table, 'm', 1);
+  put(table, 'c', 2);
+  expect(['d', 'm', 'm\0'].map((start) => table.endsBefore(start))).toEqual([false, false, true]);
+});
