@@ -116,7 +116,8 @@ export class Calls {
 
   async #close(): Promise<void> {
     this.#closing.abort();
-    for (const reject of this.#pending.values()) reject(new BadResource());
+    const inOrder = this.#pending.entries().toSorted(([a], [b]) => a - b);
+    for (const [, reject] of inOrder) reject(new BadResource());
     const closed = this.#writer.close().then(() => this.transport.close());
     const last = Promise.all([closed, this.#whenAllLeft()]).then(() => undefined);
     await (this.#closeNode?.(last) ?? last);

@@ -74,6 +74,7 @@ export class MessageWriter {
     return this;
   }
 
+  /** A lone surrogate becomes U+FFFD, where protobufjs may write what is no UTF-8. */
   string(value: string): this {
     // One unit of UTF-16 is at most three bytes.
     this.fork().#reserve(3 * value.length);

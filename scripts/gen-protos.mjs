@@ -20,7 +20,7 @@ const options = [
   '--no-typeurl',
   '--no-service',
 ];
-const writerImport = 'import { MessageWriter as $Writer } from "../message-writer.js";';
+const writerImport = 'import { MessageWriter as $Writer } from "../message-writer.ts";';
 const check = process.argv.includes('--check');
 const folder = mkdtempSync(join(tmpdir(), 'kvorum-gen-'));
 

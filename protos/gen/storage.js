@@ -1,6 +1,6 @@
 /*eslint-disable block-scoped-var, id-length, no-control-regex, no-magic-numbers, no-prototype-builtins, no-redeclare, no-shadow, no-var, sort-vars*/
 import $protobuf from "protobufjs/minimal.js";
-import { MessageWriter as $Writer } from "../message-writer.js";
+import { MessageWriter as $Writer } from "../message-writer.ts";
 
 // Common aliases
 const $Reader = $protobuf.Reader, $util = $protobuf.util;

@@ -20,7 +20,13 @@ export function buildLastChangeOf(
   mkdirSync(folder);
   run(root, 'git', ['archive', '--output', archive, commit]);
   run(folder, 'tar', ['-xf', archive]);
-  run(folder, 'npm', ['ci', '--silent', '--prefer-offline', '--ignore-scripts']);
+  run(folder, 'npm', [
+    'ci',
+    '--loglevel=error',
+    '--include=dev',
+    '--prefer-offline',
+    '--ignore-scripts',
+  ]);
   run(folder, 'npm', ['run', '--silent', 'build']);
   return { commit, program: join(folder, 'dist', 'cmd', 'kvorum.js') };
 }

@@ -347,9 +347,7 @@ function allImports(tree: Tree): readonly Import[] {
     if (folder === undefined) return [];
     return importsOf(text).map((specifier): Import => {
       if (specifier.startsWith('.')) {
-        // Generated code is copied and not compiled, so it names what the compiler makes.
-        const source = folder === 'protos/gen' ? specifier.replace(/\.js$/, '.ts') : specifier;
-        return { file, folder, kind: 'relative', target: resolveImport(file, source) };
+        return { file, folder, kind: 'relative', target: resolveImport(file, specifier) };
       }
       const [first = '', second = ''] = specifier.split('/');
       if (first.startsWith('node:')) {
