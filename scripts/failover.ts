@@ -19,6 +19,7 @@ import { formatTrials, plotTrials, type Trial } from './failover/figures.ts';
 import { Writer } from './failover/writer.ts';
 
 const valueBytes = 100;
+const markKey = 1;
 /** Between a recovery and the next kill, plus up to as long again: kills meet every phase of a heartbeat. */
 const calmMs = 1000;
 const caughtUpMsMax = 60_000;
@@ -75,8 +76,8 @@ async function runTrial(cluster: FailoverCluster): Promise<number> {
 }
 
 /**
- * Until the node answers a strong read, which both databases serve from its own state when that is up to date. No value could be expected
- * of it: writes of the caller overlap, and the last one may stay unanswered.
+ * Until the node itself, asked for no more than what it has, gives a value that is written now. That has a key of its own: writes of the
+ * caller overlap, and the last one may stay unanswered, so nobody knows which of them stays.
  */
 async function waitUntilCaughtUp(
   cluster: FailoverCluster,
@@ -85,12 +86,16 @@ async function waitUntilCaughtUp(
 ): Promise<void> {
   const client = await waitForNode(endpoint);
   await writer.stop();
+  const mark = Buffer.alloc(valueBytes, `${performance.now()} `);
+  let isWritten = false;
   const deadline = performance.now() + caughtUpMsMax;
   try {
     while (performance.now() < deadline) {
-      const { path, message } = cluster.dialect.get(0, 'strong');
+      const put = cluster.dialect.put(markKey, mark);
+      isWritten ||= (await client.unary(put.path, put.message)).kind === 'ok';
+      const { path, message } = cluster.dialect.get(markKey, 'eventual');
       const result = await client.unary(path, message);
-      if (result.kind === 'ok') return;
+      if (result.kind === 'ok' && Buffer.from(result.message).includes(mark)) return;
       await sleep(pollMs);
     }
   } finally {

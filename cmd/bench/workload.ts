@@ -110,9 +110,7 @@ export function makeValues({ valueBytes }: LoadShape, random: Random): () => Uin
 
 /** The bytes of a key, as Deno KV encodes `["bench", n]`; also used as keys of other databases. */
 export function encodeBenchKey(n: number): Uint8Array {
-  const key = Buffer.allocUnsafe(benchPrefix.length + 9);
-  key.set(benchPrefix);
-  key[benchPrefix.length] = numberTag;
+  const key = Buffer.from([...benchPrefix, numberTag, 0, 0, 0, 0, 0, 0, 0, 0]);
   writeKeyNumber(key, benchPrefix.length + 1, n);
   return key;
 }

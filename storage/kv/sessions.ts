@@ -150,19 +150,28 @@ export class Sessions {
   }
 
   #put(id: number, session: Session, writes: Map<KeyText, RecordText | undefined>): void {
-    const key = this.#decoded.get(id)?.key ?? sessionKey(id);
+    const before = this.#decoded.get(id);
+    const key = before?.key ?? sessionKey(id);
     const text = encodeSession(session);
     writes.set(key, text);
+    // Answers are slices of the record that they were decoded from, and would keep one that was too long.
+    if (before !== undefined) this.#keep(id, { key, text, session });
+  }
+
+  #keep(id: number, decoded: DecodedSession): void {
     if (this.#decoded.size >= decodedMax) this.#decoded.clear();
-    if (text.length <= decodedCharactersMax) this.#decoded.set(id, { key, text, session });
+    if (decoded.text.length <= decodedCharactersMax) this.#decoded.set(id, decoded);
+    else this.#decoded.delete(id);
   }
 
   /** Of a session of another database, nothing must be learnt: it is not there. */
   #findSession(id: number, database: number): Session | undefined {
     const decoded = this.#decoded.get(id);
-    const text = this.#find(decoded?.key ?? sessionKey(id));
+    const key = decoded?.key ?? sessionKey(id);
+    const text = this.#find(key);
     if (text === undefined) return undefined;
     const session = text === decoded?.text ? decoded.session : decodeSession(text);
+    if (session !== decoded?.session) this.#keep(id, { key, text, session });
     return session.database === database ? session : undefined;
   }
 
