@@ -52,6 +52,7 @@ export class ApplyQueue {
 
   /** Applies for as long as a turn may. */
   run(): void {
+    if (this.#entries.length === 0) return;
     const { stateMachine, clock, apply } = this.#deps;
     const until = clock.monotonic() + budgetMs;
     const mayGoOn = (): boolean => clock.monotonic() <= until;

@@ -401,16 +401,18 @@ export class RaftNode<Result> {
   #schedule(): void {
     if (this.#turnScheduled || this.#state !== 'running') return;
     this.#turnScheduled = true;
-    this.#deps.clock.soon(() => {
-      this.#turnScheduled = false;
-      if (this.#state !== 'running' || this.#isInstalling) return;
-      try {
-        this.#turn();
-      } catch (error) {
-        this.#fail(error);
-      }
-    });
+    this.#deps.clock.soon(this.#onTurn);
   }
+
+  readonly #onTurn = (): void => {
+    this.#turnScheduled = false;
+    if (this.#state !== 'running' || this.#isInstalling) return;
+    try {
+      this.#turn();
+    } catch (error) {
+      this.#fail(error);
+    }
+  };
 
   #turn(): void {
     const { clock } = this.#deps;

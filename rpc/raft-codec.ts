@@ -140,9 +140,9 @@ function toWire({ term, message }: Envelope): kvorum.raft.v1.IRaftMessage {
           commitIndex: sent(message.commitIndex),
           round: sent(message.round),
           leaseHeld: message.leaseHeld,
-          ...(message.echo === undefined ? {} : { echo: echoToWire(message.echo) }),
-          ...(message.diverged && { diverged: hashToWire(message.diverged) }),
-          ...(message.clockSkewMs !== undefined && { clockSkewMs: message.clockSkewMs }),
+          echo: message.echo ? echoToWire(message.echo) : null,
+          diverged: message.diverged ? hashToWire(message.diverged) : null,
+          clockSkewMs: message.clockSkewMs ?? null,
         },
       };
     case 'heartbeatResponse':
@@ -152,9 +152,9 @@ function toWire({ term, message }: Envelope): kvorum.raft.v1.IRaftMessage {
           round: sent(message.round),
           stamp: sent(message.stamp),
           appliedIndex: sent(message.appliedIndex),
-          ...(message.stateHash && { stateHash: hashToWire(message.stateHash) }),
-          ...(message.wall !== undefined && { wallMs: sent(message.wall) }),
-          ...(message.isDiskLow === true && { diskLow: true }),
+          stateHash: message.stateHash ? hashToWire(message.stateHash) : null,
+          wallMs: message.wall === undefined ? null : sent(message.wall),
+          diskLow: message.isDiskLow ?? null,
         },
       };
     case 'timeoutNow':
@@ -243,10 +243,8 @@ function kindFromWire(message: kvorum.raft.v1.IRaftMessage, term: Term): RaftMes
       round: received(round),
       leaseHeld: leaseHeld ?? false,
       echo: echo ? echoFromWire(echo) : undefined,
-      ...(diverged && { diverged: hashFromWire(diverged) }),
-      ...(Object.hasOwn(message.heartbeat, 'clockSkewMs') && {
-        clockSkewMs: receivedSigned(clockSkewMs),
-      }),
+      diverged: diverged ? hashFromWire(diverged) : undefined,
+      clockSkewMs: typeof clockSkewMs === 'number' ? receivedSigned(clockSkewMs) : undefined,
     };
   }
   if (message.heartbeatResponse) {
@@ -256,11 +254,9 @@ function kindFromWire(message: kvorum.raft.v1.IRaftMessage, term: Term): RaftMes
       round: received(round),
       stamp: received(stamp),
       appliedIndex: logIndex(appliedIndex),
-      ...(stateHash && { stateHash: hashFromWire(stateHash) }),
-      ...(Object.hasOwn(message.heartbeatResponse, 'wallMs') && {
-        wall: asWallMs(received(wallMs)),
-      }),
-      ...(diskLow === true && { isDiskLow: true }),
+      stateHash: stateHash ? hashFromWire(stateHash) : undefined,
+      wall: typeof wallMs === 'number' ? asWallMs(received(wallMs)) : undefined,
+      isDiskLow: diskLow === true || undefined,
     };
   }
   return rareKindFromWire(message);

@@ -3,15 +3,24 @@ import type { Random } from '../base/random.ts';
 
 /** Mulberry32: 32 bits of state, good enough to choose victims and operations. */
 export function seededRandom(seed: number): Random {
-  let state = seed >>> 0;
-  return {
-    next: () => {
-      state = (state + 0x6d_2b_79_f5) >>> 0;
-      let mixed = Math.imul(state ^ (state >>> 15), state | 1);
-      mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
-      return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
-    },
-  };
+  return new Mulberry(seed);
+}
+
+class Mulberry implements Random {
+  /** Signed, so that V8 needs no box for it. */
+  #state: number;
+
+  constructor(seed: number) {
+    this.#state = seed | 0;
+  }
+
+  next(): number {
+    const state = (this.#state + 0x6d_2b_79_f5) | 0;
+    this.#state = state;
+    let mixed = Math.imul(state ^ (state >>> 15), state | 1);
+    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
+    return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
+  }
 }
 
 /** One of `list`, which must not be empty. */

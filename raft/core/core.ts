@@ -453,9 +453,9 @@ export class RaftCore {
       write,
       messages: outbox.take(),
       apply: apply.take(persistence.log, applyLimit(this.#shared)),
-      reads: reads.splice(0),
-      snapshots: snapshots.splice(0),
-      events: events.splice(0),
+      reads: takeAll(reads),
+      snapshots: takeAll(snapshots),
+      events: takeAll(events),
     };
   }
 
@@ -762,4 +762,8 @@ export class RaftCore {
 /** The roles that collect messages over a turn and hold reads that wait. */
 function isSteady(role: Follower | Candidate | Leader): role is Follower | Leader {
   return role.kind === 'follower' || role.kind === 'leader';
+}
+
+function takeAll<T>(list: T[]): readonly T[] {
+  return list.length === 0 ? [] : list.splice(0);
 }

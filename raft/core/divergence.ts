@@ -85,7 +85,7 @@ export class Divergence {
       fence: this.#fence,
       comparedIndex: this.#comparedIndex,
       uncomparedCount: this.#uncomparedCount,
-      diverged: [...this.#notices.keys()].toSorted(),
+      diverged: this.#notices.size === 0 ? [] : [...this.#notices.keys()].toSorted(),
     };
   }
 

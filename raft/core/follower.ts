@@ -74,9 +74,9 @@ export class Follower {
       round: this.#round,
       stamp,
       appliedIndex: this.#shared.apply.lastApplied,
-      ...(stateHash !== undefined && { stateHash }),
-      ...(wall !== undefined && { wall }),
-      ...(this.#shared.disk.isLow && { isDiskLow: true }),
+      stateHash,
+      wall,
+      isDiskLow: this.#shared.disk.isLow || undefined,
     });
   }
 
@@ -225,9 +225,9 @@ function reportContradiction({ persistence, events }: Shared, { index, term }: E
 
 function decodeMemberships(entries: readonly Entry[]): readonly IndexedMembership[] | undefined {
   try {
-    return entries.flatMap(({ kind, index, command }) =>
-      kind === 'config' ? [{ index, membership: decodeMembership(command) }] : [],
-    );
+    return entries
+      .filter(({ kind }) => kind === 'config')
+      .map(({ index, command }) => ({ index, membership: decodeMembership(command) }));
   } catch (error) {
     if (error instanceof MembershipDecodeError) return undefined;
     throw error;

@@ -589,8 +589,8 @@ export class Leader {
       // Before the first commit of the term, our commit index may lag behind what was acknowledged.
       leaseHeld: this.leaseTicket(this.#now) !== undefined,
       echo: stamp === undefined ? undefined : { stamp, commitIndex },
-      ...(diverged !== undefined && { diverged }),
-      ...(clockSkewMs !== undefined && { clockSkewMs }),
+      diverged,
+      clockSkewMs,
     });
   }
 }

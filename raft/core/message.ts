@@ -59,9 +59,9 @@ export type RaftMessage =
       readonly leaseHeld: boolean;
       readonly echo: Echo | undefined;
       /** What a quorum has where the receiver reported something else (H-2). */
-      readonly diverged?: HashReport;
+      readonly diverged?: HashReport | undefined;
       /** By how many ms the receiver's wall clock is ahead of the median, if that is known (N-2). */
-      readonly clockSkewMs?: number;
+      readonly clockSkewMs?: number | undefined;
     }
   /**
    * `stamp` names this answer and no other, also across restarts (9.5); 0 if it is not to be echoed. `appliedIndex`: what
@@ -73,11 +73,11 @@ export type RaftMessage =
       readonly stamp: number;
       readonly appliedIndex: LogIndex;
       /** Of the last index at which nodes compare, if the sender knows it (H-2). */
-      readonly stateHash?: HashReport;
+      readonly stateHash?: HashReport | undefined;
       /** The sender's wall clock when it built this (N-2). */
-      readonly wall?: WallMs;
+      readonly wall?: WallMs | undefined;
       /** The sender's disk has less room than its reserve. */
-      readonly isDiskLow?: true;
+      readonly isDiskLow?: true | undefined;
     }
   /** The leader of this term asks the receiver to campaign at once, if its log holds `last` (10.1). */
   | { readonly kind: 'timeoutNow'; readonly last: EntryId }

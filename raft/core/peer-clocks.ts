@@ -68,7 +68,9 @@ export class PeerClocks {
       this.#offsets.set(nodeId, { offsetMs: clock.offsetMs, measuredAt: now });
     }
     this.#middle = middleOf(
-      allVoters(sets).flatMap((voter) => this.#offsets.get(voter)?.offsetMs ?? []),
+      allVoters(sets)
+        .map((voter) => this.#offsets.get(voter)?.offsetMs)
+        .filter((offsetMs) => offsetMs !== undefined),
     );
     if (allVoters(sets).length < 2) this.#agreedMs = undefined;
     else if (this.#middle !== undefined && this.#isAgreed(this.#middle)) {

@@ -56,6 +56,12 @@ export class PeerDisks {
   judge(sets: VoterSets, isHeard: (peer: NodeId) => boolean, now: MonotonicMs): void {
     const { nodeId, disk } = this.#shared;
     const low = allVoters(sets).filter((voter) => this.isLow(voter));
+    if (low.length === 0 && !disk.isLow) {
+      this.#full = low;
+      this.#shouldLeaveSince = undefined;
+      this.#pace.relax();
+      return;
+    }
     const hasRoom = (voter: NodeId): boolean =>
       !this.isLow(voter) && (voter === nodeId || isHeard(voter));
     const isQuorumLeft = quorumValue(sets, (voter) => (hasRoom(voter) ? 1 : 0)) === 1;

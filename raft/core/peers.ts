@@ -51,6 +51,7 @@ export class Peers {
 
   /** The last messages to those who are left out have been built. */
   forgetDeparted(): void {
+    if (this.#departing.size === 0) return;
     for (const peer of this.#departing) this.#progress.delete(peer);
     this.#departing.clear();
   }

@@ -66,7 +66,7 @@ export class Persistence {
   advanceCommit(index: LogIndex): boolean {
     if (index <= this.commitIndex) return false;
     invariant(index <= this.log.last.index, 'only what the log holds is committed');
-    this.#hardState = { ...this.#hardState, commitIndex: index };
+    this.#hardState = { term: this.term, votedFor: this.votedFor, commitIndex: index };
     return true;
   }
 
@@ -117,8 +117,8 @@ export class Persistence {
     const { truncateFrom, entries } = this.log.takeUnwritten(seq);
     return {
       seq,
-      ...(isHardStateNew ? { hardState: this.#hardState } : {}),
-      ...(truncateFrom === undefined ? {} : { truncateFrom }),
+      hardState: isHardStateNew ? this.#hardState : undefined,
+      truncateFrom,
       entries,
       mustSync,
     };

@@ -43,9 +43,17 @@ export function majority(count: number): number {
 }
 
 function majorityValue(voters: readonly NodeId[], valueOf: (voter: NodeId) => number): number {
-  if (voters.length === 0) return 0;
-  const descending = voters.map(valueOf).toSorted((a, b) => b - a);
-  return descending[majority(voters.length) - 1] ?? 0;
+  // Voters are few, and this is asked with every answer: counting is several times faster than sorting.
+  const values = voters.map(valueOf);
+  const needed = majority(values.length);
+  let largest = 0;
+  for (const value of values) {
+    if (value <= largest) continue;
+    let reached = 0;
+    for (const other of values) if (other >= value) reached += 1;
+    if (reached >= needed) largest = value;
+  }
+  return largest;
 }
 
 function majorityTally(voters: readonly NodeId[], votes: ReadonlyMap<NodeId, boolean>): Tally {

@@ -92,7 +92,7 @@ export class ForwardedReads {
 
   /** When the one that has waited longest was asked; undefined if none waits. */
   get oldestAskedAt(): MonotonicMs | undefined {
-    return this.#askedAt.values().next().value;
+    return this.#askedAt.size === 0 ? undefined : this.#askedAt.values().next().value;
   }
 
   /** Removes and gives those that were asked at `deadline` or before. */

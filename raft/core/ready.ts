@@ -15,9 +15,9 @@ export type LogWrite = {
   /** Strictly increasing number of the batch; the driver answers `onDurable(seq)`. */
   readonly seq: number;
   /** Present if it changed. */
-  readonly hardState?: HardState;
+  readonly hardState?: HardState | undefined;
   /** Discard stored entries with an index at or above this one before appending. */
-  readonly truncateFrom?: LogIndex;
+  readonly truncateFrom?: LogIndex | undefined;
   /** Contiguous; empty when only the hard state changed. */
   readonly entries: readonly Entry[];
   /** False only when nothing but `commitIndex` changed: then the batch may be written without a sync. */

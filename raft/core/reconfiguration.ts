@@ -164,6 +164,7 @@ export class Reconfiguration {
 
   /** Undefined for a peer that is no learner. */
   statusOf(learner: NodeId, now: MonotonicMs): LearnerStatus | undefined {
+    if (this.#catchUps.size === 0) return undefined;
     const catchUp = this.#catchUps.get(learner);
     if (catchUp === undefined) return undefined;
     const { last } = this.#view.shared.persistence.log;

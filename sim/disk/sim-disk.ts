@@ -267,10 +267,14 @@ export class SimDisk implements Disk {
       position: number,
       { isDurable }: { readonly isDurable: boolean },
     ): Promise<void> => {
-      const owned = bytes.slice();
+      const owned = Buffer.from(bytes);
       await change({
         verb: 'write',
-        act: (share) => inode.write(owned.subarray(0, Math.floor(owned.length * share)), position),
+        act: (share) =>
+          inode.write(
+            share === 1 ? owned : owned.subarray(0, Math.floor(owned.length * share)),
+            position,
+          ),
         persist: isDurable ? () => inode.syncLastWrite() : undefined,
         forget: isDurable ? () => inode.forget() : undefined,
         isWrite: true,

@@ -226,18 +226,22 @@ function readRecord(
 
 /** Keys and values are latin1 text; a length before each tells where it ends. */
 function encodeBatch(batch: readonly EngineWrite[]): Uint8Array {
-  const parts: Buffer[] = [];
-  const text = (value: string): void => {
-    const length = Buffer.alloc(4);
-    length.writeUInt32BE(value.length, 0);
-    parts.push(length, Buffer.from(value, 'latin1'));
-  };
+  let text = '';
   for (const write of batch) {
-    parts.push(Buffer.from([write.kind === 'put' ? 1 : 0]));
-    text(write.key);
-    if (write.kind === 'put') text(write.value);
+    text +=
+      write.kind === 'put'
+        ? `\x01${counted(write.key)}${counted(write.value)}`
+        : `\x00${counted(write.key)}`;
   }
-  return Buffer.concat(parts);
+  return Buffer.from(text, 'latin1');
+}
+
+function counted(text: string): string {
+  const { length } = text;
+  return (
+    String.fromCharCode(length >>> 24, (length >>> 16) & 255, (length >>> 8) & 255, length & 255) +
+    text
+  );
 }
 
 function decodeBatch(bytes: Uint8Array): readonly EngineWrite[] {

@@ -4,6 +4,8 @@ import type { Random } from '../../base/random.ts';
 
 export const SECTOR_BYTES = 512;
 
+const noBytes = new Uint8Array(0);
+
 type Write = {
   readonly position: number;
   readonly bytes: Uint8Array;
@@ -117,7 +119,7 @@ export class SimInode {
 
 /** The bytes of a file, with room to grow: many files are appended to in small pieces. */
 class Image {
-  #room = new Uint8Array(0);
+  #room = noBytes;
   size = 0;
 
   /** A view: what is written later shows in it as long as the file does not grow. */
@@ -130,7 +132,7 @@ class Image {
     const end = position + bytes.length;
     if (end > this.#room.length) {
       const room = new Uint8Array(Math.max(end, 2 * this.#room.length));
-      room.set(this.bytes);
+      room.set(this.#room);
       this.#room = room;
     }
     this.#room.set(bytes, position);

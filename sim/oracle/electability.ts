@@ -14,7 +14,7 @@ export type VoterLog = { readonly name: string; readonly last: Last; readonly ho
  * voters of the membership in force; two of a joint one.
  */
 export function findUsurper(halves: readonly (readonly VoterLog[])[]): string | undefined {
-  for (const candidate of halves.flat()) {
+  for (const candidate of halves.reduce((all, half) => all.concat(half), [])) {
     if (candidate.holdsEntry) continue;
     const wins = halves.every((half) => {
       const votes = half.filter(({ last }) => isAtLeast(candidate.last, last));

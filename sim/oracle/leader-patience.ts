@@ -14,11 +14,12 @@ export class LeaderPatience {
     | undefined;
 
   /** To be called when the node has run. True if it has kept its office for too long by now. */
-  isExhausted({ localMs }: Host, { role, term }: CoreStatus, mustLeave: boolean): boolean {
+  isExhausted(host: Host, { role, term }: CoreStatus, mustLeave: boolean): boolean {
     if (role !== 'leader' || !mustLeave) {
       this.#overdue = undefined;
       return false;
     }
+    const { localMs } = host;
     if (this.#overdue?.term !== term) {
       this.#overdue = { term, since: localMs, turns: 0, turnAt: -Infinity };
     }

@@ -27,7 +27,8 @@ export type MembershipOptions = {
 export class MembershipInvariants {
   readonly #options: MembershipOptions;
   readonly #findings: Findings;
-  readonly #nodes = new Map<number, Node>();
+  /** By the number of the machine. */
+  readonly #nodes: Node[] = [];
   /** By term and candidate: the machines on which the vote was durable. */
   readonly #votes = new Map<string, Set<number>>();
   readonly #removed = new Set<string>();
@@ -94,11 +95,11 @@ export class MembershipInvariants {
   check(host: Host, status: CoreStatus, isWritten: boolean): void {
     const node = this.#node(host);
     const committedIndex = this.#options.committedIndex();
-    const open = node.configs.filter((index) => index > committedIndex);
     this.#findings.demand(
-      open.length <= 1,
+      (node.configs.at(-2) ?? 0) <= committedIndex,
       'I-15',
-      () => `the log of ${host.name} holds uncommitted memberships at ${open.join(', ')} (M-7)`,
+      () =>
+        `the log of ${host.name} holds uncommitted memberships at ${node.configs.slice(-2).join(', ')} (M-7)`,
     );
     const latest = node.configs.at(-1);
     this.#findings.demand(
@@ -137,12 +138,7 @@ export class MembershipInvariants {
   }
 
   #node({ number }: Host): Node {
-    let node = this.#nodes.get(number);
-    if (node === undefined) {
-      node = { configs: [], handed: [], electedIn: 0 };
-      this.#nodes.set(number, node);
-    }
-    return node;
+    return (this.#nodes[number] ??= { configs: [], handed: [], electedIn: 0 });
   }
 }
 

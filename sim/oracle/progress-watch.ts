@@ -15,7 +15,7 @@ export class ProgressWatch {
   readonly #messagesMax: number;
   readonly #findings: Findings;
   /** By term, which has one leader, and by id. */
-  readonly #peers = new Map<number, Map<string, Peer>>();
+  readonly #peers: Map<string, Peer>[] = [];
 
   constructor(inflightMessagesMax: number, findings: Findings) {
     this.#messagesMax = inflightMessagesMax;
@@ -52,10 +52,11 @@ export class ProgressWatch {
   }
 
   #peer(term: number, id: string): Peer {
-    const known = this.#peers.get(term)?.get(id);
+    const peers = (this.#peers[term] ??= new Map());
+    const known = peers.get(id);
     if (known !== undefined) return known;
     const peer: Peer = { matchIndex: 0, ends: [] };
-    this.#peers.set(term, (this.#peers.get(term) ?? new Map<string, Peer>()).set(id, peer));
+    peers.set(id, peer);
     return peer;
   }
 }

@@ -64,10 +64,13 @@ export type ProtocolOptions = {
 export class ProtocolInvariants implements Omit<NodeProbe, 'onReceived' | 'onDelivered'> {
   readonly #options: ProtocolOptions;
   readonly #findings: Findings;
-  readonly #nodes = new Map<number, Node>();
+  /** By the number of the machine. */
+  readonly #nodes: Node[] = [];
+  /** As of the latest election; nobody else can be leading. */
+  #leading: readonly Node[] = [];
   readonly #leaderOfTerm = new Map<number, number>();
   /** By index: term and checksum per term that an entry had anywhere, and the term before it. */
-  readonly #seen = new Map<string, { readonly crc: number; readonly before: number }>();
+  readonly #seen: { readonly term: number; readonly crc: number; readonly before: number }[][] = [];
   /** Term and machine of campaigns that a leader asked for. */
   readonly #transferVotes = new Set<string>();
   /** Where the log of each candidate ended, by term and id. */
@@ -86,7 +89,7 @@ export class ProtocolInvariants implements Omit<NodeProbe, 'onReceived' | 'onDel
     const { first } = options;
     this.#committed = [{ ...first, committedIn: first.term }];
     for (const host of hosts) {
-      this.#nodes.set(host.number, {
+      this.#nodes[host.number] = {
         host,
         mirror:
           host.number <= options.founderCount
@@ -102,7 +105,7 @@ export class ProtocolInvariants implements Omit<NodeProbe, 'onReceived' | 'onDel
         promisedUntil: -Infinity,
         promisedBefore: -Infinity,
         promisedAt: -Infinity,
-      });
+      };
     }
   }
 
@@ -294,6 +297,7 @@ export class ProtocolInvariants implements Omit<NodeProbe, 'onReceived' | 'onDel
     const { host, mirror } = node;
     if (node.ledTerm === term) return;
     node.ledTerm = term;
+    this.#leading = this.#nodes.filter(isLeading);
     this.electionCount += 1;
     if (this.#transferVotes.has(`${term} ${host.number}`)) this.transferCount += 1;
     const other = this.#leaderOfTerm.get(term) ?? host.number;
@@ -347,7 +351,7 @@ export class ProtocolInvariants implements Omit<NodeProbe, 'onReceived' | 'onDel
   #checkElectable(host: Host, entry: Stored, { voters, votersOld }: Membership): void {
     const logOf = (id: string): VoterLog => {
       const number = this.#options.numberOf(id);
-      const mirror = this.#nodes.get(number)?.mirror;
+      const mirror = this.#nodes[number]?.mirror;
       const last = mirror?.lastIssuedId ?? { index: 0, term: 0 };
       return { name: `n${number}`, last, holdsEntry: isSame(mirror?.issuedAt(entry.index), entry) };
     };
@@ -369,7 +373,7 @@ export class ProtocolInvariants implements Omit<NodeProbe, 'onReceived' | 'onDel
 
   #checkDurable(host: Host, entry: Stored, inForce: readonly Membership[]): void {
     const minority = findMinority(inForce, (id) => {
-      const holder = this.#nodes.get(this.#options.numberOf(id));
+      const holder = this.#nodes[this.#options.numberOf(id)];
       return isSame(holder?.mirror.durableAt(entry.index), entry);
     });
     this.#findings.demand(
@@ -381,15 +385,15 @@ export class ProtocolInvariants implements Omit<NodeProbe, 'onReceived' | 'onDel
 
   /** I-3: an id names one entry and one predecessor, so by induction one log. */
   #checkLogMatching({ host, mirror }: Node, entry: Entry): void {
-    const id = `${entry.index}/${entry.term}`;
     const before = mirror.issuedAt(entry.index - 1)?.term ?? 0;
-    const seen = this.#seen.get(id);
-    if (seen === undefined) this.#seen.set(id, { crc: entry.crc, before });
+    const atIndex = (this.#seen[entry.index] ??= []);
+    const seen = atIndex.find(({ term }) => term === entry.term);
+    if (seen === undefined) atIndex.push({ term: entry.term, crc: entry.crc, before });
     else {
       this.#findings.demand(
         seen.crc === entry.crc && seen.before === before,
         'I-3',
-        () => `${id} on ${host.name} differs from what another node has under that id`,
+        () => `${nameOf(entry)} on ${host.name} differs from what another node has under that id`,
       );
     }
   }
@@ -444,14 +448,14 @@ export class ProtocolInvariants implements Omit<NodeProbe, 'onReceived' | 'onDel
     // Most of the time one node leads, nobody has committed in a later term, and there is nothing to ask it.
     let leaders = 0;
     let isLate = false;
-    for (const node of this.#nodes.values()) {
+    for (const node of this.#leading) {
       if (!isLeading(node)) continue;
       leaders += 1;
       isLate ||= this.#topCommittedTerm > node.term;
     }
     if (leaders < 2 && !isLate) return;
     let leading: { readonly node: Node; readonly status: CoreStatus }[] | undefined;
-    for (const node of this.#nodes.values()) {
+    for (const node of this.#leading) {
       if (node.status === undefined || !isLeading(node)) continue;
       const status = node.status();
       if (status.role === 'leader') (leading ??= []).push({ node, status });
@@ -478,7 +482,7 @@ export class ProtocolInvariants implements Omit<NodeProbe, 'onReceived' | 'onDel
   }
 
   #node(host: Host): Node {
-    const node = this.#nodes.get(host.number);
+    const node = this.#nodes[host.number];
     if (node === undefined) throw new Error(`${host.name} is not watched`);
     return node;
   }

@@ -12,10 +12,10 @@ type Office = {
   readonly term: number;
   readonly patience: LeaderPatience;
   /** When, on the leader's clock, the first message of each round left. */
-  readonly sentAt: Map<number, number>;
+  readonly sentAt: number[];
   /** By node: when the newest round left that it has answered. */
   readonly answered: Map<string, number>;
-  /** From when on the quorum is missed: the election, or the latest change of who it is. */
+  /** From when on the quorum is missed: the election, the latest change of who it is, or a time since which it is known to have answered. */
   missedFrom: number;
   membershipIndex: number;
 };
@@ -23,7 +23,8 @@ type Office = {
 export class QuorumWatch {
   readonly #electionTimeoutMs: number;
   readonly #findings: Findings;
-  readonly #offices = new Map<number, Office>();
+  /** By the number of the machine. */
+  readonly #offices: (Office | undefined)[] = [];
 
   constructor(electionTimeoutMs: number, findings: Findings) {
     this.#electionTimeoutMs = electionTimeoutMs;
@@ -31,29 +32,29 @@ export class QuorumWatch {
   }
 
   onDied({ number }: Host): void {
-    this.#offices.delete(number);
+    this.#offices[number] = undefined;
   }
 
   onSent(host: Host, { term, message }: Envelope): void {
     if (message.kind !== 'append' && message.kind !== 'heartbeat') return;
     const { sentAt } = this.#office(host, term);
-    if (!sentAt.has(message.round)) sentAt.set(message.round, host.localMs);
+    sentAt[message.round] ??= host.localMs;
   }
 
   onReceived({ number }: Host, { from, term, message }: Envelope): void {
-    const office = this.#offices.get(number);
+    const office = this.#offices[number];
     const isAnswer =
       message.kind === 'appendAccepted' ||
       message.kind === 'appendRejected' ||
       message.kind === 'heartbeatResponse';
     if (office?.term !== term || !isAnswer) return;
-    const sentAt = office.sentAt.get(message.round) ?? -Infinity;
+    const sentAt = office.sentAt[message.round] ?? -Infinity;
     office.answered.set(from, Math.max(sentAt, office.answered.get(from) ?? -Infinity));
   }
 
   /** To be called when a node has run. */
   check(host: Host, status: CoreStatus): void {
-    const { role, term, leader, membership, membershipIndex } = status;
+    const { role, term, membershipIndex } = status;
     if (role !== 'leader') return;
     const office = this.#office(host, term);
     if (office.membershipIndex !== membershipIndex) {
@@ -61,14 +62,13 @@ export class QuorumWatch {
       office.missedFrom = host.localMs;
     }
     const oldest = host.localMs - this.#electionTimeoutMs;
-    const minority =
-      office.missedFrom >= oldest
-        ? undefined
-        : findMinority(
-            [membership],
-            // A leader always hears itself, which counts if it votes.
-            (voter) => voter === leader || (office.answered.get(voter) ?? -Infinity) >= oldest,
-          );
+    let minority: string | undefined;
+    if (office.missedFrom < oldest) {
+      // Who has answered lately need not be counted again after every event.
+      const lately = host.localMs - this.#electionTimeoutMs / 2;
+      if (findSilence(office, status, lately) === undefined) office.missedFrom = lately;
+      else minority = findSilence(office, status, oldest);
+    }
     this.#findings.demand(
       !office.patience.isExhausted(host, status, minority !== undefined),
       'E-13',
@@ -78,18 +78,31 @@ export class QuorumWatch {
   }
 
   #office({ number, localMs }: Host, term: number): Office {
-    let office = this.#offices.get(number);
+    let office = this.#offices[number];
     if (office?.term !== term) {
       office = {
         term,
         patience: new LeaderPatience(),
-        sentAt: new Map(),
+        sentAt: [],
         answered: new Map(),
         missedFrom: localMs,
         membershipIndex: 0,
       };
-      this.#offices.set(number, office);
+      this.#offices[number] = office;
     }
     return office;
   }
+}
+
+/** As `findMinority`, of those who have answered a round that left at `since` or later. */
+function findSilence(
+  { answered }: Office,
+  { membership, leader }: CoreStatus,
+  since: number,
+): string | undefined {
+  // A leader always hears itself, which counts if it votes.
+  return findMinority(
+    [membership],
+    (voter) => voter === leader || (answered.get(voter) ?? -Infinity) >= since,
+  );
 }

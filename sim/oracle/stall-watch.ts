@@ -15,7 +15,8 @@ type Node = {
 export class StallWatch {
   readonly #stallStepDownMs: number;
   readonly #findings: Findings;
-  readonly #nodes = new Map<number, Node>();
+  /** By the number of the machine. */
+  readonly #nodes: (Node | undefined)[] = [];
 
   constructor(stallStepDownMs: number, findings: Findings) {
     this.#stallStepDownMs = stallStepDownMs;
@@ -23,20 +24,16 @@ export class StallWatch {
   }
 
   onDied({ number }: Host): void {
-    this.#nodes.delete(number);
+    this.#nodes[number] = undefined;
   }
 
   onWriteIssued(host: Host, write: LogWrite): void {
-    let node = this.#nodes.get(host.number);
-    if (node === undefined) {
-      node = { underWay: [], patience: new LeaderPatience() };
-      this.#nodes.set(host.number, node);
-    }
+    const node = (this.#nodes[host.number] ??= { underWay: [], patience: new LeaderPatience() });
     node.underWay.push({ write, issuedAt: host.localMs });
   }
 
   onWriteDone({ number }: Host, write: LogWrite): void {
-    const node = this.#nodes.get(number);
+    const node = this.#nodes[number];
     // Writes are done in the order in which they were issued.
     const position = node?.underWay.findIndex((each) => each.write === write) ?? -1;
     node?.underWay.splice(0, position + 1);
@@ -44,9 +41,9 @@ export class StallWatch {
 
   /** To be called when a node has run. */
   check(host: Host, status: CoreStatus): void {
-    const node = this.#nodes.get(host.number);
+    const node = this.#nodes[host.number];
     if (node === undefined) return;
-    const [oldest] = node.underWay;
+    const oldest = node.underWay.at(0);
     const ageMs = oldest === undefined ? 0 : host.localMs - oldest.issuedAt;
     // Nobody could take the office of a sole voter.
     const mustLeave = status.membership.voters.length > 1 && ageMs > this.#stallStepDownMs;

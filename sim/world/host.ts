@@ -13,12 +13,12 @@ import type { Random } from '../../base/random.ts';
 import { SimDisk } from '../disk/sim-disk.ts';
 import type { Crash } from '../disk/sim-disk.ts';
 import { between, chance, streamOf } from '../seeded-random.ts';
-import type { Scheduler } from './scheduler.ts';
+import type { Scheduler, Task } from './scheduler.ts';
 
 /** 2026-01-01, as a wall clock shows it when a run begins. */
 const epochMs = 1_767_225_600_000;
 /** A turn of the event loop, from shortest to longest. */
-const turnMs = [0.01, 0.08] as const;
+const turnMs = { min: 0.01, max: 0.08 };
 /** As timers are no finer: one that fires a rounding error early, and is set again for the rest, would stop the time of the world. */
 const timerMsMin = 0.001;
 /** A leader runs at least once in this time, for its heartbeats. */
@@ -31,6 +31,30 @@ export type HostOptions = {
   /** Seconds on the monotonic clock per second. */
   readonly clockRate: number;
 };
+
+/** A callback on its way into a process. */
+class Visit implements Task, Timer {
+  isCancelled = false;
+  /** Of a timer: what the monotonic clock must show, and for how long that had stood still when the timer was set. */
+  timer: { readonly dueMs: number; readonly stoodStillMs: number } | undefined;
+  readonly life: number;
+  readonly callback: () => void;
+  readonly #host: Host;
+
+  constructor(host: Host, callback: () => void) {
+    this.life = host.life;
+    this.callback = callback;
+    this.#host = host;
+  }
+
+  run(): void {
+    this.#host.admit(this);
+  }
+
+  cancel(): void {
+    this.isCancelled = true;
+  }
+}
 
 export class Host {
   readonly number: number;
@@ -100,7 +124,7 @@ export class Host {
 
   /** What the monotonic clock shows, whether or not anybody runs to look at it. */
   get localMs(): number {
-    return this.#steadyMs - this.#stoodStillMs * this.#rate;
+    return this.#steadyMs() - this.#stoodStillMs() * this.#rate;
   }
 
   /** True while the monotonic clock stands still, and until the process must have noticed it. */
@@ -109,11 +133,11 @@ export class Host {
   }
 
   /** What the monotonic clock would show if it had never stood still. */
-  get #steadyMs(): number {
+  #steadyMs(): number {
     return 1000 * this.number + this.#scheduler.now * this.#rate;
   }
 
-  get #stoodStillMs(): number {
+  #stoodStillMs(): number {
     const { from, until, earlierMs } = this.#standstill;
     return earlierMs + Math.min(this.#scheduler.now, until) - from;
   }
@@ -130,7 +154,7 @@ export class Host {
 
   /** At least what the wall clock ever showed. */
   get latestWallMs(): number {
-    return this.#steadyMs + this.#highestOffsetMs;
+    return this.#steadyMs() + this.#highestOffsetMs;
   }
 
   /** Starts a process. */
@@ -169,7 +193,7 @@ export class Host {
   freeze(durationMs: number): boolean {
     if (this.isPaused) return false;
     const { now } = this.#scheduler;
-    this.#standstill = { from: now, until: now + durationMs, earlierMs: this.#stoodStillMs };
+    this.#standstill = { from: now, until: now + durationMs, earlierMs: this.#stoodStillMs() };
     this.#awakeAt = now + durationMs;
     this.pause(durationMs);
     return true;
@@ -184,27 +208,24 @@ export class Host {
 
   /** Calls back in the present process in `delay` ms of real time, unless it dies before, and not while it is stopped. */
   enter(delay: number, callback: () => void): Timer {
-    const life = this.#life;
-    let isOver = false;
-    const run = (): void => {
-      this.#held.delete(run);
-      if (isOver || !this.#isAlive || life !== this.#life) return;
-      if (this.isPaused) {
-        this.#held.add(run);
-        this.#scheduler.at(this.#pausedUntil, run);
-      } else {
-        isOver = true;
-        this.onRun();
-        callback();
-      }
-    };
-    const planned = this.#scheduler.after(delay, run);
-    return {
-      cancel: () => {
-        isOver = true;
-        planned.cancel();
-      },
-    };
+    const visit = new Visit(this, callback);
+    this.#scheduler.plan(this.#scheduler.now + delay, visit);
+    return visit;
+  }
+
+  /** The time of `visit` has come. */
+  admit(visit: Visit): void {
+    if (visit.isCancelled || !this.#isAlive || visit.life !== this.#life) return;
+    if (this.isPaused) {
+      this.#hold(visit);
+      return;
+    }
+    this.onRun();
+    const { timer, callback } = visit;
+    const hasStoodStill = timer !== undefined && this.#stoodStillMs() !== timer.stoodStillMs;
+    if (hasStoodStill && this.localMs < timer.dueMs)
+      this.#afterLocal(timer.dueMs - this.localMs, visit);
+    else callback();
   }
 
   /** Like `enter`, but at once if the process runs. To be called as the last act of an event that ran nobody else. */
@@ -217,6 +238,23 @@ export class Host {
     }
   }
 
+  /** Until the pause ends, as planned or early. */
+  #hold(visit: Visit): void {
+    let isOver = false;
+    const run = (): void => {
+      this.#held.delete(run);
+      if (isOver || visit.isCancelled || !this.#isAlive || visit.life !== this.#life) return;
+      if (this.isPaused) {
+        this.#held.add(run);
+        this.#scheduler.at(this.#pausedUntil, run);
+      } else {
+        isOver = true;
+        this.admit(visit);
+      }
+    };
+    run();
+  }
+
   #endPause(): void {
     this.#pausedUntil = 0;
     this.#standstill.until = Math.min(this.#standstill.until, this.#scheduler.now);
@@ -224,26 +262,21 @@ export class Host {
   }
 
   /** Fires when the monotonic clock has gone on by `delayMs`. */
-  #afterLocal(delayMs: number, callback: () => void): Timer {
-    const due = this.localMs + delayMs;
-    const before = this.#stoodStillMs;
+  #afterLocal(delayMs: number, visit: Visit): Timer {
+    visit.timer = { dueMs: this.localMs + delayMs, stoodStillMs: this.#stoodStillMs() };
     const realMs = delayMs === 0 ? 0 : Math.max(timerMsMin, delayMs / this.#rate);
-    let timer = this.enter(realMs, () => {
-      const isEarly = this.#stoodStillMs !== before && this.localMs < due;
-      if (isEarly) timer = this.#afterLocal(due - this.localMs, callback);
-      else callback();
-    });
-    return { cancel: () => timer.cancel() };
+    this.#scheduler.plan(this.#scheduler.now + realMs, visit);
+    return visit;
   }
 
   #makeClock(): Clock {
     return {
       monotonic: (): MonotonicMs => asMonotonicMs(this.localMs),
-      wall: (): WallMs => asWallMs(Math.floor(this.#steadyMs + this.wallOffsetMs)),
-      after: (delayMs, callback): Timer => this.#afterLocal(delayMs, callback),
+      wall: (): WallMs => asWallMs(Math.floor(this.#steadyMs() + this.wallOffsetMs)),
+      after: (delayMs, callback): Timer => this.#afterLocal(delayMs, new Visit(this, callback)),
       soon: (callback): void => {
         const { now } = this.#scheduler;
-        const at = Math.max(now, this.#lastTurnAt) + between(this.#random, ...turnMs);
+        const at = Math.max(now, this.#lastTurnAt) + between(this.#random, turnMs.min, turnMs.max);
         this.#lastTurnAt = at;
         this.enter(at - now, callback);
       },

@@ -157,7 +157,7 @@ export class Network {
       return;
     }
     const { life } = host;
-    queueMicrotask(() => {
+    void Promise.resolve().then(() => {
       if (host.isAlive && host.life === life) onWritten();
     });
   }

@@ -5,32 +5,32 @@
  * Nothing here waits for the real event loop: the queue of ticks of the process runs between two emptyings of the
  * queue of promises, which is all that is needed to know that the latter is empty.
  */
-import { invariant } from '../../base/invariant.ts';
+const settled = Promise.resolve();
 
 export type Planned = { cancel(): void };
 
-/** What runs at one moment. Of these a run has millions, so cancelling costs no function of its own. */
-class Event implements Planned {
-  readonly at: number;
-  readonly order: number;
-  run: (() => void) | undefined;
+/** What runs at one moment. Of these a run has millions, so who plans many brings objects of one class, and no closures. */
+export type Task = { readonly isCancelled: boolean; run(): void };
 
-  constructor(at: number, order: number, run: () => void) {
-    this.at = at;
-    this.order = order;
+class Call implements Task, Planned {
+  isCancelled = false;
+  readonly run: () => void;
+
+  constructor(run: () => void) {
     this.run = run;
   }
 
   cancel(): void {
-    this.run = undefined;
+    this.isCancelled = true;
   }
 }
 
 export class Scheduler {
   #now = 0;
-  #order = 0;
-  /** A binary heap, earliest first. */
-  readonly #heap: Event[] = [];
+  /** Latest first. Most are planned for very soon, and find their place within a few steps from the end, where a heap would take all of its. */
+  readonly #tasks: Task[] = [];
+  /** When each of them is due. */
+  readonly #times: number[] = [];
   #count = 0;
 
   /** Milliseconds of real time since the run began. */
@@ -45,10 +45,25 @@ export class Scheduler {
 
   /** Plans `run` for the time `at`, or for now if that has passed. */
   at(at: number, run: () => void): Planned {
-    const event = new Event(Math.max(at, this.#now), this.#order, run);
-    this.#order += 1;
-    this.#push(event);
-    return event;
+    const call = new Call(run);
+    this.plan(at, call);
+    return call;
+  }
+
+  /** Like `at`. */
+  plan(at: number, task: Task): void {
+    const time = Math.max(at, this.#now);
+    const tasks = this.#tasks;
+    const times = this.#times;
+    let place = times.length;
+    for (; place > 0; place -= 1) {
+      const other = times[place - 1] ?? Infinity;
+      if (other > time) break;
+      times[place] = other;
+      tasks[place] = tasks[place - 1] ?? task;
+    }
+    times[place] = time;
+    tasks[place] = task;
   }
 
   after(delay: number, run: () => void): Planned {
@@ -62,85 +77,37 @@ export class Scheduler {
   async run(end: number, afterEach: () => void, isDone: () => boolean): Promise<void> {
     await new Promise<void>((resolve, reject) => {
       let hasRun = false;
+      // A tick runs when no promise is left that could settle by itself, if it was asked for by a promise's callback.
+      const onSettled = (): void => void settled.then(proceed);
       const proceed = (): void => {
         try {
           if (hasRun) afterEach();
           hasRun = !(hasRun && isDone()) && this.#runNext(end);
-          if (hasRun) whenSettled(proceed);
+          if (hasRun) process.nextTick(onSettled);
           else resolve();
         } catch (error) {
           reject(error);
         }
       };
-      whenSettled(proceed);
+      process.nextTick(onSettled);
     });
   }
 
   /** Runs the next event, if it is planned for no later than `end`; else it is `end`. */
   #runNext(end: number): boolean {
     for (;;) {
-      const next = this.#heap[0];
-      if (next === undefined || next.at > end) {
+      const time = this.#times.at(-1);
+      if (time === undefined || time > end) {
         this.#now = Math.max(this.#now, end);
         return false;
       }
-      this.#pop();
-      const { run } = next;
-      if (run === undefined) continue;
-      this.#now = next.at;
+      this.#times.pop();
+      const task = this.#tasks.pop();
+      if (task === undefined || task.isCancelled) continue;
+      this.#now = time;
       this.#count += 1;
-      run();
+      task.run();
       return true;
     }
   }
-
-  #push(event: Event): void {
-    const heap = this.#heap;
-    let at = heap.length;
-    heap.push(event);
-    while (at > 0) {
-      const parent = (at - 1) >> 1;
-      const above = heap[parent];
-      if (above === undefined || isBefore(above, event)) break;
-      heap[at] = above;
-      at = parent;
-    }
-    heap[at] = event;
-  }
-
-  #pop(): void {
-    const heap = this.#heap;
-    const last = heap.pop();
-    invariant(last !== undefined, 'no event to take');
-    const { length } = heap;
-    if (length === 0) return;
-    let at = 0;
-    for (;;) {
-      let child = 2 * at + 1;
-      if (child >= length) break;
-      let lesser = heap[child];
-      const right = heap[child + 1];
-      if (right !== undefined && lesser !== undefined && isBefore(right, lesser)) {
-        child += 1;
-        lesser = right;
-      }
-      if (lesser === undefined || isBefore(last, lesser)) break;
-      heap[at] = lesser;
-      at = child;
-    }
-    heap[at] = last;
-  }
-}
-
-function isBefore(left: Event, right: Event): boolean {
-  return left.at < right.at || (left.at === right.at && left.order < right.order);
-}
-
-const rest = Promise.resolve();
-
-/** Calls `proceed`, as a promise would, when no promise is left that could settle by itself. It must not throw. */
-function whenSettled(proceed: () => void): void {
-  process.nextTick(() => {
-    void rest.then(proceed);
-  });
 }

@@ -34,8 +34,8 @@ export async function readHint(disk: Disk, directory: string, owner: LogOwner): 
 }
 
 export async function writeHint(file: DiskFile, owner: LogOwner, frame: number): Promise<void> {
-  const bytes = new Uint8Array(HINT_BYTES);
-  const view = new DataView(bytes.buffer);
+  const bytes = Buffer.allocUnsafe(HINT_BYTES).fill(0);
+  const view = new DataView(bytes.buffer, bytes.byteOffset, HINT_BYTES);
   writeU64(view, 0, frame);
   view.setUint32(8, crc32(bytes.subarray(0, 8), segmentSalt(owner, 0)));
   await file.write(bytes, 0);

@@ -122,15 +122,11 @@ export function parseSegmentName(
  * file of this log, is never valid here.
  */
 export function segmentSalt(owner: LogOwner, number: number): number {
-  const bytes = new Uint8Array(32);
-  bytes.set(hexToBytes(owner.clusterId), 0);
-  bytes.set(hexToBytes(owner.nodeId), 16);
-  writeU64(new DataView(bytes.buffer), 24, number);
-  return crc32(bytes);
+  return crc32(hexToBytes(owner.clusterId + owner.nodeId + hex16(number)));
 }
 
 export function hexToBytes(hex: string): Uint8Array {
-  return new Uint8Array(Buffer.from(hex, 'hex'));
+  return Buffer.from(hex, 'hex');
 }
 
 export function bytesToHex(bytes: Uint8Array): string {

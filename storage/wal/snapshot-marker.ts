@@ -39,7 +39,21 @@ export type SnapshotMarker = {
 
 const FIELDS_BYTES = HARD_STATE_BYTES + 28;
 
-/** A whole frame, with padding, and its crc. Its length does not depend on `place`. */
+/** Marker after marker carries the same one. */
+const encodings = new WeakMap<Membership, Uint8Array>();
+
+function encodingOf({ membership }: IndexedMembership): Uint8Array {
+  const encoded = encodings.get(membership) ?? encodeMembership(membership);
+  encodings.set(membership, encoded);
+  return encoded;
+}
+
+/** Length of the frame for `marker`, without padding. */
+export function markerFrameLength({ membership }: SnapshotMarker): number {
+  return FRAME_HEADER_BYTES + FIELDS_BYTES + encodingOf(membership).length;
+}
+
+/** A whole frame, with padding, and its crc. */
 export function encodeMarkerFrame(
   marker: SnapshotMarker,
   place: FramePlace & { readonly salt: number },
@@ -50,8 +64,8 @@ export function encodeMarkerFrame(
     () =>
       `marker at ${base.index}: membership of ${membership.index}, commit ${hardState.commitIndex}`,
   );
-  const encoded = encodeMembership(membership.membership);
-  const length = FRAME_HEADER_BYTES + FIELDS_BYTES + encoded.length;
+  const encoded = encodingOf(membership);
+  const length = markerFrameLength(marker);
   const bytes = new Uint8Array(paddedLength(length));
   const view = new DataView(bytes.buffer);
   let flags = writeHardState(bytes, view, FRAME_HEADER_BYTES, hardState);

@@ -44,7 +44,7 @@ import {
   segmentName,
   segmentSalt,
 } from './segment-header.ts';
-import { encodeMarkerFrame } from './snapshot-marker.ts';
+import { encodeMarkerFrame, markerFrameLength } from './snapshot-marker.ts';
 import type { SnapshotMarker } from './snapshot-marker.ts';
 
 const SEGMENT_BYTES = 64 * 1024 * 1024;
@@ -279,7 +279,7 @@ export class Wal implements LogStore {
     this.#check(write);
     this.#lastSeq = write.seq;
     this.#lastQueuedIndex = lastIndexAfter(write, this.#lastQueuedIndex);
-    await this.#enqueue((settle) => ({ kind: 'append', write, ...settle }));
+    await this.#enqueue(({ resolve, reject }) => ({ kind: 'append', write, resolve, reject }));
   }
 
   async compact(to: {
@@ -389,11 +389,8 @@ export class Wal implements LogStore {
       if (waiting.kind === 'marker') break;
       const { write } = waiting;
       if (write.mustSync) {
-        const hardState = write.hardState ?? deferred;
-        const batch =
-          hardState === undefined || hardState === write.hardState
-            ? write
-            : { ...write, hardState };
+        const { hardState = deferred, truncateFrom, entries } = write;
+        const batch = { hardState, truncateFrom, entries };
         const frameBytes = paddedLength(batchFrameLength(batch));
         if (batches.length > 0 && !this.#chain.fits(length + frameBytes)) {
           break;
@@ -486,9 +483,8 @@ export class Wal implements LogStore {
 }
 
 function plannedMarker(marker: SnapshotMarker): PlannedFrame {
-  const placeless = { prevChain: 0, frame: 0, durableFrame: 0, salt: 0 };
   return {
-    length: encodeMarkerFrame(marker, placeless).bytes.length,
+    length: paddedLength(markerFrameLength(marker)),
     encode: (target, start, place) => {
       const { bytes, crc } = encodeMarkerFrame(marker, place);
       target.set(bytes, start);
