@@ -444,6 +444,8 @@ export class RaftNode<Result> {
     for (const peer of this.#unreachable) this.#core.onUnreachable(peer, clock.monotonic());
     this.#unreachable = [];
     this.#takeDurable();
+    // One write that has ended says nothing of the others, and the next message may hand this node the office (E-16).
+    if (this.#core.role === 'follower') this.#reportStall(clock.monotonic());
     const messages = this.#messages;
     this.#messages = [];
     for (const envelope of messages) this.#core.step(envelope, clock.monotonic());

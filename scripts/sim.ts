@@ -21,9 +21,14 @@ const workersDefault = '2';
 const progressMs = 5000;
 /**
  * Most of what a simulation allocates dies at once; a larger nursery saves a tenth of the time. Clients are refused all the
- * time, and where in the code an error was made costs up to another tenth: `kvorum sim` repeats a seed with it.
+ * time, and where in the code an error was made costs up to another tenth: `kvorum sim` repeats a seed with it. Messages and commands
+ * have more than the four shapes for which V8 makes fast code by itself.
  */
-const execArgv = ['--max-semi-space-size=64', '--stack-trace-limit=0'];
+const execArgv = [
+  '--max-semi-space-size=64',
+  '--stack-trace-limit=0',
+  '--max-valid-polymorphic-map-count=16',
+];
 
 type Slice = {
   readonly first: number;

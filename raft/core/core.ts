@@ -498,6 +498,10 @@ export class RaftCore {
       term: granted ? term : this.term,
       message: { kind: 'preVoteResponse', granted, nonce },
     });
+    // Two that ask each other at once would both go on, vote for themselves, and wait for another timeout.
+    if (granted && this.#role.kind === 'preCandidate' && from < nodeId) {
+      this.#follow(undefined, 'another asks at the same time', now);
+    }
   }
 
   #onPreVoteResponse(

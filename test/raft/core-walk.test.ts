@@ -13,7 +13,7 @@ it.each(seeds)('seed %i breaks no rule, and the cluster recovers', (seed) => {
 });
 
 it('walks are worth the while: much happens on them', () => {
-  const reports = seeds.slice(0, 8).map((seed) => walk({ seed, steps: walkSteps }));
+  const reports = seeds.slice(0, 16).map((seed) => walk({ seed, steps: walkSteps }));
   const mean = (
     field:
       | 'elections'

@@ -247,6 +247,24 @@ describe('a leader that stands still', () => {
     expect(await cluster.leader()).not.toBe(leader);
   });
 
+  it('takes no office while a write beside its log stands still, though another has just ended (E-16)', async () => {
+    const { cluster, leader, node } = await startCluster({ voters: 3 });
+    const number = (leader % 3) + 1;
+    const { node: follower, log } = cluster.of(number);
+    follower.watchWrite(new Promise(() => undefined));
+    await cluster.clock.advance(700);
+    log.settleAtOnce = false;
+    node.propose(Uint8Array.of(1), () => undefined);
+    await cluster.clock.advance(1);
+    log.settleAtOnce = true;
+    while (log.unsettledCount > 0) log.settleNext();
+    const { term, lastIndex } = node.status();
+    const message = { kind: 'timeoutNow', last: { index: lastIndex, term } } as const;
+    follower.receive([{ from: idOf(leader), to: idOf(number), term, message }]);
+    await cluster.clock.advance(100);
+    expect(follower.leadership()).toMatchObject({ role: 'follower', term });
+  });
+
   it('stays when such writes are done in time', async () => {
     const { cluster, node } = await startCluster({ voters: 3 });
     let end: (() => void) | undefined;

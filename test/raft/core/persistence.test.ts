@@ -87,7 +87,7 @@ describe('a write', () => {
   it('of entries alone leaves the hard state out', () => {
     const persistence = openPersistence();
     append(persistence, 2);
-    expect(persistence.takeWrite(urgent)).not.toHaveProperty('hardState');
+    expect(persistence.takeWrite(urgent)).toMatchObject({ seq: 1, hardState: undefined });
   });
 
   it('cannot complete before it was issued', () => {
