@@ -164,14 +164,19 @@ class LevelSnapshot implements EngineSnapshot {
   readonly #level: Level;
   readonly #path: string;
   readonly #snapshot: Snapshot;
-  readonly #getOptions: { readonly snapshot: Snapshot };
+  readonly #getOptions: {
+    readonly snapshot: Snapshot;
+    readonly keyEncoding: 'utf8';
+    readonly valueEncoding: 'utf8';
+  };
   #isOpen = true;
 
   constructor(level: Level, path: string) {
     this.#level = level;
     this.#path = path;
     this.#snapshot = level.snapshot();
-    this.#getOptions = { snapshot: this.#snapshot };
+    // Without the encodings the library copies the options for each call.
+    this.#getOptions = { snapshot: this.#snapshot, keyEncoding: 'utf8', valueEncoding: 'utf8' };
   }
 
   get(key: string): string | undefined {
@@ -203,6 +208,7 @@ class LevelSnapshot implements EngineSnapshot {
 class LevelIterator implements EngineIterator {
   readonly #iterator: Iterator<Level, string, string>;
   readonly #path: string;
+  #keptBytes = 0;
 
   constructor(iterator: Iterator<Level, string, string>, path: string) {
     this.#iterator = iterator;
@@ -212,7 +218,7 @@ class LevelIterator implements EngineIterator {
   async next(countMax: number): Promise<readonly (readonly [string, string])[]> {
     try {
       const records = await this.#iterator.nextv(countMax);
-      weigh(this.#iterator, records);
+      this.#keptBytes = Math.max(this.#keptBytes, keptBytesOf(records));
       return records;
     } catch (error) {
       throw readFailure(error, this.#path);
@@ -220,26 +226,26 @@ class LevelIterator implements EngineIterator {
   }
 
   async close(): Promise<void> {
+    weights.set(this.#iterator, new ArrayBuffer(this.#keptBytes));
     await this.#iterator.close();
   }
 }
 
 /** Bytes that LevelDB's binding keeps for a record besides its key and value, roughly. */
 const recordOverheadBytes = 100;
-const weights = new WeakMap<Iterator<Level, string, string>, ArrayBuffer>();
 
 /**
  * The binding keeps what an iterator read last outside of V8's heap until the iterator is collected, even when it is
  * closed, and tells V8 nothing of it: at 9000 lists a second, 1 GiB gathered before V8 saw a reason to collect. A
  * buffer of about that size, which is never touched, is a reason.
+ * It is made at the close: one for each step of a long scan would be a reason without anything to collect.
  */
-function weigh(
-  iterator: Iterator<Level, string, string>,
-  records: readonly (readonly [string, string])[],
-): void {
+const weights = new WeakMap<Iterator<Level, string, string>, ArrayBuffer>();
+
+function keptBytesOf(records: readonly (readonly [string, string])[]): number {
   let bytes = 0;
   for (const [key, value] of records) bytes += key.length + value.length + recordOverheadBytes;
-  weights.set(iterator, new ArrayBuffer(bytes));
+  return bytes;
 }
 
 function reading<Result>(path: string, read: () => Result): Result {

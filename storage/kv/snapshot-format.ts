@@ -146,7 +146,7 @@ export function encodeEnd(totals: SnapshotTotals): Uint8Array {
 /** Reads any chunk but the first. A string says what is wrong with the bytes. */
 export function decodePiece(bytes: Uint8Array): SnapshotPiece | string {
   if (bytes[0] === recordsType.charCodeAt(0)) {
-    const records = findRecords(asBuffer(bytes).toString('latin1'));
+    const records = findRecords(asBuffer(bytes));
     return records === undefined ? 'a chunk of records is malformed' : { kind: 'records', records };
   }
   const text = decodeSealedText(bytes, endTitle, endFields);
@@ -156,20 +156,19 @@ export function decodePiece(bytes: Uint8Array): SnapshotPiece | string {
   return { kind: 'end', totals: { records, bytes: count, crc } };
 }
 
-function findRecords(text: string): readonly SnapshotRecord[] | undefined {
+/** A text for each record: one for the chunk would be a large object, and outlive its use until the next full collection. */
+function findRecords(bytes: Buffer): readonly SnapshotRecord[] | undefined {
   const records: SnapshotRecord[] = [];
   let at = recordsType.length;
-  const byte = (offset: number): number => text.charCodeAt(at + offset);
-  while (at + recordHeaderLength <= text.length) {
-    const keyEnd = at + recordHeaderLength + byte(0) * 0x1_00 + byte(1);
-    const length = byte(2) * 0x1_00_00_00 + byte(3) * 0x1_00_00 + byte(4) * 0x1_00 + byte(5);
-    records.push([
-      text.slice(at + recordHeaderLength, keyEnd),
-      text.slice(keyEnd, keyEnd + length),
-    ]);
-    at = keyEnd + length;
+  while (at + recordHeaderLength <= bytes.length) {
+    const keyLength = bytes.readUInt16BE(at);
+    const start = at + recordHeaderLength;
+    at = start + keyLength + bytes.readUInt32BE(at + 2);
+    if (at > bytes.length) return undefined;
+    const text = bytes.toString('latin1', start, at);
+    records.push([text.slice(0, keyLength), text.slice(keyLength)]);
   }
-  return at === text.length ? records : undefined;
+  return at === bytes.length ? records : undefined;
 }
 
 function findMembership(text: string): Membership | undefined {
