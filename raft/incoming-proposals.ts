@@ -47,7 +47,7 @@ export class IncomingProposals<Result> {
   /** To be called once in every turn. */
   run(core: Pick<RaftCore, 'propose' | 'term'>, now: NodeClock): void {
     this.#run(core, now);
-    this.#tellObservers();
+    if (this.#observers.length > 0) this.#tellObservers();
   }
 
   #run(core: Pick<RaftCore, 'propose' | 'term'>, now: NodeClock): void {

@@ -71,6 +71,7 @@ export class OperatorRequests {
 
   /** To be called once in every turn. */
   run(core: RaftCore, now: NodeClock): void {
+    if (this.#waiting.length === 0) return;
     for (const { run } of this.#waiting.splice(0)) run(core, now);
   }
 

@@ -21,6 +21,7 @@ import type { MutantRow } from '../test/support/sim/mutant-table.ts';
 import { simMutants } from '../test/support/sim/mutants.ts';
 import { loadSimMutant } from '../test/support/sim/planting.ts';
 import type { SimMutant } from '../test/support/sim/planting.ts';
+import { execArgv } from './sim-flags.ts';
 
 const root = join(import.meta.dirname, '..');
 const workersDefault = '2';
@@ -131,7 +132,7 @@ class Search {
     const copy = join(folder, String(number));
     const words = [`--worker=${copy}`, `--mutant=${number}`];
     if (seeds !== undefined) words.push(`--seeds=${seeds}`);
-    const child = fork(fileURLToPath(import.meta.url), words);
+    const child = fork(fileURLToPath(import.meta.url), words, { execArgv });
     this.#children.add(child);
     let found: Found | undefined;
     child.on('message', (message) => {

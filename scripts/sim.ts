@@ -16,19 +16,10 @@ import { describeBuild } from '../cmd/version.ts';
 import { addFigures, describeFailure, describeFigures, noChoice, noFigures } from '../sim/index.ts';
 import { secondsDefault, simulate } from '../sim/index.ts';
 import type { RunFigures } from '../sim/index.ts';
+import { execArgv } from './sim-flags.ts';
 
 const workersDefault = '2';
 const progressMs = 5000;
-/**
- * Most of what a simulation allocates dies at once; a larger nursery saves a tenth of the time. Clients are refused all the
- * time, and where in the code an error was made costs up to another tenth: `kvorum sim` repeats a seed with it. Messages and commands
- * have more than the four shapes for which V8 makes fast code by itself.
- */
-const execArgv = [
-  '--max-semi-space-size=64',
-  '--stack-trace-limit=0',
-  '--max-valid-polymorphic-map-count=16',
-];
 
 type Slice = {
   readonly first: number;

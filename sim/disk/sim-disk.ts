@@ -262,13 +262,13 @@ export class SimDisk implements Disk {
         isBusy = false;
       }
     };
-    const write = async (
+    const write = (
       bytes: Uint8Array,
       position: number,
       { isDurable }: { readonly isDurable: boolean },
     ): Promise<void> => {
       const owned = Buffer.from(bytes);
-      await change({
+      return change({
         verb: 'write',
         act: (share) =>
           inode.write(
@@ -283,12 +283,8 @@ export class SimDisk implements Disk {
     };
     return {
       path,
-      writeDurable: async (bytes, position) => {
-        await write(bytes, position, { isDurable: true });
-      },
-      write: async (bytes, position) => {
-        await write(bytes, position, { isDurable: false });
-      },
+      writeDurable: (bytes, position) => write(bytes, position, { isDurable: true }),
+      write: (bytes, position) => write(bytes, position, { isDurable: false }),
       sync: async () => {
         const [persist, forget] = [() => inode.sync(), () => inode.forget()];
         await change({ verb: 'sync', act: () => undefined, persist, forget });

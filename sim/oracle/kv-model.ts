@@ -23,6 +23,7 @@ export class KvModel {
   readonly #versions = new Map<string, Version[]>();
   /** Deadlines of what can be seen now. */
   readonly #deadlines = new Map<string, number>();
+  #keys: readonly string[] = [];
   #now = 0;
   #lastIndex = 0;
 
@@ -33,7 +34,9 @@ export class KvModel {
 
   /** All keys that ever had a value, sorted. */
   get keys(): readonly string[] {
-    return [...this.#versions.keys()].toSorted();
+    if (this.#keys.length !== this.#versions.size)
+      this.#keys = [...this.#versions.keys()].toSorted();
+    return this.#keys;
   }
 
   /** Log time as of the last entry. */
@@ -142,12 +145,14 @@ export function modelValue(value: {
 
 /** One character per byte. */
 export function textOf(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('latin1');
+  return (Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes)).toString('latin1');
 }
 
 /** The log index in a versionstamp. */
 export function indexOfVersionstamp(versionstamp: Uint8Array): number {
-  return Number(Buffer.from(versionstamp).readBigUInt64BE());
+  let index = 0;
+  for (let at = 0; at < 8; at += 1) index = index * 256 + (versionstamp[at] ?? Number.NaN);
+  return index;
 }
 
 /** The versionstamp of what the entry at `index` commits. */

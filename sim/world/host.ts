@@ -95,12 +95,11 @@ export class Host {
     this.#random = streamOf(seed, `host ${number}`);
     this.wallOffsetMs = epochMs + Math.floor(between(this.#random, -500, 500));
     this.disk = new SimDisk(Math.floor(this.#random.next() * 2 ** 32), {
-      wait: async () => {
-        await new Promise<void>((resolve) => {
+      wait: () =>
+        new Promise<void>((resolve) => {
           if (this.diskSlowness === Infinity) return;
           this.enter(this.#diskDelay(), resolve);
-        });
-      },
+        }),
     });
     this.disk.onDown = () => {
       this.kill('stopped in the middle of a disk operation');

@@ -64,7 +64,7 @@ class MemoryIterator implements EngineIterator {
     for (const pair of contents) {
       if (pair[0] >= range.start && pair[0] < range.end) pairs.push(pair);
     }
-    pairs.sort(([a], [b]) => (a < b ? -1 : 1));
+    pairs.sort((a, b) => (a[0] < b[0] ? -1 : 1));
     this.#pairs = range.reverse ? pairs.toReversed() : pairs;
   }
 
