@@ -86,6 +86,6 @@ test('each file of each log has a salt of its own', () => {
 });
 
 test('hex digits and bytes are two ways to write the same', () => {
-  expect(hexToBytes('00ff1a')).toEqual(Uint8Array.of(0, 255, 26));
+  expect([...hexToBytes('00ff1a')]).toEqual([0, 255, 26]);
   expect(bytesToHex(Uint8Array.of(0, 255, 26))).toBe('00ff1a');
 });
