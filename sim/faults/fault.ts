@@ -22,7 +22,8 @@ export type FaultKind = {
 
 /** Milliseconds that a fault lasts: short ones as often as long ones. */
 export function lasting(random: Random, minMs: number, maxMs: number): number {
-  return minMs * (maxMs / minMs) ** random.next();
+  // Not by a power: versions of Node.js round those differently, and a seed would be another run on each.
+  return minMs * Math.exp(Math.log(maxMs / minMs) * random.next());
 }
 
 /** A machine, and the leader's more often than the others. */
