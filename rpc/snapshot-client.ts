@@ -31,8 +31,8 @@ const bytesPerSecondMax = 16 * 1024 * 1024;
  * Reading takes at most this share of the time, so a node that is slow or busy sends less. Not less than the least, though: the log is
  * kept for the receiver meanwhile, and only up to a bound.
  */
-const readingShareMax = 1 / 6;
-const bytesPerSecondMin = 7 * 1024 * 1024;
+const readingShareMax = 1 / 8;
+const bytesPerSecondMin = 6 * 1024 * 1024;
 /** A receiver that says nothing for this long is given up. Verifying and installing a large state takes a while. */
 const silenceMsMax = 60_000;
 

@@ -62,12 +62,14 @@ export function encodeSnapshotRequest(
   }
 }
 
-/** The bytes may be reused afterwards. Throws `PeerProtocolError`, or what `decodeMembership` throws. */
+/** A chunk is a part of `bytes`, which must stay as they are. Throws `PeerProtocolError`, or what `decodeMembership` throws. */
 export function decodeSnapshotRequest(
   bytes: Uint8Array,
   decodeMembership: (bytes: Uint8Array) => Membership,
 ): SnapshotRequest {
-  const request = decodeWire(() => wire.SnapshotRequest.decode(new Uint8Array(bytes)));
+  const request = decodeWire(() =>
+    wire.SnapshotRequest.decode(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)),
+  );
   if (request.handshake) {
     return { kind: 'handshake', handshake: handshakeFromWire(request.handshake) };
   }

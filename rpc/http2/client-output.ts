@@ -199,6 +199,8 @@ export class ClientOutput {
 
   #sendUnsent(streamId: number, call: Call): void {
     this.#scheduleFlush();
+    const sendable = Math.min(this.#sendWindow, call.sendWindow, call.unsent?.length ?? 0);
+    if (sendable > 0) this.#writer.expect(sendable);
     while (call.unsent !== undefined) {
       const allowed = Math.min(this.#sendWindow, call.sendWindow, this.#peerFrameBytesMax);
       if (allowed <= 0) return;

@@ -136,12 +136,20 @@ export class FrameWriter {
     this.appendUInt32(code);
   }
 
-  /** Everything since the last call, as a copy that the caller owns. */
+  /** Makes room for `payloadBytes` in frames of the usual size at once, instead of doubling towards it. */
+  expect(payloadBytes: number): void {
+    const headerBytes = Math.ceil(payloadBytes / frameBytesMax) * frameHeaderBytes;
+    this.#length = this.#reserve(payloadBytes + headerBytes);
+  }
+
+  /** Everything since the last call, which the caller owns. It keeps at most an eighth more than its size in memory. */
   take(): Buffer {
-    const taken = Buffer.from(this.#bytes.subarray(0, this.#length));
+    const written = this.#bytes.subarray(0, this.#length);
+    const room = this.#bytes.length;
     this.#length = 0;
-    if (this.#bytes.length > writerBytesKept) this.#bytes = emptyBuffer;
-    return taken;
+    if (room <= writerBytesKept) return Buffer.from(written);
+    this.#bytes = emptyBuffer;
+    return room - written.length <= written.length / 8 ? written : Buffer.from(written);
   }
 
   /** Keeps no buffer until there is something to write again. */

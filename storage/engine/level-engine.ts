@@ -144,7 +144,10 @@ export class LevelEngine implements Engine {
     let count = 0;
     for (const write of writes) {
       if (write.kind === 'put') {
-        batch.put(write.key, write.value);
+        // The first one goes the usual way, or the batch would take itself for empty.
+        // oxlint-disable-next-line no-underscore-dangle -- the library's name.
+        if (batch.length > 0 && isBare(batch)) batch._put(write.key, write.value);
+        else batch.put(write.key, write.value);
         count += write.value.length / charactersPerRecord;
       } else batch.del(write.key);
       count += 1;
@@ -154,6 +157,14 @@ export class LevelEngine implements Engine {
       }
     }
   }
+}
+
+/**
+ * `_put` is what abstract-level documents for those who implement it, and calls after its options, hooks, sublevels and encodings. None of them is
+ * used here, and they cost more than the put itself.
+ */
+function isBare(batch: object): batch is { _put(key: string, value: string): void } {
+  return '_put' in batch;
 }
 
 function requireKey(key: string): void {

@@ -52,6 +52,8 @@ const endFields = ['records', 'bytes', 'crc32'] as const;
 const recordsType = 'R';
 const keyLengthMax = 0xff_ff;
 const recordHeaderLength = 6;
+/** So much text becomes bytes at a time. */
+const convertedCharacters = 8192;
 
 /** True for an id that may name a directory and stand in a line of text. It comes from another node. */
 export function isSnapshotId(id: string): boolean {
@@ -102,11 +104,15 @@ export function decodeHeader(bytes: Uint8Array): SnapshotHeader | string {
 
 /** The bytes of a chunk with these records. */
 export function encodeRecords(records: readonly SnapshotRecord[]): Uint8Array {
-  // One long text and one conversion: a Buffer operation per key and record takes several times as long.
+  let byteCount = recordsType.length;
+  for (const [key, record] of records) byteCount += recordHeaderLength + key.length + record.length;
+  const bytes = Buffer.allocUnsafe(byteCount);
+  let written = 0;
+  // Texts of some length: a conversion for each record takes several times as long, and one text for all is a large object.
   let text = recordsType;
   for (const [key, record] of records) {
     const { length } = record;
-    invariant(key.length <= keyLengthMax, () => `a key of ${key.length} bytes in a snapshot`);
+    invariant(key.length <= keyLengthMax, 'a key is too long for a snapshot');
     text += String.fromCharCode(
       key.length >>> 8,
       key.length & 0xff,
@@ -117,9 +123,12 @@ export function encodeRecords(records: readonly SnapshotRecord[]): Uint8Array {
     );
     text += key;
     text += record;
+    if (text.length < convertedCharacters) continue;
+    written += bytes.write(text, written, 'latin1');
+    text = '';
   }
-  const { buffer, byteOffset, length } = Buffer.from(text, 'latin1');
-  return new Uint8Array(buffer, byteOffset, length);
+  bytes.write(text, written, 'latin1');
+  return new Uint8Array(bytes.buffer, bytes.byteOffset, byteCount);
 }
 
 /** `totals` with the records of a further chunk. */

@@ -100,4 +100,17 @@ describe('a writer', () => {
     const expected = Buffer.concat([Buffer.alloc(100_000, 1), Buffer.alloc(100_000, 2)]);
     expect(taken.equals(expected)).toBe(true);
   });
+
+  test('takes no more room for frames that it expects than they need', () => {
+    const writer = new FrameWriter();
+    writer.uint32Frame(frameType.windowUpdate, 1, 5);
+    writer.expect(33 * frameBytesMax);
+    for (let count = 0; count < 33; count += 1) {
+      writer.frame(frameType.data, 0, 1, frameBytesMax);
+      writer.append(Buffer.alloc(frameBytesMax, count));
+    }
+    const taken = writer.take();
+    expect(readAll([taken])).toHaveLength(34);
+    expect(taken.buffer.byteLength).toBe(taken.length);
+  });
 });

@@ -39,6 +39,14 @@ describe('records', () => {
     );
   });
 
+  test('are read as they were written, also many and long ones', () => {
+    const records = Array.from(
+      { length: 500 },
+      (_, at) => [`\xff${at}`, String.fromCharCode(at % 256).repeat((at * at) % 9000)] as const,
+    );
+    expect(decodePiece(encodeRecords(records))).toEqual({ kind: 'records', records });
+  });
+
   test('that are cut off anywhere are refused', () => {
     const bytes = encodeRecords([
       ['key', 'record'],
