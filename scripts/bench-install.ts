@@ -1,7 +1,8 @@
 /**
  * What it costs a cluster under load that a new node gets its whole state: three nodes at default settings with many keys,
  * callers that write without a pause, and a fourth node that joins. Prints how long the install took, what the writers
- * kept of their throughput meanwhile, and by how much the leader and the new node grew.
+ * kept of their throughput meanwhile, and by how much the leader and the new node grew. The speed of a shared machine drifts, so
+ * their usual throughput is the mean of that before and after.
  *
  *     node dist/scripts/bench-install.js [--keys 1000000] [--callers 64]
  */
@@ -24,7 +25,9 @@ const valueBytes = 100;
 /** The writers overwrite few keys, so that the state stays as large as it is. */
 const writtenKeys = 1000;
 const baselineMs = 10_000;
-const pollMs = 100;
+/** Asking costs the writers, too. */
+const pollMs = 250;
+const memoryLookMs = 100;
 const installMsMax = 120_000;
 const startMsMax = 30_000;
 const installMsTarget = 30_000;
@@ -120,7 +123,7 @@ class MemoryWatch {
 
   constructor(pid: number) {
     this.#pid = pid;
-    this.#timer = setInterval(() => this.#look(), pollMs);
+    this.#timer = setInterval(() => this.#look(), memoryLookMs);
   }
 
   take(): Memory {
@@ -211,13 +214,23 @@ async function measure(processes: Processes, keys: number, callers: number): Pro
   const newAfter = newMemory.take();
   leaderMemory.stop();
   newMemory.stop();
+  process.kill(pid, 'SIGKILL');
+  process.stderr.write('measuring without it again\n');
+  await sleep(baselineMs / 2);
+  const members = (await tryStatus(client, leader))?.members ?? [];
+  if (members.filter(({ voter }) => voter).length !== 3) {
+    throw new Error('the new node was given a vote, so writers are not served as before');
+  }
+  const after = await writers.during(async () => await sleep(baselineMs));
   await writers.stop();
   if ((install.value.logBaseIndex ?? 0) === 0) throw new Error('the log was sent, not a snapshot');
-  const share = install.perSecond / before.perSecond;
+  const usual = (before.perSecond + after.perSecond) / 2;
+  const share = install.perSecond / usual;
   process.stdout.write(
     `| ${keys} keys, ${callers} writers | seen | target | |\n| --- | --- | --- | --- |\n` +
       `| install | ${(install.ms / 1000).toFixed(1)} s | < 30 s | ${verdict(install.ms < installMsTarget)} |\n` +
-      `| writes per second | ${Math.round(install.perSecond)} of ${Math.round(before.perSecond)}: ` +
+      `| writes per second | ${Math.round(install.perSecond)} of ${Math.round(usual)} ` +
+      `(${Math.round(before.perSecond)} before, ${Math.round(after.perSecond)} after): ` +
       `${share.toFixed(2)} | >= ${shareTarget} | ${verdict(share >= shareTarget)} |\n` +
       describeGrowth('leader', leaderBefore, leaderAfter) +
       describeGrowth('new node', newBefore, newAfter),
