@@ -36,12 +36,6 @@ import { TlsRenewal } from './tls-renewal.ts';
 import { TokenKeeper } from './token-keeper.ts';
 import { readVersion } from './version.ts';
 
-/**
- * A node that has handed its office over serves for so long, in ms, before it stops. Its successor is slow at first, while V8 compiles
- * what leaders run; and clients that hear of it connect to it beside their calls, instead of after a failed one.
- */
-const lingerMs = 250;
-
 /** How long calls in flight may finish when the node stops. */
 const drainMs = 2000;
 
@@ -303,11 +297,7 @@ async function compose(
     status: parts.status,
     close: async () => {
       // The office first, then the clients, then the node (10.1).
-      if (await handOver(node, { clock, logger })) {
-        await new Promise<void>((resolve) => {
-          clock.after(lingerMs, resolve);
-        });
-      }
+      await handOver(node, { clock, logger });
       await opened.close();
     },
   };

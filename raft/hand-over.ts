@@ -9,12 +9,25 @@ import type { RaftNode } from './node.ts';
 
 export const changeWaitMs = 2000;
 const retryMs = 20;
+/**
+ * A node that has handed its office over serves for so long, in ms, before it stops. Its successor is slow at first, while V8 compiles
+ * what leaders run; and clients that hear of it connect to it beside their calls, instead of after a failed one.
+ */
+export const lingerMs = 250;
+
+type LeavingNode = Pick<RaftNode<unknown>, 'leadership' | 'status' | 'transferLeadership'>;
+type Deps = { readonly clock: Clock; readonly logger: Logger };
+
+/** Settles when the node may stop: at once if it does not lead. */
+export async function handOver(node: LeavingNode, deps: Deps): Promise<void> {
+  if (!(await transfer(node, deps))) return;
+  await pause(deps.clock, lingerMs);
+  // A successor that stops, too, may have given the office back.
+  await transfer(node, deps);
+}
 
 /** True if this node has led, and another does now. */
-export async function handOver(
-  node: Pick<RaftNode<unknown>, 'leadership' | 'status' | 'transferLeadership'>,
-  { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
-): Promise<boolean> {
+async function transfer(node: LeavingNode, { clock, logger }: Deps): Promise<boolean> {
   const deadline = clock.monotonic() + changeWaitMs;
   for (;;) {
     if (node.leadership().role !== 'leader' || node.status().membership.voters.length < 2)
@@ -26,8 +39,12 @@ export async function handOver(
       logger.info({ outcome: outcome.kind, ...reason }, 'handed leadership over');
       return outcome.kind === 'transferred';
     }
-    await new Promise<void>((resolve) => {
-      clock.after(retryMs, resolve);
-    });
+    await pause(clock, retryMs);
   }
+}
+
+async function pause(clock: Clock, ms: number): Promise<void> {
+  await new Promise<void>((resolve) => {
+    clock.after(ms, resolve);
+  });
 }

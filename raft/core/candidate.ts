@@ -1,6 +1,6 @@
 /**
- * A node that wants to lead. First it asks whether it would win (`preCandidate`), which changes nothing
- * anywhere (E-1); then it raises the term, votes for itself, and asks in earnest (`candidate`). The requests of
+ * A node that wants to lead. First it asks whether it would win (`preCandidate`), which changes no term
+ * or vote (E-1); then it raises the term, votes for itself, and asks in earnest (`candidate`). The requests of
  * the second step leave, and its own vote counts, when term, vote and log are durable (P-1, P-2).
  */
 import { asTerm } from '../../base/brand.ts';

@@ -9,6 +9,7 @@
  *      +------------------------+-------------------------+---------------------+
  *        a leader of the term, a higher term, a lost vote; a leader: its quorum is silent
  *
+ * A pre-candidate that says yes to another one with a smaller id is a follower again, so that they do not split the vote.
  * A leader that was to hand over and was not relieved is a candidate again (Q-8).
  *
  * This file holds the rules of terms, of promises and of time, and every change of role. What a role does

@@ -16,7 +16,7 @@ export type Envelope = {
 };
 
 export type RaftMessage =
-  /** Asks "would you vote for me in this term?" and changes nothing on either side (E-1). */
+  /** Asks "would you vote for me in this term?" and changes no term and no vote on either side (E-1). */
   | { readonly kind: 'preVote'; readonly last: EntryId; readonly nonce: number }
   /** A refusal carries the refuser's term in the envelope, a grant the term that was asked for (E-3). */
   | { readonly kind: 'preVoteResponse'; readonly granted: boolean; readonly nonce: number }

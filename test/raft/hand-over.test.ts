@@ -1,6 +1,6 @@
 /** How a node that stops leaves its office, decided by real consensus nodes on a clock that stands still. */
 import { expect, test } from 'vitest';
-import { changeWaitMs, handOver } from '../../raft/hand-over.ts';
+import { changeWaitMs, handOver, lingerMs } from '../../raft/hand-over.ts';
 import { idOf } from '../support/raft/core-cluster.ts';
 import { NodeCluster } from '../support/raft/node-cluster.ts';
 import { keepLog } from '../cmd/single-node.ts';
@@ -28,10 +28,23 @@ async function start(voters: number) {
   return { cluster, node, leader, others, lines, change, stop, isDone: () => isDone };
 }
 
-test('a leader that stops hands over at once', async () => {
+test('a leader that stops hands over at once, and serves for a moment more', async () => {
   const { cluster, node, stop, isDone } = await start(3);
   stop();
   await cluster.clock.advance(50);
+  expect([isDone(), node.leadership().role]).toEqual([false, 'follower']);
+  await cluster.clock.advance(lingerMs);
+  expect([isDone(), node.leadership().role]).toEqual([true, 'follower']);
+});
+
+test('an office that comes back meanwhile is handed over again', async () => {
+  const { cluster, node, leader, stop, isDone } = await start(3);
+  stop();
+  await cluster.clock.advance(50);
+  void cluster.of(await cluster.leader()).node.transferLeadership(idOf(leader));
+  await cluster.clock.advance(50);
+  expect([isDone(), node.leadership().role]).toEqual([false, 'leader']);
+  await cluster.clock.advance(lingerMs);
   expect([isDone(), node.leadership().role]).toEqual([true, 'follower']);
 });
 
@@ -39,7 +52,7 @@ test('a change of the members is brought to its end first', async () => {
   const { cluster, node, change, stop, isDone } = await start(3);
   change();
   stop();
-  await cluster.clock.advance(200);
+  await cluster.clock.advance(200 + lingerMs);
   expect([isDone(), node.leadership().role]).toEqual([true, 'follower']);
   expect(node.status().membership).toMatchObject({ voters: { length: 2 } });
   expect(node.status().membership.votersOld).toBeUndefined();
