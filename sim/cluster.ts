@@ -12,9 +12,11 @@ import { IoError } from '../storage/index.ts';
 import { SimulatedCrash } from './disk/sim-disk.ts';
 import type { Crash } from './disk/sim-disk.ts';
 import { foundCluster } from './founding.ts';
+import { peerAddressOf } from './node/beginning.ts';
 import type { Beginning } from './node/beginning.ts';
 import { NodeProcess } from './node/node-process.ts';
 import type { NodeProcessOptions } from './node/node-process.ts';
+import { noProbe } from './node/probe.ts';
 import type { NodeProbe } from './node/probe.ts';
 import { Roll } from './roll.ts';
 import { streamOf } from './seeded-random.ts';
@@ -30,6 +32,8 @@ const ordinaryRestartMs = 200;
 const operatorPatienceMs = 6000;
 /** The founding is given so long. */
 const foundingMs = 60_000;
+/** By this port in its handshakes a node on an old image is told from its earlier lives. Streams go by the machine alone. */
+const oldImagePort = ':4599';
 const noBeginning: Beginning = { kind: 'found', numbers: [] };
 
 export type ClusterOptions = {
@@ -65,6 +69,8 @@ export class Cluster {
   readonly #wiped = new Set<number>();
   /** Machines that are switched off for good. */
   readonly #retired = new Set<number>();
+  /** Machines on which an old image runs, with its node once that has started. Peers reach it, and clients do not. */
+  readonly #restored = new Map<number, NodeProcess | undefined>();
   readonly #beginnings = new Map<number, Beginning>();
   readonly #deathWatchers = new Map<number, Set<() => void>>();
   #touched: Host | undefined;
@@ -107,6 +113,8 @@ export class Cluster {
   }): Host | undefined {
     const host = this.machines[this.#hosts.length];
     if (host === undefined) return undefined;
+    // A newcomer has seen no later start of them, and could not know better.
+    this.#retireRestored();
     const numbers = this.#hosts.map(({ number }) => number);
     this.#beginnings.set(host.number, { kind: 'join', numbers, ...wish });
     this.#hosts.push(host);
@@ -232,21 +240,29 @@ export class Cluster {
     const onFatal = (error: unknown): void => {
       if (isPresent()) this.#onFatal(host, error);
     };
+    const isRestored = this.#restored.has(host.number);
     const deps = {
       host,
       network: this.network,
       random: streamOf(this.#options.seed, `core ${host.number} ${life}`),
       logger: this.#loggerOf(host),
-      probe: this.#deps.probe,
+      probe: isRestored ? noProbe : this.#deps.probe,
       numberOf: (nodeId: NodeId) => this.roll.numberOf(nodeId),
-      peer: (number: number) => this.#processes.get(number),
+      peer: (number: number) => this.#processes.get(number) ?? this.#restored.get(number),
       beginning: this.#beginnings.get(host.number) ?? noBeginning,
       onIdentity: (nodeId: NodeId) => this.roll.note(nodeId, host.number),
+      peerAddress: isRestored ? host.name + oldImagePort : peerAddressOf(host.number),
+      onAdmitted: (address: string) =>
+        this.#deps.findings.demand(
+          !address.endsWith(oldImagePort),
+          'I-19',
+          () => `${host.name} lets ${address} in, whose disk was set back (11.7)`,
+        ),
       onFatal,
     };
     NodeProcess.start(this.#options.node, deps).then((process) => {
       if (!isPresent()) return;
-      this.#processes.set(host.number, process);
+      (isRestored ? this.#restored : this.#processes).set(host.number, process);
       this.#deps.findings.demand(
         !this.#wiped.has(host.number),
         'I-19',
@@ -266,6 +282,7 @@ export class Cluster {
   heal(): void {
     this.network.weather = fairWeather;
     this.network.mendAll();
+    this.#retireRestored();
     for (const host of this.hosts) this.healHost(host);
   }
 
@@ -287,6 +304,24 @@ export class Cluster {
     this.#wiped.add(host.number);
     this.noteDamage(host);
     this.start(host);
+  }
+
+  /**
+   * Puts `image`, files by path, in the place of all that is on the disk, and starts a node there for the last time. It has forgotten
+   * what it promised, so nobody must let it in; what else it does is not judged.
+   */
+  restore(host: Host, image: ReadonlyMap<string, Uint8Array>): void {
+    this.retire(host);
+    for (const path of host.disk.paths()) host.disk.take(path);
+    for (const [path, bytes] of image) host.disk.place(path, bytes);
+    this.noteDamage(host);
+    this.#restored.set(host.number, undefined);
+    this.start(host);
+  }
+
+  /** True if Raft messages travel behind a handshake, as between real nodes. */
+  get hasHandshakes(): boolean {
+    return this.#options.node.raftTravels === 'on streams';
   }
 
   /** Switches the machine off for good. */
@@ -351,6 +386,10 @@ export class Cluster {
     this.#startLater(host);
   }
 
+  #retireRestored(): void {
+    for (const host of this.#hosts) if (this.#restored.has(host.number)) this.retire(host);
+  }
+
   #startLater(host: Host): void {
     this.scheduler.after(ordinaryRestartMs, () => {
       if (this.mayStart(host)) this.start(host);
@@ -360,6 +399,7 @@ export class Cluster {
   #onDeath(host: Host, reason: string): void {
     this.crashCount += 1;
     this.#processes.delete(host.number);
+    this.#restored.delete(host.number);
     this.trace(host, () => `dies: ${reason}`);
     this.network.onDeath(host.number);
     this.#deps.probe.onDied(host);

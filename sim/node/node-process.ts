@@ -57,7 +57,6 @@ import {
   grpcAddressOf,
   membershipCodec,
   nodeDirectory,
-  peerAddressOf,
 } from './beginning.ts';
 import type { Beginning } from './beginning.ts';
 import { observedLog } from './observed-log.ts';
@@ -96,11 +95,18 @@ export type NodeProcessDeps = {
   readonly beginning: Beginning;
   /** Told when it is known which node this is; nobody else has this id. */
   readonly onIdentity: (nodeId: NodeId) => void;
+  /** What it tells its peers that it listens on. */
+  readonly peerAddress: string;
+  /** Told the address of each peer that it lets in. */
+  readonly onAdmitted: (peerAddress: string) => void;
   readonly onFatal: (error: unknown) => void;
 };
 
 export class NodeProcess {
   readonly nodeId: NodeId;
+  readonly incarnation: number;
+  /** Of its peers, as far as they are on its disk. */
+  storedStarts: PeerStarts;
   /** What clients talk to. */
   readonly service: KvService;
   readonly watches: WatchService;
@@ -165,18 +171,19 @@ export class NodeProcess {
       readonly starts: PeerStarts;
     },
   ) {
-    const { host, network, random, logger, probe, onFatal } = deps;
+    const { host, network, random, logger, probe, peerAddress, onFatal } = deps;
     const { clock } = host;
     const { clusterId, nodeId, incarnation, stateMachine, log, starts } = opened;
     const { electionTimeoutMs } = options.core;
     this.nodeId = nodeId;
+    this.incarnation = incarnation;
+    this.storedStarts = starts;
     this.#onFatal = onFatal;
     this.#network = deps.network;
     this.#clock = clock;
     this.#stateMachine = stateMachine;
     const roster = new Roster(nodeId, log.stored.memberships);
     const dialPeer = dialFrom(deps);
-    const peerAddress = peerAddressOf(host.number);
     const startedAtMs = clock.wall();
     const identity = {
       nodeId,
@@ -363,7 +370,10 @@ export class NodeProcess {
       clusterId,
       electionTimeoutMs,
       isRemoved,
-      onContact: (id, address) => transport.meet(id, address),
+      onContact: (id, address) => {
+        deps.onAdmitted(address);
+        transport.meet(id, address);
+      },
       watchWrite: (write) => raft.watchWrite(write),
       offerSnapshot: async (offer) => await raft.offerSnapshot(offer),
       join: async (request) => await admin.join(request),
@@ -403,6 +413,7 @@ export class NodeProcess {
             onFatal(error);
             throw error;
           });
+          this.storedStarts = seen;
         },
         adopt: neverAsked,
       },

@@ -48,3 +48,19 @@ export interface NodeProbe {
   /** The node, which has applied up to `lastApplied`, hands a message of a queue to a consumer. */
   onDelivered(host: Host, delivery: Delivery, lastApplied: number): void;
 }
+
+const ignore = (): void => undefined;
+
+/** For a node of which nothing is expected any more. */
+export const noProbe: NodeProbe = {
+  onStarted: ignore,
+  onDied: ignore,
+  onWriteIssued: ignore,
+  onWriteDone: ignore,
+  onRebased: ignore,
+  onSnapshotInstalled: ignore,
+  onSent: ignore,
+  onReceived: ignore,
+  onApplied: ignore,
+  onDelivered: ignore,
+};

@@ -480,4 +480,11 @@ export const simMutants: readonly SimMutant[] = [
     replace: `() => false`,
     seedsMax: 40,
   },
+  {
+    rule: '11.7: a node whose disk was set back is let in',
+    file: 'rpc/handshake',
+    find: `const isSetBack = seen.isSetBack || isTwin;`,
+    replace: `const isSetBack = false;`,
+    seedsMax: 400,
+  },
 ];
