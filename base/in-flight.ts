@@ -87,7 +87,8 @@ export class InFlight<Value> {
   /** The entries of this moment: safe against changes while they are gone through. */
   entries(): (readonly [number, Value])[] {
     const entries: (readonly [number, Value])[] = [];
-    for (const [slot, key] of this.#keys.entries()) {
+    for (let slot = 0; entries.length < this.#size; slot += 1) {
+      const key = this.#keys[slot] ?? free;
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a slot with a key holds its value, which may itself be undefined.
       if (key !== free) entries.push([key, this.#values[slot] as Value]);
     }

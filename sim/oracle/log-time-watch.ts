@@ -25,10 +25,10 @@ export class LogTimeWatch {
     { lastApplied, now }: { readonly lastApplied: number; readonly now: number },
   ): void {
     const due = this.#times[lastApplied];
-    this.#findings.demand(
-      now === due,
+    if (now === due) return;
+    this.#findings.report(
       'I-21',
-      () => `the state of ${name} at ${lastApplied} has the time ${now}, and the log ${due}`,
+      `the state of ${name} at ${lastApplied} has the time ${now}, and the log ${due}`,
     );
   }
 }

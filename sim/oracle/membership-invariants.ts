@@ -95,19 +95,19 @@ export class MembershipInvariants {
   check(host: Host, status: CoreStatus, isWritten: boolean): void {
     const node = this.#node(host);
     const committedIndex = this.#options.committedIndex();
-    this.#findings.demand(
-      (node.configs.at(-2) ?? 0) <= committedIndex,
-      'I-15',
-      () =>
+    if ((node.configs.at(-2) ?? 0) > committedIndex) {
+      this.#findings.report(
+        'I-15',
         `the log of ${host.name} holds uncommitted memberships at ${node.configs.slice(-2).join(', ')} (M-7)`,
-    );
+      );
+    }
     const latest = node.configs.at(-1);
-    this.#findings.demand(
-      !isWritten || latest === undefined || latest === status.membershipIndex,
-      'I-15',
-      () =>
+    if (isWritten && latest !== undefined && latest !== status.membershipIndex) {
+      this.#findings.report(
+        'I-15',
         `${host.name} works with the membership at ${status.membershipIndex}, not at ${latest} (M-1)`,
-    );
+      );
+    }
     if (status.role === 'leader' && node.electedIn !== status.term) {
       node.electedIn = status.term;
       this.#checkElection(host, status);

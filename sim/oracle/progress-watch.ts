@@ -34,20 +34,24 @@ export class ProgressWatch {
   check(name: string, { term, peers, lastIndex }: CoreStatus): void {
     for (const { peer, state, matchIndex, nextIndex } of peers) {
       const known = this.#peer(term, peer);
-      this.#findings.demand(
-        known.matchIndex <= matchIndex && matchIndex < nextIndex && nextIndex <= lastIndex + 1,
-        'I-18',
-        () =>
+      const isSane =
+        known.matchIndex <= matchIndex && matchIndex < nextIndex && nextIndex <= lastIndex + 1;
+      if (!isSane) {
+        this.#findings.report(
+          'I-18',
           `${name}, whose log ends at ${lastIndex}, has for ${peer} match ${matchIndex} after ${known.matchIndex}, and next ${nextIndex}`,
-      );
+        );
+      }
       known.matchIndex = matchIndex;
       const { ends } = known;
-      while ((ends[0] ?? Infinity) <= matchIndex) ends.shift();
-      this.#findings.demand(
-        state !== 'replicate' || (ends[this.#messagesMax] ?? Infinity) >= nextIndex,
-        'I-22',
-        () => `${name} has more than ${this.#messagesMax} appends on their way to ${peer}`,
-      );
+      while (ends.length > 0 && (ends[0] ?? 0) <= matchIndex) ends.shift();
+      const isLong = state === 'replicate' && ends.length > this.#messagesMax;
+      if (isLong && (ends[this.#messagesMax] ?? Infinity) < nextIndex) {
+        this.#findings.report(
+          'I-22',
+          `${name} has more than ${this.#messagesMax} appends on their way to ${peer}`,
+        );
+      }
     }
   }
 

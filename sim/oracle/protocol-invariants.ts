@@ -281,21 +281,22 @@ export class ProtocolInvariants implements Omit<NodeProbe, 'onReceived' | 'onDel
     const node = this.#node(host);
     if (node.status === undefined || !host.isAlive) return undefined;
     const status = node.status();
-    this.#findings.demand(
-      status.term >= node.term,
-      'I-8',
-      () => `the term of ${host.name} falls from ${node.term} to ${status.term}`,
-    );
+    if (status.term < node.term) {
+      this.#findings.report(
+        'I-8',
+        `the term of ${host.name} falls from ${node.term} to ${status.term}`,
+      );
+    }
     node.term = status.term;
-    this.#checkCommit(node, status);
-    if (status.role === 'leader') this.#checkLeader(node, status);
-    this.#checkLeases();
+    if (status.commitIndex !== node.commitIndex) this.#checkCommit(node, status);
+    node.membership = status.membership;
+    if (status.role === 'leader' && node.ledTerm !== status.term) this.#checkLeader(node, status);
+    if (this.#isOfficeContested()) this.#checkLeases();
     return status;
   }
 
   #checkLeader(node: Node, { term }: CoreStatus): void {
     const { host, mirror } = node;
-    if (node.ledTerm === term) return;
     node.ledTerm = term;
     this.#leading = this.#nodes.filter(isLeading);
     this.electionCount += 1;
@@ -344,7 +345,6 @@ export class ProtocolInvariants implements Omit<NodeProbe, 'onReceived' | 'onDel
       }
     }
     if (newest !== undefined) this.#checkElectable(host, newest, membership);
-    node.membership = membership;
   }
 
   /** Who holds the newest of several entries holds all of them. */
@@ -443,9 +443,8 @@ export class ProtocolInvariants implements Omit<NodeProbe, 'onReceived' | 'onDel
     node.promisedUntil = Math.max(node.promisedUntil, localMs + this.#options.electionTimeoutMs);
   }
 
-  /** On each node's own clock, nodes that stand still included. */
-  #checkLeases(): void {
-    // Most of the time one node leads, nobody has committed in a later term, and there is nothing to ask it.
+  /** Most of the time one node leads, nobody has committed in a later term, and there is nothing to ask it. */
+  #isOfficeContested(): boolean {
     let leaders = 0;
     let isLate = false;
     for (const node of this.#leading) {
@@ -453,7 +452,11 @@ export class ProtocolInvariants implements Omit<NodeProbe, 'onReceived' | 'onDel
       leaders += 1;
       isLate ||= this.#topCommittedTerm > node.term;
     }
-    if (leaders < 2 && !isLate) return;
+    return leaders > 1 || isLate;
+  }
+
+  /** On each node's own clock, nodes that stand still included. */
+  #checkLeases(): void {
     let leading: { readonly node: Node; readonly status: CoreStatus }[] | undefined;
     for (const node of this.#leading) {
       if (node.status === undefined || !isLeading(node)) continue;

@@ -69,11 +69,10 @@ export class QuorumWatch {
       if (findSilence(office, status, lately) === undefined) office.missedFrom = lately;
       else minority = findSilence(office, status, oldest);
     }
-    this.#findings.demand(
-      !office.patience.isExhausted(host, status, minority !== undefined),
+    if (!office.patience.isExhausted(host, status, minority !== undefined)) return;
+    this.#findings.report(
       'E-13',
-      () =>
-        `${host.name} leads term ${term} although only ${minority} voters have answered for an election timeout`,
+      `${host.name} leads term ${term} although only ${minority} voters have answered for an election timeout`,
     );
   }
 

@@ -47,11 +47,10 @@ export class StallWatch {
     const ageMs = oldest === undefined ? 0 : host.localMs - oldest.issuedAt;
     // Nobody could take the office of a sole voter.
     const mustLeave = status.membership.voters.length > 1 && ageMs > this.#stallStepDownMs;
-    this.#findings.demand(
-      !node.patience.isExhausted(host, status, mustLeave),
+    if (!node.patience.isExhausted(host, status, mustLeave)) return;
+    this.#findings.report(
       'liveness',
-      () =>
-        `${host.name} leads term ${status.term} although its disk has stood still for ${ageMs.toFixed(0)} ms (10.2)`,
+      `${host.name} leads term ${status.term} although its disk has stood still for ${ageMs.toFixed(0)} ms (10.2)`,
     );
   }
 }

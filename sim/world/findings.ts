@@ -20,7 +20,10 @@ export class Findings {
     this.first ??= { rule, sentence, at: this.#now() };
   }
 
-  /** Reports unless `holds`. Never throws: it is called from within the code under test. */
+  /**
+   * Reports unless `holds`. Never throws: it is called from within the code under test. What is judged after every event calls `report` itself,
+   * and saves the closure.
+   */
   demand(holds: boolean, rule: string, sentence: () => string): void {
     if (!holds) this.report(rule, sentence());
   }

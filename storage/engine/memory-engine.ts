@@ -36,7 +36,9 @@ export class MemoryEngine implements Engine {
   async write(writes: Iterable<EngineWrite>): Promise<void> {
     invariant(this.#isOpen && !this.#isWriting, 'overlapping write, or write on a closed engine');
     this.#isWriting = true;
-    const next = new Map(this.#contents.current);
+    // Not by the constructor, and not by a loop: both make an array for each pair.
+    const next = new Map<string, string>();
+    this.#contents.current.forEach((value, key) => next.set(key, value));
     let count = 0;
     for (const write of writes) {
       if (write.kind === 'put') next.set(write.key, write.value);
@@ -61,9 +63,9 @@ class MemoryIterator implements EngineIterator {
 
   constructor(contents: ReadonlyMap<string, string>, range: EngineRange) {
     const pairs: (readonly [string, string])[] = [];
-    for (const pair of contents) {
-      if (pair[0] >= range.start && pair[0] < range.end) pairs.push(pair);
-    }
+    contents.forEach((value, key) => {
+      if (key >= range.start && key < range.end) pairs.push([key, value]);
+    });
     pairs.sort((a, b) => (a[0] < b[0] ? -1 : 1));
     this.#pairs = range.reverse ? pairs.toReversed() : pairs;
   }

@@ -82,7 +82,7 @@ export class SegmentChain {
   #active: ActiveSegment;
   #lastFrame: number;
   #durableFrame: number;
-  #buffer = new Uint8Array(64 * 1024);
+  #buffer = new Uint8Array();
   #spare: Promise<Spare | undefined> | undefined;
   #removing: Promise<void> = Promise.resolve();
   #isClosing = false;
