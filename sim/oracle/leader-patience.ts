@@ -1,12 +1,15 @@
 /**
  * How long a leader may keep an office that it must give up. A node notices only when it runs, so both count: time on its own
- * clock, and turns. All that happens to it at one instant is one turn: after a pause it gets many messages before its timers.
+ * clock, and turns. All that happens to it within a moment is one turn: after a pause it gets many messages before its timers,
+ * and a burst of them may pass between two heartbeats, at which it looks.
  */
 import type { CoreStatus } from '../../raft/index.ts';
 import type { Host } from '../world/host.ts';
 
 const graceMs = 250;
 const turnsMin = 20;
+/** So many turns of this length take longer than from one heartbeat to the next. */
+const turnMs = 5;
 
 export class LeaderPatience {
   #overdue:
@@ -24,8 +27,10 @@ export class LeaderPatience {
       this.#overdue = { term, since: localMs, turns: 0, turnAt: -Infinity };
     }
     const overdue = this.#overdue;
-    if (localMs > overdue.turnAt) overdue.turns += 1;
-    overdue.turnAt = localMs;
+    if (localMs >= overdue.turnAt + turnMs) {
+      overdue.turns += 1;
+      overdue.turnAt = localMs;
+    }
     return overdue.turns >= turnsMin && localMs - overdue.since >= graceMs;
   }
 }

@@ -46,3 +46,20 @@ test('it begins anew when the leader did not have to leave in between', async ()
 test('messages that come together after a pause are one turn', async () => {
   expect(await endOf(300, { messages: 30 })).toBeUndefined();
 });
+
+test('a burst of messages before a pause is no time in which a timer could fire (seed 5729)', async () => {
+  const scheduler = new Scheduler();
+  const host = new Host({ number: 1, seed: 1, clockRate: 1 }, scheduler);
+  const patience = new LeaderPatience();
+  const burst = Array.from({ length: 40 }, (_, count) => count / 10);
+  const verdicts: boolean[] = [];
+  for (const at of [...burst, 330]) {
+    scheduler.at(at, () => verdicts.push(patience.isExhausted(host, leader, true)));
+  }
+  await scheduler.run(
+    400,
+    () => undefined,
+    () => false,
+  );
+  expect([verdicts.length, verdicts.includes(true)]).toEqual([41, false]);
+});
