@@ -3,7 +3,7 @@
  * before, so that its user sees one watch: no step back, and nothing twice.
  */
 import { decodeWatchResponse, encodeWatchRequest, tellsState, type WatchAnswer } from './codec.ts';
-import { demandFresh, followNodes } from './follow-nodes.ts';
+import { demandFresh, failureAt, followNodes } from './follow-nodes.ts';
 import type { LastingCall, LastingDeps } from './follow-nodes.ts';
 
 export type WatchWish = Pick<LastingCall<unknown>, 'timeoutMs' | 'signal'> & {
@@ -29,6 +29,7 @@ export function watchKeys(
         const decoded = decodeWatchResponse(message);
         if (decoded.kind === 'state') return told.compare(decoded);
         demandFresh(decoded.stalenessMs, node);
+        if (told.isAheadOfNode) throw failureAt(node.channel, 'is behind what was told before');
         return undefined;
       },
       onFailure: ({ code }) => {
@@ -45,6 +46,12 @@ class ToldStates {
   /** Per key the versionstamp in hex, empty if there was no entry; undefined before the first state. */
   #versions: readonly string[] | undefined;
 
+  /**
+   * The node's last state was passed over, and it takes that for known. An entry that it lacked then, and that is deleted when it
+   * has caught up, is no change to it: it must be asked anew.
+   */
+  isAheadOfNode = false;
+
   /** The values that were told may be wrong, whatever their versions: the next state is told whole. */
   distrust(): void {
     this.#versions = undefined;
@@ -52,16 +59,18 @@ class ToldStates {
 
   /** The state with its changes since the one told before; undefined if it is older, or tells nothing new. */
   compare({ entries, versionstamp }: WatchAnswer): WatchAnswer | undefined {
-    if (isBefore(versionstamp, this.#versionstamp)) return undefined;
     const before = this.#versions;
     const versions = entries.map((entry) => hexOf(entry.versionstamp));
     const compared = entries.map((entry, position) => ({
       ...entry,
       changed: versions[position] !== before?.[position],
     }));
+    const isNew = before === undefined || compared.some(({ changed }) => changed);
+    const isOld = isBefore(versionstamp, this.#versionstamp);
+    this.isAheadOfNode = isOld && isNew;
+    if (isOld) return undefined;
     this.#versionstamp = versionstamp;
     this.#versions = versions;
-    const isNew = before === undefined || compared.some(({ changed }) => changed);
     return isNew ? { entries: compared, versionstamp } : undefined;
   }
 }

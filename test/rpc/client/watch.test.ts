@@ -104,6 +104,27 @@ test('a node that is behind is heard when it has caught up', async () => {
   ]);
 });
 
+test('a deletion is told that a node which was behind has nothing to say of (seed 7041)', async () => {
+  const first = new ScriptedChannel('n1', [state(7, 6, 5), failure('GRPC')]);
+  // It had no such entry at 5, and has none when it has caught up.
+  const second = new ScriptedChannel('n2', [state(5, 0, 5), encodeKeepAlive(60), 'silence']);
+  const third = new ScriptedChannel('n3', [state(9, 0, 5), 'silence']);
+  const { clock, told } = setUp([first, second, third]);
+  await clock.advance(1000);
+  expect(told).toEqual([
+    [7, true, true],
+    [9, true, false],
+  ]);
+});
+
+test('a node that is behind in other keys only is not left', async () => {
+  const first = new ScriptedChannel('n1', [state(7, 3, 5), failure('GRPC')]);
+  const second = new ScriptedChannel('n2', [state(5, 3, 5), encodeKeepAlive(60), 'silence']);
+  const { clock } = setUp([first, second]);
+  await clock.advance(1000);
+  expect(second.open).toBe(1);
+});
+
 test.each(['DIVERGED', 'DEADLINE_EXCEEDED'])('%s lets it go on elsewhere', async (code) => {
   const first = new ScriptedChannel('n1', [failure(code, { retryable: false })]);
   const second = new ScriptedChannel('n2', [state(1, 1, 1), 'silence']);

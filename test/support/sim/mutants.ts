@@ -357,8 +357,8 @@ export const simMutants: readonly SimMutant[] = [
   {
     rule: 'watch: a client goes back to the older state of another node',
     file: 'rpc/client/watch',
-    find: `if (isBefore(versionstamp, this.#versionstamp))`,
-    replace: `if (false)`,
+    find: `const isOld = isBefore(versionstamp, this.#versionstamp);`,
+    replace: `const isOld = false;`,
     seedsMax: 50,
   },
   {
