@@ -32,7 +32,7 @@ const bytesPerSecondMax = 16 * 1024 * 1024;
  * kept for the receiver meanwhile, and only up to a bound.
  */
 const readingShareMax = 1 / 8;
-const bytesPerSecondMin = 6 * 1024 * 1024;
+const bytesPerSecondMin = 6.5 * 1024 * 1024;
 /** A receiver that says nothing for this long is given up. Verifying and installing a large state takes a while. */
 const silenceMsMax = 60_000;
 
