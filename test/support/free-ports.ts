@@ -1,26 +1,29 @@
 /**
  * Ports on which processes of a test may listen. They are below those that systems give to outgoing connections, and each
- * worker of the tests has its own: so nobody takes the port of a node while it is down.
+ * process that asks has a block of its own: so nobody takes the port of a node while it is down.
+ *
+ * A block belongs to whoever listens on its first port. The number of a worker would not do: Vitest gives two of them the same at times.
  */
 import { createServer } from 'node:net';
+import type { Server } from 'node:net';
 
 const firstPort = 11_000;
-const workers = 16;
-const portsPerWorker = 1300;
+const blocks = 24;
+const portsPerBlock = 500;
 /** What `up` takes from its base port on, for up to three nodes. */
 const offsetsOfUp = [0, 1, 2, 10, 11, 12, 20, 21, 22];
 const portsOfUp = 23;
 
-/** Vitest numbers its workers from 1 on; a process that it did not start has the ports of none. */
-const worker = Number(process.env['VITEST_POOL_ID'] ?? 0) % workers;
-/** What was given out comes last again. Other runs on the same machine begin elsewhere. */
-let next = (process.pid * 37) % portsPerWorker;
+/** The first port of the block of this process. */
+let block: Promise<number> | undefined;
+/** What was given out comes last again. */
+let next = 1;
 
 /** `count` ports that are free now. */
 export async function freePorts(count: number): Promise<readonly number[]> {
   const ports: number[] = [];
-  for (let tried = 0; tried < portsPerWorker && ports.length < count; tried++) {
-    const port = take(1);
+  for (let tried = 0; tried < portsPerBlock && ports.length < count; tried++) {
+    const port = await take(1);
     if (await isFree(port)) ports.push(port);
   }
   if (ports.length < count) throw new Error(`there are no ${count} free ports`);
@@ -29,8 +32,8 @@ export async function freePorts(count: number): Promise<readonly number[]> {
 
 /** A base port for `up` with up to three nodes, all of whose ports are free now. */
 export async function freeBasePort(): Promise<number> {
-  for (let tried = 0; tried < portsPerWorker; tried += portsOfUp) {
-    const basePort = take(portsOfUp);
+  for (let tried = 0; tried < portsPerBlock; tried += portsOfUp) {
+    const basePort = await take(portsOfUp);
     const free = await Promise.all(
       offsetsOfUp.map(async (offset) => await isFree(basePort + offset)),
     );
@@ -39,23 +42,40 @@ export async function freeBasePort(): Promise<number> {
   throw new Error('no block of ports is free');
 }
 
-/** The first of the next `count` ports of this worker, all in one piece. */
-function take(count: number): number {
-  if (next + count > portsPerWorker) next = 0;
+/** The first of the next `count` ports of this process, all in one piece. */
+async function take(count: number): Promise<number> {
+  block ??= claimBlock();
+  const first = await block;
+  if (next + count > portsPerBlock) next = 1;
   next += count;
-  return firstPort + worker * portsPerWorker + next - count;
+  return first + next - count;
+}
+
+/** Until this process ends. Processes begin at different blocks, so that one seldom follows another at once. */
+async function claimBlock(): Promise<number> {
+  for (let tried = 0; tried < blocks; tried++) {
+    const first = firstPort + ((process.pid + tried) % blocks) * portsPerBlock;
+    const claim = await tryListen(first);
+    claim?.unref();
+    if (claim !== undefined) return first;
+  }
+  throw new Error(`all ${blocks} blocks of ports belong to other processes`);
 }
 
 async function isFree(port: number): Promise<boolean> {
+  const server = await tryListen(port);
+  await server?.[Symbol.asyncDispose]();
+  return server !== undefined;
+}
+
+async function tryListen(port: number): Promise<Server | undefined> {
   return await new Promise((resolve) => {
-    const server = createServer();
+    const server = createServer((socket) => socket.destroy());
     server.once('error', () => {
-      resolve(false);
+      resolve(undefined);
     });
     server.listen(port, '127.0.0.1', () => {
-      server.close(() => {
-        resolve(true);
-      });
+      resolve(server);
     });
   });
 }
