@@ -19,3 +19,10 @@ export interface Clock {
   /** Calls `callback` once, after the input and output that is ready now has been handled. */
   soon(callback: () => void): void;
 }
+
+/** Settles `delayMs` (0 or more) from now at the earliest. It cannot be called off. */
+export async function pause(clock: Clock, delayMs: number): Promise<void> {
+  await new Promise<void>((resolve) => {
+    clock.after(delayMs, resolve);
+  });
+}

@@ -3,6 +3,7 @@
  * receiver has made durable, and not faster than a bound, so that replication and clients keep the machine (S-4).
  */
 import type { NodeId, Term } from '../base/brand.ts';
+import { pause } from '../base/clock.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import { KvorumError } from '../base/errors.ts';
 import type { SnapshotOutcome, SnapshotSender, SnapshotSource } from '../raft/index.ts';
@@ -32,7 +33,7 @@ const bytesPerSecondMax = 16 * 1024 * 1024;
  * kept for the receiver meanwhile, and only up to a bound.
  */
 const readingShareMax = 1 / 8;
-const bytesPerSecondMin = 6.5 * 1024 * 1024;
+const bytesPerSecondMin = 6 * 1024 * 1024;
 /** A receiver that says nothing for this long is given up. Verifying and installing a large state takes a while. */
 const silenceMsMax = 60_000;
 
@@ -177,9 +178,7 @@ export class SnapshotTransfer {
     const { clock } = this.#deps;
     const pauseMs = dueAt - clock.monotonic();
     if (pauseMs < 1) return;
-    await new Promise<void>((resolve) => {
-      clock.after(pauseMs, resolve);
-    });
+    await pause(clock, pauseMs);
   }
 
   #waitForAnswer(): void {

@@ -1,7 +1,7 @@
 /**
  * A snapshot as it is received: chunk after chunk goes into a staged engine, each as one synced batch, and a note says how far that has
  * come. The note is never ahead of the records, so after a crash receiving goes on behind it (S-5); a chunk that comes again writes the
- * same again. Nothing of it is believed before `finish` has read it all back and compared it with what the last chunk says (S-6).
+ * same again. Nothing of it is believed before all was read back, and `finish` has compared it with what the last chunk says (S-6).
  *
  * Records come in the order of their keys, so LevelDB's tables do not overlap and are written once. A note among them would make each
  * table reach up to its key, and all would be compacted level by level. So large chunks are noted now and then, in a table apart.
@@ -21,7 +21,6 @@ import {
   addToTotals,
   decodeHeader,
   decodePiece,
-  encodeRecords,
   isChunkIntact,
   isSnapshotId,
   noTotals,
@@ -29,6 +28,7 @@ import {
 import type { SnapshotRecord, SnapshotTotals } from './snapshot-format.ts';
 import { findNote, putNote } from './snapshot-note.ts';
 import type { SnapshotNote } from './snapshot-note.ts';
+import { SnapshotReadBack } from './snapshot-read-back.ts';
 
 /** A chunk that is longer is refused: the largest record and the usual chunk, several times over. */
 const chunkBytesMax = 4 * 1024 * 1024;
@@ -36,8 +36,8 @@ const chunkBytesMax = 4 * 1024 * 1024;
 const largeChunkBytes = 256 * 1024;
 /** Of large chunks one in so many is noted: after a crash up to 16 MiB come again. */
 const chunksPerNote = 32;
-/** Records that are verified in one turn. */
-const verifyCount = 1000;
+/** For each record that arrives so many are read back: more than one, so that it catches up after a crash. */
+const readBackRatio = 2;
 
 type SinkDeps = {
   readonly home: EngineHome;
@@ -54,6 +54,9 @@ export class StagedSnapshotSink implements SnapshotSink {
   readonly #staged: StagedEngine;
   /** Absent before the header was received. */
   #note: SnapshotNote | undefined;
+  readonly #readBack: SnapshotReadBack;
+  /** The records up to this key are in tables. Only those are read back early: of the others one would see the copy in memory. */
+  #tabledKey: KeyText = '';
   #state: 'open' | 'sealed' | 'installed' | 'discarded' | 'failed' = 'open';
   #busy: Promise<unknown> = Promise.resolve();
 
@@ -80,6 +83,7 @@ export class StagedSnapshotSink implements SnapshotSink {
     this.#staged = staged;
     this.#note = note;
     this.#deps = deps;
+    this.#readBack = new SnapshotReadBack(staged.engine);
   }
 
   get next(): number {
@@ -172,8 +176,10 @@ export class StagedSnapshotSink implements SnapshotSink {
     // Behind a note, which may be that of the header.
     if (place === 1) await engine.endTable?.();
     await engine.write(putRecords(records));
+    await this.#readBack.advance(this.#tabledKey, readBackRatio * records.length);
     if (place !== 0) return;
     await engine.endTable?.();
+    this.#tabledKey = note.lastKey;
     await engine.write([putNote(note)]);
   }
 
@@ -218,9 +224,9 @@ export class StagedSnapshotSink implements SnapshotSink {
     this.#note = whole;
   }
 
-  /** Reads back everything that is staged. Throws if it is not what `demanded` says. */
+  /** Throws if what is staged is not what `demanded` says. */
   async #verify(demanded: SnapshotTotals): Promise<void> {
-    const found = await totalsOf(this.#staged);
+    const found = await this.#readBack.finish();
     const { records, bytes, crc } = demanded;
     if (found.records === records && found.bytes === bytes && found.crc === crc) return;
     throw new SnapshotRejectedError(
@@ -263,23 +269,6 @@ function lastKeyInOrder(before: KeyText, records: readonly SnapshotRecord[]): Ke
     last = key;
   }
   return last;
-}
-
-async function totalsOf({ engine }: StagedEngine): Promise<SnapshotTotals> {
-  const snapshot = engine.snapshot();
-  const iterator = snapshot.iterate({ start: '', end: keysEnd, reverse: false });
-  let totals = noTotals;
-  try {
-    for (;;) {
-      const pairs = await iterator.next(verifyCount);
-      if (pairs.length === 0) return totals;
-      const records = pairs.filter(([key]) => isReplicatedKey(key));
-      totals = addToTotals(totals, { count: records.length, bytes: encodeRecords(records) });
-    }
-  } finally {
-    await iterator.close();
-    snapshot.close();
-  }
 }
 
 /** What is there of a snapshot. An error leaves nothing staged, so that the next offer can begin anew. */

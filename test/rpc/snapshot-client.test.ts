@@ -194,7 +194,7 @@ describe('over a real connection', () => {
   });
 });
 
-it('sends more slowly the longer reading takes, between 16 and 6.5 MiB a second (rule S-4)', () => {
+it('sends more slowly the longer reading takes, between 16 and 6 MiB a second (rule S-4)', () => {
   const paces = [0, 15, 5000].map((readMs) => Math.round(paceMs(1024 * 1024, readMs)));
-  expect(paces).toEqual([63, 120, 154]);
+  expect(paces).toEqual([63, 120, 167]);
 });

@@ -1,9 +1,10 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
 import { InvariantError } from '../../../base/invariant.ts';
 import type { SnapshotChunk } from '../../../raft/index.ts';
 import { MemoryEngine } from '../../../storage/engine/memory-engine.ts';
 import { IoError, SnapshotRejectedError, ViewEndedError } from '../../../storage/errors.ts';
+import { StagedSnapshotSink } from '../../../storage/kv/snapshot-sink.ts';
 import type { KvStateMachine } from '../../../storage/kv/state-machine.ts';
 import {
   addToTotals,
@@ -61,6 +62,17 @@ async function makeManyChunks(): Promise<readonly SnapshotChunk[]> {
   return [header.bytes, ...pieces, encodeEnd(totals)].map((bytes, number) =>
     sealChunk(ID, number, bytes),
   );
+}
+
+/** A snapshot with `count` large chunks, of one record each. */
+async function makeLargeChunks(count: number): ReturnType<typeof makeSender> {
+  const { machine, chunks } = await makeSender();
+  const pieces = Array.from({ length: count }, (_, at) =>
+    encodeRecords([[`d\0\0\0\0k${100 + at}`, '3'.repeat(256 * 1024)]]),
+  );
+  const totals = pieces.reduce((sum, bytes) => addToTotals(sum, { count: 1, bytes }), noTotals);
+  const rest = [...pieces, encodeEnd(totals)].map((bytes, at) => sealChunk(ID, at + 1, bytes));
+  return { machine, chunks: [...chunks.slice(0, 1), ...rest] };
 }
 
 describe('a snapshot that was received', () => {
@@ -463,13 +475,7 @@ test.each([
 ])(
   'with %i chunks staged, all large, a new start goes on at %i and gets the whole (rule S-5)',
   async (count, next) => {
-    const { machine: sender, chunks: own } = await makeSender();
-    const pieces = Array.from({ length: 35 }, (_, at) =>
-      encodeRecords([[`d\0\0\0\0k${100 + at}`, '3'.repeat(256 * 1024)]]),
-    );
-    const totals = pieces.reduce((sum, bytes) => addToTotals(sum, { count: 1, bytes }), noTotals);
-    const rest = [...pieces, encodeEnd(totals)].map((bytes, at) => sealChunk(ID, at + 1, bytes));
-    const chunks = [...own.slice(0, 1), ...rest];
+    const { machine: sender, chunks } = await makeLargeChunks(35);
     const disk = new SimDisk(1);
     const before = await openReceiver(disk);
     const first = await before.receiveSnapshot(metaOf(sender));
@@ -485,3 +491,52 @@ test.each([
     expect(receiver.lastApplied).toBe(LAST);
   },
 );
+
+describe('a large snapshot is read back while it arrives (rule S-6)', () => {
+  const count = 100;
+
+  /** A sink that stages into `engine`, and all chunks for it. */
+  async function openSink(
+    engine: MemoryEngine,
+  ): Promise<{ readonly sink: StagedSnapshotSink; readonly chunks: readonly SnapshotChunk[] }> {
+    const { machine, chunks } = await makeLargeChunks(count);
+    const home = await openSimHome(new SimDisk(1));
+    const stage = await home.stage(ID);
+    vi.spyOn(home, 'stage').mockResolvedValue({
+      engine,
+      seal: async () => await stage.seal(),
+      install: async () => await stage.install(),
+      discard: async () => await stage.discard(),
+    });
+    const sink = await StagedSnapshotSink.open(metaOf(machine), { home, install: vi.fn() });
+    return { sink, chunks };
+  }
+
+  test.each([0, 70])(
+    'so its end does not read all of it, with a new start at chunk %i',
+    async (cut) => {
+      const engine = new MemoryEngine();
+      const { sink: first, chunks } = await openSink(engine);
+      for (const chunk of chunks.slice(0, cut)) await first.write(chunk);
+      const { sink } = await openSink(engine);
+      for (const chunk of chunks.slice(sink.next)) await sink.write(chunk);
+      // If it were read now, it would be missed.
+      await engine.write([{ kind: 'delete', key: 'd\0\0\0\0k100' }]);
+      await expect(sink.finish()).resolves.toBeUndefined();
+    },
+  );
+
+  test.each([1, 32, 33, 64, 96, count])(
+    'and the record of chunk %i is missed if it was lost',
+    async (lost) => {
+      const engine = new MemoryEngine();
+      const { sink, chunks } = await openSink(engine);
+      for (const chunk of chunks) {
+        await sink.write(chunk);
+        if (chunk.number !== lost) continue;
+        await engine.write([{ kind: 'delete', key: `d\0\0\0\0k${99 + lost}` }]);
+      }
+      await expect(sink.finish()).rejects.toThrow(`has ${count - 1} records`);
+    },
+  );
+});
