@@ -2,6 +2,7 @@
  * One run of chaos: a real cluster lives under load and faults, is healed, and must recover; then what it answered is judged. The seed
  * decides which faults strike in which order, and what clients ask for; when processes get to run is up to the machine.
  */
+import { pause } from '../base/clock.ts';
 import type { Clock } from '../base/clock.ts';
 import { CallLog } from './call-log.ts';
 import { checkAvailability } from './checks/availability.ts';
@@ -122,14 +123,14 @@ class ChaosRun {
         ),
         this.#watchMajority(cluster, watching.signal),
       ]);
-      await this.#pass(calmMs);
+      await pause(this.#deps.clock, calmMs);
       await this.#strike(cluster, durationMs - 2 * calmMs);
       cluster.heal();
       report('all faults are mended; waiting for the nodes');
       const healedAt = this.#now();
       const failure = await this.#recover(cluster);
       const tookMs = this.#now() - healedAt;
-      await this.#pass(calmMs);
+      await pause(this.#deps.clock, calmMs);
       const load = { from: loadBegan, to: this.#now() };
       await workload.stop();
       watching.abort();
@@ -215,7 +216,7 @@ class ChaosRun {
       if (status?.role === 'leader' && status.term > (this.#leaders.at(-1)?.term ?? 0)) {
         this.#leaders.push({ at: this.#now(), node: node.name, term: status.term });
       }
-      await this.#pass(leaderPollMs);
+      await pause(this.#deps.clock, leaderPollMs);
     }
   }
 
@@ -228,14 +229,8 @@ class ChaosRun {
         this.#dark.push({ from, to: now });
         from = undefined;
       }
-      await this.#pass(majorityPollMs);
+      await pause(this.#deps.clock, majorityPollMs);
     }
     if (from !== undefined) this.#dark.push({ from, to: this.#now() });
-  }
-
-  async #pass(delayMs: number): Promise<void> {
-    await new Promise<void>((resolve) => {
-      this.#deps.clock.after(delayMs, resolve);
-    });
   }
 }

@@ -3,6 +3,7 @@
  * failures as a user of Deno KV knows them.
  */
 import { setMaxListeners } from 'node:events';
+import { pause } from '../base/clock.ts';
 import type { Clock } from '../base/clock.ts';
 import { InFlight } from '../base/in-flight.ts';
 import type { ProcessHold } from '../base/system.ts';
@@ -193,9 +194,7 @@ export class Calls {
           const mayPass = error instanceof KvorumCallError && error.retryable;
           if (!mayPass || this.closing.aborted || leftMs() - backoffMs < againMsMin) throw error;
         }
-        await new Promise<void>((resolve) => {
-          this.clock.after(backoffMs, resolve);
-        });
+        await pause(this.clock, backoffMs);
       }
     }, options.signal);
   }

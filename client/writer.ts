@@ -2,6 +2,7 @@
  * Commits that are executed at most once: each goes through a session, which numbers it. A session holds up to 64 commits at a time, and
  * is cheapest with few; so a busy program has many sessions, and one that was idle for long is left to expire.
  */
+import { pause } from '../base/clock.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import { KvorumCallError } from '../rpc/client/index.ts';
 import type {
@@ -200,7 +201,7 @@ export class Writer {
   /** One for which nobody waits: if there is none, commits go on in those that there are. */
   async #openSpare(): Promise<void> {
     this.#isOpening = true;
-    if (!(await this.#tryOpen(openMsMax))) await this.#pause();
+    if (!(await this.#tryOpen(openMsMax))) await pause(this.#clock, openPauseMs);
     this.#isOpening = false;
     this.#serve();
   }
@@ -211,7 +212,7 @@ export class Writer {
     this.#openFailure = undefined;
     let isOpen = await this.#tryOpen();
     while (!isOpen) {
-      await this.#pause();
+      await pause(this.#clock, openPauseMs);
       if (this.#waitingMs() < openMsMin) break;
       isOpen = await this.#tryOpen();
     }
@@ -244,12 +245,6 @@ export class Writer {
 
   #whyNoPlace(): KvorumCallError {
     return this.#sessions.size > 0 ? tooMany() : (this.#openFailure ?? noSession());
-  }
-
-  async #pause(): Promise<void> {
-    await new Promise<void>((resolve) => {
-      this.#clock.after(openPauseMs, resolve);
-    });
   }
 }
 

@@ -3,6 +3,7 @@
  * that is under way comes before: it takes milliseconds if a quorum answers, and is waited for no longer than `changeWaitMs`,
  * for a node that is told to stop must stop.
  */
+import { pause } from '../base/clock.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { RaftNode } from './node.ts';
@@ -41,10 +42,4 @@ async function transfer(node: LeavingNode, { clock, logger }: Deps): Promise<boo
     }
     await pause(clock, retryMs);
   }
-}
-
-async function pause(clock: Clock, ms: number): Promise<void> {
-  await new Promise<void>((resolve) => {
-    clock.after(ms, resolve);
-  });
 }

@@ -8,6 +8,7 @@
  */
 import type { ClusterId, NodeId } from '../base/brand.ts';
 import { asClusterId, isClusterId, isNodeId } from '../base/brand.ts';
+import { pause } from '../base/clock.ts';
 import type { Clock } from '../base/clock.ts';
 import { invariant } from '../base/invariant.ts';
 import type { Logger } from '../base/logger.ts';
@@ -193,7 +194,7 @@ async function waitForFounder(
         new Map([[options.self.name, options.self]]),
       );
     }
-    await pause(retryMs, deps.clock);
+    await pause(deps.clock, retryMs);
   }
 }
 
@@ -224,7 +225,7 @@ async function eachPeer(
     for (const end of ends) if (end.status === 'rejected') throw end.reason;
     if (awaited.size === 0) return;
     say([...awaited].map(([name, { peerAddress }]) => `${name} (${peerAddress})`));
-    await pause(retryMs, deps.clock);
+    await pause(deps.clock, retryMs);
   }
 }
 
@@ -251,12 +252,6 @@ function reporter({ clock, logger }: BootstrapDeps, doing: string): (names: stri
     saidAt = now;
     logger.info({ nodes: names.join(', ') }, doing);
   };
-}
-
-async function pause(delayMs: number, clock: Clock): Promise<void> {
-  await new Promise<void>((resolve) => {
-    clock.after(delayMs, resolve);
-  });
 }
 
 function randomClusterId(random: Random): ClusterId {

@@ -3,6 +3,7 @@
  * empty directory at the address of a member (D13), and the directory of another cluster than the one that it is to join.
  */
 import type { ClusterId } from '../base/brand.ts';
+import { pause } from '../base/clock.ts';
 import type { Clock } from '../base/clock.ts';
 import type { BootstrapPeers } from './bootstrap.ts';
 import { BootstrapError, PeerProtocolError, PeerUnreachableError } from './peer-errors.ts';
@@ -18,9 +19,7 @@ export async function demandUnclaimed(
   claimant: () => ClusterId | undefined,
   { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
 ): Promise<void> {
-  await new Promise<void>((resolve) => {
-    clock.after(claimMs, resolve);
-  });
+  await pause(clock, claimMs);
   signal.throwIfAborted();
   const clusterId = claimant();
   if (clusterId === undefined) return;

@@ -2,6 +2,7 @@
  * How a node with an empty disk becomes a member of a cluster that exists: it asks one member after the other, is sent on
  * to the leader, and is answered once it is a learner. Asking again is safe: it has its id since its data directory was made.
  */
+import { pause } from '../base/clock.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { decodeJoinAnswer, encodeJoinRequest } from './join-codec.ts';
@@ -59,9 +60,7 @@ export async function joinCluster(options: JoinOptions, deps: JoinDeps): Promise
       logger.info({ member, reason: outcome.reason }, 'waiting to join the cluster');
       reportAt = clock.monotonic() + reportMs;
     }
-    await new Promise<void>((resolve) => {
-      clock.after(retryMs, resolve);
-    });
+    await pause(clock, retryMs);
   }
 }
 

@@ -4,6 +4,7 @@
  */
 import { asLogIndex } from '../../base/brand.ts';
 import type { LogIndex, NodeId } from '../../base/brand.ts';
+import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import type { AdminChange, ChangeAnswer, ChangeRequest } from '../../rpc/index.ts';
@@ -126,9 +127,7 @@ async function carryOut(
         code: 'STILL_CATCHING_UP',
       });
     }
-    await new Promise<void>((resolve) => {
-      clock.after(pollMs, resolve);
-    });
+    await pause(clock, pollMs);
     // What was agreed to has begun: from now on the members change because of it.
     if (attempt.kind === 'made') next = { ...request, basedOn: anyIndex };
   }

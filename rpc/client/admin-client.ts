@@ -4,6 +4,7 @@
  */
 import type { MonotonicMs, NodeId } from '../../base/brand.ts';
 import { asMonotonicMs } from '../../base/brand.ts';
+import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { ChangeAnswer, ChangeRequest, MembersAnswer } from '../admin-port.ts';
@@ -101,7 +102,7 @@ export class AdminClient {
       const neededMs = this.#leader === undefined ? leaderlessAttemptMsMin : attemptMsMin;
       if (this.#clock.monotonic() + pauseMs + neededMs >= deadline) throw told;
       if (pauseMs === 0) continue;
-      await this.#pause(pauseMs);
+      await pause(this.#clock, pauseMs);
       backoffMs = Math.min(2 * backoffMs, backoffMsMax);
     }
   }
@@ -137,12 +138,6 @@ export class AdminClient {
       this.#channels.get(endpoint) ?? new Channel(endpoint, this.#options, { clock: this.#clock });
     this.#channels.set(endpoint, channel);
     return channel;
-  }
-
-  async #pause(delayMs: number): Promise<void> {
-    await new Promise<void>((resolve) => {
-      this.#clock.after(delayMs, resolve);
-    });
   }
 }
 

@@ -7,6 +7,7 @@ import type { SessionRequest } from '../../storage/index.ts';
 import type { NodeStatus } from '../gateway-port.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { asMonotonicMs } from '../../base/brand.ts';
+import { pause } from '../../base/clock.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import { requestBytesMax } from '../limits.ts';
@@ -348,7 +349,7 @@ export class KvorumClient {
       const neededMs = result.code === 'NO_LEADER' ? leaderlessMsMin : attemptMsMin;
       if (this.#clock.monotonic() + pauseMs + neededMs >= deadline) throw told;
       if (pauseMs === 0) continue;
-      await this.#pause(pauseMs);
+      await pause(this.#clock, pauseMs);
       backoffMs = Math.min(2 * backoffMs, backoffMsMax);
     }
   }
@@ -399,12 +400,6 @@ export class KvorumClient {
     const channel = this.#channels[position];
     invariant(channel !== undefined, () => `there is no endpoint ${position}`);
     return channel;
-  }
-
-  async #pause(delayMs: number): Promise<void> {
-    await new Promise<void>((resolve) => {
-      this.#clock.after(delayMs, resolve);
-    });
   }
 }
 

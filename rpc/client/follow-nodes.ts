@@ -3,6 +3,7 @@
  * off is left for the next, where the stream is asked for anew.
  */
 import { asMonotonicMs } from '../../base/brand.ts';
+import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import { watchKeepAliveMs } from '../limits.ts';
 import { grpcCodes } from '../status.ts';
@@ -87,7 +88,7 @@ export async function* followNodes<Answer>(
     leftCount += 1;
     if (servedAt - beganAt > backoffMsMax) backoffMs = firstBackoffMs;
     // Also between nodes that begin well and fail at once.
-    await pause(backoffMs, clock);
+    await pause(clock, backoffMs);
     backoffMs = Math.min(2 * backoffMs, backoffMsMax);
   }
 }
@@ -179,10 +180,4 @@ export function demandFresh(
 ): void {
   if (endpointCount === 1 || (stalenessMs ?? Infinity) <= stalenessMsMax) return;
   throw failureAt(channel, `is cut off: its state is ${stalenessMs ?? 'unknown'} ms old`);
-}
-
-async function pause(delayMs: number, clock: Clock): Promise<void> {
-  await new Promise<void>((resolve) => {
-    clock.after(delayMs, resolve);
-  });
 }

@@ -2,6 +2,7 @@
  * The client's side of queues, for the command line: messages are sent, shown and handled one by one. Any node answers; a stream of messages
  * that ends goes on at the next endpoint.
  */
+import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import { kvorum as kv } from '../../protos/gen/kv.js';
 import { kvorum } from '../../protos/gen/queue.js';
@@ -202,7 +203,7 @@ export class QueueClient {
           if (isLeaving()) break;
           throw failure;
         }
-        await this.#pause(backoffMs);
+        await pause(this.#clock, backoffMs);
         backoffMs = Math.min(2 * backoffMs, backoffMsMax);
       }
     } finally {
@@ -213,11 +214,5 @@ export class QueueClient {
 
   async #read(method: string, request: Uint8Array): Promise<Uint8Array> {
     return await this.#admin.call(`${service}/${method}`, request, ({ retryable }) => retryable);
-  }
-
-  async #pause(delayMs: number): Promise<void> {
-    await new Promise<void>((resolve) => {
-      this.#clock.after(delayMs, resolve);
-    });
   }
 }
