@@ -315,6 +315,7 @@ export class Cluster {
     for (const path of host.disk.paths()) host.disk.take(path);
     for (const [path, bytes] of image) host.disk.place(path, bytes);
     this.noteDamage(host);
+    this.#wiped.delete(host.number);
     this.#restored.set(host.number, undefined);
     this.start(host);
   }

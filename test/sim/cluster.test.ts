@@ -1,0 +1,40 @@
+import { expect, test } from 'vitest';
+import { Cluster } from '../../sim/cluster.ts';
+import { noProbe } from '../../sim/node/probe.ts';
+import { drawPlan } from '../../sim/plan.ts';
+import { Findings } from '../../sim/world/findings.ts';
+import { Scheduler } from '../../sim/world/scheduler.ts';
+import { Trace } from '../../sim/world/trace.ts';
+
+test('a node on an old copy is not taken for one on an empty disk, if that was emptied in between', async () => {
+  const scheduler = new Scheduler();
+  const findings = new Findings(() => scheduler.now);
+  const node = { ...drawPlan(1).node, raftTravels: 'on streams' } as const;
+  const cluster = new Cluster(
+    { seed: 1, clockRates: [1, 1, 1], founderCount: 3, node },
+    { scheduler, findings, trace: new Trace(), probe: noProbe },
+  );
+  const run = async (): Promise<void> =>
+    await scheduler.run(
+      scheduler.now + 3000,
+      () => undefined,
+      () => false,
+    );
+  await cluster.found();
+  const [host] = cluster.hosts;
+  if (host === undefined) throw new Error('there is no machine');
+  const { disk } = host;
+  const image = new Map(
+    disk.paths().map((path) => [path, disk.contents(path) ?? new Uint8Array()]),
+  );
+  for (const each of cluster.hosts) cluster.start(each);
+  await run();
+  cluster.crash(host, 'process crash', 0);
+  cluster.start(host);
+  await run();
+  cluster.wipe(host, []);
+  await run();
+  cluster.restore(host, image);
+  await run();
+  expect(findings.first).toBeUndefined();
+});
