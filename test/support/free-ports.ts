@@ -9,7 +9,8 @@ import type { Server } from 'node:net';
 
 const firstPort = 11_000;
 const blocks = 24;
-const portsPerBlock = 500;
+/** All of them end before those of `kvorum chaos`, which begin at 21 000. */
+const portsPerBlock = 400;
 /** What `up` takes from its base port on, for up to three nodes. */
 const offsetsOfUp = [0, 1, 2, 10, 11, 12, 20, 21, 22];
 const portsOfUp = 23;
