@@ -23,10 +23,10 @@ export class SnapshotReadBack {
     this.#engine = engine;
   }
 
-  /** Reads up to `countMax` further records, and none behind `lastKey`. No record up to that key may be written from now on. */
-  async advance(lastKey: KeyText, countMax: number): Promise<void> {
+  /** Reads about `bytes` of further records, and none behind `lastKey`. No record up to that key may be written from now on. */
+  async advance(lastKey: KeyText, bytes: number): Promise<void> {
     const end = `${lastKey}\0`;
-    if (this.#start < end) await this.#read(end, countMax);
+    if (this.#start < end) await this.#read(end, bytes);
   }
 
   /** Reads the rest, and tells what all amounts to. */
@@ -35,18 +35,18 @@ export class SnapshotReadBack {
     return this.#totals;
   }
 
-  async #read(end: KeyText, countMax: number): Promise<void> {
+  async #read(end: KeyText, bytes: number): Promise<void> {
     const snapshot = this.#engine.snapshot();
     const iterator = snapshot.iterate({ start: this.#start, end, reverse: false });
     try {
-      for (let left = countMax; left > 0;) {
-        const pairs = await iterator.next(Math.min(left, recordsPerTurn));
+      for (let left = bytes; left > 0;) {
+        const pairs = await iterator.next(recordsPerTurn);
         const last = pairs.at(-1);
         if (last === undefined) return;
-        left -= pairs.length;
         const records = pairs.filter(([key]) => isReplicatedKey(key));
         const read = { count: records.length, bytes: encodeRecords(records) };
         this.#totals = addToTotals(this.#totals, read);
+        left -= read.bytes.length;
         this.#start = `${last[0]}\0`;
       }
     } finally {

@@ -36,7 +36,7 @@ const chunkBytesMax = 4 * 1024 * 1024;
 const largeChunkBytes = 256 * 1024;
 /** Of large chunks one in so many is noted: after a crash up to 16 MiB come again. */
 const chunksPerNote = 32;
-/** For each record that arrives so many are read back: more than one, so that it catches up after a crash. */
+/** For each byte that arrives so many are read back: it catches up after a crash in the first half. */
 const readBackRatio = 2;
 
 type SinkDeps = {
@@ -101,7 +101,7 @@ export class StagedSnapshotSink implements SnapshotSink {
       const step = this.#check(chunk);
       try {
         if (chunk.bytes.length >= largeChunkBytes && step.records.length > 0)
-          await this.#writeLarge(chunk.number, step);
+          await this.#writeLarge(chunk, step);
         else await this.#staged.engine.write([...putRecords(step.records), putNote(step.note)]);
       } catch (error) {
         this.#state = 'failed';
@@ -170,13 +170,13 @@ export class StagedSnapshotSink implements SnapshotSink {
     await running;
   }
 
-  async #writeLarge(number: number, { note, records }: Step): Promise<void> {
+  async #writeLarge({ number, bytes }: SnapshotChunk, { note, records }: Step): Promise<void> {
     const { engine } = this.#staged;
     const place = number % chunksPerNote;
     // Behind a note, which may be that of the header.
     if (place === 1) await engine.endTable?.();
     await engine.write(putRecords(records));
-    await this.#readBack.advance(this.#tabledKey, readBackRatio * records.length);
+    await this.#readBack.advance(this.#tabledKey, readBackRatio * bytes.length);
     if (place !== 0) return;
     await engine.endTable?.();
     this.#tabledKey = note.lastKey;
