@@ -3,7 +3,7 @@
  * That goes on in steps beside the receiving: all at the end would take the longer the larger the state is, and the sender would give up.
  * How far it has come is not kept over a crash, in which the engine may lose a block of its log: then it begins anew.
  */
-import type { Engine } from '../engine/engine.ts';
+import type { Engine, EngineIterator, EngineSnapshot } from '../engine/engine.ts';
 import type { KeyText } from './keyspace.ts';
 import { isReplicatedKey, keysEnd } from './keyspace.ts';
 import { addToTotals, encodeRecords, noTotals } from './snapshot-format.ts';
@@ -12,12 +12,21 @@ import type { SnapshotTotals } from './snapshot-format.ts';
 /** Records that are read in one turn. */
 const recordsPerTurn = 1000;
 
-/** Calls must not overlap. They reject with what the engine throws. */
+type Scan = {
+  readonly snapshot: EngineSnapshot;
+  readonly iterator: EngineIterator;
+  /** Exclusive. */
+  readonly end: KeyText;
+};
+
+/** Calls must not overlap. They reject with what the engine throws. Must be finished or closed. */
 export class SnapshotReadBack {
   readonly #engine: Engine;
   /** Of the records before `#start`. */
   #totals = noTotals;
   #start: KeyText = '';
+  /** It stays open between steps: each iterator keeps memory until it is collected, and one for each step took 80 MiB more. */
+  #scan: Scan | undefined;
 
   constructor(engine: Engine) {
     this.#engine = engine;
@@ -31,27 +40,40 @@ export class SnapshotReadBack {
 
   /** Reads the rest, and tells what all amounts to. */
   async finish(): Promise<SnapshotTotals> {
-    await this.#read(keysEnd, Number.POSITIVE_INFINITY);
-    return this.#totals;
+    try {
+      await this.#read(keysEnd, Number.POSITIVE_INFINITY);
+      return this.#totals;
+    } finally {
+      await this.close();
+    }
+  }
+
+  /** Safe to call twice. */
+  async close(): Promise<void> {
+    const scan = this.#scan;
+    this.#scan = undefined;
+    await scan?.iterator.close();
+    scan?.snapshot.close();
   }
 
   async #read(end: KeyText, bytes: number): Promise<void> {
+    if (this.#scan?.end !== end) await this.close();
+    this.#scan ??= this.#open(end);
+    for (let left = bytes; left > 0;) {
+      const pairs = await this.#scan.iterator.next(recordsPerTurn);
+      const last = pairs.at(-1);
+      if (last === undefined) return;
+      const records = pairs.filter(([key]) => isReplicatedKey(key));
+      const read = { count: records.length, bytes: encodeRecords(records) };
+      this.#totals = addToTotals(this.#totals, read);
+      this.#start = `${last[0]}\0`;
+      left -= read.bytes.length;
+    }
+  }
+
+  #open(end: KeyText): Scan {
     const snapshot = this.#engine.snapshot();
     const iterator = snapshot.iterate({ start: this.#start, end, reverse: false });
-    try {
-      for (let left = bytes; left > 0;) {
-        const pairs = await iterator.next(recordsPerTurn);
-        const last = pairs.at(-1);
-        if (last === undefined) return;
-        const records = pairs.filter(([key]) => isReplicatedKey(key));
-        const read = { count: records.length, bytes: encodeRecords(records) };
-        this.#totals = addToTotals(this.#totals, read);
-        left -= read.bytes.length;
-        this.#start = `${last[0]}\0`;
-      }
-    } finally {
-      await iterator.close();
-      snapshot.close();
-    }
+    return { snapshot, iterator, end };
   }
 }

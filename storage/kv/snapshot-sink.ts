@@ -147,6 +147,7 @@ export class StagedSnapshotSink implements SnapshotSink {
     await this.#run(async () => {
       if (this.#state === 'installed') return;
       this.#state = 'discarded';
+      await this.#readBack.close();
       await this.#staged.discard();
     });
   }
@@ -155,7 +156,7 @@ export class StagedSnapshotSink implements SnapshotSink {
   async stop(): Promise<void> {
     await this.#run(async () => {
       if (this.#state !== 'installed') this.#state = 'discarded';
-      await Promise.resolve();
+      await this.#readBack.close();
     });
   }
 
