@@ -508,7 +508,10 @@ describe('a large snapshot is read back while it arrives (rule S-6)', () => {
       install: async () => await stage.install(),
       discard: async () => await stage.discard(),
     });
-    const sink = await StagedSnapshotSink.open(metaOf(machine), { home, install: vi.fn() });
+    const sink = await StagedSnapshotSink.open(metaOf(machine), {
+      home,
+      install: vi.fn<() => Promise<void>>(),
+    });
     return { sink, chunks };
   }
 
