@@ -191,7 +191,6 @@ const testedElsewhere: Readonly<Record<string, string>> = {
   'sim/linearizability/problem.ts': 'test/sim/linearizability/random-runs.test.ts',
   'sim/linearizability/stop.ts': 'test/sim/linearizability/judge.test.ts: every reason',
   'sim/founding.ts': 'test/sim/run.test.ts: whole runs',
-  'sim/cluster.ts': 'test/sim/run.test.ts, mutants.test.ts: whole runs',
   'sim/plan.ts': 'test/sim/run.test.ts: whole runs',
   'sim/recovery.ts': 'test/sim/run.test.ts, mutants.test.ts: whole runs',
   'sim/disk/sim-inode.ts': 'test/sim/disk/sim-disk.test.ts',
