@@ -25,6 +25,17 @@ test('has these values for ever, because they are stored and compared between ve
   ).toBe('ea28ea64f5e780f2');
 });
 
+test.each([
+  [4095, 'b6b4041b16e5f2bf'],
+  [4096, '5c828809ea359a22'],
+  [4097, '5bc5a3d3cbdb738a'],
+  [10001, '4e968629e7edb1ed'],
+])('has for ever this value for %i bytes, which are taken in parts', (length, value) => {
+  const bytes = Uint8Array.from({ length }, (_, at) => (at * 7) % 251);
+  expect(textDigest(textOfBytes(bytes))).toBe(value);
+  expect(digestOf((digest) => digest.addBytes(bytes))).toBe(value);
+});
+
 test('is another one after a change of any byte of any text', () => {
   fc.assert(
     fc.property(
