@@ -180,7 +180,8 @@ async function compose(
       startedAtMs: startedAt,
     },
   );
-  const { clusterId, node, gateway, isRemoved, transport, dispatcher, watches, changes } = parts;
+  const { clusterId, node, gateway, isRemoved, transport, streams } = parts;
+  const { dispatcher, watches, changes, queues } = streams;
   const { nodeId } = home.identity;
   const admin = new ClusterAdmin(
     { nodeId, clusterId, electionTimeoutMs: config.electionTimeoutMs },
@@ -225,7 +226,7 @@ async function compose(
       gateway,
       watch: watches,
       changes,
-      queues: parts.queues,
+      queues,
       guard: access,
       admin,
       catalog,
@@ -268,7 +269,7 @@ async function compose(
     });
   }
   // First of all: watches would not end by themselves, and a client that hears of the end goes to another node.
-  opened.add(parts.endStreams);
+  opened.add(() => streams.stop());
   listening = server;
   server.reportHealth();
   if (config.tokenHash !== undefined) {

@@ -140,7 +140,8 @@ async function start(
     onFatal,
     onHealthChange: () => undefined,
   });
-  const { gateway, watches: watch, changes, queues } = parts;
+  const { gateway, streams } = parts;
+  const { watches: watch, changes, queues } = streams;
   // Whoever can open the directory may do everything in it, whatever tokens there are.
   const guard = { admit: () => defaultAccess, isKnown: () => true };
   const services = new ClientServices({
@@ -154,7 +155,7 @@ async function start(
   });
   front = new LocalFront({ clock, handlers: services.handlers });
   if (failure !== undefined) throw failure('not-applied');
-  opened.add(parts.endStreams);
+  opened.add(() => streams.stop());
   return front;
 }
 

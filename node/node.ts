@@ -2,7 +2,7 @@
  * What a node is, whether others can reach it or not: state machine, log, consensus, and all that answers clients. It begins to take
  * part when it is started; whoever starts it opens listeners, or has none.
  */
-import type { ClusterId, NodeId, Term } from '../base/brand.ts';
+import type { ClusterId, NodeId } from '../base/brand.ts';
 import type { Clock } from '../base/clock.ts';
 import { invariant } from '../base/invariant.ts';
 import type { Logger } from '../base/logger.ts';
@@ -20,17 +20,13 @@ import {
   connectDispatch,
   describeMembers,
   describeMembership,
-  Dispatcher,
   ForwardClient,
+  NodeStreams,
   PeerTransport,
-  QueueHub,
-  QueueService,
   RequestGateway,
   Roster,
   ScanTurns,
   SnapshotClient,
-  ChangesHub,
-  WatchHub,
 } from '../rpc/index.ts';
 import type { Applied, CatalogReads } from '../storage/index.ts';
 import {
@@ -39,6 +35,7 @@ import {
   logDirectory,
   openStores,
   Scrub,
+  startSweepers,
   stateMachineDefaults,
   WrongOwnerError,
 } from '../storage/index.ts';
@@ -46,7 +43,6 @@ import { DiskUsage } from './disk-usage.ts';
 import type { Home } from './home.ts';
 import { logClock } from './log-clock.ts';
 import type { Opened } from './opened.ts';
-import { startSweepers } from './sweepers.ts';
 
 /** Members as they are stored and sent. */
 export const membershipCodec = { encode: encodeMembership, decode: decodeMembership };
@@ -64,9 +60,9 @@ export type NodeSettings = {
   readonly heartbeatMs: number;
   /** How far the wall clock may be from the median of the voters' before this node does not lead. */
   readonly clockSkewMsMax: number;
-  /** What this node keeps of past changes, in bytes; 0 for none. */
-  /** Of the log, which keeps a fifth of them then. */
+  /** Entries after which the log is cut; it keeps a fifth of them then. */
   readonly compactAfterEntries: number;
+  /** What this node keeps of past changes, in bytes; 0 for none. */
   readonly changeLogBytesMax: number;
   /** How long it keeps them; 0 for not at all. */
   readonly changeLogAgeMsMax: number;
@@ -95,17 +91,12 @@ export type NodeParts = {
   /** True for a node that was a member and never will be again (M-11). */
   readonly isRemoved: (id: NodeId) => boolean;
   readonly transport: PeerTransport;
-  readonly dispatcher: Dispatcher;
   readonly gateway: RequestGateway;
-  readonly watches: WatchHub;
-  readonly changes: ChangesHub;
-  readonly queues: QueueService;
+  readonly streams: NodeStreams;
   readonly catalog: () => CatalogReads;
   readonly status: () => NodeStatus;
   /** By which callers are answered. */
   readonly callerClock: Clock;
-  /** Ends what does not end by itself: watches, changes and consumers of queues. Their clients go to another node. */
-  readonly endStreams: () => void;
 };
 
 /** Starts the node of `home`, which belongs to a cluster. What it opens is closed by `opened`, in any case. */
@@ -243,52 +234,14 @@ export async function startNode(settings: NodeSettings, deps: NodeDeps): Promise
       isRemoved: () => isRemoved(identity.nodeId),
     },
   );
-  const readCatalog = (): CatalogReads => stateMachine.catalog;
-  const { watchedKeys } = stateMachine;
-  const watches = new WatchHub({ clock, gateway, watchedKeys, catalog: readCatalog });
-  const leadingTerm = (): Term | undefined => {
-    const { role, term } = node.leadership();
-    return role === 'leader' ? term : undefined;
-  };
-  const dispatcher = new Dispatcher({
-    clock,
-    state: {
-      get appliedIndex() {
-        return stateMachine.lastApplied;
-      },
-      get appliedTerm() {
-        return stateMachine.lastAppliedTerm;
-      },
-      get now() {
-        return stateMachine.now;
-      },
-      openView: () => stateMachine.openView(),
-      holds: (delivery) => stateMachine.holdsMessage(delivery),
-      sizeOfRejection: (delivery) => stateMachine.sizeOfRejection(delivery),
-    },
-    leadingTerm,
-    propose: (term, command, settle) => {
-      node.proposeInternal(term, command, ({ kind }) => settle(kind === 'committed'));
-    },
-    onFailure: onFatal,
-  });
-  const queues = new QueueHub({
+  const streams: NodeStreams = new NodeStreams({
     clock,
     gateway,
-    changes: stateMachine.queueChanges,
-    holds: (delivery) => stateMachine.holdsMessage(delivery),
-    dispatcher,
+    stateMachine,
+    node: () => node,
     connect: (leader, handlers) =>
       connectDispatch({ self: peerIdentity, leader }, handlers, { clock, addressOf }),
-    leadership: () => node.leadership(),
-    catalog: readCatalog,
-  });
-  const changes = new ChangesHub({
-    clock,
-    gateway,
-    watchedRanges: stateMachine.watchedRanges,
-    changes: () => stateMachine.changes,
-    catalog: readCatalog,
+    onFatal,
   });
   const node = RaftNode.start<Applied>(
     {
@@ -313,15 +266,11 @@ export async function startNode(settings: NodeSettings, deps: NodeDeps): Promise
       onFatal,
       onApplied: (entries, applied) => {
         gateway.onApplied(entries, applied);
-        watches.onApplied();
-        queues.onApplied();
-        changes.onApplied();
+        streams.onApplied();
       },
       onSnapshotInstalled: ({ term }) => {
         gateway.onSnapshotInstalled(term);
-        watches.onApplied();
-        queues.onApplied();
-        changes.onApplied();
+        streams.onApplied();
       },
       onEvent: (event) => {
         if (event.kind === 'membershipChanged') {
@@ -332,17 +281,7 @@ export async function startNode(settings: NodeSettings, deps: NodeDeps): Promise
         if (event.kind === 'diverged' || event.kind === 'snapshotInstalled') {
           deps.onHealthChange();
         }
-        if (event.kind === 'diverged') {
-          watches.onDiverged();
-          changes.onDiverged();
-        }
-        if (
-          event.kind === 'leaderChanged' ||
-          event.kind === 'roleChanged' ||
-          event.kind === 'diverged'
-        ) {
-          queues.onEvent();
-        }
+        streams.onEvent(event);
       },
     },
   );
@@ -377,7 +316,7 @@ export async function startNode(settings: NodeSettings, deps: NodeDeps): Promise
   const sweepers = startSweepers(stateMachine, {
     clock,
     logger,
-    leadingTerm,
+    leadingTerm: () => node.leadingTerm,
     propose: (term, command, settle) => {
       node.proposeInternal(term, command, settle);
     },
@@ -387,7 +326,7 @@ export async function startNode(settings: NodeSettings, deps: NodeDeps): Promise
     for (const sweeper of sweepers) await sweeper.stop();
   });
   opened.add(() => {
-    queues.close();
+    streams.close();
   });
   return {
     clusterId,
@@ -395,24 +334,10 @@ export async function startNode(settings: NodeSettings, deps: NodeDeps): Promise
     node,
     isRemoved,
     transport,
-    dispatcher,
     gateway,
-    watches,
-    changes,
-    queues: new QueueService({
-      clock,
-      gateway,
-      hub: queues,
-      findMessage: (delivery) => stateMachine.findMessage(delivery),
-      sizeOfRejection: (delivery) => stateMachine.sizeOfRejection(delivery),
-    }),
-    catalog: readCatalog,
+    streams,
+    catalog: () => stateMachine.catalog,
     status,
     callerClock: logClock(clock, stateMachine),
-    endStreams: () => {
-      watches.stop();
-      queues.stop();
-      changes.stop();
-    },
   };
 }

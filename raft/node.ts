@@ -357,6 +357,11 @@ export class RaftNode<Result> {
     return { role: this.#core.role, term: this.#core.term, leader: this.#core.leader };
   }
 
+  /** The term in which this node leads; undefined while it does not. */
+  get leadingTerm(): Term | undefined {
+    return this.#core.role === 'leader' ? this.#core.term : undefined;
+  }
+
   /** This node's state is not that of the quorum: nothing that it says may be given out (H-2). */
   get isFenced(): boolean {
     return this.#core.isFenced;

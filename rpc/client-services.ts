@@ -26,7 +26,7 @@ import { PipelineService } from './pipeline-service.ts';
 import type { ListenSession } from './queue-listen.ts';
 import type { QueueService } from './queue-service.ts';
 import { describeFailure, encodeFailure, isReportable } from './status.ts';
-import { unreadAnswersMessage, writeStream } from './stream-writer.ts';
+import { unreadAnswersMessage, writeStream, type StreamedMessage } from './stream-writer.ts';
 import type { WatchPort } from './watch-port.ts';
 import { WatchService, type LastingCall } from './watch-service.ts';
 
@@ -56,7 +56,7 @@ type StreamHandler = (
   request: Uint8Array,
   deadline: MonotonicMs,
   access: CallAccess,
-) => AsyncGenerator<Uint8Array, void, undefined>;
+) => AsyncGenerator<StreamedMessage, void, undefined>;
 
 type LastingHandler = (request: Uint8Array, call: LastingCall, outlet: Outlet) => { close(): void };
 

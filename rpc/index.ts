@@ -39,13 +39,12 @@ export {
   encodeListRequest,
 } from './client/codec.ts';
 export { KvService } from './kv-service.ts';
+export { bytesOfMessage } from './stream-writer.ts';
 export { admitKvConnect } from './kvconnect/admission.ts';
 export { Callers } from './kvconnect/callers.ts';
 export { makeKvConnectHandler } from './kvconnect/handler.ts';
-export { ChangesHub } from './changes-hub.ts';
 export { ChangesService } from './changes-service.ts';
 export { pullMessages } from './pulled-messages.ts';
-export { WatchHub } from './watch-hub.ts';
 export { WatchService } from './watch-service.ts';
 export type { WatchServiceDeps } from './watch-service.ts';
 export { peerMethods } from './peer-channel.ts';
@@ -58,8 +57,7 @@ export { ForwardClient } from './forward-client.ts';
 export { bootstrapCluster, GrpcBootstrapPeers } from './bootstrap.ts';
 export { RequestGateway } from './gateway.ts';
 export { connectDispatch } from './dispatch-client.ts';
-export { Dispatcher } from './queue-dispatcher.ts';
-export { QueueHub } from './queue-hub.ts';
+export { NodeStreams } from './node-streams.ts';
 export { QueueService } from './queue-service.ts';
 export { SnapshotClient } from './snapshot-client.ts';
 export { demandSameCluster, demandUnclaimed } from './directory-check.ts';

@@ -36,6 +36,7 @@ import {
   encodeSessionOpened,
   toSessionError,
 } from './session-codec.ts';
+import { bytesOfMessage, type StreamedMessage } from './stream-writer.ts';
 
 /** Present at once where that is possible, so that the fast path costs no promise. */
 export type Answer = Uint8Array | Promise<Uint8Array>;
@@ -98,7 +99,7 @@ export class KvService {
     request: Uint8Array,
     deadline: MonotonicMs,
     { database }: CallAccess,
-  ): AsyncGenerator<Uint8Array, void, undefined> {
+  ): AsyncGenerator<StreamedMessage, void, undefined> {
     const call = decodeListRequest(request);
     if (this.#openLists >= limits.listStreamsMax) {
       throw new OverloadedError('too many lists are open on this node');
@@ -139,7 +140,7 @@ export class KvService {
     try {
       const first = await messages.next();
       invariant(first.done !== true, 'a list has at least one message');
-      return first.value;
+      return bytesOfMessage(first.value);
     } finally {
       await messages.return();
     }
@@ -200,7 +201,7 @@ async function* listChunks(
     readonly call: ListCall;
     readonly stalenessMs: number | undefined;
   },
-): AsyncGenerator<Uint8Array, void, undefined> {
+): AsyncGenerator<StreamedMessage, void, undefined> {
   const { database, call, stalenessMs } = listing;
   const readAt = { appliedIndex: view.appliedIndex, stalenessMs };
   const { start, end, reverse } = call;
@@ -216,7 +217,8 @@ async function* listChunks(
     let entries = await pull();
     for (;;) {
       if (entries.length === 0 || remaining === 0) {
-        yield encodeListResponse(entries, { call, readAt, exhausted: entries.length === 0 });
+        const exhausted = entries.length === 0;
+        yield { last: encodeListResponse(entries, { call, readAt, exhausted }) };
         return;
       }
       // A chunk that is not full is probably the last: then one message says both. A full one goes at once.
@@ -225,7 +227,7 @@ async function* listChunks(
       const message = encodeListResponse(entries, { call, readAt, exhausted });
       // Not to be held while a slow client takes the message.
       entries = ahead ?? [];
-      yield message;
+      yield exhausted ? { last: message } : message;
       if (exhausted) return;
       if (ahead === undefined) entries = await pull();
     }

@@ -44,15 +44,21 @@ export function encodeListMessage(entries: readonly ListedEntry[], rest: Rest): 
   let total = cursor === '' ? 0 : fieldBytes(cursor.length);
   if (readVersionstamp !== undefined) total += 1 + fieldBytes(readVersionstamp.length);
   if (stalenessMs !== undefined) total += 2 + varintBytes(stalenessMs);
-  for (const entry of entries) total += fieldBytes(entryBytes(entry, keysOnly));
+  const dataLengths = entries.map(({ key, record }) => {
+    const dataBytes = keysOnly ? undefined : recordValueBytes(record);
+    total += fieldBytes(entryBytes(key, dataBytes));
+    return dataBytes;
+  });
   const message = Buffer.allocUnsafe(total);
   let at = 0;
-  for (const entry of entries) {
-    at = writeHead(message, at, responseEntries, entryBytes(entry, keysOnly));
-    at = writeText(message, at, entryKey, entry.key);
-    if (!keysOnly) at = writeValue(message, at, entry.record);
+  let position = 0;
+  for (const { key, record } of entries) {
+    const dataBytes = dataLengths[position++];
+    at = writeHead(message, at, responseEntries, entryBytes(key, dataBytes));
+    at = writeText(message, at, entryKey, key);
+    if (dataBytes !== undefined) at = writeValue(message, at, record, dataBytes);
     at = writeHead(message, at, entryVersionstamp, limits.versionstampBytes);
-    writeRecordVersionstamp(entry.record, message, at);
+    writeRecordVersionstamp(record, message, at);
     at += limits.versionstampBytes;
   }
   if (cursor !== '') at = writeText(message, at, responseCursor, cursor);
@@ -67,8 +73,7 @@ export function encodeListMessage(entries: readonly ListedEntry[], rest: Rest): 
   return message;
 }
 
-function writeValue(message: Buffer, start: number, record: string): number {
-  const dataBytes = recordValueBytes(record);
+function writeValue(message: Buffer, start: number, record: string, dataBytes: number): number {
   let at = writeHead(message, start, entryValue, valueBytes(dataBytes));
   at = writeHead(message, at, valueData, dataBytes);
   writeRecordValue(record, message, at);
@@ -78,8 +83,9 @@ function writeValue(message: Buffer, start: number, record: string): number {
   return at + encodingFieldBytes;
 }
 
-function entryBytes({ key, record }: ListedEntry, keysOnly: boolean): number {
-  const value = keysOnly ? 0 : fieldBytes(valueBytes(recordValueBytes(record)));
+/** `dataBytes` is undefined if the value is left out. */
+function entryBytes(key: string, dataBytes: number | undefined): number {
+  const value = dataBytes === undefined ? 0 : fieldBytes(valueBytes(dataBytes));
   return fieldBytes(key.length) + value + versionstampFieldBytes;
 }
 

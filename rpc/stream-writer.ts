@@ -10,6 +10,17 @@ import { listStallMs } from './limits.ts';
 /** Told to callers whose answer was dropped. */
 export const unreadAnswersMessage = 'too many answers on this node have not been read';
 
+/**
+ * A message, or one that is known to be the last. That one leaves in one write with the end of the call, and is bounded like the
+ * answer to any other call.
+ */
+export type StreamedMessage = Uint8Array | { readonly last: Uint8Array };
+
+/** Its bytes, whether or not it is the last. */
+export function bytesOfMessage(message: StreamedMessage): Uint8Array {
+  return message instanceof Uint8Array ? message : message.last;
+}
+
 export type StreamWriterDeps = {
   readonly clock: Clock;
   /** Throws if the client may not have the next message. */
@@ -25,7 +36,7 @@ export type StreamWriterDeps = {
  */
 export async function writeStream(
   call: ServerCall,
-  messages: AsyncGenerator<Uint8Array, void, undefined>,
+  messages: AsyncGenerator<StreamedMessage, void, undefined>,
   deps: StreamWriterDeps,
 ): Promise<void> {
   call.onCancelled = deps.onGone;
@@ -33,7 +44,12 @@ export async function writeStream(
   if (call.isCancelled) deps.onGone?.();
   for await (const message of messages) {
     deps.demand?.();
-    const sent = call.isCancelled ? 'cancelled' : await sendMessage(call, message, deps);
+    if (call.isCancelled) break;
+    if (!(message instanceof Uint8Array)) {
+      if (call.tryAnswer(message.last)) return;
+      throw new OverloadedError(unreadAnswersMessage);
+    }
+    const sent = await sendMessage(call, message, deps);
     if (sent === 'cancelled') break;
     if (sent === 'refused') throw new OverloadedError(unreadAnswersMessage);
     if (sent === 'stalled') {

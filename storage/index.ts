@@ -41,7 +41,7 @@ export type { KeyPart } from './kv/key-codec.ts';
 export { encodeCursor, resolveSelector } from './kv/selector.ts';
 export type { SelectorOutcome } from './kv/selector.ts';
 export { KvStateMachine, stateMachineDefaults } from './kv/state-machine.ts';
-export { clearingSweep, expirySweep, queueSweep, sessionSweep, Sweeper } from './kv/sweeper.ts';
+export { startSweepers } from './kv/sweepers.ts';
 export type {
   Applied,
   AtomicCommand,

@@ -2,32 +2,34 @@
  * One node as `node/` puts it together, on a simulated machine: the same disk layout, recovery, consensus,
  * state machine, gateway and peer protocol; simulated are clock, disk, engine, and what carries bytes.
  */
-import type { ClusterId, NodeId, Term } from '../../base/brand.ts';
+import type { ClusterId, NodeId } from '../../base/brand.ts';
 import { asLogIndex, asMonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
 import { handOver, RaftNode } from '../../raft/index.ts';
 import type { CompactionConfig, CoreConfig, Envelope, MembershipChange } from '../../raft/index.ts';
-import type { AdminChange, LocalCluster, NodeStatus, WatchServiceDeps } from '../../rpc/index.ts';
+import type {
+  AdminChange,
+  LocalCluster,
+  NodeStatus,
+  QueueService,
+  WatchServiceDeps,
+} from '../../rpc/index.ts';
 import {
-  ChangesHub,
   ChangesService,
   ClusterAdmin,
   connectDispatch,
-  Dispatcher,
   ForwardClient,
   GrpcBootstrapPeers,
   KvService,
+  NodeStreams,
   peerMethods,
   PeerService,
   PeerTransport,
-  QueueHub,
-  QueueService,
   RequestGateway,
   Roster,
   SnapshotClient,
-  WatchHub,
   CatalogService,
   WatchService,
 } from '../../rpc/index.ts';
@@ -40,13 +42,9 @@ import {
   openIdentity,
   openStores,
   readPeerStarts,
+  startSweepers,
   stateDirectory,
   storePeerStarts,
-  clearingSweep,
-  expirySweep,
-  queueSweep,
-  sessionSweep,
-  Sweeper,
 } from '../../storage/index.ts';
 import { SimEngine } from '../disk/sim-engine.ts';
 import type { Host } from '../world/host.ts';
@@ -225,59 +223,19 @@ export class NodeProcess {
     // Turns that are not drawn, so that what is watched in a run does not change the rest of it.
     const plainClock: Clock = { ...clock, soon: (callback) => void clock.after(0, callback) };
     const catalog = (): KvStateMachine['catalog'] => stateMachine.catalog;
-    const hub = new WatchHub({
+    const streams: NodeStreams = new NodeStreams({
       clock: plainClock,
       gateway,
-      watchedKeys: stateMachine.watchedKeys,
-      catalog,
-    });
-    const changes = new ChangesHub({
-      clock: plainClock,
-      gateway,
-      watchedRanges: stateMachine.watchedRanges,
-      changes: () => stateMachine.changes,
-      catalog,
-    });
-    const leadingTerm = (): Term | undefined => {
-      const { role, term } = raft.leadership();
-      return role === 'leader' ? term : undefined;
-    };
-    const dispatcher = new Dispatcher({
-      clock: plainClock,
-      state: {
-        get appliedIndex() {
-          return stateMachine.lastApplied;
-        },
-        get appliedTerm() {
-          return stateMachine.lastAppliedTerm;
-        },
-        get now() {
-          return stateMachine.now;
-        },
-        openView: () => stateMachine.openView(),
-        holds: (delivery) => stateMachine.holdsMessage(delivery),
-        sizeOfRejection: (delivery) => stateMachine.sizeOfRejection(delivery),
-      },
-      leadingTerm,
-      propose: (term, command, settle) => {
-        raft.proposeInternal(term, command, ({ kind }) => settle(kind === 'committed'));
-      },
-      onFailure: onFatal,
-    });
-    const queues = new QueueHub({
-      clock: plainClock,
-      gateway,
-      changes: stateMachine.queueChanges,
-      holds: (delivery) => stateMachine.holdsMessage(delivery),
-      dispatcher,
+      stateMachine,
+      node: () => raft,
       connect: (leader, handlers) =>
         connectDispatch({ self: identity, leader }, handlers, {
           clock: plainClock,
           addressOf: (peer) => roster.latest.members.get(peer)?.peerAddress,
           dialPeer,
         }),
-      leadership: () => raft.leadership(),
-      catalog,
+      onDelivery: (delivery) => probe.onDelivered(host, delivery, stateMachine.lastApplied),
+      onFatal,
     });
     const raft = RaftNode.start<Applied>(
       { nodeId, incarnation, config: options.core, compaction: options.compaction },
@@ -299,14 +257,12 @@ export class NodeProcess {
         onApplied: (entries, applied) => {
           probe.onApplied(host, entries, applied);
           gateway.onApplied(entries, applied);
-          queues.onApplied();
-          changes.onApplied();
+          streams.onApplied();
         },
         onSnapshotInstalled: ({ term }) => {
           probe.onSnapshotInstalled(host, stateMachine.lastApplied);
           gateway.onSnapshotInstalled(term);
-          queues.onApplied();
-          changes.onApplied();
+          streams.onApplied();
         },
         onEvent: (event) => {
           if (event.kind === 'membershipChanged') {
@@ -314,12 +270,7 @@ export class NodeProcess {
             connectPeers();
           }
           gateway.onEvent(event);
-          if (event.kind === 'diverged') {
-            hub.onDiverged();
-            changes.onDiverged();
-          }
-          const isOfLeader = event.kind === 'leaderChanged' || event.kind === 'roleChanged';
-          if (isOfLeader || event.kind === 'diverged') queues.onEvent();
+          streams.onEvent(event);
         },
       },
     );
@@ -330,32 +281,13 @@ export class NodeProcess {
       logger,
       onChange: (isLow) => raft.onDiskRoom(isLow),
     });
-    const leaderCalls = {
+    const sweepers = startSweepers(stateMachine, {
       clock,
       logger,
-      leadingTerm,
-      propose: (term: Term, command: Uint8Array, settle: () => void) =>
-        raft.proposeInternal(term, command, settle),
+      leadingTerm: () => raft.leadingTerm,
+      propose: (term, command, settle) => raft.proposeInternal(term, command, settle),
       onFatal,
-    };
-    const sweepers = [
-      Sweeper.start(sessionSweep, {
-        ...leaderCalls,
-        findWork: (wall, term) => stateMachine.findSessionSweep(wall, term),
-      }),
-      Sweeper.start(expirySweep, {
-        ...leaderCalls,
-        findWork: async (wall, term) => await stateMachine.findExpiry(wall, term),
-      }),
-      Sweeper.start(queueSweep, {
-        ...leaderCalls,
-        findWork: async (wall, term) => await stateMachine.findQueueTimers(wall, term),
-      }),
-      Sweeper.start(clearingSweep, {
-        ...leaderCalls,
-        findWork: async (_, term) => await stateMachine.findClearing(term),
-      }),
-    ];
+    });
     connectPeers();
     const calls = new GrpcBootstrapPeers(host.name, {
       clock,
@@ -384,7 +316,7 @@ export class NodeProcess {
       },
       propose: async (term, command) => await gateway.proposeForwarded(term, command),
       logEnd: async () => await raft.logEnd(),
-      openDispatch: (handlers) => dispatcher.open(handlers),
+      openDispatch: (handlers) => streams.dispatcher.open(handlers),
     };
     this.#raft = raft;
     this.#receive = (envelopes) => {
@@ -419,24 +351,13 @@ export class NodeProcess {
       },
     );
     this.service = new KvService({ gateway, clock });
-    this.watches = new WatchService({ watch: hub, gateway: unasked(gateway), clock });
-    this.changes = new ChangesService({ changes, gateway, clock });
-    this.queues = new QueueService({
-      clock: plainClock,
-      gateway,
-      hub: queues,
-      sizeOfRejection: (delivery) => stateMachine.sizeOfRejection(delivery),
-      findMessage: (delivery) => {
-        probe.onDelivered(host, delivery, stateMachine.lastApplied);
-        return stateMachine.findMessage(delivery);
-      },
-    });
+    this.watches = new WatchService({ watch: streams.watches, gateway: unasked(gateway), clock });
+    this.changes = new ChangesService({ changes: streams.changes, gateway, clock });
+    this.queues = streams.queues;
     this.catalog = new CatalogService({ gateway, clock, random, clusterId, catalog });
     this.#close = async () => {
       await handOver(raft, { clock, logger });
-      hub.stop();
-      changes.stop();
-      queues.close();
+      streams.close();
       for (const sweeper of sweepers) await sweeper.stop();
       diskWatch.close();
       gateway.stop();

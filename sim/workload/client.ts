@@ -7,6 +7,7 @@ import { asMonotonicMs } from '../../base/brand.ts';
 import { KvorumError } from '../../base/errors.ts';
 import type { Random } from '../../base/random.ts';
 import {
+  bytesOfMessage,
   decodeAtomicResponse,
   defaultAccess,
   decodeGetResponse,
@@ -188,12 +189,12 @@ async function ask(
         const selector = { prefix: bytesOf(prefix), reverse, limit, ...demandOf(operation) };
         const entries: Found[] = [];
         let readAt: number | undefined;
-        for await (const bytes of service.list(
+        for await (const message of service.list(
           encodeListRequest(selector),
           deadline,
           defaultAccess,
         )) {
-          const page = decodeListResponse(bytes);
+          const page = decodeListResponse(bytesOfMessage(message));
           entries.push(...page.entries.map(foundIn));
           readAt ??= stateOf(page.readAt);
         }

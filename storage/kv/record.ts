@@ -78,7 +78,7 @@ function headerLength(record: RecordText): number {
 /** Throws `CorruptionError` for what is no record. */
 export function decodeRecord(record: RecordText): StoredEntry {
   const encoding = recordEncoding(record);
-  const bytes = Buffer.allocUnsafe(versionstampBytes + recordValueBytes(record));
+  const bytes = Buffer.allocUnsafe(versionstampBytes + valueBytesOf(record));
   writeRecordVersionstamp(record, bytes, 0);
   writeRecordValue(record, bytes, versionstampBytes);
   return {
@@ -128,13 +128,17 @@ export function writeRecordVersionstamp(record: RecordText, target: Uint8Array, 
 /** How many bytes the value has. Throws `CorruptionError` for what is no record. */
 export function recordValueBytes(record: RecordText): number {
   recordEncoding(record);
-  return Math.floor(((record.length - headerLength(record)) * 3) / 4);
+  return valueBytesOf(record);
 }
 
-/** Writes the bytes of the value at `at`, where there must be room. */
+function valueBytesOf(record: RecordText): number {
+  return ((record.length - headerLength(record)) * 3) >> 2;
+}
+
+/** Writes the bytes of the value at `at`, where there must be room for `recordValueBytes`. */
 export function writeRecordValue(record: RecordText, target: Buffer, at: number): void {
   const written = target.write(record.slice(headerLength(record)), at, 'base64url');
-  if (written !== recordValueBytes(record)) {
+  if (written !== valueBytesOf(record)) {
     throw new CorruptionError('the value of a stored record is malformed');
   }
 }
@@ -153,8 +157,13 @@ export function encodingOf(number: number | undefined): ValueEncoding | undefine
 
 const digitZero = 0x30;
 
+/** By the code of a character. A table, because no processor guesses whether a digit or a letter comes next. */
+const hexDigits = Uint8Array.from({ length: 0x80 }, (_, code) => {
+  const digit = '0123456789abcdef'.indexOf(String.fromCharCode(code));
+  return digit === -1 ? 16 : digit;
+});
+
 /** 0 to 15 for the code of a lowercase hex digit, 16 for everything else. */
 function hexDigit(code: number): number {
-  if (code >= digitZero && code <= 0x39) return code - digitZero;
-  return code >= 0x61 && code <= 0x66 ? code - 0x57 : 16;
+  return hexDigits[code] ?? 16;
 }

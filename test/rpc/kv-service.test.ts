@@ -21,6 +21,7 @@ import {
 } from '../../rpc/errors.ts';
 import { defaultAccess } from '../../rpc/access.ts';
 import { KvService } from '../../rpc/kv-service.ts';
+import { bytesOfMessage } from '../../rpc/stream-writer.ts';
 import { bytesValue, FakeGateway, keyOf, stamp } from './fake-gateway.ts';
 
 let now = 0;
@@ -51,7 +52,7 @@ function text(answer: Uint8Array): string | undefined {
 async function pages(selector: ListSelector): Promise<ListPage[]> {
   const found: ListPage[] = [];
   for await (const message of service.list(encodeListRequest(selector), deadline, defaultAccess)) {
-    found.push(decodeListResponse(message));
+    found.push(decodeListResponse(bytesOfMessage(message)));
   }
   return found;
 }

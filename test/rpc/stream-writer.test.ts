@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { OverloadedError, SlowReaderError } from '../../rpc/errors.ts';
 import type { ServerCall } from '../../rpc/http2/index.ts';
 import { writeStream } from '../../rpc/stream-writer.ts';
+import type { StreamedMessage } from '../../rpc/stream-writer.ts';
 import { ManualClock } from '../support/manual-clock.ts';
 
 /** A call that keeps what is written until the test says that it has left. */
@@ -13,10 +14,13 @@ class FakeCall implements ServerCall {
   readonly head = { authorization: undefined, database: undefined };
   isCancelled = false;
   ended = false;
+  answer: Uint8Array | undefined = undefined;
   room = 3;
 
-  tryAnswer(): boolean {
-    return false;
+  tryAnswer(message: Uint8Array): boolean {
+    if (this.written.length >= this.room) return false;
+    this.answer = message;
+    return true;
   }
 
   tryWrite(_message: Uint8Array, onSent: () => void): boolean {
@@ -38,17 +42,18 @@ class FakeCall implements ServerCall {
   }
 }
 
-function setUp(room = 3) {
+function setUp(room = 3, { marksLast = false } = {}) {
   const call = new FakeCall();
   call.room = room;
   const clock = new ManualClock();
   const made: number[] = [];
   let isFinished = false;
-  async function* messages(): AsyncGenerator<Uint8Array, void, undefined> {
+  async function* messages(): AsyncGenerator<StreamedMessage, void, undefined> {
     try {
       for (let size = 1; size <= 3; size++) {
         made.push(size);
-        yield await Promise.resolve(new Uint8Array(10 * size));
+        const bytes = await Promise.resolve(new Uint8Array(10 * size));
+        yield marksLast && size === 3 ? { last: bytes } : bytes;
       }
     } finally {
       isFinished = true;
@@ -74,6 +79,27 @@ test('a message is made only when the one before has left', async () => {
   }
   await done;
   expect([call.ended, call.onCancelled]).toEqual([true, undefined]);
+});
+
+test('a message that is known to be the last is the answer, and nobody waits for it to leave', async () => {
+  const { call, done, isFinished } = setUp(3, { marksLast: true });
+  for (let at = 0; at < 2; at++) {
+    await turn();
+    call.written[at]?.();
+  }
+  await done;
+  expect([call.written.length, call.answer?.length, isFinished()]).toEqual([2, 30, true]);
+});
+
+test('a last message for which there is no room is refused like any other', async () => {
+  const { call, done, isFinished } = setUp(2, { marksLast: true });
+  const refused = done.catch((error: unknown) => error);
+  for (let at = 0; at < 2; at++) {
+    await turn();
+    call.written[at]?.();
+  }
+  expect(await refused).toBeInstanceOf(OverloadedError);
+  expect([call.answer, call.ended, isFinished()]).toEqual([undefined, false, true]);
 });
 
 test('a reader that stalls is cut, and the call is left to its caller to fail', async () => {

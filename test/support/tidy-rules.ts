@@ -146,7 +146,9 @@ const testedElsewhere: Readonly<Record<string, string>> = {
   'node/home.ts': 'test/cmd/compose.test.ts: starts, restarts, data of another node',
   'node/founding.ts': 'test/cmd/compose.test.ts, test/cluster/up.test.ts: new clusters',
   'node/node.ts': 'test/cmd/compose.test.ts, test/cluster: whatever a node does',
-  'node/sweepers.ts': 'test/cluster/queues.test.ts, expiry.test.ts: what goes by itself',
+  'storage/kv/sweepers.ts': 'test/cluster/queues.test.ts, expiry.test.ts: what goes by itself',
+  'rpc/node-streams.ts':
+    'test/sim/seeds, test/cluster/watch.test.ts, queues.test.ts: who is told of what',
   'node/disk-usage.ts': 'test/cluster/up.test.ts: what the status shows',
   'raft/event-log.ts': 'test/raft/node.test.ts, test/cluster/documents.test.ts: log messages',
   'raft/log-compactor.ts': 'test/raft/node-snapshots.test.ts: a leader that cuts its log',

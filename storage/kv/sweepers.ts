@@ -1,11 +1,13 @@
 /** What the leader removes and moves by itself: sessions, expired entries, timers of queues, dropped databases. */
-import type { KvStateMachine } from '../storage/index.ts';
-import { clearingSweep, expirySweep, queueSweep, sessionSweep, Sweeper } from '../storage/index.ts';
-
-type SweeperDeps = Omit<Parameters<typeof Sweeper.start>[1], 'findWork'>;
+import type { KvStateMachine } from './state-machine.ts';
+import { clearingSweep, expirySweep, queueSweep, sessionSweep, Sweeper } from './sweeper.ts';
+import type { SweeperDeps } from './sweeper.ts';
 
 /** They work while this node leads, until they are stopped. */
-export function startSweepers(stateMachine: KvStateMachine, deps: SweeperDeps): readonly Sweeper[] {
+export function startSweepers(
+  stateMachine: KvStateMachine,
+  deps: Omit<SweeperDeps, 'findWork'>,
+): readonly Sweeper[] {
   return [
     Sweeper.start(sessionSweep, {
       ...deps,
