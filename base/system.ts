@@ -47,14 +47,23 @@ export class ProcessHold {
 
   /** As `work`; until it has settled the process does not end by itself. */
   async until<T>(work: Promise<T>): Promise<T> {
-    if (this.#awaitedCount === 0) this.#timer = setInterval(() => undefined, delayMsMax);
-    this.#awaitedCount += 1;
+    this.take();
     try {
       return await work;
     } finally {
-      this.#awaitedCount -= 1;
-      if (this.#awaitedCount === 0) clearInterval(this.#timer);
+      this.release();
     }
+  }
+
+  /** The process does not end by itself until each `take` was followed by one `release`. */
+  take(): void {
+    if (this.#awaitedCount === 0) this.#timer = setInterval(() => undefined, delayMsMax);
+    this.#awaitedCount += 1;
+  }
+
+  release(): void {
+    this.#awaitedCount -= 1;
+    if (this.#awaitedCount === 0) clearInterval(this.#timer);
   }
 }
 

@@ -50,7 +50,7 @@ export class Calls {
   readonly clock: Clock;
   readonly #timeoutMs: number;
   readonly #writer: Writer;
-  readonly #hold: Pick<ProcessHold, 'until'> | undefined;
+  readonly #hold: Pick<ProcessHold, 'until' | 'take' | 'release'> | undefined;
   readonly #closeNode: ((last: Promise<void>) => Promise<void>) | undefined;
   /** Aborted when the database is closed. */
   readonly #closing = new AbortController();
@@ -67,7 +67,7 @@ export class Calls {
       readonly transport: Transport;
       readonly clock: Clock;
       /** For a process that would end although something is awaited. */
-      readonly hold?: Pick<ProcessHold, 'until'>;
+      readonly hold?: Pick<ProcessHold, 'until' | 'take' | 'release'>;
       /** Ends the node that the database has to itself, when `last` has settled. Neither may reject. */
       readonly closeNode?: (last: Promise<void>) => Promise<void>;
     },
@@ -199,50 +199,56 @@ export class Calls {
     }, options.signal);
   }
 
-  /** Executed at most once. Rejects with `OutcomeUnknownError` if nobody knows whether it was. */
-  async commit(write: AtomicWrite, options: CallOptions): Promise<AtomicOutcome> {
+  /** Executed at most once. Rejects with `OutcomeUnknownError` if nobody knows whether it was. Throws if it cannot begin. */
+  commit(write: AtomicWrite, options: CallOptions): Promise<AtomicOutcome> {
     const { signal } = options;
     const timeoutMs = this.#timeoutOf(options);
-    const progress = { isSent: false };
+    const how = { timeoutMs, isPatient: options.timeoutMs === undefined, signal };
+    let isSent = false;
     const onSent = (): void => {
-      progress.isSent = true;
+      isSent = true;
     };
-    try {
-      const isPatient = options.timeoutMs === undefined;
-      const how = { timeoutMs, isPatient, ...(signal !== undefined && { signal }) };
-      return await this.#run(() => this.#writer.commit(write, how, onSent), signal);
-    } catch (error) {
-      if (error instanceof KvorumCallError) {
-        if (error.code === 'MUTATION_REJECTED')
-          throw new TypeError(error.message, { cause: error });
-        if (error.outcome === 'not-applied') throw error;
-      } else if (!progress.isSent) throw error;
-      throw new OutcomeUnknownError('Nobody knows whether the write has happened', {
-        cause: error,
-      });
-    }
+    return this.#run(
+      () => this.#writer.commit(write, how, onSent),
+      signal,
+      (error) => explainCommitFailure(error, isSent),
+    );
   }
 
-  /** Rejects as soon as the caller or `close` ends it, with the reason, whatever the network does. Throws if it is ended already. */
-  #run<T>(work: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  /**
+   * Rejects as soon as the caller or `close` ends it, with the reason, whatever the network does. Throws if it is ended already.
+   * One promise for all of that: each further one costs a call as much as its encoding.
+   */
+  #run<T>(
+    work: () => Promise<T>,
+    signal: AbortSignal | undefined,
+    explain?: (error: unknown) => unknown,
+  ): Promise<T> {
     this.checkOpen();
     signal?.throwIfAborted();
-    const outcome = new Promise<T>((resolve, reject) => {
-      const onAbort = (): void => reject(reasonOf(signal));
+    return new Promise<T>((resolve, reject) => {
+      const working = work();
+      const id = this.#callCount++;
+      const end = (): void => {
+        if (!this.#pending.delete(id)) return;
+        signal?.removeEventListener('abort', onAbort);
+        this.#hold?.release();
+      };
+      const fail = (error: unknown): void => {
+        end();
+        reject(explain === undefined ? error : explain(error));
+      };
+      const onAbort = (): void => fail(reasonOf(signal));
       // One signal may end any number of calls.
       if (signal !== undefined) setMaxListeners(0, signal);
       signal?.addEventListener('abort', onAbort);
-      const id = this.#callCount++;
-      this.#pending.set(id, reject);
-      const release = (): void => {
-        signal?.removeEventListener('abort', onAbort);
-        this.#pending.delete(id);
-      };
-      const working = work();
-      working.then(release, release);
-      working.then(resolve, reject);
+      this.#pending.set(id, fail);
+      this.#hold?.take();
+      working.then((result) => {
+        end();
+        resolve(result);
+      }, fail);
     });
-    return this.awaited(outcome);
   }
 
   /** @throws TypeError if it is no time. */
@@ -266,6 +272,15 @@ export class Calls {
       }),
     };
   }
+}
+
+/** What the program is told of a commit that has failed with `error`. */
+function explainCommitFailure(error: unknown, isSent: boolean): unknown {
+  if (error instanceof KvorumCallError) {
+    if (error.code === 'MUTATION_REJECTED') return new TypeError(error.message, { cause: error });
+    if (error.outcome === 'not-applied') return error;
+  } else if (!isSent) return error;
+  return new OutcomeUnknownError('Nobody knows whether the write has happened', { cause: error });
 }
 
 /** Anything may be the reason of a signal, and anything that is no error is wrapped. */

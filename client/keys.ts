@@ -108,7 +108,7 @@ export function decodeStoredKey(bytes: Uint8Array): KvKey {
 }
 
 export function versionstampText(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString('hex');
+  return (Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes)).toString('hex');
 }
 
 /** The 10 bytes of a versionstamp in 20 hex digits; undefined if it is none. */

@@ -79,31 +79,29 @@ export class Writer {
   ): Promise<AtomicOutcome> {
     const { timeoutMs, signal, isPatient = false } = options;
     const deadline = this.#clock.monotonic() + timeoutMs;
-    const send = async (place: OpenSession): Promise<AtomicOutcome> => {
+    let taken: OpenSession | undefined;
+    const send = (place: OpenSession): Promise<AtomicOutcome> => {
       const now = this.#clock.monotonic();
       place.usedAt = now;
+      taken = place;
       onSent();
-      try {
-        const outcome = await place.session.atomic(write, {
-          timeoutMs: isPatient ? timeoutMs : Math.max(0, deadline - now),
-          ...(signal !== undefined && { signal }),
-        });
-        this.#movedAt = this.#clock.monotonic();
-        return outcome;
-      } catch (error) {
-        if (isExpired(error)) this.#sessions.delete(place);
-        throw error;
-      } finally {
-        this.#serve();
-      }
+      const leftMs = isPatient ? timeoutMs : Math.max(0, deadline - now);
+      return place.session.atomic(write, { timeoutMs: leftMs, signal });
     };
     const waitsUntil = (): number =>
       isPatient ? Math.max(deadline, this.#movedAt + timeoutMs) : deadline;
     for (;;) {
       try {
-        return await this.#inTurn(send, waitsUntil, signal);
+        const outcome = await this.#inTurn(send, waitsUntil, signal);
+        this.#movedAt = this.#clock.monotonic();
+        return outcome;
       } catch (error) {
-        if (!isExpired(error) || error.outcome === 'unknown') throw error;
+        if (!isExpired(error)) throw error;
+        if (taken !== undefined) this.#sessions.delete(taken);
+        if (error.outcome === 'unknown') throw error;
+      } finally {
+        if (taken !== undefined) this.#serve();
+        taken = undefined;
       }
     }
   }

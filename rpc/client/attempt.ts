@@ -32,36 +32,49 @@ export class LastFailure {
   }
 }
 
+type Limits = { readonly deadline: MonotonicMs; readonly signal?: AbortSignal | undefined };
+
+type AttemptDeps<Answer> = {
+  readonly clock: Clock;
+  readonly call: (channel: ClientChannel, timing: CallTiming) => Promise<Answer>;
+};
+
 /** Throws only what is no `KvorumCallError`. */
 export async function attemptCall<Answer>(
   channel: ClientChannel,
-  limits: { readonly deadline: MonotonicMs; readonly signal?: AbortSignal | undefined },
-  deps: {
-    readonly clock: Clock;
-    readonly call: (channel: ClientChannel, timing: CallTiming) => Promise<Answer>;
-  },
+  limits: Limits,
+  deps: AttemptDeps<Answer>,
 ): Promise<{ readonly answer: Answer } | KvorumCallError> {
-  const { deadline, signal } = limits;
-  const { clock, call } = deps;
-  const now = clock.monotonic();
-  const wall = clock.wall();
-  const isConnected =
-    channel.isConnected === true ||
-    (await channel.connect(wall + Math.min(deadline - now, connectTimeoutMs)));
-  if (!isConnected) {
-    const { endpoint, refusal } = channel;
-    return new KvorumCallError(refusal?.message ?? `no connection to ${endpoint}`, {
-      code: refusal?.code ?? 'UNREACHABLE',
-      retryable: true,
-      outcome: 'not-applied',
-      grpcCode: grpcCodes.UNAVAILABLE,
-      endpoint,
-    });
-  }
   try {
-    return { answer: await call(channel, { deadline: wall + (deadline - now), signal }) };
+    return { answer: await connectAndCall(channel, limits, deps) };
   } catch (error) {
     if (error instanceof KvorumCallError) return error;
     throw error;
   }
+}
+
+/** The same, but it rejects with what is refused. On a connected channel it is the very promise of the call. */
+export function connectAndCall<Answer>(
+  channel: ClientChannel,
+  { deadline, signal }: Limits,
+  { clock, call }: AttemptDeps<Answer>,
+): Promise<Answer> {
+  const leftMs = deadline - clock.monotonic();
+  const wall = clock.wall();
+  const timing = { deadline: wall + leftMs, signal };
+  if (channel.isConnected === true) return call(channel, timing);
+  return channel.connect(wall + Math.min(leftMs, connectTimeoutMs)).then(async (isConnected) => {
+    if (!isConnected) throw unreachable(channel);
+    return await call(channel, timing);
+  });
+}
+
+function unreachable({ endpoint, refusal }: ClientChannel): KvorumCallError {
+  return new KvorumCallError(refusal?.message ?? `no connection to ${endpoint}`, {
+    code: refusal?.code ?? 'UNREACHABLE',
+    retryable: true,
+    outcome: 'not-applied',
+    grpcCode: grpcCodes.UNAVAILABLE,
+    endpoint,
+  });
 }

@@ -124,22 +124,23 @@ export class Channel implements ConversingChannel {
     return await this.#link.connect(Math.max(0, deadline - this.#clock.wall()));
   }
 
-  async unary(path: string, request: Uint8Array, timing: CallTiming): Promise<Uint8Array> {
+  unary(path: string, request: Uint8Array, timing: CallTiming): Promise<Uint8Array> {
     const tag = pipelineTagOf(path);
     const line = this.#currentLine();
     if (tag === undefined || line === undefined || line.isSingle) {
-      return await this.#single(path, request, timing);
+      return this.#single(path, request, timing);
     }
     const { signal } = timing;
     const timeoutMs = timing.deadline - this.#clock.wall();
     const deadline = asMonotonicMs(this.#clock.monotonic() + timeoutMs);
-    try {
-      return await this.#pipelineOn(line).ask({ tag, bytes: request, deadline, signal });
-    } catch (error) {
+    const pipeline = this.#pipelineOn(line);
+    const answer = pipeline.ask({ tag, bytes: request, deadline, signal });
+    if (pipeline.hasAnswered) return answer;
+    return answer.catch(async (error: unknown) => {
       if (!(error instanceof PipelineUnknownError)) throw error;
       line.isSingle = true;
       return await this.#single(path, request, timing);
-    }
+    });
   }
 
   /** Messages as they come, read at the pace of the iteration. */

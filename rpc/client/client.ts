@@ -13,9 +13,9 @@ import { invariant } from '../../base/invariant.ts';
 import { requestBytesMax } from '../limits.ts';
 import { grpcCodes } from '../status.ts';
 import {
-  attemptCall,
   attemptMsMin,
   backoffMsMax,
+  connectAndCall,
   firstBackoffMs,
   LastFailure,
   leaderlessAttemptMsMin,
@@ -71,7 +71,7 @@ export type KvorumClientDeps = {
 export type CallOptions = {
   readonly timeoutMs?: number;
   /** Ends the call with gRPC's CANCELLED. A write that was already sent may have happened. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 };
 
 export type ReadOptions = CallOptions & ReadDemand;
@@ -264,39 +264,37 @@ export class KvorumClient {
     return await ClientSession.open<CallOptions>(
       ttlMs,
       {
-        open: async (ttl, how) => {
-          const request = encodeOpenSessionRequest(ttl);
-          return decodeOpenSessionResponse(await this.#callAgain(openSessionPath, request, how));
-        },
-        close: async (session, how) => {
-          await this.#callAgain(closeSessionPath, encodeCloseSessionRequest(session), how);
-        },
-        atomic: async (write, session, how) =>
-          decodeAtomicResponse(
-            await this.#callAgain(atomicPath, this.#encodeWrite(write, session), how),
-          ),
+        open: (ttl, how) =>
+          this.#callAgain(openSessionPath, encodeOpenSessionRequest(ttl), how, decodeOpenSessionResponse),
+        close: (session, how) =>
+          this.#callAgain(closeSessionPath, encodeCloseSessionRequest(session), how, () => undefined),
+        atomic: (write, session, how) =>
+          this.#callAgain(atomicPath, this.#encodeWrite(write, session), how, decodeAtomicResponse),
       },
       options,
     );
   }
 
   /** A call that may be sent again although its fate is unknown, because executing it twice does no harm. */
-  async #callAgain(path: string, request: Uint8Array, options: CallOptions): Promise<Uint8Array> {
+  #callAgain<Result>(
+    path: string,
+    request: Uint8Array,
+    options: CallOptions,
+    decode: (answer: Uint8Array) => Result,
+  ): Promise<Result> {
     const attempts = new SessionAttempts();
-    try {
-      return await this.#try(
-        options,
-        { mayRetry: (error) => attempts.mayRetry(error), isLed: true },
-        (channel, timing) => {
-          // A node that was paused, or lost its leader, must not take all the time that there is.
-          const deadline = Math.min(timing.deadline, this.#clock.wall() + repeatableAttemptMs);
-          return channel.unary(path, request, { deadline, signal: timing.signal });
-        },
-      );
-    } catch (error) {
+    return this.#try(
+      options,
+      { mayRetry: (error) => attempts.mayRetry(error), isLed: true },
+      (channel, timing) => {
+        // A node that was paused, or lost its leader, must not take all the time that there is.
+        const deadline = Math.min(timing.deadline, this.#clock.wall() + repeatableAttemptMs);
+        return channel.unary(path, request, { deadline, signal: timing.signal });
+      },
+    ).then(decode, (error: unknown) => {
       if (!(error instanceof KvorumCallError)) throw error;
       throw path === openSessionPath ? error.withOutcome('not-applied') : attempts.conclude(error);
-    }
+    });
   }
 
   /** What the node at `endpoint`, one of the endpoints, says of itself. Tried once. */
@@ -304,14 +302,13 @@ export class KvorumClient {
     const channel = this.#channels.find((candidate) => candidate.endpoint === endpoint);
     invariant(channel !== undefined, () => `not an endpoint of this client: ${endpoint}`);
     const request = encodeStatusRequest();
-    const result = await this.#attempt(
+    const answer = await this.#attempt(
       channel,
       this.#deadlineOf(options),
       options,
       async (_, timing) => await channel.unary('/kvorum.admin.v1.Admin/Status', request, timing),
     );
-    if (result instanceof KvorumCallError) throw result;
-    return decodeStatusResponse(result.answer);
+    return decodeStatusResponse(answer);
   }
 
   /** Ends all connections; calls in flight fail. Safe to call twice. */
@@ -336,17 +333,23 @@ export class KvorumClient {
     const lastFailure = new LastFailure();
     for (let failures = 1; ; failures++) {
       const channel = (isLed ? this.#route.leader : undefined) ?? this.#channel();
-      const result = await this.#attempt(channel, deadline, options, attempt);
-      this.#route.learn(channel);
-      if (!(result instanceof KvorumCallError)) return result.answer;
-      const told = lastFailure.after(result);
-      const isTried = mayRetry(result) || this.#mayAskAnother(result, failures);
-      if (!isTried || this.#isClosed || options.signal?.aborted === true) throw result;
+      let failure: KvorumCallError;
+      try {
+        return await this.#attempt(channel, deadline, options, attempt);
+      } catch (error) {
+        if (!(error instanceof KvorumCallError)) throw error;
+        failure = error;
+      } finally {
+        this.#route.learn(channel);
+      }
+      const told = lastFailure.after(failure);
+      const isTried = mayRetry(failure) || this.#mayAskAnother(failure, failures);
+      if (!isTried || this.#isClosed || options.signal?.aborted === true) throw failure;
       if (channel === this.#channel()) this.#moveOn();
       this.#route.forget(channel);
       const pauseMs = failures % this.#channels.length === 0 ? backoffMs : 0;
       // An attempt that cannot be answered in time would turn what is known into an unknown outcome.
-      const neededMs = result.code === 'NO_LEADER' ? leaderlessMsMin : attemptMsMin;
+      const neededMs = failure.code === 'NO_LEADER' ? leaderlessMsMin : attemptMsMin;
       if (this.#clock.monotonic() + pauseMs + neededMs >= deadline) throw told;
       if (pauseMs === 0) continue;
       await pause(this.#clock, pauseMs);
@@ -364,8 +367,8 @@ export class KvorumClient {
     deadline: MonotonicMs,
     { signal }: CallOptions,
     attempt: Attempt<Answer>,
-  ): Promise<{ readonly answer: Answer } | KvorumCallError> {
-    return attemptCall(channel, { deadline, signal }, { clock: this.#clock, call: attempt });
+  ): Promise<Answer> {
+    return connectAndCall(channel, { deadline, signal }, { clock: this.#clock, call: attempt });
   }
 
   /** What gRPC says of a request that is too large has no details, so it would prove nothing: it is not sent. */

@@ -75,8 +75,8 @@ export class Pipeline {
     this.#flush();
   };
   readonly #sink: AnswerSink = {
-    // Copied, so that a small answer that is kept does not keep its whole message.
-    onAnswer: (id, bytes) => this.#take(id)?.resolve(Uint8Array.prototype.slice.call(bytes)),
+    // Copied, so that a small answer that is kept does not keep its whole message; into the pool, since memory of its own costs more than its call.
+    onAnswer: (id, bytes) => this.#take(id)?.resolve(Buffer.from(bytes)),
     onFailure: (id, failure) => {
       const { message, ...fields } = failure;
       const endpoint = this.#endpoint;
@@ -100,6 +100,11 @@ export class Pipeline {
   /** False when the stream is over, or its node asks to be left: then another has to be opened. */
   get isOpen(): boolean {
     return this.#end === undefined && !this.#isLeaving;
+  }
+
+  /** From then on nothing rejects with `PipelineUnknownError`. */
+  get hasAnswered(): boolean {
+    return this.#hasAnswered;
   }
 
   /** Nothing is waited for. */
