@@ -1,5 +1,5 @@
 /**
- * The pipelined stream of one connection: what is asked for in one turn of the event loop leaves in one message. It knows of
+ * The pipelined stream of one connection: what is asked for in one turn of the event loop leaves together. It knows of
  * each request whether it has left, because only then can it have been executed.
  *
  * No more waits in the socket than `unwrittenBytesMax`; the rest waits here, unsent, and fails as not applied if its time comes.
@@ -23,6 +23,11 @@ import {
 
 /** What a message has before its last request. */
 const messageBytesMax = 512 * 1024;
+/**
+ * Requests in one message. The node begins with the first while the next is written, and from then on its answers and the callers'
+ * further requests overlap; in one message for all, each side would wait for the other all the time.
+ */
+const messageRequestsMax = 64;
 /** What may wait for the peer to read it. */
 const unwrittenBytesMax = 1024 * 1024;
 const idsMax = 2 ** 32;
@@ -171,7 +176,7 @@ export class Pipeline {
       let bytes = 0;
       let taken = 0;
       for (const pending of this.#queue) {
-        if (bytes >= messageBytesMax) break;
+        if (bytes >= messageBytesMax || requests.length === messageRequestsMax) break;
         taken += 1;
         if (this.#pending.get(pending.id) !== pending) continue;
         pending.wasSent = true;

@@ -72,7 +72,7 @@ function reply(stream: ServerHttp2Stream, answers: kvorum.kv.v1.IPipelineAnswer[
   stream.write(grpcMessage(wire.PipelineAnswers.encode({ answers }).finish()));
 }
 
-test('what is asked for in one turn leaves in one message, and is answered in any order', async () => {
+test('what is asked for in one turn leaves together, 64 to a message, and is answered in any order', async () => {
   const { channel, messages } = await serve((requests, stream) => {
     const answers = requests.map(({ id }) => ({
       id: id ?? 0,
@@ -81,14 +81,14 @@ test('what is asked for in one turn leaves in one message, and is answered in an
     reply(stream, answers.toReversed());
   });
   const calls = Array.from(
-    { length: 50 },
+    { length: 150 },
     async () => await channel.unary(getPath, getA, within(5000)),
   );
   const keys = (await Promise.all(calls)).map(
     (bytes) => decodeGetResponse(bytes).entries[0]?.key[0],
   );
-  expect(keys).toEqual(Array.from({ length: 50 }, (_, at) => at + 1));
-  expect(messages.map((requests) => requests.length)).toEqual([50]);
+  expect(keys).toEqual(Array.from({ length: 150 }, (_, at) => at + 1));
+  expect(messages.map((requests) => requests.length)).toEqual([64, 64, 22]);
 });
 
 test('a call that has its answer leaves nothing on the signal that could have cancelled it', async () => {
