@@ -12,6 +12,7 @@ import { Command, Option } from 'commander';
 import { SystemClock, SystemRandom } from '../base/system.ts';
 import { parseDurationMs } from '../cmd/duration.ts';
 import { chooseCases, formatComparison, judge, type Run } from './bench/comparison.ts';
+import { etcdVersion } from './bench/etcd-nodes.ts';
 import { MeasuredCluster } from './bench/measured-cluster.ts';
 import { Processes } from './bench/nodes.ts';
 import { plotRatios } from './bench/ratio-plot.ts';
@@ -19,7 +20,8 @@ import { runCommand } from './bench/run-command.ts';
 import type { ClusterName } from './failover/cluster.ts';
 
 const keys = 100_000;
-const warmupMs = 500;
+/** Before each run. In the first round V8 has yet to compile what the workload needs. */
+const warmupMs = { first: 5000, later: 500 };
 const deps = { clock: new SystemClock(), random: new SystemRandom() };
 
 type Options = {
@@ -45,7 +47,7 @@ async function main(options: Options): Promise<void> {
   try {
     const clusters: MeasuredCluster[] = [];
     for (const name of names) {
-      progress(`${name} starts, and is filled`);
+      progress(`${describe(name)} starts, and is filled`);
       const basePort = Number(options.basePort);
       clusters.push(await MeasuredCluster.start(name, { ...deps, processes, keys, basePort }));
     }
@@ -59,10 +61,11 @@ async function main(options: Options): Promise<void> {
       );
     for (const { one, subject, cluster } of plan) {
       const { workload, concurrency } = one;
+      const isFirst = runs.length < plan.length / rounds;
       const run = await cluster.measure(
         subject,
         { workload, concurrency },
-        { warmupMs, durationMs },
+        { warmupMs: isFirst ? warmupMs.first : warmupMs.later, durationMs },
       );
       runs.push(run);
       progress(
@@ -72,13 +75,17 @@ async function main(options: Options): Promise<void> {
     }
   } finally {
     if (runs.length > 0) {
-      process.stdout.write(formatComparison(runs));
+      process.stdout.write(`${names.map(describe).join(', ')}\n\n${formatComparison(runs)}`);
       if (options.plot !== undefined) writeFileSync(options.plot, plotRatios(judge(runs)));
       if (options.output !== undefined)
         writeFileSync(options.output, JSON.stringify(runs, null, 1));
     }
     await processes.stop();
   }
+}
+
+function describe(name: ClusterName): string {
+  return name === 'etcd' ? `etcd ${etcdVersion()}` : `Kvorum on Node.js ${process.versions.node}`;
 }
 
 function clusterOf(subject: Run['cluster']): ClusterName {

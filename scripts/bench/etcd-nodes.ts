@@ -12,16 +12,23 @@ export type EtcdNode = {
   readonly args: readonly string[];
 };
 
+/** Such as `3.4.23`. Throws if etcd is not installed. */
+export function etcdVersion(): string {
+  const { status, stdout } = spawnSync('etcd', ['--version'], { encoding: 'utf8' });
+  if (status !== 0) {
+    throw new Error(
+      'etcd was not found; install it: apt-get update && apt-get install etcd-server',
+    );
+  }
+  return /Version: (\S+)/.exec(stdout)?.[1] ?? 'of an unknown version';
+}
+
 /** Throws if etcd is not installed. Node i uses `basePort` plus 10 i, and the port after it. */
 export function planEtcdNodes(
   folderOf: (name: string) => string,
   basePort: number,
 ): readonly EtcdNode[] {
-  if (spawnSync('etcd', ['--version']).status !== 0) {
-    throw new Error(
-      'etcd was not found; install it: apt-get update && apt-get install etcd-server',
-    );
-  }
+  etcdVersion();
   const nodes = [0, 1, 2].map((at) => ({
     name: `e${at + 1}`,
     client: `127.0.0.1:${basePort + at * 10}`,
@@ -56,6 +63,14 @@ export async function findEtcdLeader(
     if (message !== undefined && isLeader(message)) return endpoint;
   }
   return undefined;
+}
+
+/** A node answers clients when it has read its data and has caught up with the others. */
+export async function isEtcdServing(
+  endpoint: string,
+  deps: { readonly clock: Clock },
+): Promise<boolean> {
+  return (await askStatus(endpoint, deps)) !== undefined;
 }
 
 async function askStatus(

@@ -29,6 +29,7 @@ const valueBytes = 100;
 /** What the load before has left behind has this time to end. */
 const settleMs = 300;
 const fillMsMax = 120_000;
+const readOnly: readonly Case['workload'][] = ['get', 'get-eventual', 'list'];
 
 export type MeasuredClusterDeps = {
   readonly processes: Processes;
@@ -50,6 +51,8 @@ export class MeasuredCluster {
   readonly #cluster: FailoverCluster;
   readonly #deps: MeasuredClusterDeps;
   #access: ConnectAccess | undefined = undefined;
+  /** Since the nodes were started. */
+  #wasWritten = true;
 
   /** Settles when the cluster has a leader and all keys. `processes` ends it. */
   static async start(name: ClusterName, deps: MeasuredClusterDeps): Promise<MeasuredCluster> {
@@ -79,6 +82,7 @@ export class MeasuredCluster {
     time: MeasuredTime,
     connections: Connections = usualConnections,
   ): Promise<Run> {
+    await this.#forgetEarlierLoad(one);
     await sleep(settleMs);
     const leader = await this.#cluster.findLeader();
     const { pids } = this.#cluster;
@@ -98,6 +102,16 @@ export class MeasuredCluster {
       memoryMiB: memoryMiB(pids),
     };
   }
+
+  /**
+   * Older versions of etcd copy a buffer for each read, which is as large as the greatest burst of writes since their start
+   * (https://github.com/etcd-io/etcd/pull/12933). After the fill they would give a quarter of their reads.
+   */
+  async #forgetEarlierLoad({ workload }: Case): Promise<void> {
+    if (this.name === 'etcd' && this.#wasWritten) await this.#cluster.restartEtcd();
+    this.#wasWritten = !readOnly.includes(workload);
+  }
+
   async #fill(): Promise<void> {
     const { clock, random, keys } = this.#deps;
     await this.#withClient(await this.#cluster.findLeader(), usualConnections, async (client) => {

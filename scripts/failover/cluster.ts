@@ -13,7 +13,7 @@ import { kvorumDialect, type Dialect } from '../../cmd/bench/index.ts';
 import { planNodes } from '../../cmd/up/plan.ts';
 import { ConnectError } from '../../rpc/http2/index.ts';
 import { etcdDialect } from '../bench/etcd-dialect.ts';
-import { findEtcdLeader, planEtcdNodes } from '../bench/etcd-nodes.ts';
+import { findEtcdLeader, isEtcdServing, planEtcdNodes } from '../bench/etcd-nodes.ts';
 import type { Processes } from '../bench/nodes.ts';
 
 const defaultBasePort = 25_790;
@@ -80,18 +80,32 @@ export class FailoverCluster {
     this.#running.set(endpoint, this.#processes.start(node.command, node.args));
   }
 
-  /** Stops a node in order, as an operator does, and settles when its process has ended. */
-  async stop(endpoint: string): Promise<void> {
+  /** Stops a node, by default in order as an operator does, and settles when its process has ended. */
+  async stop(endpoint: string, signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
     const child = this.#running.get(endpoint);
     if (child === undefined || child.exitCode !== null) return;
     const ended = once(child, 'exit');
-    child.kill('SIGTERM');
+    child.kill(signal);
     await ended;
   }
 
   /** As a crash of the process does: nothing is flushed, nobody is told. */
   kill(endpoint: string): void {
     this.#running.get(endpoint)?.kill('SIGKILL');
+  }
+
+  /** Ends all nodes of etcd at once, and settles when all of them serve again. */
+  async restartEtcd(): Promise<void> {
+    // In order, each would wait for seconds to hand leadership to nodes that are gone.
+    await Promise.all(this.endpoints.map(async (endpoint) => await this.stop(endpoint, 'SIGKILL')));
+    for (const endpoint of this.endpoints) this.start(endpoint);
+    const deadline = performance.now() + leaderMsMax;
+    for (const endpoint of this.endpoints) {
+      while (!(await isEtcdServing(endpoint, { clock: this.#clock }))) {
+        if (performance.now() > deadline) throw new Error(`etcd at ${endpoint} has not come back`);
+        await sleep(pollMs);
+      }
+    }
   }
 
   /** The address of the leader, as soon as there is one. */
