@@ -64,6 +64,8 @@ export const pipelineUnsentBytesMax = 256 * 1024;
  * would else begin them one by one, and each would be a batch of its own. */
 export const pipelineSliceMs = 5;
 export const pipelineSliceBytesMin = 16 * 1024;
+/** With so much to tell there is a pause, too: the client works on these answers while the next are read. */
+export const pipelineSliceAnswerBytes = 8 * 1024;
 
 // What a node does at the same time.
 

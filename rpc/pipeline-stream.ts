@@ -14,6 +14,7 @@ import {
   pipelineMessageBytesMax,
   pipelinedRequestBytesMax,
   pipelinedRequestsMax,
+  pipelineSliceAnswerBytes,
   pipelineSliceBytesMin,
   pipelineSliceMs,
   pipelineUnsentBytesMax,
@@ -119,6 +120,7 @@ export class PipelineStream implements RequestSink {
     const { clock } = this.#deps;
     const sliceEndsAt = clock.monotonic() + pipelineSliceMs;
     let sliceBytes = 0;
+    const unsentBefore = this.#unsentBytes;
     try {
       while (!this.#isFull) {
         const request = requests.next();
@@ -128,8 +130,10 @@ export class PipelineStream implements RequestSink {
         }
         this.#begin(request);
         sliceBytes += requestCostBytes + request.bytes.length;
-        if (sliceBytes < pipelineSliceBytesMin || clock.monotonic() < sliceEndsAt) continue;
         // A message may hold seconds of work, and others wait for the event loop.
+        const isLong = sliceBytes >= pipelineSliceBytesMin && clock.monotonic() >= sliceEndsAt;
+        const hasEnough = this.#unsentBytes - unsentBefore >= pipelineSliceAnswerBytes;
+        if (!isLong && !hasEnough) continue;
         this.#isYielding = true;
         clock.soon(() => {
           this.#isYielding = false;

@@ -1,7 +1,7 @@
 /** A pipelined stream whose client takes nothing, with a clock that the test moves. */
 import { expect, test } from 'vitest';
 import type { CallFailure, ServerCall } from '../../rpc/http2/index.ts';
-import { listStallMs, pipelineUnsentBytesMax } from '../../rpc/limits.ts';
+import { listStallMs, pipelineSliceAnswerBytes, pipelineUnsentBytesMax } from '../../rpc/limits.ts';
 import { PipelineStream } from '../../rpc/pipeline-stream.ts';
 import { encodeFailure } from '../../rpc/status.ts';
 import { kvorum } from '../../protos/gen/kv.js';
@@ -38,12 +38,12 @@ class HeldCall implements ServerCall {
   }
 }
 
-function open() {
+function open(answerBytes = pipelineUnsentBytesMax / 4) {
   const clock = new ManualClock();
   const call = new HeldCall();
   let begun = 0;
   const node = { isLeader: true, leader: '', term: 1, isStopping: false };
-  const answer = new Uint8Array(pipelineUnsentBytesMax / 4);
+  const answer = new Uint8Array(answerBytes);
   const stream = new PipelineStream(call, {
     clock,
     answer: () => {
@@ -75,10 +75,20 @@ test('while answers wait to be read, no further request is begun', async () => {
   expect([begun(), isRead]).toEqual([4, false]);
   call.sent.shift()?.();
   await clock.run();
-  expect([begun(), isRead]).toEqual([8, false]);
-  call.sent.shift()?.();
-  await clock.run();
+  expect([begun(), isRead]).toEqual([5, false]);
+  for (let sent = 0; sent < 6; sent += 1) {
+    call.sent.shift()?.();
+    await clock.run();
+  }
   expect([begun(), isRead]).toEqual([10, true]);
+});
+
+test('answers that fill a slice leave before further requests are begun', async () => {
+  const { clock, call, stream, message, begun } = open(pipelineSliceAnswerBytes / 4);
+  void stream.onMessage(message);
+  expect(begun()).toBe(4);
+  await clock.run();
+  expect([begun(), call.sent.length]).toEqual([10, 3]);
 });
 
 test('a client that takes nothing for too long is given up, and one that takes a little is not', async () => {
