@@ -17,6 +17,7 @@ import type {
   ReadOptions,
 } from '../rpc/client/index.ts';
 import { BadResource, OutcomeUnknownError } from './errors.ts';
+import { GatheredGets, type GatheredGet } from './gathered-gets.ts';
 import { kindOf, versionstampOf } from './keys.ts';
 import type { KvReadOptions } from './types.ts';
 import { Writer } from './writer.ts';
@@ -57,6 +58,7 @@ export class Calls {
   /** Ends the calls that are under way, of which there are as many as the program makes. */
   readonly #pending = new InFlight<(reason: Error) => void>();
   #callCount = 0;
+  readonly #gets = new GatheredGets((keys) => this.get(keys, {}));
   /** Those that have something to tell the cluster when the database is closed. */
   readonly #leaving = new Set<Promise<void>>();
   #closed: Promise<void> | undefined;
@@ -133,6 +135,12 @@ export class Calls {
         resolve();
       });
     });
+  }
+
+  /** A strong read of one key with the usual time limit, together with others of this turn. */
+  gather(key: Uint8Array): GatheredGet {
+    this.checkOpen();
+    return this.#gets.add(key);
   }
 
   /** One entry per key; up to 1000 keys from one state of the database, unless their values exceed 8 MiB. */

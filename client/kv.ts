@@ -53,6 +53,10 @@ export class Kv {
 
   /** The entry, or `null` as value and versionstamp if there is none. */
   async get<T = unknown>(key: KvKey, options?: KvReadOptions): Promise<KvEntryMaybe<T>> {
+    if (options === undefined) {
+      const { entries, position } = this.#calls.gather(encodeReadKey(key));
+      return toEntryMaybe((await entries)[position], key);
+    }
     const [entry] = await this.#calls.get([encodeReadKey(key)], options ?? {});
     return toEntryMaybe(entry, key);
   }

@@ -246,11 +246,9 @@ function decodePart(bytes: Uint8Array, start: number, end: number): KeyPart {
     case tag.bytes:
       return Uint8Array.from(unescaped(bytes.subarray(start + 1, end - 1)));
     case tag.string:
-      return new TextDecoder('utf-8', { ignoreBOM: true }).decode(
-        unescaped(bytes.subarray(start + 1, end - 1)),
-      );
+      return decodeString(bytes, start + 1, end - 1);
     case tag.number:
-      return decodeNumber(bytes.subarray(start + 1, end));
+      return decodeNumber(bytes, start + 1);
     case tag.zero:
       return 0n;
     case tag.false:
@@ -276,11 +274,29 @@ function unescaped(body: Uint8Array): Uint8Array {
   );
 }
 
-function decodeNumber(body: Uint8Array): number {
-  const bits = Uint8Array.from(body);
-  const isNegative = (bits[0] ?? 0) < 0x80;
-  const decoded = bits.map((byte, offset) =>
-    isNegative ? byte ^ 0xff : offset === 0 ? byte ^ 0x80 : byte,
-  );
-  return new DataView(decoded.buffer).getFloat64(0);
+const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
+/** V8 keeps a longer text that is put together as a chain of its pieces. */
+const loopedCharactersMax = 12;
+
+/** As for `pushString`: a short one of ASCII is made without the decoder. */
+function decodeString(bytes: Uint8Array, start: number, end: number): string {
+  let isPlain = end - start <= loopedCharactersMax;
+  let text = '';
+  for (let at = start; isPlain && at < end; at += 1) {
+    const code = bytes[at] ?? 0;
+    isPlain = code > 0 && code <= 0x7f;
+    text += String.fromCharCode(code);
+  }
+  if (isPlain) return text;
+  const body = bytes.subarray(start, end);
+  return utf8.decode(body.includes(0) ? unescaped(body) : body);
+}
+
+function decodeNumber(bytes: Uint8Array, start: number): number {
+  const isNegative = (bytes[start] ?? 0) < 0x80;
+  for (let offset = 0; offset < 8; offset += 1) {
+    const byte = bytes[start + offset] ?? 0;
+    numberView.setUint8(offset, isNegative ? byte ^ 0xff : offset === 0 ? byte ^ 0x80 : byte);
+  }
+  return numberView.getFloat64(0);
 }
