@@ -16,8 +16,10 @@ import type {
   KvorumClient,
   ReadOptions,
 } from '../rpc/client/index.ts';
+import type { Mutation } from '../storage/kv/index.ts';
 import { BadResource, OutcomeUnknownError } from './errors.ts';
 import { GatheredGets, type GatheredGet } from './gathered-gets.ts';
+import { GatheredWrites, type GatheredWrite } from './gathered-writes.ts';
 import { kindOf, versionstampOf } from './keys.ts';
 import type { KvReadOptions } from './types.ts';
 import { Writer } from './writer.ts';
@@ -59,6 +61,7 @@ export class Calls {
   readonly #pending = new InFlight<(reason: Error) => void>();
   #callCount = 0;
   readonly #gets = new GatheredGets((keys) => this.get(keys, {}));
+  readonly #writes = new GatheredWrites((write) => this.commit(write, {}));
   /** Those that have something to tell the cluster when the database is closed. */
   readonly #leaving = new Set<Promise<void>>();
   #closed: Promise<void> | undefined;
@@ -118,6 +121,7 @@ export class Calls {
   }
 
   async #close(): Promise<void> {
+    this.#writes.flush();
     this.#closing.abort();
     const inOrder = this.#pending.entries().toSorted(([a], [b]) => a - b);
     for (const [, reject] of inOrder) reject(new BadResource());
@@ -138,7 +142,7 @@ export class Calls {
   }
 
   /** A strong read of one key with the usual time limit, together with others of this turn. */
-  gather(key: Uint8Array): GatheredGet {
+  gatherGet(key: Uint8Array): GatheredGet {
     this.checkOpen();
     return this.#gets.add(key);
   }
@@ -207,8 +211,14 @@ export class Calls {
     }, options.signal);
   }
 
+  /** A commit of one mutation with the usual time limit, together with others of this turn; undefined if it has to go alone. */
+  gatherWrite(mutation: Mutation): GatheredWrite | undefined {
+    return this.#writes.add(mutation);
+  }
+
   /** Executed at most once. Rejects with `OutcomeUnknownError` if nobody knows whether it was. Throws if it cannot begin. */
   commit(write: AtomicWrite, options: CallOptions): Promise<AtomicOutcome> {
+    this.#writes.flush();
     const { signal } = options;
     const timeoutMs = this.#timeoutOf(options);
     const how = { timeoutMs, isPatient: options.timeoutMs === undefined, signal };

@@ -1,15 +1,14 @@
 /** The database as programs see it: `Deno.Kv`, and more. */
-import type { QueueClient } from '../rpc/client/index.ts';
+import type { AtomicWrite, QueueClient } from '../rpc/client/index.ts';
 import { AtomicOperation, planSet } from './atomic-operation.ts';
 import type { Commit } from './atomic-operation.ts';
 import { blobKeys, joinBlob, planDeleteBlob, planSetBlob } from './blobs.ts';
 import type { Calls } from './calls.ts';
 import { changesOf } from './changes.ts';
 import { encodeCommit } from './commit.ts';
-import type { CommitPlan } from './commit.ts';
+import type { CommitPlan, PlannedMutation } from './commit.ts';
 import { planEnqueue } from './enqueue.ts';
 import { toCombinedValues, toEntriesMaybe, toEntry, toEntryMaybe, toKeyEntry } from './entries.ts';
-import { BadResource } from './errors.ts';
 import { commitVersionstampPart, encodeReadKey, notAnArray, versionstampText } from './keys.ts';
 import { checkPositive, copySelector, KvListIterator, resolveRange } from './list-iterator.ts';
 import { KvQueue } from './queue.ts';
@@ -53,11 +52,12 @@ export class Kv {
 
   /** The entry, or `null` as value and versionstamp if there is none. */
   async get<T = unknown>(key: KvKey, options?: KvReadOptions): Promise<KvEntryMaybe<T>> {
-    if (options === undefined) {
-      const { entries, position } = this.#calls.gather(encodeReadKey(key));
+    const given = options ?? undefined;
+    if (given === undefined) {
+      const { entries, position } = this.#calls.gatherGet(encodeReadKey(key));
       return toEntryMaybe((await entries)[position], key);
     }
-    const [entry] = await this.#calls.get([encodeReadKey(key)], options ?? {});
+    const [entry] = await this.#calls.get([encodeReadKey(key)], given);
     return toEntryMaybe(entry, key);
   }
 
@@ -82,19 +82,12 @@ export class Kv {
     value: unknown,
     options?: KvSetOptions & KvCallOptions,
   ): Promise<KvCommitResult> {
-    const mutations = [planSet(key, value, options)];
-    const result = await this.#commit({ ...nothing, mutations }, options ?? {});
-    if (!result.ok) throw new TypeError('Failed to set value');
-    return result;
+    return await this.#mutate(planSet(key, value, options), options);
   }
 
   /** It is no mistake if there is no such entry. */
   async delete(key: KvKey, options?: KvCallOptions): Promise<void> {
-    const result = await this.#commit(
-      { ...nothing, mutations: [{ type: 'delete', key }] },
-      options ?? {},
-    );
-    if (!result.ok) throw new TypeError('Failed to set value');
+    await this.#mutate({ type: 'delete', key }, options);
   }
 
   /** The entries of a range, in the order of their keys. */
@@ -281,9 +274,38 @@ export class Kv {
     plan: CommitPlan,
     options: KvCommitOptions,
   ): Promise<KvCommitResult | KvCommitError> {
-    if (this.#calls.closing.aborted) throw new BadResource();
+    return await this.#send(this.#encode(plan), options);
+  }
+
+  /** Without options it may share a request with others. */
+  async #mutate(
+    planned: PlannedMutation,
+    options: KvCallOptions | undefined,
+  ): Promise<KvCommitResult> {
+    const write = this.#encode({ ...nothing, mutations: [planned] });
+    const [mutation] = write.mutations;
+    const gathered =
+      options === undefined && mutation !== undefined
+        ? this.#calls.gatherWrite(mutation)
+        : undefined;
+    if (gathered !== undefined) {
+      return { ok: true, versionstamp: (await gathered.versionstamps)[gathered.position] ?? '' };
+    }
+    const result = await this.#send(write, options ?? {});
+    if (!result.ok) throw new TypeError('Failed to set value');
+    return result;
+  }
+
+  #encode(plan: CommitPlan): AtomicWrite {
+    this.#calls.checkOpen();
+    return encodeCommit(plan);
+  }
+
+  async #send(
+    write: AtomicWrite,
+    options: KvCommitOptions,
+  ): Promise<KvCommitResult | KvCommitError> {
     const { returnValues = false } = options;
-    const write = encodeCommit(plan);
     const outcome = await this.#calls.commit(
       returnValues ? { returnsValues: true, ...write } : write,
       options,

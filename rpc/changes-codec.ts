@@ -5,8 +5,10 @@ import type { CommittedChanges } from '../storage/index.ts';
 import {
   decodeRecord,
   logIndexOfVersionstamp,
+  orderOfVersionstamp,
   recordExpiresAt,
   versionstampAt,
+  versionstampWithin,
 } from '../storage/index.ts';
 import type { ResyncReason, ToldChanges } from './changes-port.ts';
 import { countFields, decodeMessage } from './decode.ts';
@@ -24,7 +26,14 @@ export type ChangesCall = {
   /** Exclusive. */
   readonly end: Uint8Array;
   /** Undefined: from now on. */
-  readonly since: LogIndex | undefined;
+  readonly since: Since | undefined;
+};
+
+/** The reader has all up to the entry at `index`, and the first `order` commits of the next one. */
+export type Since = {
+  readonly index: LogIndex;
+  readonly order: number;
+  readonly versionstamp: Uint8Array;
 };
 
 /** The fields of the request, as protos/kv.proto has them; a test compares them. */
@@ -49,7 +58,7 @@ export function decodeChangesRequest(bytes: Uint8Array): ChangesCall {
   return { start, end, since: decodeSince(request.since) };
 }
 
-function decodeSince(since: Uint8Array): LogIndex | undefined {
+function decodeSince(since: Uint8Array): Since | undefined {
   if (since.length === 0) return undefined;
   if (since.length !== versionstampBytes) {
     throw new InvalidRequestError(
@@ -58,11 +67,15 @@ function decodeSince(since: Uint8Array): LogIndex | undefined {
   }
   const index = logIndexOfVersionstamp(since);
   if (index === undefined) throw new InvalidRequestError('since: no log gets that far');
-  return index;
+  return { index, order: orderOfVersionstamp(since), versionstamp: Uint8Array.from(since) };
 }
 
 /** `stalenessMs` is the age of the state of this node, as far as anybody knows. */
-export function encodeChanges(told: ToldChanges, stalenessMs: number | undefined): Uint8Array {
+export function encodeChanges(
+  told: ToldChanges,
+  stalenessMs: number | undefined,
+  since?: Since,
+): Uint8Array {
   if (told.kind === 'resync') {
     const { reason, oldest, newest } = told;
     return ChangesResponse.encode({
@@ -73,8 +86,9 @@ export function encodeChanges(told: ToldChanges, stalenessMs: number | undefined
       },
     }).finish();
   }
-  const { commits, upTo } = told;
-  if (commits.length === 0) return encodeProgress(upTo, stalenessMs);
+  const { upTo } = told;
+  const commits = told.commits.filter((commit) => !isKnown(commit, since));
+  if (commits.length === 0) return encodeProgress(upTo, stalenessMs, since);
   const readAt = encodeReadAt({ appliedIndex: upTo, stalenessMs: undefined });
   return ChangesResponse.encode({
     commits: { commits: commits.map(encodeCommit), ...readAt },
@@ -82,14 +96,27 @@ export function encodeChanges(told: ToldChanges, stalenessMs: number | undefined
 }
 
 /** Says that nothing was missed up to `upTo`, on a node whose state is so old, as far as anybody knows. */
-export function encodeProgress(upTo: LogIndex, stalenessMs: number | undefined): Uint8Array {
-  const progress = encodeReadAt({ appliedIndex: upTo, stalenessMs });
+export function encodeProgress(
+  upTo: LogIndex,
+  stalenessMs: number | undefined,
+  since?: Since,
+): Uint8Array {
+  const readAt = encodeReadAt({ appliedIndex: upTo, stalenessMs });
+  // Readers go on from it elsewhere, so it must not be before where they began.
+  const isWithin = since !== undefined && since.order > 0 && upTo === since.index;
+  const progress = isWithin ? { ...readAt, readVersionstamp: since.versionstamp } : readAt;
   return ChangesResponse.encode({ progress }).finish();
 }
 
-function encodeCommit({ index, changes }: CommittedChanges): kvorum.kv.v1.ICommit {
+/** The change log is read by whole entries. */
+function isKnown({ index, order }: CommittedChanges, since: Since | undefined): boolean {
+  if (since === undefined || order === undefined) return false;
+  return index === since.index + 1 && order <= since.order;
+}
+
+function encodeCommit({ index, order, changes }: CommittedChanges): kvorum.kv.v1.ICommit {
   return {
-    versionstamp: versionstampAt(index),
+    versionstamp: order === undefined ? versionstampAt(index) : versionstampWithin(index, order),
     changes: changes.map(({ key: text, record, isExpired }) => {
       const key = Buffer.from(text, 'latin1');
       if (record === undefined) {

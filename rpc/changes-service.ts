@@ -34,11 +34,12 @@ export class ChangesService {
       deadline,
       open: (receiver: Receiver<ToldChanges>, how: { readonly isCaughtUp: boolean }) => {
         const gone = new AbortController();
-        reader = changes.read({ ...wish, ...how, range, since, signal: gone.signal });
+        reader = changes.read({ ...wish, ...how, range, since: since?.index, signal: gone.signal });
         return sourceOf(reader.told, receiver, gone);
       },
-      encode: (next: ToldChanges) => encodeChanges(next, gateway.ageMs()),
-      encodeSignOfLife: () => encodeProgress(reader?.toldUpTo ?? asLogIndex(0), gateway.ageMs()),
+      encode: (next: ToldChanges) => encodeChanges(next, gateway.ageMs(), since),
+      encodeSignOfLife: () =>
+        encodeProgress(reader?.toldUpTo ?? asLogIndex(0), gateway.ageMs(), since),
       isLast: ({ kind }: ToldChanges) => kind === 'resync',
     };
     return new LastingStream(this.#deps, options, { outlet });

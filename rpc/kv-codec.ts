@@ -17,7 +17,7 @@ import type {
   ValueEncoding,
   StoredEntry,
 } from '../storage/index.ts';
-import { validateKey, versionstampAt } from '../storage/index.ts';
+import { textOfBytes, validateKey, versionstampAt } from '../storage/index.ts';
 import { InvalidRequestError, LimitExceededError } from './errors.ts';
 import { decodeEnqueue, enqueueShape, requireDeliveries } from './enqueue-codec.ts';
 import { countFields, decodeMessage } from './decode.ts';
@@ -73,6 +73,7 @@ export const atomicShape: MessageShape = {
   4: sessionShape,
   30: 'bytes',
   80: 'number',
+  81: 'number',
 };
 /** A check or mutation, its own fields and those of its value, and some that later versions may add. */
 const atomicFieldsMax = (limits.checksMax + limits.mutationsMax) * 16 + settledMax;
@@ -164,6 +165,7 @@ export function decodeAtomicRequest(
   );
   const acknowledgements = requireDeliveries('acknowledge', message.acknowledge);
   requireTotalSize(checks, mutations, enqueues);
+  if (message.separate) requireSeparable(message, mutations);
   const session = message.session ? decodeSessionRequest(message.session) : undefined;
   return {
     kind: 'atomic',
@@ -173,13 +175,39 @@ export function decodeAtomicRequest(
     ...(enqueues.length > 0 && { enqueues }),
     ...(acknowledgements.length > 0 && { acknowledgements }),
     ...(message.returnValues && { returnsValues: true as const }),
+    ...(message.separate && { areSeparate: true as const }),
     ...(session !== undefined && { session }),
   };
+}
+
+/** Nothing that could fail for one of them alone, and nothing that one of them would hide of another. */
+function requireSeparable(
+  message: kvorum.kv.v1.AtomicRequest,
+  mutations: readonly Mutation[],
+): void {
+  const { checks, enqueues, acknowledge, returnValues } = message;
+  demand(
+    mutations.length > 0 &&
+      checks.length + enqueues.length + acknowledge.length === 0 &&
+      !returnValues,
+    'Separate commits need at least one mutation, and have no checks, enqueues, acknowledge or return_values.',
+  );
+  const keys = new Set<string>();
+  decodeEach('mutations', mutations, (mutation) => {
+    demand(
+      mutation.kind === 'delete' || (mutation.kind === 'set' && mutation.expiry === undefined),
+      'A separate commit is a set without expiry, or a delete.',
+    );
+    const key = textOfBytes(mutation.key);
+    demand(!keys.has(key), 'Separate commits of one request need different keys.');
+    keys.add(key);
+  });
 }
 
 /** A result that is an answer; a refusal is an error (see `MutationRejectedError`). */
 export function encodeAtomicResponse(
   result: Exclude<AtomicResult, { readonly kind: 'rejected' }>,
+  areSeparate = false,
 ): Uint8Array {
   const outcome =
     result.kind === 'committed'
@@ -187,6 +215,7 @@ export function encodeAtomicResponse(
           committed: {
             versionstamp: result.versionstamp,
             ...(result.values !== undefined && { values: result.values.map(encodeCombined) }),
+            ...(areSeparate && { separate: true }),
           },
         }
       : {

@@ -86,7 +86,8 @@ export class KvService {
   }
 
   #write(command: ClientCommand, deadline: MonotonicMs): Promise<Uint8Array> {
-    return this.#gateway.write(command, { deadline }).then(encodeResult, (error: unknown) => {
+    const encode = command.kind === 'atomic' && command.areSeparate ? encodeSeparate : encodeResult;
+    return this.#gateway.write(command, { deadline }).then(encode, (error: unknown) => {
       throw this.#explainWriteFailure(error, deadline);
     });
   }
@@ -160,6 +161,10 @@ export class KvService {
 /** Sessions are for writes, and so are messages: whoever may not write needs none. Throws `PermissionDeniedError`. */
 export function requireWriting({ isReadOnly }: CallAccess): void {
   if (isReadOnly) throw new PermissionDeniedError('the token is for reading only');
+}
+
+function encodeSeparate(result: CommandResult): Uint8Array {
+  return result.kind === 'committed' ? encodeAtomicResponse(result, true) : encodeResult(result);
 }
 
 function encodeResult(result: CommandResult): Uint8Array {

@@ -2,9 +2,10 @@
  * What a caller demands of a read: the fields that the requests of Get and List share. A bound that makes no sense
  * beside the others is refused, so that nobody relies on one that is not kept.
  */
+import { asLogIndex, isCount } from '../base/brand.ts';
 import type { LogIndex } from '../base/brand.ts';
 import { kvorum } from '../protos/gen/kv.js';
-import { logIndexOfVersionstamp } from '../storage/index.ts';
+import { logIndexOfVersionstamp, orderOfVersionstamp } from '../storage/index.ts';
 import { InvalidRequestError } from './errors.ts';
 import { versionstampBytes } from './limits.ts';
 
@@ -57,8 +58,10 @@ function decodeAtLeast(bytes: Uint8Array): LogIndex | undefined {
     );
   }
   const index = logIndexOfVersionstamp(bytes);
-  if (index === undefined) {
+  // A commit that is not the last of its entry is applied with that.
+  const needed = (index ?? Infinity) + Math.sign(orderOfVersionstamp(bytes));
+  if (!isCount(needed)) {
     throw new InvalidRequestError('Invalid versionstamp: no commit can have one this great.');
   }
-  return index;
+  return asLogIndex(needed);
 }

@@ -60,7 +60,7 @@ export type {
   Value,
   ValueEncoding,
 } from './kv/command.ts';
-export { userDataPrefix } from './kv/keyspace.ts';
+export { textOfBytes, userDataPrefix } from './kv/keyspace.ts';
 export { QueueChanges } from './kv/queue-changes.ts';
 export type { QueueChange } from './kv/queue-changes.ts';
 export type { QueueCommand } from './kv/queue-command.ts';
@@ -87,6 +87,11 @@ export {
   writeRecordVersionstamp,
 } from './kv/record.ts';
 export type { StoredEntry } from './kv/record.ts';
-export { logIndexOfVersionstamp, versionstampAt } from './kv/versionstamp.ts';
+export {
+  logIndexOfVersionstamp,
+  orderOfVersionstamp,
+  versionstampAt,
+  versionstampWithin,
+} from './kv/versionstamp.ts';
 export { WatchedKeys } from './kv/watched-keys.ts';
 export { WatchedRanges } from './kv/watched-ranges.ts';

@@ -1100,6 +1100,9 @@ export namespace kvorum {
 
                 /** AtomicRequest returnValues */
                 returnValues?: (boolean|null);
+
+                /** AtomicRequest separate */
+                separate?: (boolean|null);
             }
 
             /** Represents an AtomicRequest. */
@@ -1128,6 +1131,9 @@ export namespace kvorum {
 
                 /** AtomicRequest returnValues. */
                 public returnValues: boolean;
+
+                /** AtomicRequest separate. */
+                public separate: boolean;
 
                 /**
                  * Encodes the specified AtomicRequest message. Does not implicitly {@link kvorum.kv.v1.AtomicRequest.verify|verify} messages.
@@ -1517,6 +1523,9 @@ export namespace kvorum {
 
                 /** Committed values */
                 values?: (kvorum.kv.v1.IValue[]|null);
+
+                /** Committed separate */
+                separate?: (boolean|null);
             }
 
             /** Represents a Committed. */
@@ -1533,6 +1542,9 @@ export namespace kvorum {
 
                 /** Committed values. */
                 public values: kvorum.kv.v1.IValue[];
+
+                /** Committed separate. */
+                public separate: boolean;
 
                 /**
                  * Encodes the specified Committed message. Does not implicitly {@link kvorum.kv.v1.Committed.verify|verify} messages.

@@ -3099,6 +3099,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {kvorum.kv.v1.ISessionRequest|null} [session] AtomicRequest session
                  * @property {Array.<Uint8Array>|null} [acknowledge] AtomicRequest acknowledge
                  * @property {boolean|null} [returnValues] AtomicRequest returnValues
+                 * @property {boolean|null} [separate] AtomicRequest separate
                  */
 
                 /**
@@ -3169,6 +3170,14 @@ export const kvorum = $root.kvorum = (() => {
                 AtomicRequest.prototype.returnValues = false;
 
                 /**
+                 * AtomicRequest separate.
+                 * @member {boolean} separate
+                 * @memberof kvorum.kv.v1.AtomicRequest
+                 * @instance
+                 */
+                AtomicRequest.prototype.separate = false;
+
+                /**
                  * Encodes the specified AtomicRequest message. Does not implicitly {@link kvorum.kv.v1.AtomicRequest.verify|verify} messages.
                  * @function encode
                  * @memberof kvorum.kv.v1.AtomicRequest
@@ -3200,6 +3209,8 @@ export const kvorum = $root.kvorum = (() => {
                             writer.uint32(/* id 30, wireType 2 =*/242).bytes(message.acknowledge[i]);
                     if (message.returnValues != null && Object.hasOwnProperty.call(message, "returnValues"))
                         writer.uint32(/* id 80, wireType 0 =*/640).bool(message.returnValues);
+                    if (message.separate != null && Object.hasOwnProperty.call(message, "separate"))
+                        writer.uint32(/* id 81, wireType 0 =*/648).bool(message.separate);
                     return writer;
                 };
 
@@ -3267,6 +3278,10 @@ export const kvorum = $root.kvorum = (() => {
                             }
                         case 80: {
                                 message.returnValues = reader.bool();
+                                break;
+                            }
+                        case 81: {
+                                message.separate = reader.bool();
                                 break;
                             }
                         default:
@@ -4335,6 +4350,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @interface ICommitted
                  * @property {Uint8Array|null} [versionstamp] Committed versionstamp
                  * @property {Array.<kvorum.kv.v1.IValue>|null} [values] Committed values
+                 * @property {boolean|null} [separate] Committed separate
                  */
 
                 /**
@@ -4370,6 +4386,14 @@ export const kvorum = $root.kvorum = (() => {
                 Committed.prototype.values = $util.emptyArray;
 
                 /**
+                 * Committed separate.
+                 * @member {boolean} separate
+                 * @memberof kvorum.kv.v1.Committed
+                 * @instance
+                 */
+                Committed.prototype.separate = false;
+
+                /**
                  * Encodes the specified Committed message. Does not implicitly {@link kvorum.kv.v1.Committed.verify|verify} messages.
                  * @function encode
                  * @memberof kvorum.kv.v1.Committed
@@ -4390,6 +4414,8 @@ export const kvorum = $root.kvorum = (() => {
                     if (message.values != null && message.values.length)
                         for (let i = 0; i < message.values.length; ++i)
                             $root.kvorum.kv.v1.Value.encode(message.values[i], writer.uint32(/* id 80, wireType 2 =*/642).fork(), q + 1).ldelim();
+                    if (message.separate != null && Object.hasOwnProperty.call(message, "separate"))
+                        writer.uint32(/* id 81, wireType 0 =*/648).bool(message.separate);
                     return writer;
                 };
 
@@ -4435,6 +4461,10 @@ export const kvorum = $root.kvorum = (() => {
                                 if (!(message.values && message.values.length))
                                     message.values = [];
                                 message.values.push($root.kvorum.kv.v1.Value.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
+                        case 81: {
+                                message.separate = reader.bool();
                                 break;
                             }
                         default:

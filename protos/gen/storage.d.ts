@@ -65,6 +65,9 @@ export namespace kvorum {
 
                 /** Command reportingAtomic */
                 reportingAtomic?: (kvorum.storage.v1.IAtomic|null);
+
+                /** Command separateCommits */
+                separateCommits?: (kvorum.storage.v1.IAtomic|null);
             }
 
             /** Represents a Command. */
@@ -130,8 +133,11 @@ export namespace kvorum {
                 /** Command reportingAtomic. */
                 public reportingAtomic?: (kvorum.storage.v1.IAtomic|null);
 
+                /** Command separateCommits. */
+                public separateCommits?: (kvorum.storage.v1.IAtomic|null);
+
                 /** Command kind. */
-                public kind?: ("atomic"|"openSession"|"closeSession"|"sweepSessions"|"expireEntries"|"enqueuingAtomic"|"createDatabase"|"dropDatabase"|"clearDatabase"|"createToken"|"revokeToken"|"queueAtomic"|"settleMessages"|"changeDeadLetters"|"rejectMessages"|"endQueueTimers"|"reportingAtomic");
+                public kind?: ("atomic"|"openSession"|"closeSession"|"sweepSessions"|"expireEntries"|"enqueuingAtomic"|"createDatabase"|"dropDatabase"|"clearDatabase"|"createToken"|"revokeToken"|"queueAtomic"|"settleMessages"|"changeDeadLetters"|"rejectMessages"|"endQueueTimers"|"reportingAtomic"|"separateCommits");
 
                 /**
                  * Encodes the specified Command message. Does not implicitly {@link kvorum.storage.v1.Command.verify|verify} messages.

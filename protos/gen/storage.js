@@ -61,6 +61,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {kvorum.storage.v1.IRejectMessages|null} [rejectMessages] Command rejectMessages
                  * @property {kvorum.storage.v1.IEndQueueTimers|null} [endQueueTimers] Command endQueueTimers
                  * @property {kvorum.storage.v1.IAtomic|null} [reportingAtomic] Command reportingAtomic
+                 * @property {kvorum.storage.v1.IAtomic|null} [separateCommits] Command separateCommits
                  */
 
                 /**
@@ -222,17 +223,25 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Command.prototype.reportingAtomic = null;
 
+                /**
+                 * Command separateCommits.
+                 * @member {kvorum.storage.v1.IAtomic|null|undefined} separateCommits
+                 * @memberof kvorum.storage.v1.Command
+                 * @instance
+                 */
+                Command.prototype.separateCommits = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 /**
                  * Command kind.
-                 * @member {"atomic"|"openSession"|"closeSession"|"sweepSessions"|"expireEntries"|"enqueuingAtomic"|"createDatabase"|"dropDatabase"|"clearDatabase"|"createToken"|"revokeToken"|"queueAtomic"|"settleMessages"|"changeDeadLetters"|"rejectMessages"|"endQueueTimers"|"reportingAtomic"|undefined} kind
+                 * @member {"atomic"|"openSession"|"closeSession"|"sweepSessions"|"expireEntries"|"enqueuingAtomic"|"createDatabase"|"dropDatabase"|"clearDatabase"|"createToken"|"revokeToken"|"queueAtomic"|"settleMessages"|"changeDeadLetters"|"rejectMessages"|"endQueueTimers"|"reportingAtomic"|"separateCommits"|undefined} kind
                  * @memberof kvorum.storage.v1.Command
                  * @instance
                  */
                 Object.defineProperty(Command.prototype, "kind", {
-                    get: $util.oneOfGetter($oneOfFields = ["atomic", "openSession", "closeSession", "sweepSessions", "expireEntries", "enqueuingAtomic", "createDatabase", "dropDatabase", "clearDatabase", "createToken", "revokeToken", "queueAtomic", "settleMessages", "changeDeadLetters", "rejectMessages", "endQueueTimers", "reportingAtomic"]),
+                    get: $util.oneOfGetter($oneOfFields = ["atomic", "openSession", "closeSession", "sweepSessions", "expireEntries", "enqueuingAtomic", "createDatabase", "dropDatabase", "clearDatabase", "createToken", "revokeToken", "queueAtomic", "settleMessages", "changeDeadLetters", "rejectMessages", "endQueueTimers", "reportingAtomic", "separateCommits"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -288,6 +297,8 @@ export const kvorum = $root.kvorum = (() => {
                         $root.kvorum.storage.v1.EndQueueTimers.encode(message.endQueueTimers, writer.uint32(/* id 64, wireType 2 =*/514).fork(), q + 1).ldelim();
                     if (message.reportingAtomic != null && Object.hasOwnProperty.call(message, "reportingAtomic"))
                         $root.kvorum.storage.v1.Atomic.encode(message.reportingAtomic, writer.uint32(/* id 80, wireType 2 =*/642).fork(), q + 1).ldelim();
+                    if (message.separateCommits != null && Object.hasOwnProperty.call(message, "separateCommits"))
+                        $root.kvorum.storage.v1.Atomic.encode(message.separateCommits, writer.uint32(/* id 81, wireType 2 =*/650).fork(), q + 1).ldelim();
                     return writer;
                 };
 
@@ -395,6 +406,10 @@ export const kvorum = $root.kvorum = (() => {
                             }
                         case 80: {
                                 message.reportingAtomic = $root.kvorum.storage.v1.Atomic.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 81: {
+                                message.separateCommits = $root.kvorum.storage.v1.Atomic.decode(reader, reader.uint32(), undefined, long + 1);
                                 break;
                             }
                         default:

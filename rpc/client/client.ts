@@ -265,9 +265,19 @@ export class KvorumClient {
       ttlMs,
       {
         open: (ttl, how) =>
-          this.#callAgain(openSessionPath, encodeOpenSessionRequest(ttl), how, decodeOpenSessionResponse),
+          this.#callAgain(
+            openSessionPath,
+            encodeOpenSessionRequest(ttl),
+            how,
+            decodeOpenSessionResponse,
+          ),
         close: (session, how) =>
-          this.#callAgain(closeSessionPath, encodeCloseSessionRequest(session), how, () => undefined),
+          this.#callAgain(
+            closeSessionPath,
+            encodeCloseSessionRequest(session),
+            how,
+            () => undefined,
+          ),
         atomic: (write, session, how) =>
           this.#callAgain(atomicPath, this.#encodeWrite(write, session), how, decodeAtomicResponse),
       },

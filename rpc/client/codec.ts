@@ -108,6 +108,8 @@ export type AtomicWrite = {
   readonly acknowledge?: readonly Uint8Array[];
   /** The answer says what each sum, min and max came to. */
   readonly returnsValues?: boolean;
+  /** Each mutation is a commit of its own; see `separate` in protos/kv.proto. */
+  readonly areSeparate?: boolean;
 };
 
 /** A message for a queue; see Enqueue in protos/kv.proto. */
@@ -125,7 +127,10 @@ export type EnqueueWish = {
 };
 
 /** An answer to a write; a refusal is thrown instead. */
-export type AtomicOutcome = Exclude<AtomicResult, { readonly kind: 'rejected' }>;
+export type AtomicOutcome = Exclude<AtomicResult, { readonly kind: 'rejected' }> & {
+  /** The commits were made separately, as it was asked for; the versionstamp is that of the last. */
+  readonly areSeparate?: true;
+};
 
 export function encodeGetRequest(keys: readonly Uint8Array[], demand: ReadDemand): Uint8Array {
   return GetRequest.encode({ keys: [...keys], ...encodeReadDemand(demand) }).finish();
@@ -177,7 +182,7 @@ export function decodeWatchResponse(bytes: Uint8Array): WatchMessage {
 }
 
 export function encodeAtomicRequest(
-  { checks, mutations, enqueues, acknowledge, returnsValues }: AtomicWrite,
+  { checks, mutations, enqueues, acknowledge, returnsValues, areSeparate }: AtomicWrite,
   session?: SessionRequest,
 ): Uint8Array {
   return AtomicRequest.encode({
@@ -190,6 +195,7 @@ export function encodeAtomicRequest(
     ...(enqueues !== undefined && { enqueues: enqueues.map(encodeEnqueue) }),
     ...(acknowledge !== undefined && { acknowledge: [...acknowledge] }),
     ...(returnsValues === true && { returnValues: true }),
+    ...(areSeparate === true && { separate: true }),
   }).finish();
 }
 
@@ -204,6 +210,7 @@ export function decodeAtomicResponse(bytes: Uint8Array): AtomicOutcome {
       kind: 'committed',
       versionstamp: committed.versionstamp ?? emptyBytes,
       ...(values.length > 0 && { values }),
+      ...(committed.separate === true && { areSeparate: true }),
     };
   }
   if (conflict) {

@@ -181,7 +181,8 @@ export class AppliedState {
     for (const [key, record] of effects.writes) this.#memtables[0].put(key, record, position);
     watchedKeys.onApplied(effects.writes);
     watchedRanges.onApplied(effects.writes);
-    this.changeLog.onApplied(index, effects);
+    const areSeparate = command?.kind === 'atomic' && command.areSeparate === true;
+    this.changeLog.onApplied(index, effects, areSeparate);
     this.#hash.onApplied(entry, effects);
     this.#applied = { index, term, now };
     if (command !== undefined) queueChanges.onApplied(command, effects.writes);

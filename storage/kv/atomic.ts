@@ -15,7 +15,7 @@ import { decodeRecord, encodeRecord, isExpired, recordVersionstamp } from './rec
 import type { RecordText } from './record.ts';
 import type { Numeric } from './value-codec.ts';
 import { readNumeric, readU64, writeNumeric, writeU64 } from './value-codec.ts';
-import { formatVersionstamp } from './versionstamp.ts';
+import { formatVersionstamp, versionstampsUpTo } from './versionstamp.ts';
 
 /** The record under a storage key as of the last applied entry. */
 export type FindRecord = (key: KeyText) => RecordText | undefined;
@@ -47,9 +47,9 @@ export function executeAtomic(
   const find: FindRecord = (key) => live(stored(key), now);
   const prefix = userDataPrefix(command.database);
   const failedChecks: number[] = [];
-  for (const [position, check] of command.checks.entries()) {
+  for (const [at, check] of command.checks.entries()) {
     if (!holds(find(prefix + textOfBytes(check.key)), check.versionstamp)) {
-      failedChecks.push(position);
+      failedChecks.push(at);
     }
   }
   const writes = new Map<KeyText, RecordText | undefined>();
@@ -61,11 +61,14 @@ export function executeAtomic(
   }
   if (failedChecks.length > 0) return { result: { kind: 'conflict', failedChecks }, writes: none };
 
-  const stampText = formatVersionstamp(versionstamp);
+  const commonStamp = formatVersionstamp(versionstamp);
+  const separate = command.areSeparate && versionstampsUpTo(versionstamp, command.mutations.length);
+  let position = 0;
   let summedBytes = 0;
   const values: (Value | undefined)[] = [];
   let reportedBytes = 0;
   for (const mutation of command.mutations) {
+    const stampText = separate?.[position++] ?? commonStamp;
     const key = prefix + targetKey(mutation, stampText);
     const change = mutate(mutation, () => {
       const record = writes.has(key) ? live(writes.get(key), now) : find(key);

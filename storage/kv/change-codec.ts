@@ -21,16 +21,27 @@ export type LoggedCommit = {
   readonly index: LogIndex;
   /** What it removed was removed because its time had come. */
   readonly isExpiry: boolean;
+  /** Each change is a commit of its own. */
+  readonly areSeparate?: boolean;
   /** Also those that are no business of users. */
   readonly writes: Writes;
 };
 
-/** Called for each change; `key` is a storage key of a user's entry, `record` undefined if it was removed. */
-export type OnChange = (key: KeyText, record: RecordText | undefined, isExpired: boolean) => void;
+/** Called for each change; `key` is a storage key of a user's entry, `record` undefined if it was removed.
+ * `order` is 0 for a change of the last commit of its entry, and else the place of its commit there, from 1. */
+export type OnChange = (
+  key: KeyText,
+  record: RecordText | undefined,
+  isExpired: boolean,
+  order: number,
+) => void;
 
 const setKind = 0x73;
 const deletedKind = 0x64;
 const expiredKind = 0x65;
+/** Of separate commits. */
+const setAloneKind = 0x53;
+const deletedAloneKind = 0x44;
 
 const commitHeadLength = 11;
 const changeHeadLength = 8;
@@ -47,18 +58,19 @@ export function lengthOfCommit(writes: Writes): number {
 
 /** Writes the commit into `text` from `start` on, where there is room for `lengthOfCommit`, as latin1. */
 export function writeCommit(
-  { index, isExpiry, writes }: LoggedCommit,
+  { index, isExpiry, areSeparate = false, writes }: LoggedCommit,
   text: Buffer,
   start: number,
 ): void {
-  const removedKind = isExpiry ? expiredKind : deletedKind;
+  const putKind = areSeparate ? setAloneKind : setKind;
+  const removedKind = isExpiry ? expiredKind : areSeparate ? deletedAloneKind : deletedKind;
   let at = start + commitHeadLength;
   let count = 0;
   for (const [key, record] of writes) {
     if (!isUserDataKey(key)) continue;
     const length = record === undefined ? 0 : record.length;
     invariant(key.length < 2 ** 21 && length < 2 ** 28, 'an entry is too long for the change log');
-    text[at] = record === undefined ? removedKind : setKind;
+    text[at] = record === undefined ? removedKind : putKind;
     writeNumber(text, at + 1, 3, key.length);
     writeNumber(text, at + 4, 4, length);
     at += changeHeadLength;
@@ -106,14 +118,19 @@ export function walkCommits(text: string, enter: (index: LogIndex) => OnChange |
       const recordLength = number(4);
       const keyEnd = at + keyLength;
       const end = keyEnd + recordLength;
-      const isSet = kind === setKind;
-      if (end > text.length || !(isSet || kind === deletedKind || kind === expiredKind)) {
+      const isAlone = kind === setAloneKind || kind === deletedAloneKind;
+      const isSet = kind === setKind || kind === setAloneKind;
+      if (
+        end > text.length ||
+        !(isSet || isAlone || kind === deletedKind || kind === expiredKind)
+      ) {
         throw malformed();
       }
       onChange?.(
         text.slice(at, keyEnd),
         isSet ? text.slice(keyEnd, end) : undefined,
         kind === expiredKind,
+        isAlone && change < count - 1 ? change + 1 : 0,
       );
       at = end;
     }

@@ -185,8 +185,8 @@ export class ChangeLog implements ChangeReads {
     return this.#recentBytes;
   }
 
-  /** To be called once for every entry, in the order of the log. `writes` must not change any more. */
-  onApplied(index: LogIndex, { result, writes }: Effects): void {
+  /** To be called once for every entry, in the order of the log. `writes` must not change any more; `areSeparate` as in `LoggedCommit`. */
+  onApplied(index: LogIndex, { result, writes }: Effects, areSeparate = false): void {
     this.#newest = index;
     if (!this.isOn) {
       this.#oldest = index;
@@ -200,7 +200,7 @@ export class ChangeLog implements ChangeReads {
       piece = new GrowingPiece();
       this.#growing.push(piece);
     }
-    piece.add({ index, isExpiry: result?.kind === 'entriesExpired', writes }, length);
+    piece.add({ index, isExpiry: result?.kind === 'entriesExpired', areSeparate, writes }, length);
   }
 
   /** A checkpoint of the last applied entry begins; `now` is log time. The three methods below must follow, in their order. */

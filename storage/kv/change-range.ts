@@ -15,7 +15,7 @@ export type ChangeRange = {
 };
 
 /** What a commit left under a key. */
-export type ChangedEntry = {
+type ChangedEntry = {
   /** The encoded key as latin1 text. */
   readonly key: string;
   /** As `record.ts` reads it; undefined if there is no such entry any more. */
@@ -27,6 +27,8 @@ export type ChangedEntry = {
 /** What one commit did to a range: at least one change, in the order of their keys, each key once. */
 export type CommittedChanges = {
   readonly index: LogIndex;
+  /** As for `versionstampWithin`; absent for the last commit of its entry. */
+  readonly order?: number;
   readonly changes: readonly ChangedEntry[];
 };
 
@@ -38,11 +40,13 @@ export function storageRange({ database, start, end }: ChangeRange): KeyTextRang
   return { start: prefix + textOfBytes(start), end: prefix + textOfBytes(end) };
 }
 
-/** Gathers commits of one range: `enter` each in the order of the log, then hand over its changes in any order. */
+type Gathered = Omit<CommittedChanges, 'changes'> & { readonly changes: ChangedEntry[] };
+
+/** Gathers commits of one range: `enter` each entry in the order of the log, then hand over its changes. */
 export class RangeCommits {
   readonly #range: KeyTextRange;
-  readonly #commits: { readonly index: LogIndex; readonly changes: ChangedEntry[] }[] = [];
-  #entered: { readonly index: LogIndex; readonly changes: ChangedEntry[] } | undefined;
+  readonly #commits: Gathered[] = [];
+  #entered: Gathered | undefined;
   #characters = 0;
 
   constructor(range: ChangeRange) {
@@ -58,10 +62,11 @@ export class RangeCommits {
     this.#entered = { index, changes: [] };
   }
 
-  readonly onChange: OnChange = (key, record, isExpired) => {
+  readonly onChange: OnChange = (key, record, isExpired, order) => {
     const { start, end } = this.#range;
-    const commit = this.#entered;
-    if (commit === undefined || key < start || key >= end) return;
+    const entered = this.#entered;
+    if (entered === undefined || key < start || key >= end) return;
+    const commit: Gathered = order === 0 ? entered : { index: entered.index, order, changes: [] };
     if (commit.changes.length === 0) this.#commits.push(commit);
     commit.changes.push({ key: key.slice(userDataPrefixBytes), record, isExpired });
     this.#characters += key.length + (record?.length ?? 0);

@@ -88,7 +88,8 @@ function encode(origin: Origin | undefined, kind: kvorum.storage.v1.ICommand): U
 /** Kinds of their own, so that a version without queues, or one that delivers nothing, stops instead of leaving them out. */
 function kindOfAtomic(
   command: AtomicCommand,
-): 'atomic' | 'enqueuingAtomic' | 'queueAtomic' | 'reportingAtomic' {
+): 'atomic' | 'enqueuingAtomic' | 'queueAtomic' | 'reportingAtomic' | 'separateCommits' {
+  if (command.areSeparate === true) return 'separateCommits';
   if (command.returnsValues === true) return 'reportingAtomic';
   const { enqueues = [], acknowledgements = [] } = command;
   if (acknowledgements.length > 0) return 'queueAtomic';
@@ -128,7 +129,7 @@ function encodeAtomic(command: AtomicCommand): kvorum.storage.v1.IAtomic {
 /** Shares memory with `bytes`. Throws `CorruptionError` for anything that this version does not know. */
 export function decodeCommand(bytes: Uint8Array): Command {
   const message = decoding(() => wire.Command.decode(asBuffer(bytes)));
-  const { queueAtomic, reportingAtomic } = message;
+  const { queueAtomic, reportingAtomic, separateCommits } = message;
   const atomic = message.atomic ?? message.enqueuingAtomic;
   const from = message.origin ? decodeOrigin(message.origin) : undefined;
   if (atomic) return decodeAtomic(atomic, { isDelivered: false, origin: from });
@@ -136,6 +137,9 @@ export function decodeCommand(bytes: Uint8Array): Command {
   if (reportingAtomic) {
     const told = { isDelivered: true, returnsValues: true, origin: from } as const;
     return decodeAtomic(reportingAtomic, told);
+  }
+  if (separateCommits) {
+    return decodeAtomic(separateCommits, { isDelivered: false, areSeparate: true, origin: from });
   }
   const origin = from && { origin: from };
   const { openSession, closeSession, sweepSessions } = message;
@@ -169,9 +173,11 @@ export function decodeCommand(bytes: Uint8Array): Command {
 /** Always with the same properties: objects whose shapes differ cost whoever reads them. */
 function decodeAtomic(
   atomic: kvorum.storage.v1.IAtomic,
-  context: Pick<AtomicCommand, 'origin' | 'returnsValues'> & { readonly isDelivered: boolean },
+  context: Pick<AtomicCommand, 'origin' | 'returnsValues' | 'areSeparate'> & {
+    readonly isDelivered: boolean;
+  },
 ): AtomicCommand {
-  const { isDelivered, origin, returnsValues } = context;
+  const { isDelivered, origin, returnsValues, areSeparate } = context;
   const { database, checks, mutations, enqueues, session } = atomic;
   const acknowledgements = (isDelivered ? atomic.acknowledgements : undefined) ?? [];
   return {
@@ -184,6 +190,7 @@ function decodeAtomic(
       : undefined,
     acknowledgements: acknowledgements.length > 0 ? acknowledgements : undefined,
     returnsValues,
+    areSeparate,
     session: session ? decodeSessionRequest(session) : undefined,
     origin,
   };

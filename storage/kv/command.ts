@@ -93,6 +93,11 @@ export type AtomicCommand = {
   readonly acknowledgements?: readonly Uint8Array[] | undefined;
   /** The result says what each sum, min and max came to. */
   readonly returnsValues?: true | undefined;
+  /**
+   * Each mutation is a commit of its own (see `versionstampsUpTo`); the result has the versionstamp of the last. They are sets
+   * without expiry and deletes, of different keys, and there are no checks or messages.
+   */
+  readonly areSeparate?: true | undefined;
   /** Present: executed at most once, however often it is proposed. */
   readonly session?: SessionRequest | undefined;
   readonly origin?: Origin | undefined;

@@ -22,6 +22,7 @@ const enqueueNumber = 30;
 const deliveredEnqueueNumber = 60;
 const acknowledgementNumber = 61;
 const returnsValuesNumber = 80;
+const separateNumber = 81;
 
 /** The same for all attempts of one request. */
 export function digestRequest({
@@ -31,6 +32,7 @@ export function digestRequest({
   enqueues = [],
   acknowledgements = [],
   returnsValues,
+  areSeparate,
 }: AtomicCommand): DigestLanes {
   const digest = new Digest();
   digest.addWord(database);
@@ -47,6 +49,7 @@ export function digestRequest({
     digest.addBytes(delivery);
   }
   if (returnsValues === true) digest.addWord(returnsValuesNumber);
+  if (areSeparate === true) digest.addWord(separateNumber);
   return digest.finish();
 }
 

@@ -5,9 +5,15 @@ import type { Transport } from '../../client/calls.ts';
 import { lastingStream } from '../../client/lasting-stream.ts';
 import { ManualClock } from '../support/manual-clock.ts';
 
+const ignore = (): void => undefined;
+
 function openCalls(hold?: Pick<ProcessHold, 'until'>): Calls {
   const transport = { close: () => undefined } as unknown as Transport;
-  const deps = { transport, clock: new ManualClock(), ...(hold && { hold }) };
+  const deps = {
+    transport,
+    clock: new ManualClock(),
+    ...(hold && { hold: { ...hold, take: ignore, release: ignore } }),
+  };
   return new Calls({ timeoutMs: 1000 }, deps);
 }
 

@@ -4,6 +4,7 @@ import { kvorum } from '../../protos/gen/kv.js';
 import { decodeChangesRequest, encodeChanges, encodeProgress } from '../../rpc/changes-codec.ts';
 import { InvalidRequestError } from '../../rpc/errors.ts';
 import { encodeRecord } from '../../storage/kv/record.ts';
+import { versionstampWithin } from '../../storage/kv/versionstamp.ts';
 import { stamp } from './fake-gateway.ts';
 
 const { ChangeKind, ChangesRequest, ChangesResponse } = kvorum.kv.v1;
@@ -14,7 +15,7 @@ test('a request is a range and a place in the log', () => {
     ChangesRequest.encode({ prefix, since: stamp(7) }).finish(),
   );
   expect([start, end].map((key) => Buffer.from(key).toString('latin1'))).toEqual(['p\0', 'p\xff']);
-  expect(since).toBe(7);
+  expect(since).toMatchObject({ index: 7, order: 0 });
   expect(decodeChangesRequest(ChangesRequest.encode({ prefix }).finish()).since).toBeUndefined();
 });
 
@@ -78,4 +79,33 @@ test('progress says how old the state is, and a resync where it is possible to g
     oldestVersionstamp: stamp(3),
     readVersionstamp: stamp(9),
   });
+});
+
+test('a reader that goes on within an entry is told the rest of it, and no progress before its beginning', () => {
+  const index = asLogIndex(8);
+  const within = (order: number): Uint8Array => versionstampWithin(index, order);
+  const { since } = decodeChangesRequest(
+    ChangesRequest.encode({ prefix, since: within(2) }).finish(),
+  );
+  const changes = [{ key: 'a', record: undefined, isExpired: false }];
+  const commits = [
+    ...[1, 2, 3].map((order) => ({ index, order, changes })),
+    { index, changes },
+    { index: asLogIndex(9), order: 1, changes },
+  ];
+  const tell = (count: number, upTo: number) =>
+    ChangesResponse.decode(
+      encodeChanges(
+        { kind: 'commits', commits: commits.slice(0, count), upTo: asLogIndex(upTo) },
+        0,
+        since,
+      ),
+    );
+  expect(tell(0, 7).progress?.readVersionstamp).toEqual(within(2));
+  expect(tell(2, 8).progress?.readVersionstamp).toEqual(stamp(8));
+  expect(tell(5, 9).commits?.commits?.map(({ versionstamp }) => versionstamp)).toEqual([
+    within(3),
+    stamp(8),
+    versionstampWithin(asLogIndex(9), 1),
+  ]);
 });

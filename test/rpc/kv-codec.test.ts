@@ -364,3 +364,19 @@ function refusal(message: string): InvalidRequestError {
   const isLimit = message.includes(' are allowed');
   return isLimit ? new LimitExceededError(message) : new InvalidRequestError(message);
 }
+
+test.each([
+  ['no mutation', { mutations: [] }, 'at least one mutation'],
+  ['a check', { checks: [check] }, 'no checks'],
+  ['a message', { enqueues: [{ payload: Buffer.of(0xff, 0x0f, 0x30) }] }, 'no checks, enqueues'],
+  ['values that are asked for', { returnValues: true }, 'return_values'],
+  ['an expiry', { mutations: [{ ...set, expireInMs: 5 }] }, 'a set without expiry'],
+  ['a versionstamp in a key', { mutations: [{ ...set, kind: 9 }] }, 'a set without expiry'],
+  ['one key twice', { mutations: [set, { kind: 2, key: set.key }] }, 'different keys'],
+])('separate commits with %s are refused', (_, parts, message) => {
+  const request = { mutations: [set], separate: true };
+  expect(decodeAtomicRequest(AtomicRequest.encode(request).finish()).areSeparate).toBe(true);
+  const decode = () => decodeAtomicRequest(AtomicRequest.encode({ ...request, ...parts }).finish());
+  expect(decode).toThrow(InvalidRequestError);
+  expect(decode).toThrow(message);
+});

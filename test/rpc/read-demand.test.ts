@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { asLogIndex } from '../../base/brand.ts';
 import { InvalidRequestError } from '../../rpc/errors.ts';
 import { decodeReadDemand } from '../../rpc/read-demand.ts';
+import { versionstampWithin } from '../../storage/index.ts';
 import { stamp } from './fake-gateway.ts';
 
 const none = new Uint8Array(0);
@@ -21,6 +23,11 @@ describe('what is demanded of a read', () => {
   test('is both bounds where both are given, and an age of 0 is one', () => {
     const wire = { consistency: 2, maxStalenessMs: 0, atLeastVersionstamp: stamp(77) };
     expect(decodeReadDemand(wire)).toEqual({ kind: 'eventual', maxStalenessMs: 0, atLeast: 77 });
+  });
+
+  test('is the whole entry for a commit that is not its last', () => {
+    const wire = { consistency: 2, atLeastVersionstamp: versionstampWithin(asLogIndex(77), 3) };
+    expect(decodeReadDemand(wire)).toMatchObject({ atLeast: 77 });
   });
 });
 

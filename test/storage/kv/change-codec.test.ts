@@ -31,10 +31,18 @@ test('commits come back with the changes of users, in the order in which they we
   };
   expect(read(textOfCommit(expiry) + textOfCommit(commit))).toEqual([
     7,
-    ['d\0\0\0\0a', undefined, true],
+    ['d\0\0\0\0a', undefined, true, 0],
     commit.index,
-    ['d\0\0\0\0b\u0080\u00ff', '1record', false],
-    ['d\0\0\0\0a', undefined, false],
+    ['d\0\0\0\0b\u0080\u00ff', '1record', false, 0],
+    ['d\0\0\0\0a', undefined, false, 0],
+  ]);
+});
+
+test('separate commits come back with their places, the last one with 0', () => {
+  expect(read(textOfCommit({ ...commit, areSeparate: true }))).toEqual([
+    commit.index,
+    ['d\0\0\0\0b\u0080\u00ff', '1record', false, 1],
+    ['d\0\0\0\0a', undefined, false, 0],
   ]);
 });
 
@@ -49,7 +57,7 @@ test('keys and records beyond every limit of clients are kept', () => {
   const key = `d\0\0\0\0${'k'.repeat(70_000)}`;
   const record = 'r'.repeat(3_000_000);
   const text = textOfCommit({ ...commit, writes: new Map([[key, record]]) });
-  expect(read(text)).toEqual([commit.index, [key, record, false]]);
+  expect(read(text)).toEqual([commit.index, [key, record, false, 0]]);
 });
 
 test('text that was cut off or changed is corruption', () => {

@@ -10,7 +10,7 @@ test('of a commit only the changes in the range are told, in the order of their 
   });
   const tell = (index: number, ...keys: readonly string[]): void => {
     found.enter(asLogIndex(index));
-    for (const key of keys) found.onChange(key, undefined, false);
+    for (const key of keys) found.onChange(key, undefined, false, 0);
   };
   const own = 'd\0\0\0\u0001';
   tell(1, `${own}a`, `${own}d`);

@@ -28,6 +28,7 @@ test('differs whenever something that decides what is done differs', () => {
     atomic({ checks: [{ key, versionstamp: stamp }] }),
     atomic({ checks: [{ key: other, versionstamp: undefined }] }),
     atomic({ mutations: [set] }),
+    { ...atomic({ mutations: [set] }), areSeparate: true },
     atomic({ mutations: [set, set] }),
     atomic({ mutations: [{ ...set, kind: 'setVersionstampedKey' }] }),
     atomic({ mutations: [{ ...set, key: other }] }),

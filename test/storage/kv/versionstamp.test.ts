@@ -4,6 +4,8 @@ import {
   formatVersionstamp,
   logIndexOfVersionstamp,
   versionstampAt,
+  versionstampsUpTo,
+  versionstampWithin,
 } from '../../../storage/kv/versionstamp.ts';
 
 test('a versionstamp is the log index in 8 bytes and a zero in 2', () => {
@@ -15,7 +17,7 @@ test('a versionstamp is the log index in 8 bytes and a zero in 2', () => {
   expect(formatVersionstamp(highest)).toBe('001fffffffffffff0000');
 });
 
-test('a versionstamp leads back to its log index, whatever its place in the entry', () => {
+test('a versionstamp leads back to its log index, whatever its order', () => {
   for (const index of [1, 2 ** 32 - 1, 2 ** 40 + 258, Number.MAX_SAFE_INTEGER]) {
     const versionstamp = versionstampAt(asLogIndex(index));
     versionstamp[9] = 3;
@@ -30,6 +32,19 @@ test('versionstamps grow with the log', () => {
   expect(shown.toSorted()).toEqual(shown);
   expect(new Set(shown).size).toBe(indexes.length);
 });
+
+test.each([1, 2 ** 32, 2 ** 40 + 256])(
+  'the commits of entry %i rise up to its versionstamp (rule N-5)',
+  (number) => {
+    const index = asLogIndex(number);
+    const last = versionstampAt(index);
+    const within = Array.from({ length: 999 }, (_, at) => versionstampWithin(index, at + 1));
+    const texts = versionstampsUpTo(last, 1000);
+    expect(texts).toEqual([...within, last].map(formatVersionstamp));
+    expect([...new Set(texts)].toSorted()).toEqual(texts);
+    expect(within.map(logIndexOfVersionstamp)).toEqual(within.map(() => index - 1));
+  },
+);
 
 test('there is none before the first entry', () => {
   expect(() => versionstampAt(asLogIndex(0))).toThrow('has no versionstamp');
