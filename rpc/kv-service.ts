@@ -46,6 +46,8 @@ export class KvService {
   readonly #clock: Clock;
   readonly #reads: LocalReads;
   #openLists = 0;
+  /** What gets have read, and is no answer yet. */
+  #foundBytes = 0;
 
   constructor(deps: { readonly gateway: Gateway; readonly clock: Clock }) {
     this.#gateway = deps.gateway;
@@ -57,8 +59,26 @@ export class KvService {
   get(request: Uint8Array, deadline: MonotonicMs, access: CallAccess): Answer {
     const { keys, demand } = decodeGetRequest(request);
     const { database } = access;
-    const dated = this.#reads.run(demand, deadline, { read: () => this.#find(database, keys) });
-    return dated instanceof Promise ? dated.then(encodeFound) : encodeFound(dated);
+    let heldBytes = 0;
+    const read = (): Found => {
+      // All that have waited for one barrier read at the same moment, before any of them is answered.
+      if (this.#foundBytes >= limits.callBytesInFlightMax) {
+        throw new OverloadedError('too much is being read on this node at once');
+      }
+      const found = { keys, ...readKeys(this.#gateway.state, database, keys) };
+      heldBytes = found.bytes;
+      this.#foundBytes += heldBytes;
+      return found;
+    };
+    const discard = (): void => {
+      this.#foundBytes -= heldBytes;
+    };
+    const encode = (dated: Dated<Found>): Uint8Array => {
+      discard();
+      return encodeFound(dated);
+    };
+    const dated = this.#reads.run(demand, deadline, { read, discard });
+    return dated instanceof Promise ? dated.then(encode) : encode(dated);
   }
 
   /** Throws, or rejects with, a `KvorumError` whose outcome is "unknown" if the write may have happened. */
@@ -145,10 +165,6 @@ export class KvService {
     } finally {
       await messages.return();
     }
-  }
-
-  #find(database: number, keys: readonly Uint8Array[]): Found {
-    return { keys, ...readKeys(this.#gateway.state, database, keys) };
   }
 
   #explainWriteFailure(error: unknown, deadline: MonotonicMs): unknown {

@@ -54,7 +54,7 @@ export const pipelineMessageBytesMax = requestBytesMax + 64;
 
 // One pipelined stream. Beyond, its next request begins later.
 
-/** Requests that have no answer yet. */
+/** Requests that have no answer yet. A get counts once for each of its first 128 keys. */
 export const pipelinedRequestsMax = 1024;
 /** Bytes of these requests; the last may exceed it. */
 export const pipelinedRequestBytesMax = 4 * 1024 * 1024;

@@ -3,8 +3,10 @@
  * single calls have: they are cut out of a message, and put into one.
  */
 import { kvorum } from '../protos/gen/kv.js';
+import { InvalidRequestError } from './errors.ts';
 import { FieldReader } from './kvconnect/field-reader.ts';
 import { fieldBytes, varintBytes, writeBytes, writeHead, writeVarint } from './protobuf-writer.ts';
+import { getAnswerBytesMax, valueBytesMax } from './limits.ts';
 import type { PipelineFailure } from './status.ts';
 
 /** What a request asks for; the same as in the single call of that name, but for `list`, which gives one message. */
@@ -75,6 +77,26 @@ function decodeRequest(fields: FieldReader): PipelinedRequest | UnknownRequest {
   return method === undefined
     ? { id, timeoutMs: given, method, bytes }
     : { id, timeoutMs: given, method, bytes };
+}
+
+/** From so many keys on, a get may have the longest answer that there is. */
+const weightMax = getAnswerBytesMax / valueBytesMax;
+
+/** How many requests it counts as while it has no answer: a get as many as it has keys, since each may bring the longest value. */
+export function weightOf({ method, bytes }: PipelinedRequest): number {
+  if (method !== 'get') return 1;
+  const fields = new FieldReader(bytes);
+  let keys = 0;
+  try {
+    for (let field = fields.next(); field !== 0 && keys < weightMax; field = fields.next()) {
+      if (field === 1) keys += 1;
+      fields.skip();
+    }
+  } catch (error) {
+    if (!(error instanceof InvalidRequestError)) throw error;
+    return weightMax;
+  }
+  return Math.max(1, keys);
 }
 
 /** One answer, encoded but for its envelope. */

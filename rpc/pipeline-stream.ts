@@ -24,6 +24,7 @@ import {
   encodeAnswers,
   failureOf,
   PipelinedRequests,
+  weightOf,
   type PipelinedAnswer,
   type PipelinedRequest,
   type PipelineNode,
@@ -55,7 +56,7 @@ export class PipelineStream implements RequestSink {
   readonly messageBytesMax = pipelineMessageBytesMax;
   readonly #call: ServerCall;
   readonly #deps: PipelineStreamDeps;
-  /** Begun, without an answer; and the bytes of these requests. */
+  /** Begun, without an answer, each by its weight; and the bytes of these requests. */
   #openRequests = 0;
   #openBytes = 0;
   /** Answers that were not written yet; and the bytes of all that have not left the process. */
@@ -177,10 +178,11 @@ export class PipelineStream implements RequestSink {
     }
     const message = this.#message;
     if (message !== undefined) message.holders += 1;
-    this.#openRequests += 1;
+    const weight = weightOf(request);
+    this.#openRequests += weight;
     this.#openBytes += bytes.length;
     const leave = (): void => {
-      this.#openRequests -= 1;
+      this.#openRequests -= weight;
       this.#openBytes -= bytes.length;
       if (message !== undefined) letGo(message);
     };

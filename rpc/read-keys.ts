@@ -9,6 +9,8 @@ import * as limits from './limits.ts';
 export type FoundKeys = {
   readonly entries: readonly (StoredEntry | undefined)[];
   readonly appliedIndex: LogIndex;
+  /** Of the keys and values that were found. */
+  readonly bytes: number;
 };
 
 /** One turn of the event loop, so one state. Throws `AnswerTooLargeError`, before it has read much more than it may. */
@@ -24,5 +26,5 @@ export function readKeys(state: KvReads, database: number, keys: readonly Uint8A
     }
     return entry;
   });
-  return { entries, appliedIndex: state.appliedIndex };
+  return { entries, appliedIndex: state.appliedIndex, bytes };
 }

@@ -4,7 +4,7 @@ import type { Kv, KvChangesEvent } from '../../client/index.ts';
 import { judgeChanges } from '../checks/changes.ts';
 import type { NumberedWrite, ToldChanges } from '../checks/changes.ts';
 import type { CheckResult } from '../record.ts';
-import { commitOf } from './client-store.ts';
+import { answerOf } from './client-store.ts';
 import { insist, repeat, retryPauseMs } from './pacing.ts';
 import { observed } from './timed-store.ts';
 import type { CallObserver } from './timed-store.ts';
@@ -12,6 +12,8 @@ import type { CallObserver } from './timed-store.ts';
 const range = { start: ['changes/'], end: ['changes0'] };
 const writersMax = 2;
 const keysPerWriter = 20;
+/** They are separate commits in one entry of the log. */
+const writesAtOnce = 3;
 const pauseMs = 50;
 
 /** What is written: its number, and when that began, so that readers know how late they are told. */
@@ -43,7 +45,12 @@ export class ChangesLoad {
     const { signal } = this.#writing;
     this.#writers = Promise.all(
       kvs.slice(0, writersMax).map(async (kv, writer) => {
-        await repeat(async () => await this.#write(kv, writer), { pauseMs, signal });
+        const write = async (): Promise<void> => {
+          await Promise.all(
+            Array.from({ length: writesAtOnce }, async () => await this.#write(kv, writer)),
+          );
+        };
+        await repeat(write, { pauseMs, signal });
       }),
     );
   }
@@ -76,7 +83,7 @@ export class ChangesLoad {
     const value: Written = [write, this.#observer.now()];
     // A reader may be told before the writer.
     this.#unknown.add(write);
-    const commit = commitOf(kv.atomic().set(key, value));
+    const commit = answerOf(kv.set(key, value));
     const answer = await observed(commit, { kind: 'write', transport: 'client' }, this.#observer);
     if (answer.kind === 'unknown') return;
     this.#unknown.delete(write);

@@ -14,7 +14,11 @@ export class ClientStore implements Store {
 
   async get(keys: readonly string[]): Promise<ReadAnswer> {
     try {
-      const entries = await this.#kv.getMany<unknown[]>(keys.map((key) => [key]));
+      // One alone shares its read with those of other callers.
+      const entries =
+        keys.length === 1
+          ? [await this.#kv.get(keys)]
+          : await this.#kv.getMany<unknown[]>(keys.map((key) => [key]));
       return { kind: 'read', entries: entries.flatMap(toEntry) };
     } catch (error) {
       return { kind: 'failed', reason: String(error) };
@@ -41,14 +45,16 @@ export class ClientStore implements Store {
       operation.check({ key: [key], versionstamp });
     }
     for (const mutation of mutations) add(operation, mutation);
-    return await commitOf(operation);
+    return await answerOf(operation.commit());
   }
 }
 
-/** Commits `operation`, and says what became of it. Never rejects. */
-export async function commitOf(operation: AtomicOperation): Promise<WriteAnswer> {
+/** What became of a commit. Never rejects. */
+export async function answerOf(
+  commit: ReturnType<AtomicOperation['commit']>,
+): Promise<WriteAnswer> {
   try {
-    const result = await operation.commit();
+    const result = await commit;
     if (result.ok) return { kind: 'committed', versionstamp: result.versionstamp };
     return { kind: 'conflict', failedChecks: result.failedChecks ?? [] };
   } catch (error) {

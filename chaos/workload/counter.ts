@@ -3,7 +3,7 @@ import { KvU64 } from '../../client/index.ts';
 import type { Kv } from '../../client/index.ts';
 import { judgeCounter } from '../checks/counter.ts';
 import type { CheckResult } from '../record.ts';
-import { commitOf } from './client-store.ts';
+import { answerOf } from './client-store.ts';
 import { insist, repeat } from './pacing.ts';
 import { observed } from './timed-store.ts';
 import type { CallObserver } from './timed-store.ts';
@@ -45,7 +45,7 @@ export class CounterLoad {
   }
 
   async #add(kv: Kv, observer: CallObserver): Promise<void> {
-    const commit = commitOf(kv.atomic().sum(key, 1n));
+    const commit = answerOf(kv.atomic().sum(key, 1n).commit());
     const { kind } = await observed(commit, { kind: 'write', transport: 'client' }, observer);
     if (kind === 'committed') this.#acknowledged += 1;
     if (kind === 'unknown') this.#unknown += 1;

@@ -8,7 +8,7 @@ import type { Kv, KvMessage } from '../../client/index.ts';
 import { AdminClient, QueueClient } from '../../rpc/client/index.ts';
 import { judgeQueue } from '../checks/queue.ts';
 import type { CheckResult } from '../record.ts';
-import { commitOf } from './client-store.ts';
+import { answerOf } from './client-store.ts';
 import { insist, repeat, retryPauseMs } from './pacing.ts';
 import { listLong, rangeOf } from './store.ts';
 import type { Store } from './store.ts';
@@ -93,7 +93,7 @@ export class QueueLoad {
     const message = this.#count++;
     // Known to be sent only when it is.
     this.#unknown.add(message);
-    const commit = commitOf(kv.atomic().enqueue(message, { topic, backoffSchedule }));
+    const commit = answerOf(kv.atomic().enqueue(message, { topic, backoffSchedule }).commit());
     const { kind } = await observed(commit, { kind: 'queue', transport: 'client' }, this.#observer);
     if (kind === 'unknown') return;
     this.#unknown.delete(message);
@@ -113,7 +113,12 @@ export class QueueLoad {
   /** Until the message is over: committed by this handler, now or by an attempt without an answer, or with somebody else. */
   async #handle(number: number, message: KvMessage): Promise<void> {
     while (!this.#handling.signal.aborted) {
-      const commit = commitOf(message.atomic().sum([`handled/${number}`], 1n));
+      const commit = answerOf(
+        message
+          .atomic()
+          .sum([`handled/${number}`], 1n)
+          .commit(),
+      );
       const { kind } = await observed(
         commit,
         { kind: 'queue', transport: 'client' },

@@ -1,5 +1,6 @@
 /**
  * What the change log keeps of commits, as text: one commit after the other, whole. docs/formats.md has the grammar.
+ * The separate commits of one entry are kept as one, whose changes say so.
  *
  *     commit   index (8), number of changes (3), then the changes
  *     change   kind (1), length of the key (3), length of the record (4), storage key, record

@@ -238,3 +238,19 @@ test('open lists are bounded, and one that ends makes room', async () => {
   await Promise.all(open.map(async (messages) => await messages.return()));
   expect((await service.list(request, deadline, defaultAccess).next()).done).toBe(false);
 });
+
+test('gets that have waited for one barrier read no more together than answers may take', async () => {
+  gateway.put(keyOf('big'), bytesValue('x'.repeat(65_000)));
+  gateway.leads = false;
+  const request = encodeGetRequest(
+    Array.from({ length: 64 }, () => keyOf('big')),
+    {},
+  );
+  const get = async (): Promise<unknown> => await service.get(request, deadline, defaultAccess);
+  const outcomes = await Promise.allSettled(Array.from({ length: 30 }, get));
+  const refusals = outcomes.flatMap((one): unknown[] =>
+    one.status === 'rejected' ? [one.reason] : [],
+  );
+  expect(refusals).toEqual(Array.from({ length: 13 }, (): unknown => expect.any(OverloadedError)));
+  await expect(get()).resolves.toBeInstanceOf(Uint8Array);
+});

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import type { CallFailure, ServerCall } from '../../rpc/http2/index.ts';
 import { listStallMs, pipelineSliceAnswerBytes, pipelineUnsentBytesMax } from '../../rpc/limits.ts';
+import type { Answer } from '../../rpc/kv-service.ts';
 import { PipelineStream } from '../../rpc/pipeline-stream.ts';
 import { encodeFailure } from '../../rpc/status.ts';
 import { kvorum } from '../../protos/gen/kv.js';
@@ -38,12 +39,11 @@ class HeldCall implements ServerCall {
   }
 }
 
-function open(answerBytes = pipelineUnsentBytesMax / 4) {
+function open(answer: Answer = new Uint8Array(pipelineUnsentBytesMax / 4)) {
   const clock = new ManualClock();
   const call = new HeldCall();
   let begun = 0;
   const node = { isLeader: true, leader: '', term: 1, isStopping: false };
-  const answer = new Uint8Array(answerBytes);
   const stream = new PipelineStream(call, {
     clock,
     answer: () => {
@@ -84,7 +84,9 @@ test('while answers wait to be read, no further request is begun', async () => {
 });
 
 test('answers that fill a slice leave before further requests are begun', async () => {
-  const { clock, call, stream, message, begun } = open(pipelineSliceAnswerBytes / 4);
+  const { clock, call, stream, message, begun } = open(
+    new Uint8Array(pipelineSliceAnswerBytes / 4),
+  );
   void stream.onMessage(message);
   expect(begun()).toBe(4);
   await clock.run();
@@ -103,3 +105,20 @@ test('a client that takes nothing for too long is given up, and one that takes a
   const message = `the client read nothing for ${listStallMs} ms`;
   expect(call.ends).toMatchObject([{ code: 8, message }]);
 });
+
+test.each([
+  [0, 1024],
+  [1, 1024],
+  [64, 16],
+  [130, 8],
+])(
+  'of gets of %i keys that wait, %i are begun: their answers come at once',
+  async (count, expected) => {
+    const { clock, stream, begun } = open(new Promise(() => undefined));
+    const keys = Array.from({ length: count }, () => Buffer.of(1));
+    const requests = Array.from({ length: 1100 }, (_, id) => ({ id, get: { keys } }));
+    void stream.onMessage(Buffer.from(kvorum.kv.v1.PipelineRequests.encode({ requests }).finish()));
+    await clock.run();
+    expect(begun()).toBe(expected);
+  },
+);

@@ -13,7 +13,7 @@ test('one entry per key, in the order of the keys, and the index of the state', 
     entries: [undefined, found, found],
     appliedIndex: 7,
   });
-  expect(readKeys(gateway.state, 0, [])).toEqual({ entries: [], appliedIndex: 7 });
+  expect(readKeys(gateway.state, 0, [])).toEqual({ entries: [], appliedIndex: 7, bytes: 0 });
 });
 
 test('more than one message may have is not read to the end', () => {
