@@ -80,6 +80,14 @@ export function encodeCommit(plan: CommitPlan): AtomicWrite {
   return write;
 }
 
+/** As `encodeCommit`, of a plan with nothing but this. One mutation cannot exceed the sizes of a whole commit. */
+export function encodeOnlyMutation(planned: PlannedMutation): Mutation {
+  const mutation = encodeMutation(planned, targetOf(planned));
+  checkWrittenKey(mutation.key);
+  if (mutation.kind !== 'delete') checkValueSize(mutation.value);
+  return mutation;
+}
+
 type Target = { readonly parts: readonly KeyPart[]; readonly isVersionstamped: boolean };
 
 function targetOf({ type, key }: PlannedMutation): Target {

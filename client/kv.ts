@@ -5,7 +5,7 @@ import type { Commit } from './atomic-operation.ts';
 import { blobKeys, joinBlob, planDeleteBlob, planSetBlob } from './blobs.ts';
 import type { Calls } from './calls.ts';
 import { changesOf } from './changes.ts';
-import { encodeCommit } from './commit.ts';
+import { encodeCommit, encodeOnlyMutation } from './commit.ts';
 import type { CommitPlan, PlannedMutation } from './commit.ts';
 import { planEnqueue } from './enqueue.ts';
 import { toCombinedValues, toEntriesMaybe, toEntry, toEntryMaybe, toKeyEntry } from './entries.ts';
@@ -274,31 +274,23 @@ export class Kv {
     plan: CommitPlan,
     options: KvCommitOptions,
   ): Promise<KvCommitResult | KvCommitError> {
-    return await this.#send(this.#encode(plan), options);
-  }
-
-  /** Without options it may share a request with others. */
-  async #mutate(
-    planned: PlannedMutation,
-    options: KvCallOptions | undefined,
-  ): Promise<KvCommitResult> {
-    const write = this.#encode({ ...nothing, mutations: [planned] });
-    const [mutation] = write.mutations;
-    const gathered =
-      options === undefined && mutation !== undefined
-        ? this.#calls.gatherWrite(mutation)
-        : undefined;
-    if (gathered !== undefined) {
-      return { ok: true, versionstamp: (await gathered.versionstamps)[gathered.position] ?? '' };
-    }
-    const result = await this.#send(write, options ?? {});
-    if (!result.ok) throw new TypeError('Failed to set value');
-    return result;
-  }
-
-  #encode(plan: CommitPlan): AtomicWrite {
     this.#calls.checkOpen();
-    return encodeCommit(plan);
+    return await this.#send(encodeCommit(plan), options);
+  }
+
+  /** Without options it may share a request with others. Throws what is refused before anything is sent. */
+  #mutate(planned: PlannedMutation, options: KvCallOptions | undefined): Promise<KvCommitResult> {
+    this.#calls.checkOpen();
+    const mutation = encodeOnlyMutation(planned);
+    const gathered = options === undefined ? this.#calls.gatherWrite(mutation) : undefined;
+    if (gathered !== undefined) {
+      const { versionstamps, position } = gathered;
+      return versionstamps.then((all) => ({ ok: true, versionstamp: all[position] ?? '' }));
+    }
+    return this.#send({ checks: [], mutations: [mutation] }, options ?? {}).then((result) => {
+      if (!result.ok) throw new TypeError('Failed to set value');
+      return result;
+    });
   }
 
   async #send(

@@ -197,7 +197,8 @@ export class ChangeLog implements ChangeReads {
     this.#recentBytes += length;
     let piece = this.#growing.at(-1);
     if (piece === undefined || piece.isEnded || piece.length + length > pieceCharactersMax) {
-      piece = new GrowingPiece();
+      // Where one is full before a checkpoint, the next will be, too.
+      piece = new GrowingPiece(piece?.isEnded === false ? pieceCharactersMax : undefined);
       this.#growing.push(piece);
     }
     piece.add({ index, isExpiry: result?.kind === 'entriesExpired', areSeparate, writes }, length);

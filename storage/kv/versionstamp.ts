@@ -14,6 +14,8 @@ import { asBuffer } from './keyspace.ts';
 /** Length of every versionstamp. */
 export const versionstampBytes = 10;
 const orderAt = 8;
+/** By order, as far as they were needed. */
+const orderTexts: string[] = [''];
 
 /** The versionstamp of the last commit in the entry at `index`. */
 export function versionstampAt(index: LogIndex): Uint8Array {
@@ -33,7 +35,7 @@ export function versionstampsUpTo(last: Uint8Array, count: number): readonly str
   const before = (index - 1).toString(16).padStart(2 * orderAt, '0');
   const texts: string[] = [];
   for (let order = 1; order < count; order += 1) {
-    texts.push(before + order.toString(16).padStart(4, '0'));
+    texts.push(before + (orderTexts[order] ??= order.toString(16).padStart(4, '0')));
   }
   texts.push(formatVersionstamp(last));
   return texts;
