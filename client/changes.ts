@@ -5,7 +5,8 @@ import type { Calls } from './calls.ts';
 import { toEntry } from './entries.ts';
 import { UnreadableChangeError } from './errors.ts';
 import { lastingStream } from './lasting-stream.ts';
-import { decodeStoredKey, versionstampText } from './keys.ts';
+import { formatVersionstamp } from '../storage/kv/index.ts';
+import { decodeStoredKey } from './keys.ts';
 import { copySelector, resolveRange } from './list-iterator.ts';
 import type { KvChange, KvChangesEvent, KvChangesOptions, KvListSelector } from './types.ts';
 
@@ -30,12 +31,12 @@ export function changesOf<T>(
 function* toEvents<T>(event: ChangesEvent): Generator<KvChangesEvent<T>> {
   if (event.kind === 'commits') {
     for (const { versionstamp, changes } of event.commits) {
-      const text = versionstampText(versionstamp);
+      const text = formatVersionstamp(versionstamp);
       yield { kind: 'commit', versionstamp: text, changes: toChanges<T>(changes, text) };
     }
     return;
   }
-  const versionstamp = versionstampText(event.versionstamp ?? new Uint8Array(10));
+  const versionstamp = formatVersionstamp(event.versionstamp ?? new Uint8Array(10));
   yield event.kind === 'progress'
     ? { kind: 'progress', versionstamp }
     : { kind: 'resync', reason: event.reason, versionstamp };

@@ -1,8 +1,8 @@
 /** Entries of answers as programs get them. What type a value has, only its program knows: it is taken at its word here. */
 import type { ClientEntry } from '../rpc/client/index.ts';
-import type { Value } from '../storage/kv/index.ts';
+import { formatVersionstamp, type Value } from '../storage/kv/index.ts';
 import type { KvU64 } from './kv-u64.ts';
-import { decodeStoredKey, versionstampText } from './keys.ts';
+import { decodeStoredKey } from './keys.ts';
 import type { KvEntriesMaybe, KvEntry, KvEntryMaybe, KvKey, KvKeyEntry } from './types.ts';
 import { deserializeValue } from './values.ts';
 
@@ -10,7 +10,7 @@ export function toEntry<T>({ key, value, versionstamp }: ClientEntry): KvEntry<T
   return {
     key: decodeStoredKey(key),
     value: (value === undefined ? undefined : deserializeValue(value)) as T,
-    versionstamp: versionstampText(versionstamp ?? noBytes),
+    versionstamp: formatVersionstamp(versionstamp ?? noBytes),
   };
 }
 
@@ -30,7 +30,7 @@ export function toEntriesMaybe<T extends readonly unknown[]>(
 }
 
 export function toKeyEntry({ key, versionstamp }: ClientEntry): KvKeyEntry {
-  return { key: decodeStoredKey(key), versionstamp: versionstampText(versionstamp ?? noBytes) };
+  return { key: decodeStoredKey(key), versionstamp: formatVersionstamp(versionstamp ?? noBytes) };
 }
 
 /** What sums, mins and maxes came to; they are numbers of one kind or another. */

@@ -3,8 +3,7 @@
  * versionstamp of its own, but together they cost the cluster one request of a session and one entry of the log.
  */
 import type { AtomicOutcome, AtomicWrite } from '../rpc/client/index.ts';
-import { versionstampsUpTo, type Mutation } from '../storage/kv/index.ts';
-import { versionstampText } from './keys.ts';
+import { formatVersionstamp, versionstampsUpTo, type Mutation } from '../storage/kv/index.ts';
 
 /** Commits of one request, and bytes of their keys and values; far from what the cluster allows one write. */
 const commitsMax = 64;
@@ -82,7 +81,7 @@ export class GatheredWrites {
       if (outcome.areSeparate === true)
         return versionstampsUpTo(outcome.versionstamp, mutations.length);
       // One alone; or the node is of a build that has made one commit of them.
-      return mutations.map(() => versionstampText(outcome.versionstamp));
+      return mutations.map(() => formatVersionstamp(outcome.versionstamp));
     } finally {
       this.#underWayCount -= 1;
     }

@@ -107,10 +107,6 @@ export function decodeStoredKey(bytes: Uint8Array): KvKey {
   return outcome.parts;
 }
 
-export function versionstampText(bytes: Uint8Array): string {
-  return (Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes)).toString('hex');
-}
-
 /** The 10 bytes of a versionstamp in 20 hex digits; undefined if it is none. */
 export function versionstampOf(text: string): Uint8Array | undefined {
   return /^[0-9a-f]{20}$/i.test(text) ? Buffer.from(text, 'hex') : undefined;

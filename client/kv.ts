@@ -1,5 +1,6 @@
 /** The database as programs see it: `Deno.Kv`, and more. */
 import type { AtomicWrite, QueueClient } from '../rpc/client/index.ts';
+import { formatVersionstamp } from '../storage/kv/index.ts';
 import { AtomicOperation, planSet } from './atomic-operation.ts';
 import type { Commit } from './atomic-operation.ts';
 import { blobKeys, joinBlob, planDeleteBlob, planSetBlob } from './blobs.ts';
@@ -9,7 +10,7 @@ import { encodeCommit, encodeOnlyMutation } from './commit.ts';
 import type { CommitPlan, PlannedMutation } from './commit.ts';
 import { planEnqueue } from './enqueue.ts';
 import { toCombinedValues, toEntriesMaybe, toEntry, toEntryMaybe, toKeyEntry } from './entries.ts';
-import { commitVersionstampPart, encodeReadKey, notAnArray, versionstampText } from './keys.ts';
+import { commitVersionstampPart, encodeReadKey, notAnArray } from './keys.ts';
 import { checkPositive, copySelector, KvListIterator, resolveRange } from './list-iterator.ts';
 import { KvQueue } from './queue.ts';
 import { listenToQueue } from './queue-listener.ts';
@@ -303,7 +304,7 @@ export class Kv {
       options,
     );
     if (outcome.kind === 'committed') {
-      const versionstamp = versionstampText(outcome.versionstamp);
+      const versionstamp = formatVersionstamp(outcome.versionstamp);
       if (!returnValues) return { ok: true, versionstamp };
       return { ok: true, versionstamp, values: toCombinedValues(outcome.values ?? []) };
     }

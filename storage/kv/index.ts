@@ -3,4 +3,4 @@ export type { Expiry, Mutation, Value } from './command.ts';
 export { decodeKey, encodeKey } from './key-codec.ts';
 export type { KeyPart } from './key-codec.ts';
 export { encodeCursor, resolveSelector } from './selector.ts';
-export { versionstampsUpTo } from './versionstamp.ts';
+export { formatVersionstamp, versionstampsUpTo } from './versionstamp.ts';
