@@ -226,6 +226,7 @@ export async function startNode(settings: NodeSettings, deps: NodeDeps): Promise
           return stateMachine.lastApplied;
         },
         get: (database, key) => stateMachine.get(database, key),
+        findList: (range, limit) => stateMachine.findList(range, limit),
         view: () => scanTurns.of(stateMachine.openView()),
       },
       status,

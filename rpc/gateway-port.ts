@@ -8,6 +8,9 @@ import type {
   ClientCommand,
   CommandResult,
   DiskRoom,
+  EncodedList,
+  EncodedRange,
+  ListLimit,
   ReadView,
   StoredEntry,
 } from '../storage/index.ts';
@@ -24,6 +27,8 @@ export interface KvReads {
   readonly appliedIndex: LogIndex;
   /** Synchronous: several gets in one turn of the event loop see one state. */
   get(database: number, key: Uint8Array): StoredEntry | undefined;
+  /** As `get`, for the first entries of a range that was listed lately. Undefined: they take a view. */
+  findList(range: EncodedRange, limit: ListLimit): EncodedList | undefined;
   /** The state of this instant, until it is closed. */
   view(): ReadView;
 }

@@ -3,10 +3,10 @@
  * as a Gateway, and nothing of the server library that carries them.
  * Which state a read may be answered from, and when, is up to `local-reads.ts`.
  */
-import type { MonotonicMs } from '../base/brand.ts';
+import type { LogIndex, MonotonicMs } from '../base/brand.ts';
 import type { Clock } from '../base/clock.ts';
 import { assertNever, invariant, InvariantError } from '../base/invariant.ts';
-import type { ClientCommand, CommandResult, ListedEntry, ReadView } from '../storage/index.ts';
+import type { ClientCommand, CommandResult, EncodedList, ListedEntry, ReadView } from '../storage/index.ts';
 import type { CallAccess } from './access.ts';
 import {
   DeadlineExceededError,
@@ -26,6 +26,7 @@ import {
 } from './kv-codec.ts';
 import * as limits from './limits.ts';
 import { decodeListRequest, encodeListResponse, type ListCall } from './list-codec.ts';
+import { listEncoding } from './list-message.ts';
 import { LocalReads, type Dated } from './local-reads.ts';
 import { readKeys } from './read-keys.ts';
 import type { FoundKeys } from './read-keys.ts';
@@ -128,15 +129,21 @@ export class KvService {
     this.#openLists++;
     let view: ReadView | undefined;
     try {
-      const dated = await this.#reads.run(call.demand, deadline, {
-        read: () => this.#gateway.state.view(),
+      const { result, stalenessMs } = await this.#reads.run(call.demand, deadline, {
+        read: () => this.#findList(database, call) ?? this.#gateway.state.view(),
         discard: (unusable) => {
-          unusable.close();
+          if ('close' in unusable) unusable.close();
         },
       });
-      view = dated.result;
+      if ('list' in result) {
+        const { list, appliedIndex } = result;
+        const exhausted = list.count < call.limit;
+        const readAt = { appliedIndex, stalenessMs };
+        yield { last: encodeListResponse(list, { call, readAt, exhausted }) };
+        return;
+      }
+      view = result;
       const endsAt = this.#clock.monotonic() + limits.streamedReadMsMax;
-      const { stalenessMs } = dated;
       for await (const message of listChunks(view, { database, call, stalenessMs })) {
         // The node may be found to have diverged while the list goes on (rule H-2).
         if (this.#gateway.isFenced) throw new DivergedError();
@@ -165,6 +172,22 @@ export class KvService {
     } finally {
       await messages.return();
     }
+  }
+
+  /** The whole answer, if it is one message, and in memory. */
+  #findList(
+    database: number,
+    { start, end, reverse, limit, keysOnly }: ListCall,
+  ): { readonly list: EncodedList; readonly appliedIndex: LogIndex } | undefined {
+    if (keysOnly) return undefined;
+    const { state } = this.#gateway;
+    const countMax = Math.min(limit, limits.listChunkEntriesMax);
+    const list = state.findList(
+      { database, start, end, reverse, encoding: listEncoding },
+      { countMax, bytesMax: limits.instantListBytesMax },
+    );
+    if (list === undefined || (list.count === countMax && countMax < limit)) return undefined;
+    return { list, appliedIndex: state.appliedIndex };
   }
 
   #explainWriteFailure(error: unknown, deadline: MonotonicMs): unknown {
@@ -226,7 +249,8 @@ async function* listChunks(
   const { database, call, stalenessMs } = listing;
   const readAt = { appliedIndex: view.appliedIndex, stalenessMs };
   const { start, end, reverse } = call;
-  const scan = view.scan({ database, start, end, reverse });
+  const encoding = call.keysOnly ? undefined : listEncoding;
+  const scan = view.scan({ database, start, end, reverse, encoding });
   let remaining = call.limit;
   const pull = async (): Promise<readonly ListedEntry[]> => {
     const countMax = Math.min(limits.listChunkEntriesMax, remaining);

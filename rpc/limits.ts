@@ -46,6 +46,8 @@ export const getAnswerBytesMax = 8 * 1024 * 1024;
 /** Entries and bytes in one message of a list. A single value may exceed what is left of the bytes. */
 export const listChunkEntriesMax = 500;
 export const listChunkBytesMax = 256 * 1024;
+/** A list that is in memory is answered at once up to this size; larger ones take turns with other work (`scan-turns.ts`). */
+export const instantListBytesMax = 128 * 1024;
 /** A message of changes ends behind the commit with which it has so many bytes; with the largest commit it stays below 4 MiB. */
 export const changesMessageBytes = 256 * 1024;
 

@@ -1,7 +1,7 @@
 /** The messages of a list: the request to a range of encoded keys, entries and their cursor to messages. */
 import { kvorum } from '../protos/gen/kv.js';
 import { encodeCursor, resolveSelector } from '../storage/index.ts';
-import type { ListedEntry, SelectorOutcome } from '../storage/index.ts';
+import type { EncodedList, ListedEntry, SelectorOutcome } from '../storage/index.ts';
 import { countFields, decodeMessage } from './decode.ts';
 import type { MessageShape } from './decode.ts';
 import { InvalidRequestError } from './errors.ts';
@@ -94,7 +94,7 @@ export function decodeRange(
 
 /** Leaves the cursor empty when the range is exhausted. */
 export function encodeListResponse(
-  entries: readonly ListedEntry[],
+  entries: readonly ListedEntry[] | EncodedList,
   {
     call,
     readAt,
@@ -102,10 +102,10 @@ export function encodeListResponse(
   }: { readonly call: ListCall; readonly readAt: ReadAt; readonly exhausted: boolean },
 ): Uint8Array {
   const { keysOnly, commonPrefix } = call;
-  const last = entries.at(-1);
+  const lastKey = 'pieces' in entries ? entries.lastKey : entries.at(-1)?.key;
   const cursor =
-    exhausted || last === undefined
+    exhausted || lastKey === undefined
       ? ''
-      : encodeCursor(Buffer.from(last.key, 'latin1'), commonPrefix);
+      : encodeCursor(Buffer.from(lastKey, 'latin1'), commonPrefix);
   return encodeListMessage(entries, { keysOnly, cursor, ...encodeReadAt(readAt) });
 }

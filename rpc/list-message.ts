@@ -3,7 +3,7 @@
  * a message object per entry would cost more than reading the entries. Field numbers and wire types are
  * those of protos/kv.proto; the test decodes what is written here with the generated decoder.
  */
-import type { ListedEntry } from '../storage/index.ts';
+import type { EncodedList, ListedEntry, ListEncoding } from '../storage/index.ts';
 import {
   recordEncodingNumber,
   recordValueBytes,
@@ -39,11 +39,56 @@ type Rest = {
   readonly stalenessMs?: number;
 };
 
-export function encodeListMessage(entries: readonly ListedEntry[], rest: Rest): Uint8Array {
+/** An entry with its value. */
+export const listEncoding: ListEncoding = {
+  bytesOf: ({ key, record }) => fieldBytes(entryBytes(key, recordValueBytes(record))),
+  write: (message, at, entry) => writeEntry(message, at, entry, recordValueBytes(entry.record)),
+};
+
+/** Entries that are encoded already are so by `listEncoding`. */
+export function encodeListMessage(
+  entries: readonly ListedEntry[] | EncodedList,
+  rest: Rest,
+): Uint8Array {
   const { keysOnly, cursor, readVersionstamp, stalenessMs } = rest;
-  let total = cursor === '' ? 0 : fieldBytes(cursor.length);
-  if (readVersionstamp !== undefined) total += 1 + fieldBytes(readVersionstamp.length);
-  if (stalenessMs !== undefined) total += 2 + varintBytes(stalenessMs);
+  let restBytes = cursor === '' ? 0 : fieldBytes(cursor.length);
+  if (readVersionstamp !== undefined) restBytes += 1 + fieldBytes(readVersionstamp.length);
+  if (stalenessMs !== undefined) restBytes += 2 + varintBytes(stalenessMs);
+  const message =
+    'pieces' in entries
+      ? copyEntries(entries, restBytes)
+      : writeEntries(entries, { keysOnly, restBytes });
+  let at = message.length - restBytes;
+  if (cursor !== '') at = writeText(message, at, responseCursor, cursor);
+  if (readVersionstamp !== undefined) {
+    message.set([...responseReadVersionstamp, readVersionstamp.length], at);
+    message.set(readVersionstamp, at + 3);
+    at += 3 + readVersionstamp.length;
+  }
+  if (stalenessMs !== undefined) {
+    message.set(responseStaleness, at);
+    writeVarint(message, at + responseStaleness.length, stalenessMs);
+  }
+  return message;
+}
+
+/** The message, with room for the rest behind the entries. */
+function copyEntries({ pieces, bytes }: EncodedList, restBytes: number): Buffer {
+  const message = Buffer.allocUnsafe(bytes + restBytes);
+  let at = 0;
+  for (const piece of pieces) {
+    message.set(piece, at);
+    at += piece.length;
+  }
+  return message;
+}
+
+/** As `copyEntries`. */
+function writeEntries(
+  entries: readonly ListedEntry[],
+  { keysOnly, restBytes }: { readonly keysOnly: boolean; readonly restBytes: number },
+): Buffer {
+  let total = restBytes;
   const dataLengths = entries.map(({ key, record }) => {
     const dataBytes = keysOnly ? undefined : recordValueBytes(record);
     total += fieldBytes(entryBytes(key, dataBytes));
@@ -52,25 +97,23 @@ export function encodeListMessage(entries: readonly ListedEntry[], rest: Rest): 
   const message = Buffer.allocUnsafe(total);
   let at = 0;
   let position = 0;
-  for (const { key, record } of entries) {
-    const dataBytes = dataLengths[position++];
-    at = writeHead(message, at, responseEntries, entryBytes(key, dataBytes));
-    at = writeText(message, at, entryKey, key);
-    if (dataBytes !== undefined) at = writeValue(message, at, record, dataBytes);
-    at = writeHead(message, at, entryVersionstamp, limits.versionstampBytes);
-    writeRecordVersionstamp(record, message, at);
-    at += limits.versionstampBytes;
-  }
-  if (cursor !== '') at = writeText(message, at, responseCursor, cursor);
-  if (readVersionstamp !== undefined) {
-    message.set([...responseReadVersionstamp, readVersionstamp.length, ...readVersionstamp], at);
-    at += 3 + readVersionstamp.length;
-  }
-  if (stalenessMs !== undefined) {
-    message.set(responseStaleness, at);
-    writeVarint(message, at + responseStaleness.length, stalenessMs);
-  }
+  for (const entry of entries) at = writeEntry(message, at, entry, dataLengths[position++]);
   return message;
+}
+
+/** `dataBytes` is undefined if the value is left out. */
+function writeEntry(
+  message: Buffer,
+  start: number,
+  { key, record }: ListedEntry,
+  dataBytes: number | undefined,
+): number {
+  let at = writeHead(message, start, responseEntries, entryBytes(key, dataBytes));
+  at = writeText(message, at, entryKey, key);
+  if (dataBytes !== undefined) at = writeValue(message, at, record, dataBytes);
+  at = writeHead(message, at, entryVersionstamp, limits.versionstampBytes);
+  writeRecordVersionstamp(record, message, at);
+  return at + limits.versionstampBytes;
 }
 
 function writeValue(message: Buffer, start: number, record: string, dataBytes: number): number {

@@ -77,7 +77,9 @@ export { readDeadLetters, readMessages, readSummaries } from './kv/queue-reader.
 export type { PageOf, StoredMessage } from './kv/queue-reader.ts';
 export { attemptsOfMessage, decodeQueuedMessage } from './kv/queued-message.ts';
 export type { QueuedMessage } from './kv/queued-message.ts';
-export type { ListedEntry, RangeScan, ReadView } from './kv/reader.ts';
+export type { EncodedList, ListLimit } from './kv/list-cache.ts';
+export type { ListEncoding } from './kv/list-page.ts';
+export type { EncodedRange, ListedEntry, RangeScan, ReadView } from './kv/reader.ts';
 export {
   decodeRecord,
   recordEncodingNumber,

@@ -2,7 +2,7 @@
  * The answers of the data path, written straight into buffers (com.deno.kv.datapath, deno-kv.md 4.1 and 9.6). An entry comes
  * from a get or from a list; both look the same on the wire.
  */
-import type { ListedEntry, StoredEntry, ValueEncoding } from '../../storage/index.ts';
+import type { EncodedList, ListedEntry, ListEncoding, StoredEntry, ValueEncoding } from '../../storage/index.ts';
 import {
   recordEncodingNumber,
   recordValueBytes,
@@ -60,10 +60,23 @@ export function encodePointRead(ranges: readonly (FoundEntry | undefined)[]): Ui
   return message;
 }
 
+/** An entry of a range. */
+export const rangeEncoding: ListEncoding = {
+  bytesOf: (entry) => fieldBytes(listedBytes(entry)),
+  write: (message, at, entry) =>
+    writeListed(message, writeHead(message, at, rangeValues, listedBytes(entry)), entry),
+};
+
+/** One range for each list, whose entries are in `rangeEncoding`. */
+export function encodeListsRead(lists: readonly EncodedList[]): Uint8Array {
+  const parts = lists.flatMap(({ pieces, bytes }) => [encodeRangeHead(bytes), ...pieces]);
+  return Buffer.concat([...parts, snapshotReadEnd]);
+}
+
 /** Bytes of the entries of a range, as `encodeRangeEntries` writes them. */
 export function rangeEntriesBytes(entries: readonly ListedEntry[]): number {
   let total = 0;
-  for (const entry of entries) total += fieldBytes(listedBytes(entry));
+  for (const entry of entries) total += rangeEncoding.bytesOf(entry);
   return total;
 }
 
@@ -77,10 +90,7 @@ export function encodeRangeHead(entriesBytes: number): Uint8Array {
 export function encodeRangeEntries(entries: readonly ListedEntry[]): Uint8Array {
   const message = Buffer.allocUnsafe(rangeEntriesBytes(entries));
   let at = 0;
-  for (const entry of entries) {
-    at = writeHead(message, at, rangeValues, listedBytes(entry));
-    at = writeListed(message, at, entry);
-  }
+  for (const entry of entries) at = rangeEncoding.write(message, at, entry);
   return message;
 }
 

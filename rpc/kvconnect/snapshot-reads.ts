@@ -1,8 +1,8 @@
 /**
  * Snapshot reads: all ranges of a request from one consistent state, strongly consistent on every node.
  *
- * A read of single keys, which is most of them, is answered in one turn like a get over gRPC, without a view. Everything else
- * opens a view. A range is filled up to its limit whatever it weighs, since clients take a short one for the end of
+ * A read of single keys, which is most of them, is answered in one turn like a get over gRPC, without a view, and so are ranges that were read lately.
+ * Everything else opens a view. A range is filled up to its limit whatever it weighs, since clients take a short one for the end of
  * the list (deno-kv.md 6.5); so an answer may have 66 MB. The length of a range stands before its entries: what is
  * more than `heldAnswerBytesMax`, or finds no room beside what other reads hold, is read once for its length and once more, piece by piece, at the pace of the client.
  */
@@ -10,12 +10,13 @@ import { asMonotonicMs } from '../../base/brand.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
-import type { ListedEntry, RangeScan, ReadView, StoredEntry } from '../../storage/index.ts';
+import type { EncodedList, ListedEntry, RangeScan, ReadView, StoredEntry } from '../../storage/index.ts';
 import { DivergedError, LimitExceededError, OverloadedError, SlowReaderError } from '../errors.ts';
 import type { Gateway, KvReads } from '../gateway-port.ts';
 import type { HttpAnswer, HttpRequest } from '../http/http-port.ts';
 import {
   boundaryBytesMax,
+  instantListBytesMax,
   listChunkBytesMax,
   listChunkEntriesMax,
   streamedReadMsMax,
@@ -26,9 +27,11 @@ import type { WireRange } from './datapath-decoder.ts';
 import { decodeSnapshotRead, demand, requireSize } from './datapath-decoder.ts';
 import type { FoundEntry } from './datapath-encoder.ts';
 import {
+  encodeListsRead,
   encodePointRead,
   encodeRangeEntries,
   encodeRangeHead,
+  rangeEncoding,
   rangeEntriesBytes,
   snapshotReadEnd,
 } from './datapath-encoder.ts';
@@ -40,9 +43,10 @@ const contentType = 'application/x-protobuf';
 /** Nobody reads it. */
 const clientHasGone = refuse(503, 'The client has gone.');
 
-/** Answers to single keys, or the view that the ranges are read from. */
+/** Answers to single keys, lists that were in memory, or the view that the ranges are read from. */
 type Found =
   | { readonly kind: 'points'; readonly ranges: readonly (FoundEntry | undefined)[] }
+  | { readonly kind: 'lists'; readonly lists: readonly EncodedList[] }
   | { readonly kind: 'view'; readonly view: ReadView };
 
 type ReadRequest = Pick<HttpRequest, 'body' | 'signal'>;
@@ -108,6 +112,8 @@ export class SnapshotReads {
     const { state } = this.#gateway;
     const points = findPoints(state, caller.access.database, ranges);
     if (points !== undefined) return { kind: 'points', ranges: points };
+    const lists = findLists(state, caller.access.database, ranges);
+    if (lists !== undefined) return { kind: 'lists', lists };
     if (this.#openViews >= limits.openViewsMax) {
       throw new OverloadedError('too many lists are open on this node');
     }
@@ -123,7 +129,8 @@ export class SnapshotReads {
 
   #finish(call: ReadCall, found: Found): HttpAnswer | Promise<HttpAnswer> {
     if (found.kind === 'view') return this.#answerFromView(call, found.view);
-    return { status: 200, contentType, body: encodePointRead(found.ranges) };
+    const body = found.kind === 'points' ? encodePointRead(found.ranges) : encodeListsRead(found.lists);
+    return { status: 200, contentType, body };
   }
 
   async #answerFromView(call: ReadCall, view: ReadView): Promise<HttpAnswer> {
@@ -251,6 +258,24 @@ function findPoints(
   return found;
 }
 
+/** The answers, if all ranges are in memory. */
+function findLists(
+  state: KvReads,
+  database: number,
+  ranges: readonly WireRange[],
+): readonly EncodedList[] | undefined {
+  const lists: EncodedList[] = [];
+  let bytesMax = instantListBytesMax;
+  for (const { start, end, reverse, limit } of ranges) {
+    const range = { database, start, end, reverse, encoding: rangeEncoding };
+    const list = state.findList(range, { countMax: limit, bytesMax });
+    if (list === undefined) return undefined;
+    lists.push(list);
+    bytesMax -= list.bytes;
+  }
+  return lists;
+}
+
 /** [K, K 00): as Deno asks for one key. */
 function isExactKey({ start, end }: WireRange): boolean {
   const { length } = start;
@@ -269,7 +294,7 @@ async function* chunksOf(
   database: number,
   { start, end, reverse, limit }: WireRange,
 ): AsyncGenerator<readonly ListedEntry[], void, undefined> {
-  const scan: RangeScan = view.scan({ database, start, end, reverse });
+  const scan: RangeScan = view.scan({ database, start, end, reverse, encoding: rangeEncoding });
   try {
     let remaining = limit;
     while (remaining > 0) {

@@ -65,6 +65,8 @@ import type { Ends } from './streams.ts';
 
 /** What views may keep: so little that some of those that are read slowly end. */
 const pinnedBytesMax = 4 * 1024;
+/** So little that the caches of reads are full in some runs. */
+const cacheBytesMax = 2 * 1024;
 /** So little that readers of changes find that what they need has gone. */
 const changeLog = { changeLogBytesMax: 64 * 1024, changeLogAgeMsMax: 60_000 };
 
@@ -147,7 +149,7 @@ export class NodeProcess {
         clusterId,
         nodeId,
         incarnation,
-        stateMachine: { ...options, ...changeLog, pinnedBytesMax },
+        stateMachine: { ...options, ...changeLog, pinnedBytesMax, cacheBytesMax },
         segmentBytes: options.segmentBytes,
       },
       { home, disk, clock, logger, onFatal },
@@ -212,6 +214,7 @@ export class NodeProcess {
             return stateMachine.lastApplied;
           },
           get: (database, key) => stateMachine.get(database, key),
+          findList: (range, limit) => stateMachine.findList(range, limit),
           view: () => stateMachine.openView(),
         },
         status: neverAsked,

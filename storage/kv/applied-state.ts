@@ -29,15 +29,20 @@ import { EngineEpoch } from './engine-epoch.ts';
 import { Expiries, readExpiringCount } from './expiries.ts';
 import type { KeyText } from './keyspace.ts';
 import { bytesOfText, metaAppliedKey, textOfBytes, userDataPrefix } from './keyspace.ts';
+import type { EncodedList, ListLimit } from './list-cache.ts';
+import { ListCache } from './list-cache.ts';
+import type { ListEncoding, Span } from './list-page.ts';
 import { Memtable } from './memtable.ts';
+import type { TakeOffer } from './offering-scan.ts';
 import { OpenViews } from './open-views.ts';
 import type { QueueChanges } from './queue-changes.ts';
 import { withTimers } from './queue-timers.ts';
 import { executeQueueCommand } from './queues.ts';
-import type { StateView, ViewSource } from './reader.ts';
-import { findInMemtables } from './reader.ts';
+import type { EncodedRange, StateView, ViewSource } from './reader.ts';
+import { findInMemtables, spanOf } from './reader.ts';
 import type { RecordText, StoredEntry } from './record.ts';
 import { decodeRecord, isExpired } from './record.ts';
+import { RowCache } from './row-cache.ts';
 import type { SessionIndex } from './session-index.ts';
 import type { ApplyPosition } from './sessions.ts';
 import { readSessionIndex, Sessions } from './sessions.ts';
@@ -45,6 +50,11 @@ import { emptyHash, StateHash } from './state-hash.ts';
 import { versionstampAt } from './versionstamp.ts';
 import type { WatchedKeys } from './watched-keys.ts';
 import type { WatchedRanges } from './watched-ranges.ts';
+
+export type AppliedStateOptions = ChangeLogOptions & {
+  /** Memory, roughly, of each cache of what was read lately: one for records, and one for the lists of each encoding. */
+  readonly cacheBytesMax: number;
+};
 
 export type AppliedStateDeps = {
   /** Its engine holds an exact prefix of the log. */
@@ -97,6 +107,10 @@ export class AppliedState {
   readonly #journal: ApplyJournal;
   readonly #hash: StateHash;
   readonly #views = new OpenViews();
+  readonly #cacheBytesMax: number;
+  readonly #rows: RowCache;
+  /** As many as there are protocols. */
+  readonly #lists: ListCache[] = [];
   /** The last applied entry, and log time as of it (rule N-2). */
   #applied: Position;
   /** The last entry whose effects the engine durably holds. */
@@ -105,7 +119,9 @@ export class AppliedState {
   #memtables: Memtables = [new Memtable()];
   #epoch: EngineEpoch;
 
-  private constructor(deps: AppliedStateDeps, stored: Stored) {
+  private constructor(options: AppliedStateOptions, deps: AppliedStateDeps, stored: Stored) {
+    this.#cacheBytesMax = options.cacheBytesMax;
+    this.#rows = new RowCache((key) => stored.engine.get(key), options.cacheBytesMax);
     this.#deps = deps;
     this.engine = stored.engine;
     this.#journal = stored.journal;
@@ -122,7 +138,7 @@ export class AppliedState {
   /**
    * What the engine in force has. Throws `CorruptionError` if that is not an exact prefix of the log (rule D-5).
    */
-  static async open(options: ChangeLogOptions, deps: AppliedStateDeps): Promise<AppliedState> {
+  static async open(options: AppliedStateOptions, deps: AppliedStateDeps): Promise<AppliedState> {
     const { engine } = deps.home;
     const text = engine.get(metaAppliedKey);
     const mark = text === undefined ? origin : decodeCheckpointMark(bytesOfText(text));
@@ -130,7 +146,7 @@ export class AppliedState {
     const sessionIndex = await readSessionIndex(engine);
     const catalog = await Catalog.read(engine);
     const changeLog = await ChangeLog.open(options, deps.home, mark.index);
-    return new AppliedState(deps, {
+    return new AppliedState(options, deps, {
       engine,
       mark,
       journal,
@@ -178,7 +194,11 @@ export class AppliedState {
     const effects =
       command === undefined ? noEffects : this.#execute(command, { index, term, now });
     const position = { index, newestView: this.#views.newestIndex };
-    for (const [key, record] of effects.writes) this.#memtables[0].put(key, record, position);
+    for (const [key, record] of effects.writes) {
+      this.#memtables[0].put(key, record, position);
+      this.#rows.forget(key);
+      for (const cache of this.#lists) cache.forget(key);
+    }
     watchedKeys.onApplied(effects.writes);
     watchedRanges.onApplied(effects.writes);
     const areSeparate = command?.kind === 'atomic' && command.areSeparate === true;
@@ -195,7 +215,7 @@ export class AppliedState {
   /** The record under a storage key as of now, also one that has expired. Blocks for the length of one look-up. */
   readonly find = (key: KeyText): RecordText | undefined => {
     const found = findInMemtables(this.#memtables, key, this.#applied.index);
-    return found === undefined ? this.engine.get(key) : found.record;
+    return found === undefined ? this.#rows.get(key) : found.record;
   };
 
   /** The entry of a user as of now, by log time. As `find`. */
@@ -203,6 +223,11 @@ export class AppliedState {
     const record = this.find(userDataPrefix(database) + textOfBytes(key));
     if (record === undefined || isExpired(record, this.#applied.now)) return undefined;
     return decodeRecord(record);
+  }
+
+  /** The first entries of `range` as of now, if scans with its encoding have left all of them in memory. */
+  findList(range: EncodedRange, limit: ListLimit): EncodedList | undefined {
+    return this.#listsOf(range.encoding).find(spanOf(range), limit, this.#applied.now);
   }
 
   /** A view of everything applied so far. */
@@ -258,10 +283,34 @@ export class AppliedState {
       now: this.#applied.now,
       memtables: this.#memtables,
       epoch: this.#epoch,
+      findTaker: this.#findTaker,
       pause: async () => {
         await new Promise<void>((resolve) => this.#deps.clock.soon(resolve));
       },
     };
+  }
+
+  readonly #findTaker = (encoding: ListEncoding, viewIndex: LogIndex): TakeOffer | undefined => {
+    const cache = this.#listsOf(encoding);
+    if (!cache.admits()) return undefined;
+    return (span, entries) => {
+      if (this.#isUnchanged(span, viewIndex)) cache.keep(span, entries);
+    };
+  };
+
+  #listsOf(encoding: ListEncoding): ListCache {
+    for (const cache of this.#lists) if (cache.encoding === encoding) return cache;
+    const cache = new ListCache(encoding, this.#cacheBytesMax);
+    this.#lists.push(cache);
+    return cache;
+  }
+
+  /** True if it is certain that no entry behind `index` has written in `span`. */
+  #isUnchanged(span: Span, index: LogIndex): boolean {
+    if (index === this.#applied.index) return true;
+    // Then the memtables have all that came later.
+    if (index < this.#checkpointed) return false;
+    return this.#memtables.every((memtable) => memtable.isUnchanged(span, index));
   }
 
   #execute(command: Command, at: ApplyPosition): Effects {

@@ -87,6 +87,17 @@ export class Memtable {
     return this.#greatest < start;
   }
 
+  /** True if no key from `start` to before `end` has a version above `index`; false also if one step towards order does not tell. */
+  isUnchanged({ start, end }: { readonly start: KeyText; readonly end: KeyText }, index: LogIndex): boolean {
+    if (this.endsBefore(start)) return true;
+    if (!this.sortSome()) return false;
+    for (let position = this.seek(start); ; position += 1) {
+      const key = this.keyAt(position);
+      if (key === undefined || key >= end) return true;
+      if ((this.#versions.get(key)?.index ?? index) > index) return false;
+    }
+  }
+
   /** Does a bounded step towards order; true when no more is needed for `seek` and `keyAt`. */
   sortSome(): boolean {
     const count = this.#unsorted.length;

@@ -16,7 +16,10 @@ import {
   userDataPrefix,
   userDataPrefixBytes,
 } from './keyspace.ts';
+import type { ListEncoding, Span } from './list-page.ts';
 import type { Memtable } from './memtable.ts';
+import type { TakeOffer } from './offering-scan.ts';
+import { offering } from './offering-scan.ts';
 import type { RecordText, StoredEntry } from './record.ts';
 import { decodeRecord, isExpired } from './record.ts';
 
@@ -29,7 +32,17 @@ type KeyRange = {
   readonly end: Uint8Array;
   /** Descending from `end`. */
   readonly reverse: boolean;
+  /** What is found may be kept in this encoding, for `findList`. Each that there is has a cache, so it must be a constant. */
+  readonly encoding?: ListEncoding | undefined;
 };
+
+export type EncodedRange = KeyRange & { readonly encoding: ListEncoding };
+
+/** The storage keys of a range. */
+export function spanOf({ database, start, end, reverse }: KeyRange): Span & { readonly reverse: boolean } {
+  const prefix = userDataPrefix(database);
+  return { start: prefix + textOfBytes(start), end: prefix + textOfBytes(end), reverse };
+}
 
 /**
  * An entry of a range: its encoded key as latin1 text, and its record as `record.ts` reads it. Lists hand out
@@ -87,6 +100,8 @@ export type ViewSource = {
   readonly now: WallMs;
   readonly memtables: readonly Memtable[];
   readonly epoch: EngineEpoch;
+  /** Who wants to hear what one scan of a view at `viewIndex` finds. */
+  readonly findTaker?: (encoding: ListEncoding, viewIndex: LogIndex) => TakeOffer | undefined;
   /** Lets other work run. */
   readonly pause: () => Promise<void>;
 };
@@ -148,15 +163,15 @@ class OpenView implements StateView {
     return decodeRecord(record);
   }
 
-  scan({ database, start, end, reverse }: KeyRange): RangeScan {
-    const prefix = userDataPrefix(database);
-    return this.#openScan(({ now }) => ({
-      start: prefix + textOfBytes(start),
-      end: prefix + textOfBytes(end),
-      reverse,
+  scan(range: KeyRange): RangeScan {
+    const span = spanOf(range);
+    const scan = this.#openScan(({ now }) => ({
+      ...span,
       prefixLength: userDataPrefixBytes,
       expiredAt: now,
     }));
+    const taker = range.encoding && this.#source?.findTaker?.(range.encoding, this.appliedIndex);
+    return taker === undefined ? scan : offering(scan, span, taker);
   }
 
   scanQueues({ start, end }: { readonly start: KeyText; readonly end: KeyText }): RangeScan {

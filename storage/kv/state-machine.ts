@@ -17,24 +17,25 @@ import type { Logger } from '../../base/logger.ts';
 import type { Entry, Fence, SnapshotMeta, SnapshotSource, StateMachine } from '../../raft/index.ts';
 import type { EngineHome, StagedEngine } from '../engine/engine-home.ts';
 import { SnapshotRejectedError, ViewEndedError } from '../errors.ts';
-import type { AppliedStateDeps, Checkpoint } from './applied-state.ts';
+import type { AppliedStateDeps, AppliedStateOptions, Checkpoint } from './applied-state.ts';
 import { AppliedState, laterOf } from './applied-state.ts';
 import type { CatalogReads } from './catalog.ts';
 import type { CheckpointMark } from './checkpoint-mark.ts';
-import type { ChangeLogOptions, ChangeReads } from './change-log.ts';
+import type { ChangeReads } from './change-log.ts';
 import type { Applied, InternalCommand } from './command.ts';
 import type { ClearingStep } from './database-clearing.ts';
 import { findClearingStep } from './database-clearing.ts';
 import { wireOfExpiryKey } from './expiry-key.ts';
 import { findFence, putFence } from './fence-note.ts';
 import type { KeyText } from './keyspace.ts';
+import type { EncodedList, ListLimit } from './list-cache.ts';
 import { pinnedBytesMaxDefault } from './pinned-memtables.ts';
 import { QueueChanges } from './queue-changes.ts';
 import type { Delivery } from './queue-keys.ts';
 import { findDueTimers, wireOfTimerKey } from './queue-timers.ts';
 import type { QueuedMessage } from './queued-message.ts';
 import { attemptsOfMessage, decodeQueuedMessage, rejectionSize } from './queued-message.ts';
-import type { ReadView, StateView } from './reader.ts';
+import type { EncodedRange, ReadView, StateView } from './reader.ts';
 import type { StoredEntry } from './record.ts';
 import { findNote } from './snapshot-note.ts';
 import { StagedSnapshotSink } from './snapshot-sink.ts';
@@ -42,7 +43,7 @@ import { ViewSnapshotSource } from './snapshot-source.ts';
 import { WatchedKeys } from './watched-keys.ts';
 import { WatchedRanges } from './watched-ranges.ts';
 
-export type KvStateMachineOptions = ChangeLogOptions & {
+export type KvStateMachineOptions = AppliedStateOptions & {
   /** Memory of effects that starts a checkpoint, and past which `isFull` holds while one is under way. */
   readonly checkpointBytesMax: number;
   /** Longest time that an effect waits for the start of a checkpoint. */
@@ -65,6 +66,7 @@ export const stateMachineDefaults: KvStateMachineOptions = {
   checkpointBytesMax: 4 * 1024 * 1024,
   checkpointIntervalMs: 1000,
   pinnedBytesMax: pinnedBytesMaxDefault,
+  cacheBytesMax: 32 * 1024 * 1024,
   changeLogBytesMax: 256 * 1024 * 1024,
   changeLogAgeMsMax: 24 * 60 * 60 * 1000,
 };
@@ -313,6 +315,14 @@ export class KvStateMachine implements StateMachine<Applied> {
    */
   get(database: number, key: Uint8Array): StoredEntry | undefined {
     return this.#state.get(database, key);
+  }
+
+  /**
+   * The first entries of `range` as of now, by log time, if scans with its encoding have left all of them in memory. The same state as
+   * `get` sees in this turn.
+   */
+  findList(range: EncodedRange, limit: ListLimit): EncodedList | undefined {
+    return this.#state.findList(range, limit);
   }
 
   /** A view of everything applied so far. The caller closes it, soon: it keeps memory. */

@@ -135,6 +135,10 @@ class FakeState implements KvReads {
     return this.#gateway.entries.get(hex(key));
   }
 
+  findList(): undefined {
+    return undefined;
+  }
+
   view(): ReadView {
     return this.#gateway.view();
   }

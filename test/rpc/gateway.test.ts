@@ -64,6 +64,7 @@ function makeGateway() {
           return asLogIndex(state.applied);
         },
         get: () => undefined,
+        findList: () => undefined,
         view: () => ({
           appliedIndex: asLogIndex(0),
           get: () => undefined,

@@ -57,6 +57,7 @@ beforeEach(() => {
           return asLogIndex(applied);
         },
         get: () => undefined,
+        findList: () => undefined,
         view: () => {
           throw new Error('not asked for here');
         },

@@ -40,6 +40,7 @@ async function setUp() {
         return machine.lastApplied;
       },
       get: (database: number, key: Uint8Array) => machine.get(database, key),
+      findList: () => undefined,
       view: () => machine.openView(),
     },
     isFenced: false,

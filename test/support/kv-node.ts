@@ -51,6 +51,7 @@ export async function startKvNode({ leads = true } = {}): Promise<KvNode> {
           return machine.lastApplied;
         },
         get: (database, key) => machine.get(database, key),
+        findList: (range, limit) => machine.findList(range, limit),
         view: () => machine.openView(),
       },
       status: () => {
