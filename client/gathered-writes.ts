@@ -6,10 +6,10 @@ import type { AtomicOutcome, AtomicWrite } from '../rpc/client/index.ts';
 import { formatVersionstamp, versionstampsUpTo, type Mutation } from '../storage/kv/index.ts';
 
 /** Commits of one request, and bytes of their keys and values; far from what the cluster allows one write. */
-const commitsMax = 64;
+const commitsMax = 256;
 const bytesMax = 64 * 1024;
 /** Requests without an answer. With more, they would take longer than an attempt may; further commits go alone, and wait for their turn. */
-const underWayMax = 64;
+const underWayMax = 32;
 
 /** The versionstamps of a request, and which of them is meant. */
 export type GatheredWrite = {

@@ -26,10 +26,10 @@ export class NodeClock {
   /**
    * By how many ms the wall clock ran ahead of the monotonic one since the last call, if by more than is tolerated:
    * then the monotonic one may have stood still (T-4). So it may if the wall clock fell behind, because it may have been set back
-   * by more than the pause took. To be called in every turn.
+   * by more than the pause took. To be called in every turn, with what both clocks show then.
    */
-  takeJumpMs(): number | undefined {
-    const offset = this.#clock.wall() - this.#clock.monotonic();
+  takeJumpMs(wall: WallMs, now: MonotonicMs): number | undefined {
+    const offset = wall - now;
     const jumpMs = offset - this.#offset;
     this.#offset = offset;
     return Math.abs(jumpMs) > jumpToleranceMs ? jumpMs : undefined;

@@ -342,14 +342,12 @@ export class RaftNode<Result> {
   /** The last check before a value that was read under `ticket` is given out; samples the clock now. */
   holds(ticket: ReadTicket): boolean {
     if (ticket.kind === 'readIndex') return true;
-    this.#watchClocks();
-    return this.#core.leaseHolds(ticket, this.#deps.clock.monotonic());
+    return this.#core.leaseHolds(ticket, this.#watchClocks());
   }
 
   /** How old the applied state is now; see `RaftCore.ageMs`. To be asked after it was read; samples the clock now. */
   ageMs(): number | undefined {
-    this.#watchClocks();
-    return this.#core.ageMs(this.#deps.clock.monotonic());
+    return this.#core.ageMs(this.#watchClocks());
   }
 
   /** Who leads, as far as this node knows. */
@@ -591,18 +589,21 @@ export class RaftNode<Result> {
 
   /**
    * If the two clocks have parted, the monotonic one may have stood still: the lease is void (rule T-4). Done in every turn
-   * and with every read, because after a pause a read may come before the next turn.
+   * and with every read, because after a pause a read may come before the next turn. Gives the time.
    */
-  #watchClocks(): void {
-    const jumpMs = this.#now.takeJumpMs();
-    this.#core.onWallClock(this.#deps.clock.wall(), this.#deps.clock.monotonic());
-    if (jumpMs === undefined) return;
+  #watchClocks(): MonotonicMs {
+    const wall = this.#deps.clock.wall();
+    const now = this.#deps.clock.monotonic();
+    const jumpMs = this.#now.takeJumpMs(wall, now);
+    this.#core.onWallClock(wall, now);
+    if (jumpMs === undefined) return now;
     this.#deps.logger.warn(
       { jumpMs: Math.round(jumpMs) },
       'the wall clock and the monotonic clock have parted',
     );
     this.#core.suspectPause(this.#now.monotonic());
     this.#schedule();
+    return this.#now.monotonic();
   }
 
   /** Whom an uncommitted membership leaves out still gets messages, so that it hears of its removal; the state it needs no more. */

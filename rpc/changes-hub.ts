@@ -32,7 +32,7 @@ import type { Waiter } from './waiting-line.ts';
 import { WaitingLine } from './waiting-line.ts';
 
 /** Of the line: a reader reads a piece of the change log at once, about a millisecond of work. */
-const workOfReader = 256;
+const workOfReader = 1024;
 
 export type ChangesHubDeps = {
   readonly clock: Clock;

@@ -42,6 +42,7 @@ import {
 } from './errors.ts';
 import type { ForwardOutcome } from './forward-client.ts';
 import type { Gateway, KvReads, NodeStatus, ReadPermit, RequestTimes } from './gateway-port.ts';
+import { GatheredSets } from './gathered-sets.ts';
 import { electionHoldMs, writesInFlightMax } from './limits.ts';
 
 /** How often open writes are looked at for a passed deadline. */
@@ -122,6 +123,7 @@ export class RequestGateway implements Gateway {
   #nextRequestId = 1;
   readonly #writes = new InFlight<PendingWrite>();
   readonly #appliedWaiters: AppliedWaiters;
+  readonly #sets: GatheredSets;
   /** Called when the leader may have changed, or after a short while. */
   #waiters: (() => void)[] = [];
   #sweepTimer: Timer | undefined;
@@ -136,6 +138,10 @@ export class RequestGateway implements Gateway {
     this.#deps = deps;
     this.state = deps.state;
     this.#appliedWaiters = new AppliedWaiters(deps);
+    this.#sets = new GatheredSets({
+      clock: deps.clock,
+      write: (command, times) => this.#writeEntry(command, times),
+    });
   }
 
   status(): NodeStatus {
@@ -161,7 +167,11 @@ export class RequestGateway implements Gateway {
     this.#seenIndex = this.state.appliedIndex;
   }
 
-  write(
+  write(command: ClientCommand, times: RequestTimes): Promise<CommandResult> {
+    return this.#sets.write(command, times);
+  }
+
+  #writeEntry(
     command: ClientCommand,
     { deadline, holdMs = electionHoldMs }: RequestTimes,
   ): Promise<CommandResult> {
@@ -301,6 +311,7 @@ export class RequestGateway implements Gateway {
   /** Ends every open request: with a proof where there is one, else as unknown. */
   stop(): void {
     this.#stopping = true;
+    this.#sets.flush();
     this.#sweepTimer?.cancel();
     this.#retryTimer?.cancel();
     this.#appliedWaiters.stop();

@@ -20,6 +20,7 @@ import type {
 import { textOfBytes, validateKey, versionstampAt } from '../storage/index.ts';
 import { InvalidRequestError, LimitExceededError } from './errors.ts';
 import { decodeEnqueue, enqueueShape, requireDeliveries } from './enqueue-codec.ts';
+import { encodeGetMessage } from './entries-message.ts';
 import { countFields, decodeMessage } from './decode.ts';
 import type { MessageShape } from './decode.ts';
 import * as limits from './limits.ts';
@@ -28,7 +29,7 @@ import type { ReadDemand } from './read-demand.ts';
 import { backoffIntervalBytes, settledMax } from './queue-limits.ts';
 import { decodeSessionRequest, sessionShape } from './session-codec.ts';
 
-const { AtomicRequest, AtomicResponse, GetRequest, GetResponse, MutationKind } = kvorum.kv.v1;
+const { AtomicRequest, AtomicResponse, GetRequest, MutationKind } = kvorum.kv.v1;
 const wireEncodings = kvorum.kv.v1.ValueEncoding;
 
 // Numbers come from clients: what is not in its table is refused.
@@ -54,6 +55,12 @@ const emptyBytes = new Uint8Array(0);
 export const getShape: MessageShape = { 1: 'bytes', 2: 'number', 20: 'number', 21: 'bytes' };
 /** The fields of a get besides its keys, and some that later versions may add. */
 const getOtherFieldsMax = 16;
+const tooManyKeys = `Too many keys in one get: ${limits.getKeysMax} are allowed.`;
+const getFields = {
+  shape: getShape,
+  fieldsMax: limits.getKeysMax + getOtherFieldsMax,
+  message: tooManyKeys,
+};
 const checkShape: MessageShape = { 1: 'bytes', 2: 'bytes' };
 const valueShape: MessageShape = { 1: 'bytes', 2: 'number' };
 const mutationShape: MessageShape = {
@@ -93,12 +100,7 @@ export type ReadAt = {
 
 /** Throws `InvalidRequestError`. */
 export function decodeGetRequest(bytes: Uint8Array): GetCall {
-  const tooManyKeys = `Too many keys in one get: ${limits.getKeysMax} are allowed.`;
-  countFields(bytes, {
-    shape: getShape,
-    fieldsMax: limits.getKeysMax + getOtherFieldsMax,
-    message: tooManyKeys,
-  });
+  countFields(bytes, getFields);
   const request = decodeMessage(bytes, (source) => GetRequest.decode(source));
   const { keys } = request;
   limit(keys.length <= limits.getKeysMax, tooManyKeys);
@@ -114,8 +116,7 @@ export function encodeGetResponse(
   found: readonly (StoredEntry | undefined)[],
   readAt: ReadAt,
 ): Uint8Array {
-  const entries = keys.map((key, position) => encodeEntry(key, found[position]));
-  return GetResponse.encode({ entries, ...encodeReadAt(readAt) }).finish();
+  return encodeGetMessage(keys, found, encodeReadAt(readAt));
 }
 
 /** As the answers to a get and to a list have it. An age is rounded up, and one beyond the field is not known. */

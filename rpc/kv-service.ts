@@ -6,7 +6,13 @@
 import type { LogIndex, MonotonicMs } from '../base/brand.ts';
 import type { Clock } from '../base/clock.ts';
 import { assertNever, invariant, InvariantError } from '../base/invariant.ts';
-import type { ClientCommand, CommandResult, EncodedList, ListedEntry, ReadView } from '../storage/index.ts';
+import type {
+  ClientCommand,
+  CommandResult,
+  EncodedList,
+  ListedEntry,
+  ReadView,
+} from '../storage/index.ts';
 import type { CallAccess } from './access.ts';
 import {
   DeadlineExceededError,
@@ -26,7 +32,7 @@ import {
 } from './kv-codec.ts';
 import * as limits from './limits.ts';
 import { decodeListRequest, encodeListResponse, type ListCall } from './list-codec.ts';
-import { listEncoding } from './list-message.ts';
+import { listEncoding } from './entries-message.ts';
 import { LocalReads, type Dated } from './local-reads.ts';
 import { readKeys } from './read-keys.ts';
 import type { FoundKeys } from './read-keys.ts';

@@ -8,7 +8,7 @@ import { InvalidRequestError } from './errors.ts';
 import { encodeReadAt, requireKeySize } from './kv-codec.ts';
 import type { ReadAt } from './kv-codec.ts';
 import * as limits from './limits.ts';
-import { encodeListMessage } from './list-message.ts';
+import { encodeListMessage } from './entries-message.ts';
 import { decodeReadDemand } from './read-demand.ts';
 import type { ReadDemand } from './read-demand.ts';
 

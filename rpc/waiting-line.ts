@@ -12,7 +12,7 @@ import type { Clock, Timer } from '../base/clock.ts';
 import type { CatalogReads } from '../storage/index.ts';
 
 /** Work that is called for before other work gets its turn. */
-const workPerTurn = 256;
+const workPerTurn = 1024;
 
 /** Called with false: the wait is over. Gives how much work it has done, in units of about a microsecond. */
 type Answer = (goesOn: boolean) => number;

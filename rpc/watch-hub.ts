@@ -27,7 +27,7 @@ const nothing = new Uint8Array();
 /** To read a key and to encode it, for the line. */
 const workOfKey = 4;
 /** To copy so much into a message, for the line. So one turn makes a few MiB of messages, and what others may hold is left to them. */
-const bytesPerWork = 16_384;
+const bytesPerWork = 4096;
 
 /** What was read for one watch, and may serve others. */
 type Read = {
@@ -196,7 +196,14 @@ function areEqual(some: readonly Uint8Array[], others: readonly Uint8Array[]): b
   if (some === others) return true;
   if (some.length !== others.length) return false;
   for (let at = 0; at < some.length; at++) {
-    if (Buffer.compare(some[at] ?? nothing, others[at] ?? nothing) !== 0) return false;
+    if (!isSameKey(some[at] ?? nothing, others[at] ?? nothing)) return false;
   }
+  return true;
+}
+
+/** Keys are short, and mostly differ at their ends: a loop from there is done before a call has begun. */
+function isSameKey(one: Uint8Array, other: Uint8Array): boolean {
+  if (one.length !== other.length) return false;
+  for (let at = one.length - 1; at >= 0; at--) if (one[at] !== other[at]) return false;
   return true;
 }

@@ -82,6 +82,7 @@ export type { ListEncoding } from './kv/list-page.ts';
 export type { EncodedRange, ListedEntry, RangeScan, ReadView } from './kv/reader.ts';
 export {
   decodeRecord,
+  encodingNumber,
   recordEncodingNumber,
   recordExpiresAt,
   recordValueBytes,

@@ -33,6 +33,10 @@ export type GrpcProtocolDeps = {
   readonly strangers?: Strangers;
 };
 
+function isGrpc(contentType: string): boolean {
+  return contentType === 'application/grpc' || /^application\/grpc[+;]/.test(contentType);
+}
+
 export class GrpcProtocol implements Protocol {
   readonly fieldNames: ReadonlySet<string> = new Set();
   readonly #deps: GrpcProtocolDeps;
@@ -47,7 +51,7 @@ export class GrpcProtocol implements Protocol {
     const { handlers, refusal, strangers } = this.#deps;
     if (head.isTooLong) return httpStatus[431];
     if (head.method !== 'POST') return httpStatus[405];
-    if (!/^application\/grpc(?:$|[+;])/.test(head.contentType)) return httpStatus[415];
+    if (!isGrpc(head.contentType)) return httpStatus[415];
     const handler = handlers.get(head.path);
     if (handler === undefined) {
       const path = head.path.slice(0, pathCharactersMax);

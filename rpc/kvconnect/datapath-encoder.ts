@@ -2,7 +2,13 @@
  * The answers of the data path, written straight into buffers (com.deno.kv.datapath, deno-kv.md 4.1 and 9.6). An entry comes
  * from a get or from a list; both look the same on the wire.
  */
-import type { EncodedList, ListedEntry, ListEncoding, StoredEntry, ValueEncoding } from '../../storage/index.ts';
+import type {
+  EncodedList,
+  ListedEntry,
+  ListEncoding,
+  StoredEntry,
+  ValueEncoding,
+} from '../../storage/index.ts';
 import {
   recordEncodingNumber,
   recordValueBytes,

@@ -10,7 +10,13 @@ import { asMonotonicMs } from '../../base/brand.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
-import type { EncodedList, ListedEntry, RangeScan, ReadView, StoredEntry } from '../../storage/index.ts';
+import type {
+  EncodedList,
+  ListedEntry,
+  RangeScan,
+  ReadView,
+  StoredEntry,
+} from '../../storage/index.ts';
 import { DivergedError, LimitExceededError, OverloadedError, SlowReaderError } from '../errors.ts';
 import type { Gateway, KvReads } from '../gateway-port.ts';
 import type { HttpAnswer, HttpRequest } from '../http/http-port.ts';
@@ -129,7 +135,8 @@ export class SnapshotReads {
 
   #finish(call: ReadCall, found: Found): HttpAnswer | Promise<HttpAnswer> {
     if (found.kind === 'view') return this.#answerFromView(call, found.view);
-    const body = found.kind === 'points' ? encodePointRead(found.ranges) : encodeListsRead(found.lists);
+    const body =
+      found.kind === 'points' ? encodePointRead(found.ranges) : encodeListsRead(found.lists);
     return { status: 200, contentType, body };
   }
 

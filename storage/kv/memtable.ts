@@ -88,7 +88,10 @@ export class Memtable {
   }
 
   /** True if no key from `start` to before `end` has a version above `index`; false also if one step towards order does not tell. */
-  isUnchanged({ start, end }: { readonly start: KeyText; readonly end: KeyText }, index: LogIndex): boolean {
+  isUnchanged(
+    { start, end }: { readonly start: KeyText; readonly end: KeyText },
+    index: LogIndex,
+  ): boolean {
     if (this.endsBefore(start)) return true;
     if (!this.sortSome()) return false;
     for (let position = this.seek(start); ; position += 1) {

@@ -39,7 +39,12 @@ type KeyRange = {
 export type EncodedRange = KeyRange & { readonly encoding: ListEncoding };
 
 /** The storage keys of a range. */
-export function spanOf({ database, start, end, reverse }: KeyRange): Span & { readonly reverse: boolean } {
+export function spanOf({
+  database,
+  start,
+  end,
+  reverse,
+}: KeyRange): Span & { readonly reverse: boolean } {
   const prefix = userDataPrefix(database);
   return { start: prefix + textOfBytes(start), end: prefix + textOfBytes(end), reverse };
 }

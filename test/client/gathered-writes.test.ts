@@ -54,7 +54,7 @@ test('one alone is a commit like any other', async () => {
 });
 
 test.each([
-  ['64 commits', Array.from({ length: 65 }, (_, key) => set(key)), [64, 1]],
+  ['256 commits', Array.from({ length: 257 }, (_, key) => set(key)), [256, 1]],
   ['64 KiB', [set(1, 40_000), set(2, 20_000), set(3, 20_000)], [2, 1]],
   ['a key that it has', [set(1), set(2), set(1), set(3)], [2, 2]],
   ['another kind', [set(1), remove(2), remove(3), set(4)], [1, 2, 1]],
@@ -73,13 +73,13 @@ test.each<readonly [string, Mutation]>([
   expect(open().writes.add(mutation)).toBeUndefined();
 });
 
-test('with 64 requests under way further commits go alone, until one has its answer', async () => {
+test('with 32 requests under way further commits go alone, until one has its answer', async () => {
   const answers: (() => void)[] = [];
   const { writes, commit } = open(async (...call) => {
     await new Promise<void>((resolve) => answers.push(resolve));
     return await separately(...call);
   });
-  const [first] = Array.from({ length: 64 }, async () => await commit(set(1)));
+  const [first] = Array.from({ length: 32 }, async () => await commit(set(1)));
   expect(writes.add(set(1))).toBeUndefined();
   answers[0]?.();
   await first;

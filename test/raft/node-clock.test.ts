@@ -11,7 +11,9 @@ function make() {
     wall: () => asWallMs(times.wall),
     monotonic: () => asMonotonicMs(times.monotonic),
   });
-  return { times, clock: new NodeClock(clock) };
+  const nodeClock = new NodeClock(clock);
+  const takeJumpMs = () => nodeClock.takeJumpMs(clock.wall(), clock.monotonic());
+  return { times, clock: nodeClock, takeJumpMs };
 }
 
 it('forgets a wall clock that was ahead and is right again: only what was appended counts (N-2)', () => {
@@ -24,23 +26,23 @@ it('forgets a wall clock that was ahead and is right again: only what was append
 });
 
 it('tells once when the wall clock ran ahead by more than 50 ms (T-4)', () => {
-  const { times, clock } = make();
+  const { times, takeJumpMs } = make();
   times.wall += 70;
   times.monotonic += 20;
-  expect(clock.takeJumpMs()).toBeUndefined();
+  expect(takeJumpMs()).toBeUndefined();
   times.wall += 71;
   times.monotonic += 20;
-  expect(clock.takeJumpMs()).toBe(51);
-  expect(clock.takeJumpMs()).toBeUndefined();
+  expect(takeJumpMs()).toBe(51);
+  expect(takeJumpMs()).toBeUndefined();
 });
 
 it('tells a wall clock that was set back, too: that may hide a pause (T-4)', () => {
-  const { times, clock } = make();
+  const { times, takeJumpMs } = make();
   times.wall -= 50;
-  expect(clock.takeJumpMs()).toBeUndefined();
+  expect(takeJumpMs()).toBeUndefined();
   // The monotonic clock stood still for 1.7 s, in which the wall clock was set back by 5.1 s.
   times.wall -= 3400;
-  expect(clock.takeJumpMs()).toBe(-3400);
+  expect(takeJumpMs()).toBe(-3400);
   times.wall += 60;
-  expect(clock.takeJumpMs()).toBe(60);
+  expect(takeJumpMs()).toBe(60);
 });

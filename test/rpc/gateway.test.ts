@@ -504,6 +504,7 @@ describe('a leader of a cluster whose disks are nearly full', () => {
     });
     expect(proposals).toEqual([]);
     disks.full = [];
+    await clock.run();
     void codeOf(gateway.write(storing, { deadline }));
     expect(proposals).toHaveLength(1);
   });

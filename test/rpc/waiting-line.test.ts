@@ -82,7 +82,7 @@ test('a change of tokens or databases puts all in doubt, and nothing else does',
 
 test('much work is done in several turns, in the order of the line', async () => {
   const { clock, calls, line, turnCount, wait } = setUp();
-  for (const name of ['a', 'b', 'c']) wait(name, line.join(20), 200);
+  for (const name of ['a', 'b', 'c']) wait(name, line.join(20), 800);
   await clock.run();
   expect(calls).toEqual(['a', 'b', 'c']);
   expect(turnCount()).toBe(2);

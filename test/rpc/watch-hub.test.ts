@@ -254,7 +254,7 @@ describe('whoever may watch', () => {
 
   test('is asked by many watches in turns', async () => {
     const { clock, change, demand, open, settled } = await setUpToken();
-    for (let count = 0; count < 600; count++) {
+    for (let count = 0; count < 2400; count++) {
       const { states } = open([a], { demand });
       await settled(states.next());
       states.next().catch(() => undefined);
@@ -387,7 +387,7 @@ test('watches of the same keys share one read, and others do not', async () => {
 
 test('many watches that are due at once take turns', async () => {
   const { write, open, settled, machine } = await setUp();
-  const watches = Array.from({ length: 600 }, () => open([a]));
+  const watches = Array.from({ length: 2000 }, () => open([a]));
   for (const { states } of watches) void states.next();
   await settled(new Promise(() => undefined));
   const seen: number[] = [];
@@ -400,9 +400,9 @@ test('many watches that are due at once take turns', async () => {
   write([setOf(['a'], one)]);
   await settled(Promise.all(asked));
   // The first of them has read for the others.
-  const perTurn = 256 - 4;
+  const perTurn = 1024 - 4;
   expect(seen.filter((index) => index === 1)).toHaveLength(perTurn);
-  expect(seen.filter((index) => index === machine.lastApplied)).toHaveLength(600 - perTurn);
+  expect(seen.filter((index) => index === machine.lastApplied)).toHaveLength(2000 - perTurn);
 });
 
 test('a turn tells large states to few watches, so that there is room for what they are told', async () => {

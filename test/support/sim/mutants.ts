@@ -481,6 +481,20 @@ export const simMutants: readonly SimMutant[] = [
     seedsMax: 40,
   },
   {
+    rule: 'caches: a record that was read stays in memory when it is written',
+    file: 'storage/kv/applied-state',
+    find: `this.#rows.forget(key);`,
+    replace: ``,
+    seedsMax: 40,
+  },
+  {
+    rule: 'caches: a range that was listed stays in memory when it is written in',
+    file: 'storage/kv/applied-state',
+    find: `cache.forget(key);`,
+    replace: `void cache;`,
+    seedsMax: 40,
+  },
+  {
     rule: '11.7: a node whose disk was set back is let in',
     file: 'rpc/handshake',
     find: `const isSetBack = seen.isSetBack || isTwin;`,

@@ -1,24 +1,26 @@
 /**
- * A `ListResponse` written straight from stored text into one buffer. Lists are the widest answers there are, and
- * a message object per entry would cost more than reading the entries. Field numbers and wire types are
+ * A `ListResponse` or a `GetResponse`, which have the same fields, written straight into one buffer. Lists are the widest answers there are and
+ * gets the most frequent, and a message object per entry would cost more than reading the entries. Field numbers and wire types are
  * those of protos/kv.proto; the test decodes what is written here with the generated decoder.
  */
-import type { EncodedList, ListedEntry, ListEncoding } from '../storage/index.ts';
+import type { EncodedList, ListedEntry, ListEncoding, StoredEntry } from '../storage/index.ts';
 import {
+  encodingNumber,
   recordEncodingNumber,
   recordValueBytes,
   writeRecordValue,
   writeRecordVersionstamp,
 } from '../storage/index.ts';
 import * as limits from './limits.ts';
-import { fieldBytes, varintBytes, writeHead, writeText, writeVarint } from './protobuf-writer.ts';
+import { fieldBytes, varintBytes, writeBytes, writeHead, writeText } from './protobuf-writer.ts';
 
 // Tags: field number, wire type 2 (length and bytes) or 0 (varint).
 const responseEntries = 0x0a;
 const responseCursor = 0x12;
-// Numbers above 15 take two bytes of tag.
-const responseReadVersionstamp = [0xa2, 0x01] as const;
-const responseStaleness = [0xa8, 0x01] as const;
+// Numbers above 15 take two bytes of tag, of which the second is the same for these.
+const responseReadVersionstamp = 0xa2;
+const responseStaleness = 0xa8;
+const tagEnd = 0x01;
 const entryKey = 0x0a;
 const entryValue = 0x12;
 const entryVersionstamp = 0x1a;
@@ -30,13 +32,14 @@ const versionstampFieldBytes = 2 + limits.versionstampBytes;
 /** Bytes of the field with the encoding of a value. */
 const encodingFieldBytes = 2;
 
+/** Of which state the entries are. */
+type ReadAtFields = { readonly readVersionstamp?: Uint8Array; readonly stalenessMs?: number };
+
 /** The fields of a `ListResponse` besides its entries; `keysOnly` leaves out their values. */
-type Rest = {
+type Rest = ReadAtFields & {
   readonly keysOnly: boolean;
   /** An empty one is left out, as proto3 does. */
   readonly cursor: string;
-  readonly readVersionstamp?: Uint8Array;
-  readonly stalenessMs?: number;
 };
 
 /** An entry with its value. */
@@ -50,26 +53,71 @@ export function encodeListMessage(
   entries: readonly ListedEntry[] | EncodedList,
   rest: Rest,
 ): Uint8Array {
-  const { keysOnly, cursor, readVersionstamp, stalenessMs } = rest;
-  let restBytes = cursor === '' ? 0 : fieldBytes(cursor.length);
-  if (readVersionstamp !== undefined) restBytes += 1 + fieldBytes(readVersionstamp.length);
-  if (stalenessMs !== undefined) restBytes += 2 + varintBytes(stalenessMs);
+  const { keysOnly, cursor } = rest;
+  const restBytes = (cursor === '' ? 0 : fieldBytes(cursor.length)) + readAtBytes(rest);
   const message =
     'pieces' in entries
       ? copyEntries(entries, restBytes)
       : writeEntries(entries, { keysOnly, restBytes });
   let at = message.length - restBytes;
   if (cursor !== '') at = writeText(message, at, responseCursor, cursor);
+  writeReadAt(message, at, rest);
+  return message;
+}
+
+/** One entry per key; `found` has undefined where there is none. */
+export function encodeGetMessage(
+  keys: readonly Uint8Array[],
+  found: readonly (StoredEntry | undefined)[],
+  readAt: ReadAtFields,
+): Uint8Array {
+  let total = readAtBytes(readAt);
+  let position = 0;
+  for (const key of keys) total += fieldBytes(foundBytes(key, found[position++]));
+  const message = Buffer.allocUnsafe(total);
+  let at = 0;
+  position = 0;
+  for (const key of keys) at = writeFound(message, at, key, found[position++]);
+  writeReadAt(message, at, readAt);
+  return message;
+}
+
+function foundBytes(key: Uint8Array, entry: StoredEntry | undefined): number {
+  return entry === undefined ? fieldBytes(key.length) : entryBytes(key, entry.value.bytes.length);
+}
+
+function writeFound(
+  message: Buffer,
+  start: number,
+  key: Uint8Array,
+  entry: StoredEntry | undefined,
+): number {
+  let at = writeHead(message, start, responseEntries, foundBytes(key, entry));
+  at = writeBytes(message, at, entryKey, key);
+  if (entry === undefined) return at;
+  const { bytes, encoding } = entry.value;
+  at = writeHead(message, at, entryValue, valueBytes(bytes.length));
+  at = writeBytes(message, at, valueData, bytes);
+  at = writeHead(message, at, valueEncoding, encodingNumber(encoding));
+  return writeBytes(message, at, entryVersionstamp, entry.versionstamp);
+}
+
+function readAtBytes({ readVersionstamp, stalenessMs }: ReadAtFields): number {
+  const stampBytes = readVersionstamp === undefined ? 0 : 1 + fieldBytes(readVersionstamp.length);
+  return stampBytes + (stalenessMs === undefined ? 0 : 2 + varintBytes(stalenessMs));
+}
+
+function writeReadAt(message: Buffer, start: number, readAt: ReadAtFields): void {
+  const { readVersionstamp, stalenessMs } = readAt;
+  let at = start;
   if (readVersionstamp !== undefined) {
-    message.set([...responseReadVersionstamp, readVersionstamp.length], at);
-    message.set(readVersionstamp, at + 3);
-    at += 3 + readVersionstamp.length;
+    message[at] = responseReadVersionstamp;
+    at = writeBytes(message, at + 1, tagEnd, readVersionstamp);
   }
   if (stalenessMs !== undefined) {
-    message.set(responseStaleness, at);
-    writeVarint(message, at + responseStaleness.length, stalenessMs);
+    message[at] = responseStaleness;
+    writeHead(message, at + 1, tagEnd, stalenessMs);
   }
-  return message;
 }
 
 /** The message, with room for the rest behind the entries. */
@@ -127,7 +175,7 @@ function writeValue(message: Buffer, start: number, record: string, dataBytes: n
 }
 
 /** `dataBytes` is undefined if the value is left out. */
-function entryBytes(key: string, dataBytes: number | undefined): number {
+function entryBytes(key: string | Uint8Array, dataBytes: number | undefined): number {
   const value = dataBytes === undefined ? 0 : fieldBytes(valueBytes(dataBytes));
   return fieldBytes(key.length) + value + versionstampFieldBytes;
 }

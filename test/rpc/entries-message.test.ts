@@ -3,10 +3,10 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { kvorum } from '../../protos/gen/kv.js';
 import { CorruptionError } from '../../storage/errors.ts';
-import { encodeListMessage } from '../../rpc/list-message.ts';
+import { encodeGetMessage, encodeListMessage } from '../../rpc/entries-message.ts';
 import { bytesValue, keyOf, listedEntry, stamp } from './fake-gateway.ts';
 
-const { ListResponse } = kvorum.kv.v1;
+const { GetResponse, ListResponse } = kvorum.kv.v1;
 const numbers = { v8: 1, le64: 2, bytes: 3 } as const;
 
 /** Lengths around those at which a length takes one byte more. */
@@ -64,6 +64,30 @@ test.each([false, true])(
     );
   },
 );
+
+test('the answer to a get has the bytes that the generated encoder gives', () => {
+  const found = fc.array(fc.tuple(entry, fc.boolean()), { maxLength: 8 });
+  fc.assert(
+    fc.property(found, readAt, (entries, { readVersionstamp, stalenessMs }) => {
+      const at = {
+        ...(readVersionstamp !== undefined && { readVersionstamp }),
+        ...(stalenessMs !== undefined && { stalenessMs }),
+      };
+      const message = encodeGetMessage(
+        entries.map(([{ key }]) => key),
+        entries.map(([stored, isThere]) => (isThere ? stored : undefined)),
+        at,
+      );
+      const wanted = entries.map(([{ key, value, versionstamp }, isThere]) =>
+        isThere
+          ? { key, value: { data: value.bytes, encoding: numbers[value.encoding] }, versionstamp }
+          : { key },
+      );
+      expect(textOf(message)).toBe(textOf(GetResponse.encode({ entries: wanted, ...at }).finish()));
+    }),
+    { numRuns: 60, seed: 3 },
+  );
+});
 
 /** Comparing long arrays element by element takes the test library seconds. */
 function textOf(some: Uint8Array | null | undefined): string {
