@@ -6,7 +6,8 @@
  * Unknown KVORUM_* variables are not mistakes: container platforms invent some (KVORUM_PORT, ...) and client
  * commands have their own.
  */
-import { parseDocument } from 'yaml';
+import { createRequire } from 'node:module';
+import type * as Yaml from 'yaml';
 
 export type ConfigSources = {
   /** Values of the flags that were given, by setting name. */
@@ -90,7 +91,7 @@ export class SettingReader {
     known: readonly string[],
   ): ReadonlyMap<string, string> {
     const values = new Map<string, string>();
-    const document = parseDocument(file.text, { prettyErrors: false });
+    const document = loadYaml().parseDocument(file.text, { prettyErrors: false });
     for (const error of document.errors) {
       this.report(`file ${file.path}: not valid YAML: ${error.message}`);
     }
@@ -110,7 +111,7 @@ export class SettingReader {
     return values;
   }
 
-  #toPlain(document: ReturnType<typeof parseDocument>, path: string): unknown {
+  #toPlain(document: Yaml.Document, path: string): unknown {
     try {
       return document.toJS();
     } catch (error) {
@@ -119,6 +120,12 @@ export class SettingReader {
       return undefined;
     }
   }
+}
+
+/** Only when there is a file: every command would pay for its seventy modules. */
+function loadYaml(): typeof Yaml {
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- it is that package.
+  return createRequire(import.meta.url)('yaml') as typeof Yaml;
 }
 
 /** `initial-cluster` is `KVORUM_INITIAL_CLUSTER` in the environment. */

@@ -64,8 +64,8 @@ type LastingHandler = (request: Uint8Array, call: LastingCall, outlet: Outlet) =
 const expiredBelowMs = 2;
 
 export const kvServiceName = 'kvorum.kv.v1.KV';
-export const queueServiceName = 'kvorum.queue.v1.Queue';
-export const adminServiceName = 'kvorum.admin.v1.Admin';
+const queueServiceName = 'kvorum.queue.v1.Queue';
+const adminServiceName = 'kvorum.admin.v1.Admin';
 
 export class ClientServices {
   /** By path. A caller that has one connection for many calls may use the pipelined streams of `pipelines` instead. */

@@ -2,94 +2,86 @@
  * The standard health service, which load balancers ask. All names that it knows are in the same state; of others it keeps
  * nothing, since whoever reaches the port may ask.
  */
-import type { ServerWritableStream, ServiceDefinition } from '@grpc/grpc-js';
-import { fromJSON } from '@grpc/proto-loader';
-import protobuf from 'protobufjs';
-import type { LibraryServices } from './library-services.ts';
+import type { Clock } from '../base/clock.ts';
+import { grpc } from '../protos/gen/health.js';
+import type { MethodHandler, ServerCall } from './http2/index.ts';
+import { malformedRequest, OpenAnswers, unreadAnswers } from './open-answers.ts';
 import { grpcCodes } from './status.ts';
 
-export const healthServiceName = 'grpc.health.v1.Health';
-
-/** health/v1/health.proto of https://github.com/grpc/grpc-proto. */
-const source = `
-  syntax = "proto3";
-  package grpc.health.v1;
-
-  message HealthCheckRequest {
-    string service = 1;
-  }
-  message HealthCheckResponse {
-    enum ServingStatus {
-      UNKNOWN = 0;
-      SERVING = 1;
-      NOT_SERVING = 2;
-      SERVICE_UNKNOWN = 3;
-    }
-    ServingStatus status = 1;
-  }
-  message HealthListRequest {}
-  message HealthListResponse {
-    map<string, HealthCheckResponse> statuses = 1;
-  }
-  service Health {
-    rpc Check(HealthCheckRequest) returns (HealthCheckResponse);
-    rpc Watch(HealthCheckRequest) returns (stream HealthCheckResponse);
-    rpc List(HealthListRequest) returns (HealthListResponse);
-  }`;
-
-/** With its messages, for clients that ask for descriptions. */
-export const healthDefinition = fromJSON(protobuf.parse(source).root.toJSON(), {
-  enums: String,
-  defaults: true,
-});
-
-type Question = { readonly request: { readonly service: string } };
-type Watcher = Question & Pick<ServerWritableStream<unknown, object>, 'write' | 'once'>;
-type Reply = (failure: { code: number; details: string } | null, answer?: object) => void;
+const { HealthCheckRequest, HealthCheckResponse, HealthListResponse } = grpc.health.v1;
+const { ServingStatus } = HealthCheckResponse;
 
 export class HealthService {
+  /** By path. */
+  readonly handlers: ReadonlyMap<string, MethodHandler>;
   readonly #names: ReadonlySet<string>;
-  readonly #watchers = new Set<Watcher>();
-  #isServing = true;
+  readonly #clock: Clock;
+  readonly #watchers = new Set<OpenAnswers>();
+  #status = ServingStatus.SERVING;
 
-  constructor(names: readonly string[]) {
+  constructor(names: readonly string[], clock: Clock) {
     this.#names = new Set(names);
-  }
-
-  addTo(services: LibraryServices): void {
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the source says that it is a service.
-    const service = healthDefinition[healthServiceName] as ServiceDefinition;
-    services.addService(service, {
-      Check: ({ request }: Question, reply: Reply) => {
-        if (this.#names.has(request.service)) reply(null, this.#state);
-        else reply({ code: grpcCodes.NOT_FOUND, details: 'there is no such service here' });
-      },
-      Watch: (call: Watcher) => this.#watch(call),
-      List: (_call: unknown, reply: Reply) => {
-        const statuses = Object.fromEntries([...this.#names].map((name) => [name, this.#state]));
-        reply(null, { statuses });
-      },
-    });
+    this.#clock = clock;
+    this.handlers = new Map([
+      ['/grpc.health.v1.Health/Check', probe((call, name) => this.#check(call, name))],
+      ['/grpc.health.v1.Health/Watch', probe((call, name) => this.#watch(call, name))],
+      ['/grpc.health.v1.Health/List', probe((call) => this.#list(call))],
+    ]);
   }
 
   set isServing(isServing: boolean) {
-    if (isServing === this.#isServing) return;
-    this.#isServing = isServing;
-    for (const call of this.#watchers) call.write(this.#state);
+    const status = isServing ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+    if (status === this.#status) return;
+    this.#status = status;
+    for (const answers of this.#watchers) answers.write(encodeStatus(status));
   }
 
-  get #state(): object {
-    return { status: this.#isServing ? 'SERVING' : 'NOT_SERVING' };
+  #check(call: ServerCall, name: string): void {
+    if (this.#names.has(name)) answer(call, encodeStatus(this.#status));
+    else call.fail({ code: grpcCodes.NOT_FOUND, message: 'there is no such service here' });
   }
 
-  #watch(call: Watcher): void {
-    if (!this.#names.has(call.request.service)) {
+  #watch(call: ServerCall, name: string): void {
+    const answers = new OpenAnswers(call, this.#clock);
+    if (!this.#names.has(name)) {
       // The call goes on, as the standard wants it; nothing will ever be told on it.
-      call.write({ status: 'SERVICE_UNKNOWN' });
+      answers.write(encodeStatus(ServingStatus.SERVICE_UNKNOWN));
       return;
     }
-    this.#watchers.add(call);
-    call.once('cancelled', () => this.#watchers.delete(call));
-    call.write(this.#state);
+    this.#watchers.add(answers);
+    answers.onOver = () => this.#watchers.delete(answers);
+    answers.write(encodeStatus(this.#status));
   }
+
+  #list(call: ServerCall): void {
+    const state = { status: this.#status };
+    const statuses = Object.fromEntries([...this.#names].map((name) => [name, state]));
+    answer(call, HealthListResponse.encode({ statuses }).finish());
+  }
+}
+
+/** `name` is the service that the request names; that of `List` has no fields. */
+function probe(handle: (call: ServerCall, name: string) => void): MethodHandler {
+  return {
+    kind: 'single',
+    isProbe: true,
+    handle: (call, request) => {
+      let name: string;
+      try {
+        name = HealthCheckRequest.decode(request).service;
+      } catch {
+        call.fail(malformedRequest);
+        return;
+      }
+      handle(call, name);
+    },
+  };
+}
+
+function answer(call: ServerCall, message: Uint8Array): void {
+  if (!call.tryAnswer(message)) call.fail(unreadAnswers);
+}
+
+function encodeStatus(status: grpc.health.v1.HealthCheckResponse.ServingStatus): Uint8Array {
+  return HealthCheckResponse.encode({ status }).finish();
 }

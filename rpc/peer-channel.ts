@@ -1,22 +1,20 @@
 /**
  * gRPC client connections to the peer port of another node, with bytes in and out. Knows nothing of what the
  * bytes mean. Every stream has a connection of its own (rule R-8), which ends with it: whoever opened it decides
- * when to try again, so that there is one back-off and not two. Streams carry every write and every heartbeat, so they
- * are written directly on their sockets; the few calls of bootstrap go through the library.
+ * when to try again, so that there is one back-off and not two. So has each of the few calls of bootstrap.
  */
-import { Client, credentials, status } from '@grpc/grpc-js';
-import type { ChannelOptions } from '@grpc/grpc-js';
 import type { Clock, Timer } from '../base/clock.ts';
 import { KvorumError } from '../base/errors.ts';
 import { Connection, parseEndpoint } from './http2/index.ts';
 import type { CallEnd, RequestStream } from './http2/index.ts';
 import { PeerRefusedError, PeerUnreachableError } from './peer-errors.ts';
+import { grpcCodes } from './status.ts';
 
 /** The largest message between nodes: an append of the largest size and its framing. */
 export const peerMessageBytesMax = 4 * 1024 * 1024 + 64 * 1024;
 
-const okCode: number = status.OK;
-const refusedCode: number = status.FAILED_PRECONDITION;
+const okCode = 0;
+const refusedCode: number = grpcCodes.FAILED_PRECONDITION;
 
 /**
  * How often a peer is asked whether it is still there. One that takes a long message over a slow link shows it meanwhile by the credit
@@ -34,18 +32,6 @@ export const peerMethods = {
   snapshot: '/kvorum.raft.v1.Peer/InstallSnapshot',
   dispatch: '/kvorum.raft.v1.Peer/Dispatch',
 } as const;
-
-const channelOptions: ChannelOptions = {
-  // A connection of its own (R-8): equal channels share one otherwise.
-  'grpc.use_local_subchannel_pool': 1,
-  // Repeating is decided by the caller; the library would buffer messages to repeat them.
-  'grpc.enable_retries': 0,
-  'grpc.service_config_disable_resolution': 1,
-  'grpc.enable_http_proxy': 0,
-  'grpc.enable_channelz': 0,
-  'grpc.max_receive_message_length': peerMessageBytesMax,
-  'grpc.max_send_message_length': peerMessageBytesMax,
-};
 
 /** Why a stream is over. `refused`: the peer understood and does not want it; trying again soon is useless. */
 export type StreamEnd = { readonly kind: 'refused' | 'lost'; readonly reason: string };
@@ -66,9 +52,6 @@ export interface PeerStream {
 
 /** Opens a stream to one peer; returns before it is connected. */
 export type Dial = (handlers: StreamHandlers) => PeerStream;
-
-const bytesAsTheyAre = (bytes: Uint8Array): Buffer =>
-  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 
 /** Makes a `Dial` for one method of the peer at `address` (host:port). The simulator has one of its own. */
 export type DialPeer = (address: string, method: string, clock: Clock) => Dial;
@@ -134,7 +117,7 @@ class DialedStream implements PeerStream {
     this.#connection = connection;
     const stream = connection.stream(method, {
       onMessage: (bytes) => {
-        if (!this.#ended) this.#handlers.onMessage(Uint8Array.from(bytes));
+        if (!this.#ended) this.#handlers.onMessage(Buffer.from(bytes));
       },
       onEnd: (end) => {
         this.#end(streamEnd(end));
@@ -193,25 +176,42 @@ export async function callPeer(
   },
   clock: Clock,
 ): Promise<Uint8Array> {
-  const client = new Client(request.address, credentials.createInsecure(), channelOptions);
-  return await new Promise<Uint8Array>((resolve, reject) => {
-    const call = client.makeUnaryRequest(
-      request.method,
-      bytesAsTheyAre,
-      bytesAsTheyAre,
-      request.bytes,
-      (error, answer) => {
-        timer.cancel();
-        client.close();
-        if (answer !== undefined && error === null) resolve(answer);
-        else if (error?.code === status.FAILED_PRECONDITION) {
-          reject(new PeerRefusedError(error.details));
-        } else {
-          const reason = error?.details ?? 'no answer';
-          reject(new PeerUnreachableError(`${request.address}: ${reason}`, { cause: error }));
-        }
+  const { address, method, bytes, timeoutMs } = request;
+  const giveUp = new AbortController();
+  let connection: Connection | undefined;
+  const timer = clock.after(timeoutMs, () => {
+    giveUp.abort();
+    connection?.close();
+  });
+  try {
+    connection = await connect(address, giveUp.signal);
+    const { end, answer } = await callOnce(connection, method, bytes);
+    if (end.kind === 'answered' && end.code === refusedCode)
+      throw new PeerRefusedError(end.message);
+    if (end.kind === 'answered' && end.code === okCode && answer !== undefined) return answer;
+    const reason = giveUp.signal.aborted || end.message === '' ? 'no answer' : end.message;
+    throw new PeerUnreachableError(`${address}: ${reason}`);
+  } catch (error) {
+    if (connection !== undefined || !(error instanceof KvorumError)) throw error;
+    throw new PeerUnreachableError(`${address}: ${error.message}`, { cause: error });
+  } finally {
+    timer.cancel();
+    connection?.close();
+  }
+}
+
+async function callOnce(
+  connection: Connection,
+  method: string,
+  bytes: Uint8Array,
+): Promise<{ readonly end: CallEnd; readonly answer: Uint8Array | undefined }> {
+  return await new Promise((resolve) => {
+    let answer: Uint8Array | undefined;
+    connection.call(method, bytes, {
+      onMessage: (message) => {
+        answer = Buffer.from(message);
       },
-    );
-    const timer = clock.after(request.timeoutMs, () => call.cancel());
+      onEnd: (end) => resolve({ end, answer }),
+    });
   });
 }

@@ -2,24 +2,12 @@
  * The gRPC server for clients: what `client-services.ts` answers, health and reflection. It says how much all clients together
  * may hold, and drains on stop. The server beneath carries bytes.
  */
-import { loadSync } from '@grpc/proto-loader';
-import type { MessageTypeDefinition } from '@grpc/proto-loader';
-import { ReflectionService } from '@grpc/reflection';
-import { publicProtoFiles } from '../protos/index.ts';
-import {
-  adminServiceName,
-  ClientServices,
-  kvServiceName,
-  queueServiceName,
-  type ClientServicesDeps,
-} from './client-services.ts';
+import { ClientServices, kvServiceName, type ClientServicesDeps } from './client-services.ts';
 import { OverloadedError } from './errors.ts';
-import { healthDefinition, HealthService, healthServiceName } from './health-service.ts';
+import { HealthService } from './health-service.ts';
 import { GrpcServer, strangerBounds, type MethodHandler, type TlsIdentity } from './http2/index.ts';
-import { LibraryServer } from './library-server.ts';
-import { LibraryServices } from './library-services.ts';
 import * as limits from './limits.ts';
-import { nameMapEntries } from './map-entries.ts';
+import { reflectionHandlers } from './reflection-service.ts';
 
 export type KvorumServerOptions = {
   /** host:port to listen on; port 0 takes a free one. */
@@ -57,7 +45,7 @@ const bounds = {
 export class KvorumServer {
   readonly #options: KvorumServerOptions;
   readonly #deps: ClientServicesDeps;
-  readonly #health = new HealthService(['', kvServiceName]);
+  readonly #health: HealthService;
   #server: Pick<GrpcServer, 'port' | 'load' | 'stop' | 'renewTls'> | undefined;
   readonly #services: ClientServices;
   #stopped: Promise<void> | undefined;
@@ -65,7 +53,11 @@ export class KvorumServer {
   /** Settles when clients can connect. Rejects with the system's error when the address cannot be bound. */
   static async open(options: KvorumServerOptions, deps: ClientServicesDeps): Promise<KvorumServer> {
     const server = new KvorumServer(options, deps);
-    const Carrier = options.grpcServer === 'library' ? LibraryServer : GrpcServer;
+    // Loaded only for those who ask for it: that takes a tenth of a second.
+    const Carrier =
+      options.grpcServer === 'library'
+        ? (await import('./library-server.ts')).LibraryServer
+        : GrpcServer;
     server.#server = await Carrier.open(
       { address: options.address, tls: options.tls, bounds },
       {
@@ -87,6 +79,7 @@ export class KvorumServer {
   private constructor(options: KvorumServerOptions, deps: ClientServicesDeps) {
     this.#options = options;
     this.#deps = deps;
+    this.#health = new HealthService(['', kvServiceName], deps.clock);
     this.#services = new ClientServices(deps);
   }
 
@@ -130,43 +123,12 @@ export class KvorumServer {
   }
 
   #makeHandlers(): ReadonlyMap<string, MethodHandler> {
-    const { clock } = this.#deps;
-    const health = new LibraryServices({ clock, areProbes: true });
-    this.#health.addTo(health);
-    const reflection = new LibraryServices({ clock });
-    publishProtos(reflection);
     const { handlers, pipelines } = this.#services;
     return new Map([
-      ...health.handlers,
-      ...reflection.handlers,
+      ...this.#health.handlers,
+      ...reflectionHandlers(this.#deps.clock),
       [`/${kvServiceName}/Pipeline`, pipelines.handler],
       ...handlers,
     ]);
   }
-}
-
-/** Lets grpcurl and the like discover the services. */
-function publishProtos(server: LibraryServices): void {
-  const definition = loadSync([...publicProtoFiles], {
-    keepCase: true,
-    longs: String,
-    enums: String,
-    bytes: Buffer,
-    defaults: false,
-    arrays: false,
-    objects: false,
-    oneofs: false,
-  });
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- they are messages, and each of them comes with all files.
-  const messages = [
-    definition['kvorum.kv.v1.GetRequest'],
-    healthDefinition['grpc.health.v1.HealthCheckRequest'],
-  ] as MessageTypeDefinition<object, object>[];
-  const described = messages.map((message) => ({
-    ...message,
-    fileDescriptorProtos: message.fileDescriptorProtos.map(nameMapEntries),
-  }));
-  new ReflectionService(Object.fromEntries(described.entries()), {
-    services: [kvServiceName, queueServiceName, adminServiceName, healthServiceName],
-  }).addToServer(server);
 }

@@ -1,13 +1,15 @@
-// Regenerates protos/gen from protos/*.proto: static codecs and their types, by protobufjs-cli.
+// Regenerates protos/gen from protos/*.proto: static codecs and their types, by protobufjs-cli, and what reflection tells.
 // With --check it changes nothing and fails if the committed files differ.
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { describeProtos, descriptionTypes } from './describe-protos.mjs';
 
 const root = join(import.meta.dirname, '..');
 const bin = join(root, 'node_modules', '.bin');
-const names = ['kv', 'queue', 'admin', 'raft', 'storage'];
+const publicNames = ['kv', 'queue', 'admin', 'health'];
+const names = [...publicNames, 'reflection', 'raft', 'storage'];
 const options = [
   '--target=static-module',
   '--wrap=es6',
@@ -25,7 +27,9 @@ const check = process.argv.includes('--check');
 const folder = mkdtempSync(join(tmpdir(), 'kvorum-gen-'));
 
 try {
-  let stale = false;
+  const publicPaths = publicNames.map((name) => join(root, 'protos', `${name}.proto`));
+  writeFileSync(join(folder, 'descriptions.js'), describeProtos(publicPaths));
+  writeFileSync(join(folder, 'descriptions.d.ts'), descriptionTypes);
   for (const name of names) {
     const js = join(folder, `${name}.js`);
     const types = join(folder, `${name}.d.ts`);
@@ -37,16 +41,15 @@ try {
     ]);
     writeFileSync(js, adapt(readFileSync(js, 'utf8')));
     execFileSync(join(bin, 'pbts'), ['-o', types, js]);
-    for (const file of [`${name}.js`, `${name}.d.ts`]) {
-      const made = readFileSync(join(folder, file), 'utf8');
-      const target = join(root, 'protos', 'gen', file);
-      if (!check) writeFileSync(target, made);
-      else if (readFileSync(target, 'utf8') !== made) {
-        stale = true;
-        console.error(
-          `protos/gen/${file} is not what protos/${name}.proto gives; run: npm run gen`,
-        );
-      }
+  }
+  let stale = false;
+  for (const file of readdirSync(folder)) {
+    const made = readFileSync(join(folder, file), 'utf8');
+    const target = join(root, 'protos', 'gen', file);
+    if (!check) writeFileSync(target, made);
+    else if (readFileSync(target, 'utf8') !== made) {
+      stale = true;
+      console.error(`protos/gen/${file} is not what the proto files give; run: npm run gen`);
     }
   }
   if (stale) process.exitCode = 1;

@@ -1,41 +1,22 @@
 /** The health service alone; what stock clients make of it is in `server.test.ts` and `ecosystem.test.ts`. */
 import { beforeEach, expect, test } from 'vitest';
 import { HealthService } from '../../rpc/health-service.ts';
-import type { ServerCall } from '../../rpc/http2/index.ts';
-import { LibraryServices } from '../../rpc/library-services.ts';
 import { collectGarbage } from '../support/collect-garbage.ts';
 import { ManualClock } from '../support/manual-clock.ts';
+import { notingCall } from '../support/noting-call.ts';
 
 /** As `ServingStatus` of the standard has them. */
 const [serving, notServing, unknown] = ['0801', '0802', '0803'];
 
 let health: HealthService;
-let services: LibraryServices;
 beforeEach(() => {
-  health = new HealthService(['', 'a']);
-  services = new LibraryServices({ clock: new ManualClock() });
-  health.addTo(services);
+  health = new HealthService(['', 'a'], new ManualClock());
 });
 
-/** Asks about `name`; `said` is what the call is told, in hexadecimal, or the code of its failure. */
+/** Asks about `name`. */
 function ask(method: string, name: Buffer) {
-  const said: (string | number)[] = [];
-  const note = (message: Uint8Array): true => {
-    said.push(Buffer.from(message).toString('hex'));
-    return true;
-  };
-  const call: ServerCall = {
-    head: { authorization: undefined, database: undefined },
-    timeoutMs: undefined,
-    isCancelled: false,
-    onCancelled: undefined,
-    tryAnswer: note,
-    tryWrite: note,
-    keep: () => () => undefined,
-    end: () => undefined,
-    fail: ({ code }) => void said.push(code),
-  };
-  const handler = services.handlers.get(`/grpc.health.v1.Health/${method}`);
+  const { call, said } = notingCall();
+  const handler = health.handlers.get(`/grpc.health.v1.Health/${method}`);
   if (handler?.kind !== 'single') throw new Error(`there is no ${method}`);
   const length = [(name.length & 0x7f) | 0x80, (name.length >> 7) | 0x80, name.length >> 14];
   handler.handle(call, Buffer.concat([Buffer.of(0x0a, ...length), name]));
@@ -55,8 +36,14 @@ test('names that are there are told their state, and watchers its changes until 
   one.cancel();
   health.isServing = true;
   expect(all.said).toEqual([serving, notServing, serving]);
-  expect(one.said).toEqual([serving, notServing]);
+  expect(one.said).toEqual([serving, notServing, 0]);
   expect(ask('Check', Buffer.from('a')).said).toEqual([serving]);
+});
+
+test('the list has every name', () => {
+  expect(ask('List', Buffer.alloc(0)).said).toEqual([
+    `0a060a001202${serving}0a070a01611202${serving}`,
+  ]);
 });
 
 test('names that are not there are told so, and not kept', () => {

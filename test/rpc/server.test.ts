@@ -11,7 +11,6 @@ import { frameFlag, frameType } from '../../rpc/http2/frames.ts';
 import { CatalogAccess } from '../../rpc/access.ts';
 import { CatalogService } from '../../rpc/catalog-service.ts';
 import { callsInFlightMax } from '../../rpc/limits.ts';
-import { healthDefinition } from '../../rpc/health-service.ts';
 import { KvorumServer, type GrpcServerKind } from '../../rpc/server.ts';
 import { CorruptionError } from '../../storage/errors.ts';
 import type { CatalogReads } from '../../storage/index.ts';
@@ -59,6 +58,11 @@ function holdWrites(gateway: FakeGateway) {
   };
   return { arrived, release: () => events.emit('release') };
 }
+
+const healthDefinition = loadSync(join(import.meta.dirname, '../../protos/health.proto'), {
+  enums: String,
+  defaults: true,
+});
 
 /** A dynamic client of the stock library. */
 function stockClient(

@@ -25,7 +25,7 @@ const arrows: Readonly<Record<string, Grants>> = {
   'storage/wal': ['storage', 'storage/disk', 'raft', 'base'],
   'storage/engine': ['storage', 'storage/disk', 'base'],
   'storage/kv': ['storage', 'storage/engine', 'raft', 'base', 'protos/gen'],
-  rpc: ['storage', 'raft', 'base', 'protos', 'protos/gen'],
+  rpc: ['storage', 'raft', 'base', 'protos/gen'],
   sim: ['rpc', 'storage', 'raft', 'base'],
   node: ['rpc', 'storage', 'raft', 'base'],
   chaos: ['client', 'rpc', 'sim', 'storage', 'base'],
@@ -51,7 +51,7 @@ const packages: Readonly<Record<string, Grants>> = {
   'storage/wal': [],
   'storage/engine': ['classic-level'],
   'storage/kv': [],
-  rpc: ['@grpc/grpc-js', '@grpc/proto-loader', '@grpc/reflection', 'protobufjs'],
+  rpc: ['@grpc/grpc-js'],
   sim: [],
   chaos: [],
   node: [],
@@ -60,7 +60,7 @@ const packages: Readonly<Record<string, Grants>> = {
   bin: [],
   examples: [],
   'examples/client': ['kvorum'],
-  scripts: ['classic-level', 'commander', 'protobufjs'],
+  scripts: ['@grpc/proto-loader', 'classic-level', 'commander', 'protobufjs'],
   test: [
     'vitest',
     'fast-check',
@@ -76,7 +76,7 @@ const packages: Readonly<Record<string, Grants>> = {
 /** `node:` built-ins per folder. */
 const builtins: Readonly<Record<string, Grants>> = {
   'protos/gen': [],
-  protos: ['url'],
+  protos: [],
   base: ['timers'],
   'raft/core': [],
   raft: [],
