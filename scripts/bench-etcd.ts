@@ -3,7 +3,7 @@
  * load from one generator to the leader of each in turn, several rounds, medians. What counts are the
  * ratios in one run. docs/performance.md tells how to read them.
  *
- *     node dist/scripts/bench-etcd.js [--rounds 3] [--duration 2s] [--only etcd|kvorum] [--cases put:1,list:64] [--plot FILE] [--output FILE] [--base-port 23790]
+ *     node dist/scripts/bench-etcd.js [--rounds 3] [--duration 2s] [--keys 100000] [--only etcd|kvorum] [--cases put:1,list:64] [--plot FILE] [--output FILE] [--base-port 23790]
  */
 import { writeFileSync } from 'node:fs';
 
@@ -19,7 +19,6 @@ import { plotRatios } from './bench/ratio-plot.ts';
 import { runCommand } from './bench/run-command.ts';
 import type { ClusterName } from './failover/cluster.ts';
 
-const keys = 100_000;
 /** Before each run. In the first round V8 has yet to compile what the workload needs. */
 const warmupMs = { first: 5000, later: 500 };
 const deps = { clock: new SystemClock(), random: new SystemRandom() };
@@ -27,6 +26,7 @@ const deps = { clock: new SystemClock(), random: new SystemRandom() };
 type Options = {
   rounds: string;
   duration: string;
+  keys: string;
   basePort: string;
   only?: ClusterName;
   cases?: string;
@@ -40,6 +40,8 @@ async function main(options: Options): Promise<void> {
   if (!Number.isSafeInteger(rounds) || rounds < 1 || durationMs === undefined || durationMs === 0) {
     throw new Error('--rounds must be a whole number from 1, --duration a time such as 5s');
   }
+  const keys = Number(options.keys);
+  if (!Number.isSafeInteger(keys) || keys < 1000) throw new Error('--keys must be a whole number from 1000');
   const chosen = chooseCases(options.cases);
   const names = (['etcd', 'kvorum'] as const).filter((name) => name === (options.only ?? name));
   const processes = new Processes();
@@ -100,6 +102,7 @@ const command = new Command('bench-etcd')
   .description('compare Kvorum with etcd on this machine')
   .option('--rounds <n>', 'how often each workload runs on each cluster', '3')
   .option('--duration <time>', 'measured time of each run', '2s')
+  .option('--keys <n>', 'keys that are there, and that are read and written', '100000')
   .option('--base-port <port>', 'first of the ports that are used, about 750', '23790')
   .addOption(new Option('--only <cluster>', 'measure one alone').choices(['etcd', 'kvorum']))
   .option('--cases <list>', 'measure only these, such as put:1,list:64')

@@ -33,10 +33,10 @@ export type ListLimit = {
 /** A list that is spread over more is read anew, and is one page then. */
 const pagesPerListMax = 32;
 /**
- * For each page that goes without having been read, so many lists are not kept: where ranges are written as often as they are read, or
- * far more is read than fits, little is spent in vain.
+ * For each page that has to make room, or is written to before anybody has read it, so many lists are not kept: to make a page costs
+ * about a third of a list, and where far more is read than fits, or ranges are written as often as they are read, that would be in vain.
  */
-const skipsPerWaste = 15;
+const skipsPerLoss = 15;
 const skipsMax = 256;
 
 type Slot = {
@@ -75,6 +75,7 @@ export class ListCache {
     let { start, end } = span;
     const list: Growing = { pieces: [], bytes: 0, count: 0, lastKey: undefined };
     const first = reverse ? this.#firstFrom(end) - 1 : this.#firstEndingAfter(start);
+    const used: Slot[] = [];
     for (let step = 0; start < end && list.count < countMax; step += 1) {
       const position = reverse ? first - step : first + step;
       const slot = this.#slots[position];
@@ -82,13 +83,16 @@ export class ListCache {
       const { page } = slot;
       if (reverse ? page.end < end : page.start > start) return undefined;
       if (page.expiresAt <= now) {
-        this.#drop(position);
+        this.#drop(position, { isLoss: !slot.wasRead });
         return undefined;
       }
       take(page, { start, end, reverse }, { list, countMax });
       if (list.bytes > bytesMax) return undefined;
       if (reverse) end = page.start;
       else start = page.end;
+      used.push(slot);
+    }
+    for (const slot of used) {
       slot.wasRead = true;
       slot.isFresh = true;
     }
@@ -126,7 +130,7 @@ export class ListCache {
     if (this.#bytes === 0) return;
     const position = this.#firstEndingAfter(key);
     const slot = this.#slots[position];
-    if (slot !== undefined && slot.page.start <= key) this.#drop(position);
+    if (slot !== undefined && slot.page.start <= key) this.#drop(position, { isLoss: !slot.wasRead });
   }
 
   #firstEndingAfter(key: KeyText): number {
@@ -144,15 +148,13 @@ export class ListCache {
       else if (slot.isFresh) {
         slot.isFresh = false;
         this.#hand += 1;
-      } else this.#drop(this.#hand);
+      } else this.#drop(this.#hand, { isLoss: true });
     }
   }
 
-  #drop(position: number): void {
-    for (const { page, wasRead } of this.#slots.splice(position, 1)) {
-      this.#bytes -= page.bytes;
-      if (!wasRead) this.#skipCount = Math.min(skipsMax, this.#skipCount + skipsPerWaste);
-    }
+  #drop(position: number, { isLoss }: { readonly isLoss: boolean }): void {
+    this.#bytes -= this.#slots.splice(position, 1)[0]?.page.bytes ?? 0;
+    if (isLoss) this.#skipCount = Math.min(skipsMax, this.#skipCount + skipsPerLoss);
   }
 }
 

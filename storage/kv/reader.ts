@@ -171,7 +171,9 @@ class OpenView implements StateView {
   scan(range: KeyRange): RangeScan {
     const span = spanOf(range);
     const scan = this.#openScan(({ now }) => ({
-      ...span,
+      start: span.start,
+      end: span.end,
+      reverse: span.reverse,
       prefixLength: userDataPrefixBytes,
       expiredAt: now,
     }));

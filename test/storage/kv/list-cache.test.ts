@@ -87,6 +87,15 @@ test('stays within its bound, and keeps what is read', () => {
   expect(lossCount).toBeLessThan(5);
 });
 
+test('admits little for a while after a page had to make room', () => {
+  const { cache, find } = open(1000);
+  cache.keep(span('a', 'b'), []);
+  find('a', 'b');
+  expect(cache.admits()).toBe(true);
+  cache.keep(span('b', 'c'), []);
+  expect(cache.admits()).toBe(false);
+});
+
 test('admits little for a while after a page has gone unread, and all after one that was read', () => {
   const { cache, find } = open();
   const admittedOf20 = (): number =>
