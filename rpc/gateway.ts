@@ -168,6 +168,9 @@ export class RequestGateway implements Gateway {
   }
 
   write(command: ClientCommand, times: RequestTimes): Promise<CommandResult> {
+    if (this.#writes.size + this.#sets.waitingCount >= writesInFlightMax) {
+      return Promise.reject(new OverloadedError('too many writes are in flight on this node'));
+    }
     return this.#sets.write(command, times);
   }
 
@@ -182,10 +185,6 @@ export class RequestGateway implements Gateway {
       }
       if (this.isFenced) {
         reject(new DivergedError());
-        return;
-      }
-      if (this.#writes.size >= writesInFlightMax) {
-        reject(new OverloadedError('too many writes are in flight on this node'));
         return;
       }
       const write: PendingWrite = {

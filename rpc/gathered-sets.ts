@@ -55,6 +55,11 @@ export class GatheredSets {
     this.#write = deps.write;
   }
 
+  /** Sets that were gathered, or are, and have no answer yet. */
+  get waitingCount(): number {
+    return this.#unansweredCount + (this.#gathering?.callers.length ?? 0);
+  }
+
   /** As `Gateway.write`. */
   write(command: ClientCommand, times: RequestTimes): Promise<CommandResult> {
     const set = command.kind === 'atomic' ? findPlainSet(command) : undefined;

@@ -54,6 +54,9 @@ export const changesMessageBytes = 256 * 1024;
 /** Bytes of one message of a pipelined stream: the longest request with its envelope. */
 export const pipelineMessageBytesMax = requestBytesMax + 64;
 
+/** Requests without an answer on all pipelined streams of a node together. Beyond: RESOURCE_EXHAUSTED. */
+export const pipelinedOnNodeMax = 20_000;
+
 // One pipelined stream. Beyond, its next request begins later.
 
 /** Requests that have no answer yet. A get counts once for each of its first 128 keys. */

@@ -27,6 +27,7 @@ export class PipelineService {
   readonly #deps: PipelineServiceDeps;
   readonly #handles: Readonly<Record<PipelinedMethod, Handle>>;
   readonly #streams = new Set<PipelineStream>();
+  readonly #load = { requestCount: 0 };
   #node: PipelineNode = { isLeader: false, leader: '', term: 0, isStopping: false };
 
   constructor(deps: PipelineServiceDeps) {
@@ -57,6 +58,7 @@ export class PipelineService {
       clock,
       toFailure,
       toCallFailure,
+      load: this.#load,
       node: () => this.#describeNode(),
       answer: ({ head }, { method, timeoutMs, bytes }) =>
         admit({ head, timeoutMs }, bytes, this.#handles[method]),

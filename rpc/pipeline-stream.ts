@@ -12,6 +12,7 @@ import type { Answer } from './kv-service.ts';
 import {
   listStallMs,
   pipelineMessageBytesMax,
+  pipelinedOnNodeMax,
   pipelinedRequestBytesMax,
   pipelinedRequestsMax,
   pipelineSliceAnswerBytes,
@@ -35,6 +36,8 @@ import { unreadAnswersMessage } from './stream-writer.ts';
 
 /** What a request counts besides its own bytes when a slice is measured: it takes time even if it is empty. */
 const requestCostBytes = 32;
+/** One for all: to make an error costs more than the request that it refuses. */
+const tooManyRequests = new OverloadedError('too many pipelined requests are open on this node');
 
 export type PipelineStreamDeps = {
   readonly clock: Clock;
@@ -45,6 +48,8 @@ export type PipelineStreamDeps = {
   readonly toCallFailure: (error: unknown) => CallFailure;
   /** What there is to know of the node. The same object as long as nothing has changed. */
   readonly node: () => PipelineNode;
+  /** Shared by all streams of the node: how many of their requests have no answer. */
+  readonly load: { requestCount: number };
   /** Called once, when the stream is over and nothing of it is under way. */
   readonly onOver: (stream: PipelineStream) => void;
 };
@@ -165,6 +170,11 @@ export class PipelineStream implements RequestSink {
       return;
     }
     const { id, method, bytes } = request;
+    const { load } = this.#deps;
+    if (load.requestCount >= pipelinedOnNodeMax) {
+      this.#fail(id, tooManyRequests);
+      return;
+    }
     let answer: Answer;
     try {
       answer = this.#deps.answer(this.#call, request);
@@ -179,9 +189,11 @@ export class PipelineStream implements RequestSink {
     const message = this.#message;
     if (message !== undefined) message.holders += 1;
     const weight = weightOf(request);
+    load.requestCount += 1;
     this.#openRequests += weight;
     this.#openBytes += bytes.length;
     const leave = (): void => {
+      load.requestCount -= 1;
       this.#openRequests -= weight;
       this.#openBytes -= bytes.length;
       if (message !== undefined) letGo(message);

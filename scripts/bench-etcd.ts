@@ -41,7 +41,8 @@ async function main(options: Options): Promise<void> {
     throw new Error('--rounds must be a whole number from 1, --duration a time such as 5s');
   }
   const keys = Number(options.keys);
-  if (!Number.isSafeInteger(keys) || keys < 1000) throw new Error('--keys must be a whole number from 1000');
+  if (!Number.isSafeInteger(keys) || keys < 1000)
+    throw new Error('--keys must be a whole number from 1000');
   const chosen = chooseCases(options.cases);
   const names = (['etcd', 'kvorum'] as const).filter((name) => name === (options.only ?? name));
   const processes = new Processes();

@@ -45,7 +45,11 @@ const partsWithNames = [
 function symbolsIn(described, scope) {
   return partsWithNames
     .flatMap((part) => described[part] ?? [])
-    .flatMap((each) => [`${scope}.${each.name}`, ...symbolsIn(each, `${scope}.${each.name}`)]);
+    .flatMap((each) => {
+      const name = `${scope}.${each.name}`;
+      // The values of an enum are named beside it, and not within it.
+      return [name, ...symbolsIn(each, each.value === undefined ? name : scope)];
+    });
 }
 
 /**

@@ -30,6 +30,8 @@ export type ListLimit = {
   readonly bytesMax: number;
 };
 
+/** To add or drop one moves all behind it, and one entry of the log may drop a thousand. */
+const pagesMax = 4096;
 /** A list that is spread over more is read anew, and is one page then. */
 const pagesPerListMax = 32;
 /**
@@ -130,7 +132,8 @@ export class ListCache {
     if (this.#bytes === 0) return;
     const position = this.#firstEndingAfter(key);
     const slot = this.#slots[position];
-    if (slot !== undefined && slot.page.start <= key) this.#drop(position, { isLoss: !slot.wasRead });
+    if (slot !== undefined && slot.page.start <= key)
+      this.#drop(position, { isLoss: !slot.wasRead });
   }
 
   #firstEndingAfter(key: KeyText): number {
@@ -142,7 +145,7 @@ export class ListCache {
   }
 
   #makeRoom(): void {
-    while (this.#bytes > this.#bytesMax) {
+    while (this.#bytes > this.#bytesMax || this.#slots.length > pagesMax) {
       const slot = this.#slots[this.#hand];
       if (slot === undefined) this.#hand = 0;
       else if (slot.isFresh) {

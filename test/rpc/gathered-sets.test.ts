@@ -3,6 +3,7 @@ import { asLogIndex, asMonotonicMs } from '../../base/brand.ts';
 import { NoLeaderError } from '../../rpc/errors.ts';
 import { GatheredSets } from '../../rpc/gathered-sets.ts';
 import type { RequestTimes } from '../../rpc/gateway-port.ts';
+import { writesInFlightMax } from '../../rpc/limits.ts';
 import type { AtomicCommand, ClientCommand, CommandResult } from '../../storage/index.ts';
 import { encodeKey, versionstampAt } from '../../storage/index.ts';
 import { atomic, bytesValue, setOf } from '../support/kv-fixture.ts';
@@ -160,6 +161,21 @@ test('through a node, each is told the versionstamp that its entry has, and they
   expect(stored.map((bytes) => Buffer.from(bytes).toString('hex'))).toEqual(told);
   expect([...new Set(told)].toSorted()).toEqual(told);
   expect(machine.lastApplied).toBe(before + 2);
+});
+
+test('each counts among the writes that a node may have in flight', async () => {
+  const { gateway, run } = await startKvNode();
+  const count = writesInFlightMax + 100;
+  const writes = Array.from(
+    { length: count },
+    async (_, at) => await gateway.write(set(at), usual),
+  );
+  const outcomes = await run(Promise.allSettled(writes));
+  const doneCount = outcomes.filter(({ status }) => status === 'fulfilled').length;
+  // Their entries count as well.
+  expect(doneCount).toBeGreaterThan(0.99 * writesInFlightMax);
+  expect(doneCount).toBeLessThanOrEqual(writesInFlightMax);
+  expect(outcomes.at(-1)).toMatchObject({ reason: { code: 'OVERLOADED' } });
 });
 
 test('a node that stops tells those that are gathered that nothing was done', async () => {

@@ -1,10 +1,15 @@
 /** A pipelined stream whose client takes nothing, with a clock that the test moves. */
 import { expect, test } from 'vitest';
 import type { CallFailure, ServerCall } from '../../rpc/http2/index.ts';
-import { listStallMs, pipelineSliceAnswerBytes, pipelineUnsentBytesMax } from '../../rpc/limits.ts';
+import {
+  listStallMs,
+  pipelinedOnNodeMax,
+  pipelineSliceAnswerBytes,
+  pipelineUnsentBytesMax,
+} from '../../rpc/limits.ts';
 import type { Answer } from '../../rpc/kv-service.ts';
 import { PipelineStream } from '../../rpc/pipeline-stream.ts';
-import { encodeFailure } from '../../rpc/status.ts';
+import { describeFailure, encodeFailure } from '../../rpc/status.ts';
 import { kvorum } from '../../protos/gen/kv.js';
 import { ManualClock } from '../support/manual-clock.ts';
 
@@ -39,7 +44,10 @@ class HeldCall implements ServerCall {
   }
 }
 
-function open(answer: Answer = new Uint8Array(pipelineUnsentBytesMax / 4)) {
+function open(
+  answer: Answer = new Uint8Array(pipelineUnsentBytesMax / 4),
+  load = { requestCount: 0 },
+) {
   const clock = new ManualClock();
   const call = new HeldCall();
   let begun = 0;
@@ -50,9 +58,8 @@ function open(answer: Answer = new Uint8Array(pipelineUnsentBytesMax / 4)) {
       begun += 1;
       return answer;
     },
-    toFailure: (error) => {
-      throw error;
-    },
+    load,
+    toFailure: (error) => describeFailure(error, undefined),
     toCallFailure: (error) => {
       const { grpcCode, message, details } = encodeFailure(error, undefined);
       return { code: grpcCode, message, details };
@@ -122,3 +129,18 @@ test.each([
     expect(begun()).toBe(expected);
   },
 );
+
+test('when all streams together have too many requests open, further ones fail, until those are answered', async () => {
+  let answer: ((bytes: Uint8Array) => void) | undefined;
+  const late = new Promise<Uint8Array>((resolve) => {
+    answer = resolve;
+  });
+  const load = { requestCount: pipelinedOnNodeMax - 3 };
+  const { clock, call, stream, message, begun } = open(late, load);
+  void stream.onMessage(message);
+  await clock.run();
+  expect([begun(), call.sent.length, call.ends]).toEqual([3, 1, []]);
+  answer?.(new Uint8Array());
+  await clock.run();
+  expect(load.requestCount).toBe(pipelinedOnNodeMax - 3);
+});

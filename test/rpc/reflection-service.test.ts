@@ -29,6 +29,7 @@ test('a file is found by the name that it gives itself, and the answer repeats t
   const file = fileOf({ fileContainingSymbol: 'kvorum.kv.v1.Entry.versionstamp' });
   const question = { host: 'h', fileByFilename: String(file['name']) };
   expect(fileOf(question)).toEqual(file);
+  expect(fileOf({ fileContainingSymbol: 'kvorum.kv.v1.CONSISTENCY_STRONG' })).toEqual(file);
   const { validHost, originalRequest } = ask(question);
   expect([validHost, Question.decode(originalRequest)]).toMatchObject(['h', question]);
 });

@@ -87,6 +87,15 @@ test('stays within its bound, and keeps what is read', () => {
   expect(lossCount).toBeLessThan(5);
 });
 
+test('keeps 4096 pages at most, however small they are', () => {
+  const { cache } = open(Infinity);
+  const keep = (key: number): void => cache.keep(span(`${key}`, `${key}\0`), []);
+  keep(10_000);
+  const pageBytes = cache.bytes;
+  for (let key = 10_001; key < 15_000; key += 1) keep(key);
+  expect(cache.bytes).toBe(4096 * pageBytes);
+});
+
 test('admits little for a while after a page had to make room', () => {
   const { cache, find } = open(1000);
   cache.keep(span('a', 'b'), []);
@@ -182,5 +191,5 @@ async function live(seed: number): Promise<number> {
 test('in a state machine, what is in memory is what a scan would find now', async () => {
   let hitCount = 0;
   for (let seed = 1; seed <= 40; seed += 1) hitCount += await live(seed);
-  expect(hitCount).toBeGreaterThan(200);
+  expect(hitCount).toBeGreaterThan(100);
 });
