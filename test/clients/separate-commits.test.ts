@@ -55,9 +55,9 @@ test('each has a versionstamp of its own, which reads, checks and changes know, 
   await using cluster = await startKvCluster(patient);
   await using kv = await connect(cluster);
   const { versionstamp: since } = await kv.set(['before'], 0);
-  const commits = await setMany(kv, 70);
+  const commits = await setMany(kv, 262);
   const stamps = commits.map(({ versionstamp }) => versionstamp);
-  expect(commits.filter(isWithinEntry)).toHaveLength(68);
+  expect(commits.filter(isWithinEntry)).toHaveLength(260);
   expect([...new Set([since, ...stamps])].toSorted()).toEqual([since, ...stamps]);
   const entries = await Promise.all(commits.map(async (_, key) => await kv.get([...prefix, key])));
   expect(entries.map(({ versionstamp }) => versionstamp)).toEqual(stamps);
@@ -77,15 +77,15 @@ test('each has a versionstamp of its own, which reads, checks and changes know, 
   }
   await cluster.waitForLeader();
   expect(await toldSince(kv, since)).toEqual(commits);
-  for (const count of [1, 30, 63, 64, 65, 70]) {
+  for (const count of [1, 30, 255, 256, 257, 262]) {
     expect(await toldSince(kv, stamps[count - 1] ?? '')).toEqual(commits.slice(count));
   }
 
-  await Promise.all([1, 2, 99].map(async (key) => await kv.delete([...prefix, key])));
-  const deletions = await toldSince(kv, stamps[69] ?? '');
-  expect(deletions).toMatchObject([1, 2, 99].map((key) => ({ key, value: undefined })));
+  await Promise.all([1, 2, 999].map(async (key) => await kv.delete([...prefix, key])));
+  const deletions = await toldSince(kv, stamps[261] ?? '');
+  expect(deletions).toMatchObject([1, 2, 999].map((key) => ({ key, value: undefined })));
   expect(new Set(deletions.map(({ versionstamp }) => versionstamp)).size).toBe(3);
-  expect(await kv.count({ prefix })).toBe(68);
+  expect(await kv.count({ prefix })).toBe(260);
 });
 
 test('what a program begins in one turn happens in that order, whatever goes alone', async () => {

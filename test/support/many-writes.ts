@@ -20,7 +20,9 @@ export async function writeMany(
       const number = next++;
       const value = { encoding: 'bytes', bytes: Buffer.from(textOf(number)) } as const;
       const mutations = [{ kind: 'set', key: stringKey(`k${number}`), value }] as const;
-      const result = await client.atomic({ checks: [], mutations });
+      // A check keeps the node from gathering them into fewer entries.
+      const checks = [{ key: stringKey('absent'), versionstamp: undefined }];
+      const result = await client.atomic({ checks, mutations });
       if (result.kind !== 'committed') throw new Error(result.kind);
     }
   };
