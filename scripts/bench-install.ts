@@ -168,7 +168,9 @@ async function measure(processes: Processes, keys: number, callers: number): Pro
   const founders = planNodes({ nodes: 3, basePort }, folder, 'error');
   const fourth = planNodes({ nodes: 4, basePort }, folder, 'error')[3];
   if (fourth === undefined) throw new Error('no plan for a fourth node');
-  const pids = founders.map(({ args }) => startNode(processes, [program, ...args]));
+  // Fill and writers make fewer entries than a log keeps by default, and the new node would get that instead of a snapshot.
+  const compaction = '--compact-after=5000';
+  const pids = founders.map(({ args }) => startNode(processes, [program, ...args, compaction]));
   const endpoints = founders.map(({ grpcAddress }) => grpcAddress);
   const everybody = [...endpoints, fourth.grpcAddress];
   const client = new KvorumClient({ endpoints: everybody, timeoutMs: 5000 }, { clock: deps.clock });
