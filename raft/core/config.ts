@@ -15,7 +15,8 @@ export type CoreConfig = {
   /**
    * How long a new commit index waits for entries that carry it to the peers before it is sent by itself.
    * 5 ms: one caller's next write takes it along, which halves the messages of that load; a read on a
-   * follower does not wait for it.
+   * follower does not wait for it. Entries for spare peers wait with it, so it is also the most that a commit
+   * loses when a peer that was needed for the one before becomes slow.
    */
   readonly commitNoticeMs: number;
   /** How long a quorum's answer to a round lets the leader serve reads alone. 0.9 E tolerates 5.2% drift. */

@@ -4,6 +4,7 @@
  *
  * Messages are built once per turn, in `collect`, so that a peer gets one append for everything that a turn
  * brought. An append may leave before our own write is durable (P-5); our own copy counts only afterwards.
+ * Shortly after a commit, peers that it was reached without get further entries with its notice (see `Progress`).
  * A leader never truncates its log (I-2).
  */
 import { asLogIndex, asMonotonicMs } from '../../base/brand.ts';
@@ -464,7 +465,10 @@ export class Leader {
   #logPosition(): LogPosition {
     const { log, commitIndex } = this.#shared.persistence;
     const isCommitNoticeDue = this.#isCommitNoticeDue;
-    return { lastIndex: log.last.index, commitIndex, isCommitNoticeDue };
+    // A successor must have all of the log, and the last commit says nothing of whom another quorum needs.
+    const isSteady = this.#transfer.target === undefined && !this.#reconfiguration.isUnderWay;
+    const maySpareWait = this.#commitNoticeAt < Infinity && !isCommitNoticeDue && isSteady;
+    return { lastIndex: log.last.index, commitIndex, isCommitNoticeDue, maySpareWait };
   }
 
   #appendEntries(
@@ -539,6 +543,7 @@ export class Leader {
       this.#commitNoticeAt,
       this.#now + this.#shared.config.commitNoticeMs,
     );
+    for (const progress of this.#peers.all.values()) progress.onCommitted(index);
     if (before < this.#startIndex) {
       this.#reads.onFirstCommit(persistence.commitIndex);
       this.#confirmReads();

@@ -10,6 +10,10 @@
  *   snapshot                         lost: the peer has lost what it acknowledged, and is sent nothing more (11.7)
  *
  * `matchIndex < nextIndex` always (R-1), and `matchIndex` never falls within a term.
+ *
+ * A peer without which the last commit was reached is spare. While the notice of a commit is pending, new entries wait for it
+ * instead of going to such a peer one by one: one message and one write of its disk then serve them all. If the others are
+ * slow meanwhile, it gets the entries with the notice, makes the quorum, and one of them is spare (docs/decisions/0004-spare-followers.md).
  */
 import { asLogIndex } from '../../base/brand.ts';
 import type { LogIndex, MonotonicMs } from '../../base/brand.ts';
@@ -24,6 +28,8 @@ export type LogPosition = {
   readonly commitIndex: LogIndex;
   /** The commit index has waited long enough for entries to carry it. */
   readonly isCommitNoticeDue: boolean;
+  /** A commit notice will soon be due, and entries for spare peers may wait for it. */
+  readonly maySpareWait: boolean;
 };
 
 export class Progress {
@@ -37,6 +43,8 @@ export class Progress {
   #isAwaitingProbe = false;
   /** An append is due although there may be nothing new to send (R-4, R-5). */
   #isNudgeDue = false;
+  /** The last commit was reached without this peer. */
+  #isSpare = false;
   /** When the peer was last heard in this term; undefined if never. */
   lastContact: MonotonicMs | undefined;
   /** The newest round that the leader had opened when it learned `matchIndex`; 0 if it has learned nothing. */
@@ -159,9 +167,15 @@ export class Progress {
       if (this.#isAwaitingProbe) return undefined;
       return hasEntries ? 'entries' : 'empty';
     }
-    if (hasEntries && !this.inflight.isFull) return 'entries';
+    const mayWait = this.#isSpare && log.maySpareWait && !this.#isNudgeDue;
+    if (hasEntries && !this.inflight.isFull && !mayWait) return 'entries';
     if (this.#isNudgeDue) return 'empty';
     return log.isCommitNoticeDue && this.#canRaiseCommit(log.commitIndex) ? 'empty' : undefined;
+  }
+
+  /** Everything up to `index` has just been committed, with this peer or without it. */
+  onCommitted(index: LogIndex): void {
+    this.#isSpare = this.#state === 'replicate' && this.#matchIndex < index;
   }
 
   /** Somebody at the peer waits for the commit of `index`: an append that tells of it is due now. */

@@ -38,7 +38,9 @@ describe('the audience of a leader', () => {
     const peers = follow([[n3, 9, 0]]);
     peers.follow([n1, n2], log);
     const position = { lastIndex: asLogIndex(9), commitIndex: log.commitIndex };
-    expect(peers.get(n3)?.due({ ...position, isCommitNoticeDue: false })).toBe('empty');
+    expect(peers.get(n3)?.due({ ...position, isCommitNoticeDue: false, maySpareWait: false })).toBe(
+      'empty',
+    );
     peers.forgetDeparted();
     expect([...peers.all.keys()]).toEqual([n1]);
   });

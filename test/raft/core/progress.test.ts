@@ -9,6 +9,7 @@ const position = (lastIndex: number, commitIndex = 0, isCommitNoticeDue = false)
   lastIndex: index(lastIndex),
   commitIndex: index(commitIndex),
   isCommitNoticeDue,
+  maySpareWait: false,
 });
 
 function probing(nextIndex: number): Progress {
@@ -165,6 +166,41 @@ describe('a new commit index (R-7)', () => {
     progress.onSent(sent(4, 4));
     progress.hastenCommit(index(4));
     expect(progress.due(position(4, 4))).toBeUndefined();
+  });
+});
+
+describe('a peer without which the last commit was reached', () => {
+  const pending = { ...position(6, 5), maySpareWait: true };
+  function spare(): Progress {
+    const progress = replicating(4);
+    progress.onCommitted(index(5));
+    return progress;
+  }
+
+  it('gets entries with the commit notice, and at once while none is pending', () => {
+    expect(spare().due(pending)).toBeUndefined();
+    expect(spare().due(position(6, 5, true))).toBe('entries');
+    expect(spare().due(position(6, 5))).toBe('entries');
+  });
+
+  it('gets them at once when a read waits there', () => {
+    const progress = spare();
+    progress.hastenCommit(index(5));
+    expect(progress.due(pending)).toBe('entries');
+  });
+
+  it('is probed without waiting', () => {
+    const progress = spare();
+    progress.onUnreachable();
+    expect(progress.due(pending)).toBe('entries');
+  });
+
+  it('waits no more once it has taken part in a commit', () => {
+    const progress = spare();
+    progress.onAccepted(index(5), 1);
+    expect(progress.due(pending)).toBeUndefined();
+    progress.onCommitted(index(5));
+    expect(progress.due(pending)).toBe('entries');
   });
 });
 
