@@ -8,8 +8,13 @@ import type { Disk, DiskFile } from '../disk/disk.ts';
 /** Capacity of the first segment. Later ones double up to the configured size. */
 export const FIRST_SEGMENT_BYTES = 4 * 1024 * 1024;
 
-/** One piece is copied by the event loop in well under a millisecond and is durable in a few. */
-const PIECE_BYTES = 1024 * 1024;
+/** So much is made durable at a time, in a few milliseconds. */
+const STRETCH_BYTES = 1024 * 1024;
+/**
+ * Linux caches a file in folios as large as the write that made them, and ext4 walks all blocks of a folio for each later write
+ * to it: an append costs half as much again in one of 1 MiB.
+ */
+const PIECE_BYTES = 64 * 1024;
 const ZEROS = new Uint8Array(PIECE_BYTES);
 
 /** A temporary file in the log's directory that nothing refers to yet. */
@@ -29,8 +34,12 @@ export async function fillWithZeros(
   range: { readonly start: number; readonly end: number },
   isStopped: () => boolean,
 ): Promise<void> {
-  for (let at = range.start; at < range.end && !isStopped(); at += PIECE_BYTES) {
-    await file.writeDurable(ZEROS.subarray(0, Math.min(PIECE_BYTES, range.end - at)), at);
+  for (let at = range.start; at < range.end && !isStopped();) {
+    const end = Math.min(at + STRETCH_BYTES, range.end);
+    for (; at < end; at += PIECE_BYTES) {
+      await file.write(ZEROS.subarray(0, Math.min(PIECE_BYTES, end - at)), at);
+    }
+    await file.sync();
   }
 }
 

@@ -25,7 +25,8 @@ test('zeros are written durably, in pieces, over exactly the range', async () =>
   await file.writeDurable(Uint8Array.of(9), 0);
   const before = disk.operationCount;
   await fillWithZeros(file, { start: 1, end: 2 * MIB + 10 }, () => false);
-  expect(disk.operationCount - before).toBe(3);
+  // 33 pieces, and a sync for each MiB that is begun.
+  expect(disk.operationCount - before).toBe(36);
   await disk.syncDirectory('/wal');
   disk.crash('power loss', 1);
   const bytes = disk.contents(TEMPORARY) ?? new Uint8Array();

@@ -127,7 +127,7 @@ describe('the copy of a segment (rule W-11)', () => {
       expect(after.lastFrame).toBe(log.lastFrame);
       expect(after.index.lastIndex).toBe(4);
     }
-    expect(operations).toBe(7);
+    expect(operations).toBe(8);
   });
 
   test('refuses a file that changed after it was read', async () => {
