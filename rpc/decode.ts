@@ -40,45 +40,46 @@ export function countFields(
   if (bytes.length < countedRequestBytesMin) return;
   const { shape, fieldsMax, message } = options;
   let count = 0;
-  const countWithin = (content: Uint8Array, within: MessageShape): void => {
-    for (let at = 0; at < content.length; count++) {
-      if (count === fieldsMax) throw new LimitExceededError(message);
-      const tag = readVarint(content, at, shortBytesMax);
-      const field = within[Math.floor(tag.value / 8)];
-      const wireType = tag.value % 8;
+  let at = 0;
+  const readVarint = (end: number, bytesMax: number): number => {
+    const stop = Math.min(end, at + bytesMax);
+    for (let value = 0, weight = 1; at < stop; weight *= 0x80) {
+      const byte = bytes[at++] ?? 0;
+      value += (byte & 0x7f) * weight;
+      if (byte < 0x80) return value;
+    }
+    throw invalidProtobuf('a number does not end');
+  };
+  /** Goes to where the payload begins, and gives its length. */
+  const findPayload = (end: number, wireType: number): number => {
+    if (wireType === lengthDelimited) return readVarint(end, shortBytesMax);
+    if (wireType === fixed64) return 8;
+    if (wireType === fixed32) return 4;
+    if (wireType !== varint) throw invalidProtobuf(`wire type ${wireType} is not used`);
+    const start = at;
+    readVarint(end, longBytesMax);
+    const length = at - start;
+    at = start;
+    return length;
+  };
+  const countWithin = (end: number, within: MessageShape): void => {
+    for (; at < end; count++) {
+      if (count >= fieldsMax) throw new LimitExceededError(message);
+      const tag = readVarint(end, shortBytesMax);
+      const field = within[Math.floor(tag / 8)];
+      const wireType = tag & 7;
       const isNumber = field === 'number' || field === 'long';
       if (field !== undefined && wireType !== (isNumber ? varint : lengthDelimited)) {
-        throw invalidProtobuf(`field ${Math.floor(tag.value / 8)} has the wire type ${wireType}`);
+        throw invalidProtobuf(`field ${Math.floor(tag / 8)} has the wire type ${wireType}`);
       }
-      const payload = findPayload(content, tag.end, wireType);
-      if (payload.end > content.length) throw invalidProtobuf('a field exceeds the request');
-      if (field === 'number') requireReadable(payload.end - payload.start);
-      if (typeof field === 'object') {
-        countWithin(content.subarray(payload.start, payload.end), field);
-      }
-      at = payload.end;
+      const length = findPayload(end, wireType);
+      if (at + length > end) throw invalidProtobuf('a field exceeds the request');
+      if (field === 'number') requireReadable(length);
+      if (typeof field === 'object') countWithin(at + length, field);
+      else at += length;
     }
   };
-  countWithin(bytes, shape);
-}
-
-type Range = { readonly start: number; readonly end: number };
-
-function findPayload(bytes: Uint8Array, start: number, wireType: number): Range {
-  switch (wireType) {
-    case varint:
-      return { start, end: readVarint(bytes, start, longBytesMax).end };
-    case 1:
-      return { start, end: start + 8 };
-    case lengthDelimited: {
-      const length = readVarint(bytes, start, shortBytesMax);
-      return { start: length.end, end: length.end + length.value };
-    }
-    case 5:
-      return { start, end: start + 4 };
-    default:
-      throw invalidProtobuf(`wire type ${wireType} is not used`);
-  }
+  countWithin(bytes.length, shape);
 }
 
 /** Of numbers of 32 bits that take more than five bytes the decoder takes ten, whatever they are. */
@@ -87,26 +88,14 @@ function requireReadable(length: number): void {
     throw invalidProtobuf('a number is too long');
 }
 
-function readVarint(
-  bytes: Uint8Array,
-  start: number,
-  bytesMax: number,
-): { readonly value: number; readonly end: number } {
-  let value = 0;
-  for (let at = start; at < bytes.length && at < start + bytesMax; at++) {
-    const byte = bytes[at] ?? 0;
-    value += (byte & 0x7f) * 2 ** (7 * (at - start));
-    if (byte < 0x80) return { value, end: at + 1 };
-  }
-  throw invalidProtobuf('a number does not end');
-}
-
 /** Bytes of a tag or a length, and of any number. */
 const shortBytesMax = 5;
 const longBytesMax = 10;
-// Wire types of numbers, and of bytes, texts and messages.
+// Wire types; bytes, texts and messages are delimited by their length.
 const varint = 0;
+const fixed64 = 1;
 const lengthDelimited = 2;
+const fixed32 = 5;
 
 function invalidProtobuf(detail: string, cause?: unknown): InvalidRequestError {
   return new InvalidRequestError(`Request protobuf is invalid: ${detail}.`, { cause });
