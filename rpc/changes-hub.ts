@@ -188,8 +188,8 @@ export class ChangesHub implements ChangesPort {
   }
 
   #toldUpTo(reader: Reader): LogIndex {
-    const { isDue, answer } = reader.waiter;
-    const isIdle = answer !== undefined && !isDue;
+    const { isDue, callee } = reader.waiter;
+    const isIdle = callee !== undefined && !isDue;
     return isIdle && this.#sorted > reader.told ? this.#sorted : reader.told;
   }
 

@@ -37,10 +37,12 @@ export class ChangesService {
         reader = changes.read({ ...wish, ...how, range, since: since?.index, signal: gone.signal });
         return sourceOf(reader.told, receiver, gone);
       },
-      encode: (next: ToldChanges) => encodeChanges(next, gateway.ageMs(), since),
+      encoder: {
+        encode: (next: ToldChanges) => encodeChanges(next, gateway.ageMs(), since),
+        isLast: ({ kind }: ToldChanges) => kind === 'resync',
+      },
       encodeSignOfLife: () =>
         encodeProgress(reader?.toldUpTo ?? asLogIndex(0), gateway.ageMs(), since),
-      isLast: ({ kind }: ToldChanges) => kind === 'resync',
     };
     return new LastingStream(this.#deps, options, { outlet });
   }

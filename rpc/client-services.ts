@@ -338,14 +338,7 @@ export class ClientServices {
       (await this.#caughtUp(call, 'data', this.#deadlineOf(call)));
     const deadline = call.timeoutMs === undefined ? undefined : this.#deadlineAfter(call.timeoutMs);
     const demand = (): void => this.#demandDatabase(call, database);
-    const outlet: Outlet = {
-      isTimed: true,
-      tryWrite: (message, onSent) => call.tryWrite(message, onSent),
-      end: (error) => {
-        if (error === undefined) call.end();
-        else call.fail(this.toFailure(error));
-      },
-    };
+    const outlet = new CallOutlet(call, (error) => this.toFailure(error));
     const stream = handle(request, { deadline, database, demand }, outlet);
     const end = (): void => {
       stream.close();
@@ -382,5 +375,26 @@ export class ClientServices {
 
   #noteBug(error: unknown): void {
     if (!isReportable(error)) this.#deps.onBug(error);
+  }
+}
+
+/** A call as the place where the messages of something that lasts go. */
+class CallOutlet implements Outlet {
+  readonly isTimed = true;
+  readonly #call: ServerCall;
+  readonly #toFailure: (error: unknown) => CallFailure;
+
+  constructor(call: ServerCall, toFailure: (error: unknown) => CallFailure) {
+    this.#call = call;
+    this.#toFailure = toFailure;
+  }
+
+  tryWrite(message: Uint8Array, onSent: () => void): boolean {
+    return this.#call.tryWrite(message, onSent);
+  }
+
+  end(error?: unknown): void {
+    if (error === undefined) this.#call.end();
+    else this.#call.fail(this.#toFailure(error));
   }
 }

@@ -33,12 +33,17 @@ export type LastingStreamOptions<State> = {
   readonly deadline?: MonotonicMs | undefined;
   /** Begins behind a read barrier, unless there was no leader in time: then the node may lack what others have. May throw. */
   readonly open: (receiver: Receiver<State>, how: { readonly isCaughtUp: boolean }) => Source;
-  /** Undefined if the state tells nothing new. */
-  readonly encode: (state: State) => Uint8Array | undefined;
+  readonly encoder: Encoder<State>;
   readonly encodeSignOfLife: () => Uint8Array;
-  /** The stream ends well behind the message of such a state. Absent: there is none. */
-  readonly isLast?: (state: State) => boolean;
 };
+
+/** Makes the messages of one stream. */
+export interface Encoder<State> {
+  /** Undefined if the state tells nothing new. */
+  encode(state: State): Uint8Array | undefined;
+  /** The stream ends well behind the message of such a state. Absent: there is none. */
+  isLast?(state: State): boolean;
+}
 
 /** Where the messages go. */
 export interface Outlet {
@@ -53,6 +58,7 @@ export interface Outlet {
 export class LastingStream<State> implements Receiver<State> {
   readonly #deps: LastingStreamDeps;
   readonly #options: LastingStreamOptions<State>;
+  readonly #encoder: Encoder<State>;
   readonly #outlet: Outlet;
   #source: Source | undefined = undefined;
   /** What the source has given while a sign of life was on its way. */
@@ -61,13 +67,13 @@ export class LastingStream<State> implements Receiver<State> {
   #isWriting = false;
   #isLastWritten = false;
   #isOver = false;
-  /** When the last message was written, or has left, or the source was opened. */
-  #sinceMs: number;
+  /** When the last message was written, or has left, or the source was opened. Whole, since V8 keeps a fraction in an object of its own. */
+  #sinceMs = 0;
   #timer: Timer | undefined = undefined;
   readonly #onSent = (): void => {
     if (this.#isOver) return;
     this.#isWriting = false;
-    this.#sinceMs = this.#deps.clock.monotonic();
+    this.#noteTime();
     if (this.#isLastWritten) this.#end();
     else this.#goOn();
   };
@@ -80,8 +86,9 @@ export class LastingStream<State> implements Receiver<State> {
   ) {
     this.#deps = deps;
     this.#options = options;
+    this.#encoder = options.encoder;
     this.#outlet = outlet;
-    this.#sinceMs = deps.clock.monotonic();
+    this.#noteTime();
     void this.#open();
   }
 
@@ -108,7 +115,7 @@ export class LastingStream<State> implements Receiver<State> {
       const isCaughtUp = await catchUp(this.#deps, this.#options.deadline);
       if (this.#isOver) return;
       // Silence counts from now: before the first answer of the source there is nothing to say.
-      this.#sinceMs = this.#deps.clock.monotonic();
+      this.#noteTime();
       this.#source = this.#options.open(this, { isCaughtUp });
     } catch (error) {
       this.#end(error);
@@ -131,7 +138,6 @@ export class LastingStream<State> implements Receiver<State> {
 
   #tell(state: State): void {
     const { gateway } = this.#deps;
-    const { encode, isLast } = this.#options;
     // A state that was found to be wrong meanwhile is not given out (rule H-2).
     if (gateway.isFenced) {
       this.#end(new DivergedError());
@@ -139,22 +145,26 @@ export class LastingStream<State> implements Receiver<State> {
     }
     let message: Uint8Array | undefined;
     try {
-      message = encode(state);
+      message = this.#encoder.encode(state);
     } catch (error) {
       this.#end(error);
       return;
     }
-    this.#isLastWritten = isLast?.(state) ?? false;
+    this.#isLastWritten = this.#encoder.isLast?.(state) ?? false;
     if (message === undefined) this.#goOn();
     else this.#write(message);
   }
 
   #write(message: Uint8Array): void {
     this.#isWriting = true;
-    this.#sinceMs = this.#deps.clock.monotonic();
+    this.#noteTime();
     if (!this.#outlet.tryWrite(message, this.#onSent)) {
       this.#end(new OverloadedError(unreadAnswersMessage));
     }
+  }
+
+  #noteTime(): void {
+    this.#sinceMs = Math.floor(this.#deps.clock.monotonic());
   }
 
   /** Sees to what time brings, and comes again before the next of it. */

@@ -14,8 +14,11 @@ import type { CatalogReads } from '../storage/index.ts';
 /** Work that is called for before other work gets its turn. */
 const workPerTurn = 1024;
 
-/** Called with false: the wait is over. Gives how much work it has done, in units of about a microsecond. */
-type Answer = (goesOn: boolean) => number;
+/** Who waits. */
+export interface Callee {
+  /** With false: the wait is over. Gives how much work it has done, in units of about a microsecond. */
+  onCalled(goesOn: boolean): number;
+}
 
 export type Waiter = {
   /** There is something that it has not looked at. */
@@ -29,8 +32,8 @@ export type Waiter = {
   lookedAt: number;
   /** Present while it must rest because it has looked just now. */
   timer: Timer | undefined;
-  /** Present while it waits; false ends it. */
-  answer: Answer | undefined;
+  /** Present while it waits. */
+  callee: Callee | undefined;
 };
 
 export type WaitingLineDeps = {
@@ -71,7 +74,7 @@ export class WaitingLine {
       isInLine: false,
       lookedAt: -Infinity,
       timer: undefined,
-      answer: undefined,
+      callee: undefined,
     };
     this.#waiters.add(waiter);
     return waiter;
@@ -86,31 +89,32 @@ export class WaitingLine {
   }
 
   /**
-   * Calls `answer` once: with true when the waiter is due or in doubt and its turn has come, with false when it is to end, which may be at
+   * Calls `callee` once: with true when the waiter is due or in doubt and its turn has come, with false when it is to end, which may be at
    * once.
    */
-  wait(waiter: Waiter, answer: Answer): void {
+  wait(waiter: Waiter, callee: Callee): void {
     if (this.#isStopped) {
-      answer(false);
+      callee.onCalled(false);
       return;
     }
-    waiter.answer = answer;
+    waiter.callee = callee;
     if (waiter.isDue || waiter.isInDoubt) this.#queue(waiter);
   }
 
   /** As `wait`, for one who will do so much `work`. */
   async whenCalled(waiter: Waiter, work: number): Promise<boolean> {
     return await new Promise((resolve) => {
-      this.wait(waiter, (goesOn) => {
+      const onCalled = (goesOn: boolean): number => {
         resolve(goesOn);
         return work;
-      });
+      };
+      this.wait(waiter, { onCalled });
     });
   }
 
   makeDue(waiter: Waiter): void {
     waiter.isDue = true;
-    if (waiter.answer !== undefined) this.#queue(waiter);
+    if (waiter.callee !== undefined) this.#queue(waiter);
   }
 
   makeAllDue(): void {
@@ -125,7 +129,7 @@ export class WaitingLine {
     this.#catalogVersion = catalog.version;
     for (const waiter of this.#waiters) {
       waiter.isInDoubt = true;
-      if (waiter.answer !== undefined) this.#queue(waiter);
+      if (waiter.callee !== undefined) this.#queue(waiter);
     }
   }
 
@@ -155,15 +159,15 @@ export class WaitingLine {
     // Not for a fraction: it may be too small to move the time at all, and the wait would never end.
     waiter.timer ??= clock.after(Math.max(1, restMs), () => {
       waiter.timer = undefined;
-      if (waiter.answer !== undefined) this.#queue(waiter);
+      if (waiter.callee !== undefined) this.#queue(waiter);
     });
   }
 
   #answer(waiter: Waiter, goesOn: boolean): number {
     waiter.isInLine = false;
-    const { answer } = waiter;
-    waiter.answer = undefined;
-    return answer?.(goesOn) ?? 0;
+    const { callee } = waiter;
+    waiter.callee = undefined;
+    return callee?.onCalled(goesOn) ?? 0;
   }
 
   #turn(): void {

@@ -10,32 +10,53 @@
  * Nothing happens within apply but the marking of keys. A key that is written all the time keeps its watches busy all the
  * time, but they take turns with everything else: the more there is to do, the more writes become one change.
  *
+ * Watches of the same keys are one audience, which is marked and read for once. To tell a thousand of them costs mostly what
+ * the processor has to fetch from memory for each, so a watch is few objects, and no closures.
+ *
  * A state that is known to be wrong is given to nobody (rule H-2), nor one that was lost and is older than what was
  * given out before (S-12).
  */
+import { createHash } from 'node:crypto';
 import type { Clock } from '../base/clock.ts';
-import type { CatalogReads, WatchedKeys } from '../storage/index.ts';
+import type { CatalogReads, KeyWatch, WatchedKeys } from '../storage/index.ts';
 import { DivergedError, OverloadedError, TooStaleError } from './errors.ts';
 import type { Gateway } from './gateway-port.ts';
 import * as limits from './limits.ts';
 import { readKeys } from './read-keys.ts';
-import type { Waiter } from './waiting-line.ts';
+import type { Callee, Waiter } from './waiting-line.ts';
 import { WaitingLine } from './waiting-line.ts';
 import type { Receiver, Source, WatchedState, WatchPort, WatchWish } from './watch-port.ts';
 
-const nothing = new Uint8Array();
 /** To read a key and to encode it, for the line. */
 const workOfKey = 4;
 /** To copy so much into a message, for the line. So one turn makes a few MiB of messages, and what others may hold is left to them. */
 const bytesPerWork = 4096;
 
-/** What was read for one watch, and may serve others. */
-type Read = {
+/** All watches of the same keys, in the same order. */
+type Audience = {
+  readonly name: string;
   readonly database: number;
   readonly keys: readonly Uint8Array[];
+  readonly keyBytes: number;
+  readonly waiters: Set<Waiter>;
+  readonly marks: KeyWatch;
+};
+
+/** What was read for one watch, and may serve others. */
+type Read = {
+  readonly audience: Audience;
   readonly state: WatchedState;
   workToRead: number;
   readonly workToTell: number;
+};
+
+/** What each watch needs of its hub. */
+type Shared = {
+  readonly line: WaitingLine;
+  /** Throws if the state of this node must not be given out. */
+  readonly read: (audience: Audience) => Read;
+  readonly leave: (audience: Audience, waiter: Waiter) => void;
+  readonly clock: Clock;
 };
 
 export type WatchHubDeps = {
@@ -49,6 +70,8 @@ export type WatchHubDeps = {
 export class WatchHub implements WatchPort {
   readonly #deps: WatchHubDeps;
   readonly #line: WaitingLine;
+  readonly #shared: Shared;
+  readonly #audiences = new Map<string, Audience>();
   #keyCount = 0;
   #keyBytes = 0;
   /** Of this turn. */
@@ -62,6 +85,12 @@ export class WatchHub implements WatchPort {
       watchedKeys.takeMarks();
     };
     this.#line = new WaitingLine({ clock, catalog, onTurn });
+    this.#shared = {
+      clock,
+      line: this.#line,
+      read: (audience) => this.#read(audience),
+      leave: (audience, waiter) => this.#leave(audience, waiter),
+    };
     watchedKeys.onMarked(() => this.#line.takeTurn());
   }
 
@@ -72,43 +101,15 @@ export class WatchHub implements WatchPort {
 
   /** As in `WatchPort`. Ends also with `TooStaleError` if this node has lost its state, and with `AnswerTooLargeError` as a get does. */
   watch(wish: WatchWish, receiver: Receiver<WatchedState>): Source {
-    const { waiter, close } = this.#open(wish);
-    let isClosed = false;
-    const end = (error?: unknown): void => {
-      isClosed = true;
-      close();
-      receiver.onEnd(error);
-    };
-    const onCalled = (goesOn: boolean): number => {
-      if (isClosed) return 0;
-      if (!goesOn) {
-        end();
-        return 0;
-      }
-      let read: Read | undefined;
-      try {
-        read = this.#look(wish, waiter);
-      } catch (error) {
-        end(error);
-        return workOfKey;
-      }
-      if (read === undefined) {
-        this.#line.wait(waiter, onCalled);
-        return 1;
-      }
-      receiver.onNext(read.state);
-      const work = read.workToRead + read.workToTell;
-      // Others that are told the same in this turn need not read it.
-      read.workToRead = 0;
-      return work;
-    };
-    return {
-      ask: () => this.#line.wait(waiter, onCalled),
-      close: () => {
-        isClosed = true;
-        close();
-      },
-    };
+    const { database, keys, gapMs = 0, demand } = wish;
+    const keyBytes = keys.reduce((sum, { length }) => sum + length, 0);
+    this.#demandRoom(keys.length, keyBytes);
+    const audience = this.#audienceOf(database, keys, keyBytes);
+    this.#keyCount += keys.length;
+    this.#keyBytes += keyBytes;
+    const waiter = this.#line.join(gapMs);
+    audience.waiters.add(waiter);
+    return new Watch(this.#shared, { audience, waiter, demand }, receiver);
   }
 
   /** To be called when a node was found to have diverged: if it is this one, every watch ends with `DivergedError`. */
@@ -129,53 +130,43 @@ export class WatchHub implements WatchPort {
     this.#line.stop();
   }
 
-  /** Undefined if nothing was written, and the watch may go on. */
-  #look({ database, keys, demand }: WatchWish, waiter: Waiter): Read | undefined {
-    const { gateway, clock } = this.#deps;
-    if (waiter.isInDoubt) {
-      waiter.isInDoubt = false;
-      demand?.();
-      if (!waiter.isDue) return undefined;
-    }
-    // Before the read, in the same turn: what is written from now on makes it due again.
-    waiter.isDue = false;
-    if (waiter.gapMs > 0) waiter.lookedAt = clock.monotonic();
+  /** The watches of an audience are called one after the other, and read but once in a turn, in which nothing is applied. */
+  #read(audience: Audience): Read {
+    const { gateway } = this.#deps;
     if (gateway.isFenced) throw new DivergedError();
     if (gateway.lacksState) throw TooStaleError.stateIsLost();
-    return this.#read(database, keys);
-  }
-
-  /** Watches of the same keys are called one after the other, and read but once in a turn, in which nothing is applied. */
-  #read(database: number, keys: readonly Uint8Array[]): Read {
-    const last = this.#lastRead;
-    if (last?.database === database && areEqual(last.keys, keys)) return last;
-    const state = readKeys(this.#deps.gateway.state, database, keys);
+    if (this.#lastRead?.audience === audience) return this.#lastRead;
+    const { database, keys } = audience;
+    const state = readKeys(gateway.state, database, keys);
     const bytes = state.entries.reduce((sum, entry) => sum + (entry?.value.bytes.length ?? 0), 0);
     const workToTell = 1 + Math.floor(bytes / bytesPerWork);
-    const read = { database, keys, state, workToRead: workOfKey * keys.length, workToTell };
-    this.#lastRead = read;
-    return read;
+    this.#lastRead = { audience, state, workToRead: workOfKey * keys.length, workToTell };
+    return this.#lastRead;
   }
 
-  /** `close` ends the watch, and is safe to call twice. */
-  #open({ database, keys, gapMs = 0 }: WatchWish): {
-    readonly waiter: Waiter;
-    readonly close: () => void;
-  } {
-    const keyCount = keys.length;
-    const keyBytes = keys.reduce((sum, { length }) => sum + length, 0);
-    this.#demandRoom(keyCount, keyBytes);
-    this.#keyCount += keyCount;
-    this.#keyBytes += keyBytes;
-    const waiter = this.#line.join(gapMs);
-    const marks = this.#deps.watchedKeys.watch(database, keys, () => this.#line.makeDue(waiter));
-    const close = (): void => {
-      if (!this.#line.leave(waiter)) return;
-      marks.close();
-      this.#keyCount -= keyCount;
-      this.#keyBytes -= keyBytes;
-    };
-    return { waiter, close };
+  #audienceOf(database: number, keys: readonly Uint8Array[], keyBytes: number): Audience {
+    const name = nameOf(database, keys);
+    const known = this.#audiences.get(name);
+    if (known !== undefined) return known;
+    const waiters = new Set<Waiter>();
+    const marks = this.#deps.watchedKeys.watch(database, keys, () => {
+      for (const waiter of waiters) this.#line.makeDue(waiter);
+    });
+    const audience = { name, database, keys, keyBytes, waiters, marks };
+    this.#audiences.set(name, audience);
+    return audience;
+  }
+
+  /** Safe to call twice. */
+  #leave(audience: Audience, waiter: Waiter): void {
+    if (!audience.waiters.delete(waiter)) return;
+    this.#keyCount -= audience.keys.length;
+    this.#keyBytes -= audience.keyBytes;
+    if (audience.waiters.size === 0) {
+      audience.marks.close();
+      this.#audiences.delete(audience.name);
+    }
+    this.#line.leave(waiter);
   }
 
   #demandRoom(keyCount: number, keyBytes: number): void {
@@ -192,18 +183,90 @@ export class WatchHub implements WatchPort {
   }
 }
 
-function areEqual(some: readonly Uint8Array[], others: readonly Uint8Array[]): boolean {
-  if (some === others) return true;
-  if (some.length !== others.length) return false;
-  for (let at = 0; at < some.length; at++) {
-    if (!isSameKey(some[at] ?? nothing, others[at] ?? nothing)) return false;
+class Watch implements Source, Callee {
+  readonly #shared: Shared;
+  readonly #audience: Audience;
+  readonly #waiter: Waiter;
+  readonly #receiver: Receiver<WatchedState>;
+  readonly #demand: WatchWish['demand'];
+  #isClosed = false;
+
+  constructor(
+    shared: Shared,
+    place: {
+      readonly audience: Audience;
+      readonly waiter: Waiter;
+      readonly demand: WatchWish['demand'];
+    },
+    receiver: Receiver<WatchedState>,
+  ) {
+    this.#shared = shared;
+    this.#audience = place.audience;
+    this.#waiter = place.waiter;
+    this.#demand = place.demand;
+    this.#receiver = receiver;
   }
-  return true;
+
+  ask(): void {
+    this.#shared.line.wait(this.#waiter, this);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#shared.leave(this.#audience, this.#waiter);
+  }
+
+  onCalled(goesOn: boolean): number {
+    if (this.#isClosed) return 0;
+    if (!goesOn) {
+      this.#end();
+      return 0;
+    }
+    let read: Read | undefined;
+    try {
+      read = this.#look();
+    } catch (error) {
+      this.#end(error);
+      return workOfKey;
+    }
+    if (read === undefined) {
+      this.ask();
+      return 1;
+    }
+    this.#receiver.onNext(read.state);
+    const work = read.workToRead + read.workToTell;
+    // Others that are told the same in this turn need not read it.
+    read.workToRead = 0;
+    return work;
+  }
+
+  /** Undefined if nothing was written, and the watch may go on. */
+  #look(): Read | undefined {
+    const waiter = this.#waiter;
+    if (waiter.isInDoubt) {
+      waiter.isInDoubt = false;
+      this.#demand?.();
+      if (!waiter.isDue) return undefined;
+    }
+    // Before the read, in the same turn: what is written from now on makes it due again.
+    waiter.isDue = false;
+    if (waiter.gapMs > 0) waiter.lookedAt = this.#shared.clock.monotonic();
+    return this.#shared.read(this.#audience);
+  }
+
+  #end(error?: unknown): void {
+    this.close();
+    this.#receiver.onEnd(error);
+  }
 }
 
-/** Keys are short, and mostly differ at their ends: a loop from there is done before a call has begun. */
-function isSameKey(one: Uint8Array, other: Uint8Array): boolean {
-  if (one.length !== other.length) return false;
-  for (let at = one.length - 1; at >= 0; at--) if (one[at] !== other[at]) return false;
-  return true;
+/**
+ * Equal only for the same keys of the same database. A digest, because the keys may have megabytes, and V8 hashes long
+ * strings by their length alone.
+ */
+function nameOf(database: number, keys: readonly Uint8Array[]): string {
+  const digest = createHash('sha256');
+  digest.update(`${database} ${keys.map(({ length }) => length).join()};`);
+  for (const key of keys) digest.update(key);
+  return digest.digest('base64');
 }

@@ -32,11 +32,10 @@ export class WatchService {
   ): LastingStream<WatchedState> {
     const { gateway, watch } = this.#deps;
     const keys = decodeWatchRequest(request);
-    const messages = new WatchMessages(keys, this.#lastMessage);
     const options = {
       deadline,
       open: (receiver: Receiver<WatchedState>) => watch.watch({ ...wish, keys }, receiver),
-      encode: (state: WatchedState) => messages.encode(state),
+      encoder: new WatchMessages(keys, this.#lastMessage),
       encodeSignOfLife: () => encodeKeepAlive(gateway.ageMs()),
     };
     return new LastingStream(this.#deps, options, { outlet });

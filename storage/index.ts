@@ -97,4 +97,5 @@ export {
   versionstampWithin,
 } from './kv/versionstamp.ts';
 export { WatchedKeys } from './kv/watched-keys.ts';
+export type { KeyWatch } from './kv/watched-keys.ts';
 export { WatchedRanges } from './kv/watched-ranges.ts';

@@ -38,7 +38,7 @@ export async function answerWatch(
   const options = {
     open: (receiver: Receiver<WatchedState>) =>
       watches.watch({ ...wish, keys, gapMs: watchGapMs }, receiver),
-    encode: ({ entries }: WatchedState) => encodeWatchFrame(keys, entries),
+    encoder: { encode: ({ entries }: WatchedState) => encodeWatchFrame(keys, entries) },
     encodeSignOfLife: () => keepAliveFrame,
   };
   const states = pullMessages(

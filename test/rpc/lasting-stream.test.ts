@@ -80,11 +80,13 @@ function setUp(
     deadline: timeoutMs === undefined ? undefined : asMonotonicMs(clock.monotonic() + timeoutMs),
     open: (receiver: Receiver<number>) => watch.open(receiver),
     // The same state again tells nothing new.
-    encode: (state: number) => {
-      if (!encodes) throw new Error('damaged');
-      if (state === last) return undefined;
-      last = state;
-      return Uint8Array.of(state);
+    encoder: {
+      encode: (state: number) => {
+        if (!encodes) throw new Error('damaged');
+        if (state === last) return undefined;
+        last = state;
+        return Uint8Array.of(state);
+      },
     },
     encodeSignOfLife: () => new Uint8Array(),
   };
@@ -308,7 +310,7 @@ test('a message that does not leave for 30 s ends it, however long it was silent
   const ends: unknown[] = [];
   const options = {
     open: (receiver: Receiver<number>) => watch.open(receiver),
-    encode: (state: number) => Uint8Array.of(state),
+    encoder: { encode: (state: number) => Uint8Array.of(state) },
     encodeSignOfLife: () => new Uint8Array(),
   };
   const outlet = {
