@@ -22,6 +22,8 @@ const openMsMax = 10_000;
 /** So many messages to a commit are enqueued many times as fast as they are taken out, so a part of the time is enough. */
 const fillBatch = 100;
 const fillTimeRatio = 0.5;
+/** Time for LevelDB to compact what the fill wrote, which would take four tenths of the CPU from the consumers. */
+const restMs = 4000;
 /** Tag of `AtomicResponse.committed`. */
 const committedTag = 0x0a;
 
@@ -56,6 +58,7 @@ export async function runDequeueLoad(
   { client, clock }: { client: LoadTarget; clock: Clock },
 ): Promise<LoadResult> {
   const messages = await fill(load, { client, clock });
+  await new Promise<void>((resolve) => clock.after(restMs, resolve));
   const tally = new Tally(clock);
   const connections = await Promise.all(
     Array.from(
