@@ -298,6 +298,7 @@ async function compose(
     status: parts.status,
     close: async () => {
       // The office first, then the clients, then the node (10.1).
+      if (node.leadingTerm !== undefined) await parts.forwardClient.connectAll();
       await handOver(node, { clock, logger });
       await opened.close();
     },

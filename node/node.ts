@@ -91,6 +91,7 @@ export type NodeParts = {
   /** True for a node that was a member and never will be again (M-11). */
   readonly isRemoved: (id: NodeId) => boolean;
   readonly transport: PeerTransport;
+  readonly forwardClient: ForwardClient;
   readonly gateway: RequestGateway;
   readonly streams: NodeStreams;
   readonly catalog: () => CatalogReads;
@@ -335,6 +336,7 @@ export async function startNode(settings: NodeSettings, deps: NodeDeps): Promise
     node,
     isRemoved,
     transport,
+    forwardClient,
     gateway,
     streams,
     catalog: () => stateMachine.catalog,

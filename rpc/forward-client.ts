@@ -39,6 +39,8 @@ export type ForwardClientDeps = {
 const inFlightMax = 20_000;
 const inFlightBytesMax = 32 * 1024 * 1024;
 const connectTimeoutMs = 1000;
+/** A peer that hangs holds up a hand-over no longer. */
+const connectAheadMs = 100;
 /** After a stream ended, commands are refused at once for this long. */
 const restMs = 50;
 /** How often a leader is dialled whose log may have commands that it never answered, and for how long: no write waits that long. */
@@ -58,7 +60,7 @@ export class ForwardClient {
     this.#deps = deps;
   }
 
-  /** Who commands can be sent to. What is open with others ends; to connect, it waits for the first command. */
+  /** Who commands can be sent to. What is open with others ends; to connect, it waits for the first command, or for `connectAll`. */
   setPeers(peers: PeerAddresses): void {
     if (this.#isClosed) return;
     for (const [id, { stream }] of this.#peers) {
@@ -82,6 +84,21 @@ export class ForwardClient {
       clock,
       logger: logger.child({ peer }),
       dial: (handlers) => dial(address(), peerMethods.forward, clock)(handlers),
+    });
+  }
+
+  /**
+   * Connects to all peers ahead of need: for a leader that is about to hand over, whose clients would wait for that otherwise.
+   * Settles when each has answered or failed, or after `connectAheadMs`.
+   */
+  async connectAll(): Promise<void> {
+    const attempts = Array.from(this.#peers.values(), async ({ stream }) => await stream.connect());
+    await new Promise<void>((resolve) => {
+      const timer = this.#deps.clock.after(connectAheadMs, resolve);
+      void Promise.all(attempts).then(() => {
+        timer.cancel();
+        resolve();
+      });
     });
   }
 
@@ -126,6 +143,8 @@ export class ForwardStream {
   #tellLogEnd: ((logEnd: EntryId | undefined) => void) | undefined;
   #askTimer: Timer | undefined;
   #askUntil = -Infinity;
+  /** Called when the attempt to connect is over. */
+  readonly #whenConnected: (() => void)[] = [];
 
   constructor(handshake: Uint8Array, deps: ForwardClientDeps & { readonly dial: Dial }) {
     this.#handshake = handshake;
@@ -145,6 +164,15 @@ export class ForwardStream {
       this.#bytes += command.length;
       if (this.#state.kind === 'idle') this.#connect();
       else this.#flushSoon();
+    });
+  }
+
+  /** Connects, unless it is connected or rests. Settles when that has succeeded or failed. */
+  async connect(): Promise<void> {
+    if (this.#state.kind === 'idle') this.#connect();
+    if (this.#state.kind !== 'connecting') return;
+    await new Promise<void>((resolve) => {
+      this.#whenConnected.push(resolve);
     });
   }
 
@@ -234,6 +262,7 @@ export class ForwardStream {
         this.#tellLogEnd = undefined;
         this.#state.timeout.cancel();
         this.#state = { kind: 'open', stream: this.#state.stream };
+        for (const resolve of this.#whenConnected.splice(0)) resolve();
         this.#flush();
         return;
       }
@@ -266,6 +295,7 @@ export class ForwardStream {
   }
 
   #settleAll(reason: string): void {
+    for (const resolve of this.#whenConnected.splice(0)) resolve();
     const queued = this.#queued;
     const sent = this.#sent.values();
     this.#queued = [];

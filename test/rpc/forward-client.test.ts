@@ -173,6 +173,42 @@ test('beyond its bounds a command is refused at once', async () => {
   expect(waiting).toHaveLength(32);
 });
 
+function setUpAhead() {
+  const clock = new ManualClock();
+  const dials: StreamHandlers[] = [];
+  const client = new ForwardClient(identity(one), {
+    clock,
+    logger: silentLogger,
+    dialPeer: () => (handlers) => {
+      dials.push(handlers);
+      return { write: () => undefined, close: () => undefined };
+    },
+  });
+  client.setPeers(new Map([two, nodeId(3)].map((id) => [id, '127.0.0.1:1'])));
+  let isDone = false;
+  void client.connectAll().then(() => (isDone = true));
+  return { clock, client, dials, isDone: () => isDone };
+}
+
+describe('connecting ahead of need', () => {
+  test('is over when each peer has answered or failed, and commands use the stream', async () => {
+    const { clock, client, dials, isDone } = setUpAhead();
+    dials[0]?.onMessage(encodeForwardAcceptance(undefined));
+    await clock.advance(1);
+    expect(isDone()).toBe(false);
+    dials[1]?.onEnd({ kind: 'refused', reason: 'no' });
+    await clock.advance(1);
+    void client.send(two, { term, command: Uint8Array.of(1) });
+    expect([isDone(), dials.length]).toEqual([true, 2]);
+  });
+
+  test('does not wait long for a peer that hangs', async () => {
+    const { clock, isDone } = setUpAhead();
+    await clock.advance(100);
+    expect(isDone()).toBe(true);
+  });
+});
+
 describe('over a real stream', () => {
   const toClose: { close(): void }[] = [];
   afterEach(() => {
