@@ -45,7 +45,7 @@ import type { CoreDeps, Shared } from './shared.ts';
 import { statusOf } from './status.ts';
 import type { CoreStatus } from './status.ts';
 import type { EntryId, HardState } from './types.ts';
-import { grantsPreVote, grantsVote } from './vote.ts';
+import { grantsPreVote, grantsVote, outranks } from './vote.ts';
 
 /**
  * Of entries that are applied, and that no peer waits for here, so much stays in memory. Little, so that they die young: those that
@@ -491,8 +491,13 @@ export class RaftCore {
     { last, nonce }: Extract<RaftMessage, { kind: 'preVote' }>,
     now: MonotonicMs,
   ): void {
-    const granted = grantsPreVote(this.#asVoter(now), { term, last });
-    const { nodeId, outbox } = this.#shared;
+    const voter = this.#asVoter(now);
+    const granted = grantsPreVote(voter, { term, last });
+    const { nodeId, outbox, config, deps } = this.#shared;
+    // Else a spare follower's timer would be spent in vain. Not at once: several may have heard the same request.
+    if (this.#role.kind === 'follower' && outranks(voter, { term, last })) {
+      this.#electionAt = Math.min(this.#electionAt, now + config.heartbeatMs * deps.random.next());
+    }
     outbox.send({
       from: nodeId,
       to: from,

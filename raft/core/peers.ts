@@ -75,15 +75,25 @@ export class Peers {
   }
 
   /**
-   * The one of `voters` that holds most of the log, of those in contact; of equal ones the first. Whoever needs a snapshot is
+   * The one of `voters` that holds most of the log, of those in contact; of equal ones who has more on its way, and then the first. Whoever needs a snapshot is
    * not among them: it lacks entries that are gone here, or its state (S-12).
    */
   findFurthest(voters: readonly NodeId[], now: MonotonicMs): NodeId | undefined {
-    let furthest: NodeId | undefined;
+    let furthest: { readonly voter: NodeId; readonly progress: Progress } | undefined;
     for (const voter of voters) {
-      if (!this.isInContact(voter, now) || this.get(voter)?.state === 'snapshot') continue;
-      if (furthest === undefined || this.matchOf(voter) > this.matchOf(furthest)) furthest = voter;
+      const progress = this.get(voter);
+      if (progress === undefined || progress.state === 'snapshot') continue;
+      if (!this.isInContact(voter, now)) continue;
+      if (furthest === undefined || isFurther(progress, furthest.progress)) {
+        furthest = { voter, progress };
+      }
     }
-    return furthest;
+    return furthest?.voter;
   }
+}
+
+function isFurther(one: Progress, other: Progress): boolean {
+  if (one.matchIndex !== other.matchIndex) return one.matchIndex > other.matchIndex;
+  // Only a pipeline says what was sent; a probe is a guess.
+  return one.state === 'replicate' && one.nextIndex > other.nextIndex;
 }

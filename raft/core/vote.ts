@@ -27,6 +27,14 @@ export function grantsPreVote(
   return !voter.isPromised && request.term > voter.term && isUpToDate(request.last, voter.last);
 }
 
+/** True if nothing but the voter's newer log stands against a pre-vote: then it may be the only one who can win. */
+export function outranks(
+  voter: Voter,
+  request: { readonly term: Term; readonly last: EntryId },
+): boolean {
+  return !voter.isPromised && request.term > voter.term && !isUpToDate(request.last, voter.last);
+}
+
 /**
  * E-6, for a request in the voter's own term. Whether the voter is a member does not matter (E-9). A transfer
  * overrides the promise: the leader to which it was given has asked for this election (6.5).

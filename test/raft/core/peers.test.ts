@@ -71,6 +71,15 @@ describe('the furthest of some voters', () => {
     ).toBe(n1);
   });
 
+  it('has more on its way, of those that hold as much: a spare one could not win', () => {
+    const peers = follow([
+      [n1, 6, 10],
+      [n3, 6, 10],
+    ]);
+    peers.get(n3)?.onSent({ lastIndex: asLogIndex(7), bytes: 1, commitIndex: asLogIndex(6) });
+    expect(peers.findFurthest([n1, n3], asMonotonicMs(10))).toBe(n3);
+  });
+
   it('was heard within an election timeout', () => {
     const peers = follow([
       [n1, 5, 10],

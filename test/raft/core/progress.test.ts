@@ -169,13 +169,14 @@ describe('a new commit index (R-7)', () => {
   });
 });
 
+function spare(): Progress {
+  const progress = replicating(4);
+  progress.onCommitted(index(5));
+  return progress;
+}
+
 describe('a peer without which the last commit was reached', () => {
   const pending = { ...position(6, 5), maySpareWait: true };
-  function spare(): Progress {
-    const progress = replicating(4);
-    progress.onCommitted(index(5));
-    return progress;
-  }
 
   it('gets entries with the commit notice, and at once while none is pending', () => {
     expect(spare().due(pending)).toBeUndefined();
