@@ -47,6 +47,13 @@ test('fields of every wire type are counted once each', () => {
   expect(() => countFields(bytes, { ...options, fieldsMax: 3 })).toThrow('too many');
 });
 
+test('the bound holds also if a message inside ends just at it', () => {
+  const head = [0x0a, 0x04, 0x08, 0x01, 0x08, 0x01];
+  const bytes = padded(head, long - head.length - 4);
+  const options = { shape: { 1: { 1: 'number' } }, fieldsMax: 2, message: 'too many' } as const;
+  expect(() => countFields(bytes, options)).toThrow('too many');
+});
+
 test('fields of messages inside count as well, at any depth', () => {
   const paddingCount = 200;
   const padding = Buffer.concat([Buffer.of(0x7a, 0x7f), Buffer.alloc(127)]);

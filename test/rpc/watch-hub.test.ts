@@ -385,6 +385,19 @@ test('watches of the same keys share one read, and others do not', async () => {
   expect(values).toEqual([...same.map(() => [1, 1]), [1, 1, 1], [1, 1]]);
 });
 
+test('a watch goes on when another of its keys ends, and keys are not confused where they join', async () => {
+  const { hub, write, open, settled } = await setUp();
+  const b = encodeKey(['b']);
+  const [first, second, joined] = [open([a, b]), open([a, b]), open([Buffer.concat([a, b])])];
+  for (const { states } of [first, second, joined]) await settled(states.next());
+  first.end.abort();
+  await settled(first.states.next());
+  expect(hub.load).toEqual({ watches: 2, keys: 3 });
+  write([setOf(['b'], one)]);
+  expect(indexes(await settled(second.states.next()))).toEqual([1, undefined, 1]);
+  expect(await settled(joined.states.next())).toBe('nothing');
+});
+
 test('many watches that are due at once take turns', async () => {
   const { write, open, settled, machine } = await setUp();
   const watches = Array.from({ length: 2000 }, () => open([a]));

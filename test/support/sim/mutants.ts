@@ -462,8 +462,8 @@ export const simMutants: readonly SimMutant[] = [
   {
     rule: 'changes: a reader that is due is told that it missed nothing',
     file: 'rpc/changes-hub',
-    find: `const isIdle = answer !== undefined && !isDue;`,
-    replace: `const isIdle = answer !== undefined || isDue;`,
+    find: `const isIdle = callee !== undefined && !isDue;`,
+    replace: `const isIdle = callee !== undefined || isDue;`,
     seedsMax: 40,
   },
   {
