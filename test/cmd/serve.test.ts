@@ -58,7 +58,9 @@ test('a node runs until it is told to stop, says so, and ends with 0', async () 
   node.stop();
   expect(await node.code).toBe(exitCodes.done);
   const messages = node.lines.map((line) => /"msg":"([^"]*)"/.exec(line)?.[1]);
-  expect(messages.slice(-2)).toEqual(['stopping', 'stopped']);
+  // Its election may fall between the two.
+  expect(messages).toContain('stopping');
+  expect(messages.at(-1)).toBe('stopped');
   expect(node.lines.every((line) => line.includes('"node":"n1"'))).toBe(true);
 });
 
