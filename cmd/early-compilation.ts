@@ -1,6 +1,6 @@
 /**
  * Lets V8 optimize the code of a node sooner. Most of it runs once for each round of replication, a thousand times a second, and
- * by default stays unoptimized for the first half minute of load: after each start, and again when a follower becomes the leader.
+ * by default stays unoptimized for many seconds of load: after each start, and again when a follower becomes the leader.
  */
 import { setFlagsFromString } from 'node:v8';
 

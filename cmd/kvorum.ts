@@ -5,7 +5,6 @@ import { fileURLToPath } from 'node:url';
 import type { OpenClient } from './cli/client-port.ts';
 import { ClusterClient } from './cli/cluster-client.ts';
 import type { NodeConfig } from './config.ts';
-import { compileEarly } from './early-compilation.ts';
 import { ProcessIo } from './process-io.ts';
 import { runProgram } from './program.ts';
 import { SystemClock, SystemRandom } from '../base/system.ts';
@@ -72,6 +71,7 @@ async function serveUntilStopped(config: NodeConfig): Promise<number> {
   // Loaded here only: a client command needs neither the server nor the storage engine. Whoever wants the node to stop may say so meanwhile.
   const { serve } = await import('./serve.ts');
   const { createLogger } = await import('./logging.ts');
+  const { compileEarly } = await import('./early-compilation.ts');
   compileEarly(process.versions.v8);
   return await serve(config, {
     clock,

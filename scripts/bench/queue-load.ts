@@ -1,7 +1,7 @@
 /** Messages into a queue of Kvorum, one to a commit, and out of it again: each consumer has one at a time, and acknowledges it. */
 import { serialize } from 'node:v8';
 
-import type { Clock } from '../../base/clock.ts';
+import { pause, type Clock } from '../../base/clock.ts';
 import {
   measure,
   runLoad,
@@ -58,7 +58,7 @@ export async function runDequeueLoad(
   { client, clock }: { client: LoadTarget; clock: Clock },
 ): Promise<LoadResult> {
   const messages = await fill(load, { client, clock });
-  await new Promise<void>((resolve) => clock.after(restMs, resolve));
+  await pause(clock, restMs);
   const tally = new Tally(clock);
   const connections = await Promise.all(
     Array.from(

@@ -38,7 +38,7 @@ const cacheBytesDefault = 32 * 1024 * 1024;
 const writeBufferBytes = 8 * 1024 * 1024;
 /** Larger tables mean fewer files and file descriptors for the same contents. */
 const tableBytesMax = 8 * 1024 * 1024;
-/** LevelDB makes a system call for each block that it writes; with its 4 KiB those are a third of a compaction. */
+/** LevelDB makes a system call for each block that it writes; with its 4 KiB those are about a quarter of a compaction. */
 const blockBytes = 16 * 1024;
 /** Records that are added to a batch in one turn of the event loop: about 3 ms of work. */
 const recordsPerTurn = 500;
