@@ -71,8 +71,8 @@ async function serveUntilStopped(config: NodeConfig): Promise<number> {
   // Loaded here only: a client command needs neither the server nor the storage engine. Whoever wants the node to stop may say so meanwhile.
   const { serve } = await import('./serve.ts');
   const { createLogger } = await import('./logging.ts');
-  const { compileEarly } = await import('./early-compilation.ts');
-  compileEarly(process.versions.v8);
+  const { tuneV8 } = await import('./v8-tuning.ts');
+  tuneV8(process.versions.v8);
   return await serve(config, {
     clock,
     random: new SystemRandom(),

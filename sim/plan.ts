@@ -70,7 +70,7 @@ export function drawPlan(seed: number): Plan {
       core: pick(random, [defaultCoreConfig, forgetful, narrow(1), narrow(3)]),
       compaction: pick(random, [often, soon, soon, soon, seldom]),
       segmentBytes: pick(random, [1, 4, 16, 64]) * 1024,
-      checkpointBytesMax: pick(random, [4, 64]) * 1024,
+      checkpointBytesMax: pick(random, [2, 32]) * 1024,
       checkpointIntervalMs: pick(random, [50, 300, 1000]),
       raftTravels: chance(random, 0.65) ? ('alone' as const) : ('on streams' as const),
       isEngineBarrierOn: true,

@@ -25,6 +25,7 @@ import { decodeCommand } from './command-codec.ts';
 import type { Applied, Command } from './command.ts';
 import type { Effects } from './effects.ts';
 import { noWrites } from './effects.ts';
+import { EncodedWrites } from './encoded-writes.ts';
 import { EngineEpoch } from './engine-epoch.ts';
 import { Expiries, readExpiringCount } from './expiries.ts';
 import type { KeyText } from './keyspace.ts';
@@ -43,6 +44,7 @@ import { findInMemtables, spanOf } from './reader.ts';
 import type { RecordText, StoredEntry } from './record.ts';
 import { decodeRecord, isExpired } from './record.ts';
 import { RowCache } from './row-cache.ts';
+import { commitSeparately } from './separate-commits.ts';
 import type { SessionIndex } from './session-index.ts';
 import type { ApplyPosition } from './sessions.ts';
 import { readSessionIndex, Sessions } from './sessions.ts';
@@ -117,6 +119,10 @@ export class AppliedState {
   #checkpointed: LogIndex;
   /** Newest first: the one that takes effects and, while a checkpoint is under way, the frozen one. */
   #memtables: Memtables = [new Memtable()];
+  /** That of the last checkpoint. Its memory is used again, unless a view still has it. */
+  #written: Memtable | undefined;
+  /** Of the entry that is being applied. */
+  readonly #writes = new EncodedWrites();
   #epoch: EngineEpoch;
 
   private constructor(options: AppliedStateOptions, deps: AppliedStateDeps, stored: Stored) {
@@ -176,9 +182,9 @@ export class AppliedState {
     return this.#hash.at(index);
   }
 
-  /** Approximate memory of what the next checkpoint writes. The change log has what the memtable has, and what was written over. */
+  /** Approximate memory of what the next checkpoint writes. The change log has no more than that besides. */
   get activeBytes(): number {
-    return Math.max(this.#memtables[0].bytes, this.changeLog.bytes);
+    return this.#memtables[0].bytes;
   }
 
   /** To be called once for every entry, in the order of the log. */
@@ -191,22 +197,24 @@ export class AppliedState {
     const { watchedKeys, watchedRanges, queueChanges } = this.#deps;
     const now = laterOf(stampedAt, this.#applied.now);
     const command = commandOf(entry);
+    const writes = this.#writes;
+    writes.clear();
     const effects =
       command === undefined ? noEffects : this.#execute(command, { index, term, now });
-    const position = { index, newestView: this.#views.newestIndex };
-    for (const [key, record] of effects.writes) {
-      this.#memtables[0].put(key, record, position);
+    const { result } = effects;
+    for (const [key, record] of effects.writes) writes.add(key, record);
+    this.#memtables[0].put(writes, index);
+    for (const key of writes.keys) {
       this.#rows.forget(key);
       for (const cache of this.#lists) cache.forget(key);
     }
-    watchedKeys.onApplied(effects.writes);
-    watchedRanges.onApplied(effects.writes);
+    watchedKeys.onApplied(writes.keys);
+    watchedRanges.onApplied(writes.keys);
     const areSeparate = command?.kind === 'atomic' && command.areSeparate === true;
-    this.changeLog.onApplied(index, effects, areSeparate);
-    this.#hash.onApplied(entry, effects);
+    this.changeLog.onApplied(index, { result, writes }, areSeparate);
+    this.#hash.onApplied(entry, { result, writes });
     this.#applied = { index, term, now };
     if (command !== undefined) queueChanges.onApplied(command, effects.writes);
-    const { result } = effects;
     if (result === undefined) return {};
     const from = command?.origin;
     return from === undefined ? { result } : { result, origin: from };
@@ -255,7 +263,7 @@ export class AppliedState {
     invariant(this.#memtables.length === 1, 'two checkpoints at a time');
     const frozen = this.#memtables[0];
     const target = this.mark;
-    this.#showMemtables([new Memtable(), frozen]);
+    this.#showMemtables([this.#takeMemtable(), frozen]);
     this.changeLog.freeze(target.now);
     return { frozen, after: this.#checkpointed, target };
   }
@@ -271,10 +279,20 @@ export class AppliedState {
   }
 
   /** The checkpoint is durable: the engine shows what the frozen memtable has. */
-  onWritten({ target }: Checkpoint): void {
+  onWritten({ target, frozen }: Checkpoint): void {
+    this.#written = frozen;
     this.#checkpointed = target.index;
     this.changeLog.onWritten();
     this.#showMemtables([this.#memtables[0]]);
+  }
+
+  /** An empty one. */
+  #takeMemtable(): Memtable {
+    const written = this.#written;
+    this.#written = undefined;
+    if (written === undefined || this.#views.keeps(written)) return new Memtable();
+    written.clear();
+    return written;
   }
 
   get #viewSource(): ViewSource {
@@ -319,6 +337,12 @@ export class AppliedState {
         const run = (): AtomicOutcome => {
           if (!this.catalog.isLive(command.database)) return databaseIsGone;
           const versionstamp = versionstampAt(at.index);
+          if (command.areSeparate === true) {
+            // Their writes come first, and do not pass through the effects.
+            commitSeparately(command, at.index, this.#writes);
+            const writes = this.expiries.trackLasting(this.#writes.keys);
+            return { result: { kind: 'committed', versionstamp }, writes };
+          }
           const outcome = executeAtomic(command, { versionstamp, now: at.now }, this.find);
           return { result: outcome.result, writes: this.expiries.track(outcome.writes) };
         };
@@ -396,9 +420,7 @@ function* checkpointWrites(
   { frozen, target }: Checkpoint,
   notes: readonly EngineWrite[],
 ): Generator<EngineWrite> {
-  for (const [key, { record }] of frozen.newest()) {
-    yield record === undefined ? { kind: 'delete', key } : { kind: 'put', key, value: record };
-  }
+  yield* frozen.newest();
   yield {
     kind: 'put',
     key: metaAppliedKey,

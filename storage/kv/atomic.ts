@@ -15,7 +15,7 @@ import { decodeRecord, encodeRecord, isExpired, recordVersionstamp } from './rec
 import type { RecordText } from './record.ts';
 import type { Numeric } from './value-codec.ts';
 import { readNumeric, readU64, writeNumeric, writeU64 } from './value-codec.ts';
-import { formatVersionstamp, versionstampsUpTo } from './versionstamp.ts';
+import { formatVersionstamp } from './versionstamp.ts';
 
 /** The record under a storage key as of the last applied entry. */
 export type FindRecord = (key: KeyText) => RecordText | undefined;
@@ -37,7 +37,7 @@ export type CommitAt = { readonly versionstamp: Uint8Array; readonly now: WallMs
 
 /**
  * What `command` does to the state behind `stored` if it commits so. What has expired by log time is not there, whether
- * or not it is still stored (rule N-3).
+ * or not it is still stored (rule N-3). Not for separate commits.
  */
 export function executeAtomic(
   command: AtomicCommand,
@@ -61,14 +61,11 @@ export function executeAtomic(
   }
   if (failedChecks.length > 0) return { result: { kind: 'conflict', failedChecks }, writes: none };
 
-  const commonStamp = formatVersionstamp(versionstamp);
-  const separate = command.areSeparate && versionstampsUpTo(versionstamp, command.mutations.length);
-  let position = 0;
+  const stampText = formatVersionstamp(versionstamp);
   let summedBytes = 0;
   const values: (Value | undefined)[] = [];
   let reportedBytes = 0;
   for (const mutation of command.mutations) {
-    const stampText = separate?.[position++] ?? commonStamp;
     const key = prefix + targetKey(mutation, stampText);
     const change = mutate(mutation, () => {
       const record = writes.has(key) ? live(writes.get(key), now) : find(key);

@@ -3,7 +3,7 @@
  * The separate commits of one entry are kept as one, whose changes say so.
  *
  *     commit   index (8), number of changes (3), then the changes
- *     change   kind (1), length of the key (3), length of the record (4), storage key, record
+ *     change   a write as in `encoded-writes.ts`, of more kinds
  *
  * Numbers are digits to the base 128, the highest first, each one character: so a piece of the log is ASCII but for the keys, and
  * costs the engine no more than a record of that length (see `record.ts`).
@@ -12,10 +12,11 @@ import type { LogIndex } from '../../base/brand.ts';
 import { asLogIndex } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
 import { CorruptionError } from '../errors.ts';
+import type { EncodedWrites } from './encoded-writes.ts';
+import { writeDigits, writeEndAt, writeKinds } from './encoded-writes.ts';
 import type { KeyText } from './keyspace.ts';
 import { isUserDataKey } from './keyspace.ts';
 import type { RecordText } from './record.ts';
-import type { Writes } from './effects.ts';
 
 /** What one applied entry did. */
 export type LoggedCommit = {
@@ -25,7 +26,7 @@ export type LoggedCommit = {
   /** Each change is a commit of its own. */
   readonly areSeparate?: boolean;
   /** Also those that are no business of users. */
-  readonly writes: Writes;
+  readonly writes: EncodedWrites;
 };
 
 /** Called for each change; `key` is a storage key of a user's entry, `record` undefined if it was removed.
@@ -37,22 +38,23 @@ export type OnChange = (
   order: number,
 ) => void;
 
-const setKind = 0x73;
-const deletedKind = 0x64;
+const { set: setKind, deleted: deletedKind } = writeKinds;
 const expiredKind = 0x65;
 /** Of separate commits. */
 const setAloneKind = 0x53;
 const deletedAloneKind = 0x44;
 
 const commitHeadLength = 11;
-const changeHeadLength = 8;
 const halfOfIndex = 2 ** 28;
 
 /** Characters of the commit as text; 0 if it did nothing that is the business of users. */
-export function lengthOfCommit(writes: Writes): number {
+export function lengthOfCommit({ keys, bytes }: EncodedWrites): number {
   let length = 0;
-  for (const [key, record] of writes) {
-    if (isUserDataKey(key)) length += changeHeadLength + key.length + (record?.length ?? 0);
+  let start = 0;
+  for (const key of keys) {
+    const end = writeEndAt(bytes, start);
+    if (isUserDataKey(key)) length += end - start;
+    start = end;
   }
   return length === 0 ? 0 : commitHeadLength + length;
 }
@@ -65,31 +67,29 @@ export function writeCommit(
 ): void {
   const putKind = areSeparate ? setAloneKind : setKind;
   const removedKind = isExpiry ? expiredKind : areSeparate ? deletedAloneKind : deletedKind;
-  let at = start + commitHeadLength;
+  const { keys, bytes } = writes;
+  let end = start + commitHeadLength;
+  // Those of users that lie side by side are copied together.
+  let runStart = 0;
+  let runEnd = 0;
+  for (const key of keys) {
+    const next = writeEndAt(bytes, runEnd);
+    if (!isUserDataKey(key)) {
+      if (runEnd > runStart) end += bytes.copy(text, end, runStart, runEnd);
+      runStart = next;
+    }
+    runEnd = next;
+  }
+  if (runEnd > runStart) end += bytes.copy(text, end, runStart, runEnd);
   let count = 0;
-  for (const [key, record] of writes) {
-    if (!isUserDataKey(key)) continue;
-    const length = record === undefined ? 0 : record.length;
-    invariant(key.length < 2 ** 21 && length < 2 ** 28, 'an entry is too long for the change log');
-    text[at] = record === undefined ? removedKind : putKind;
-    writeNumber(text, at + 1, 3, key.length);
-    writeNumber(text, at + 4, 4, length);
-    at += changeHeadLength;
-    at += text.write(key, at, 'latin1');
-    if (record !== undefined) at += text.write(record, at, 'latin1');
+  for (let at = start + commitHeadLength; at < end; at = writeEndAt(text, at)) {
+    text[at] = text[at] === deletedKind ? removedKind : putKind;
     count += 1;
   }
   invariant(count < 2 ** 21, () => `a commit with ${count} changes`);
-  writeNumber(text, start, 4, Math.floor(index / halfOfIndex));
-  writeNumber(text, start + 4, 4, index % halfOfIndex);
-  writeNumber(text, start + 8, 3, count);
-}
-
-/** Below 128 to the power of `digits`, which are at most 4. */
-function writeNumber(text: Buffer, at: number, digits: number, value: number): void {
-  for (let digit = digits - 1, rest = value; digit >= 0; digit -= 1, rest >>>= 7) {
-    text[at + digit] = rest & 0x7f;
-  }
+  writeDigits(text, start, 4, Math.floor(index / halfOfIndex));
+  writeDigits(text, start + 4, 4, index % halfOfIndex);
+  writeDigits(text, start + 8, 3, count);
 }
 
 /**

@@ -30,7 +30,7 @@ import {
 } from './change-pieces.ts';
 import type { ChangeRange, CommittedChanges } from './change-range.ts';
 import { RangeCommits } from './change-range.ts';
-import type { Effects } from './effects.ts';
+import type { EncodedEffects } from './effects.ts';
 import { firstWhere } from './first-where.ts';
 import { GrowingPiece } from './growing-piece.ts';
 
@@ -113,8 +113,6 @@ export class ChangeLog implements ChangeReads {
   #written: readonly Piece[] = [];
   /** For the first checkpoint. */
   #outdated: readonly EngineWrite[];
-  /** Of what was added since the last checkpoint began. */
-  #recentBytes = 0;
   /** The text that was read last: many readers are about where the others are. */
   #cached: { readonly piece: Piece; readonly text: string } | undefined;
 
@@ -180,13 +178,8 @@ export class ChangeLog implements ChangeReads {
     return this.#newest;
   }
 
-  /** Approximate memory of the changes that wait for a checkpoint to begin. */
-  get bytes(): number {
-    return this.#recentBytes;
-  }
-
-  /** To be called once for every entry, in the order of the log. `writes` must not change any more; `areSeparate` as in `LoggedCommit`. */
-  onApplied(index: LogIndex, { result, writes }: Effects, areSeparate = false): void {
+  /** To be called once for every entry, in the order of the log. `areSeparate` as in `LoggedCommit`. */
+  onApplied(index: LogIndex, { result, writes }: EncodedEffects, areSeparate = false): void {
     this.#newest = index;
     if (!this.isOn) {
       this.#oldest = index;
@@ -194,7 +187,6 @@ export class ChangeLog implements ChangeReads {
     }
     const length = lengthOfCommit(writes);
     if (length === 0) return;
-    this.#recentBytes += length;
     let piece = this.#growing.at(-1);
     if (piece === undefined || piece.isEnded || piece.length + length > pieceCharactersMax) {
       // Where one is full before a checkpoint, the next will be, too.
@@ -207,7 +199,6 @@ export class ChangeLog implements ChangeReads {
   /** A checkpoint of the last applied entry begins; `now` is log time. The three methods below must follow, in their order. */
   freeze(now: WallMs): void {
     invariant(this.#freeze === undefined, 'two checkpoints of the change log at a time');
-    this.#recentBytes = 0;
     this.#forget(now);
     this.#renewFirst(now);
     const pieces = this.#freezeGrowing(now);

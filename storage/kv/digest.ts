@@ -11,7 +11,7 @@
 export type DigestLanes = { readonly high: number; readonly low: number };
 
 /** Where a digest begins that continues nothing: the fractions of two square roots. */
-const start: DigestLanes = { high: 0x6a_09_e6_67, low: 0x3c_6e_f3_72 };
+const origin: DigestLanes = { high: 0x6a_09_e6_67, low: 0x3c_6e_f3_72 };
 
 const highFactor = 0x9e_37_79_b1;
 const lowFactor = 0x85_eb_ca_77;
@@ -27,7 +27,7 @@ export class Digest {
   #low: number;
 
   /** Continues from an earlier digest, if one is given. */
-  constructor(from: DigestLanes = start) {
+  constructor(from: DigestLanes = origin) {
     this.#high = from.high;
     this.#low = from.low;
   }
@@ -54,7 +54,8 @@ export class Digest {
     }
     this.addWord(text.length);
     for (let from = 0; from < text.length; from += scratch.length) {
-      this.#addScratch(scratch.write(from === 0 ? text : text.slice(from), 'latin1'));
+      const length = scratch.write(from === 0 ? text : text.slice(from), 'latin1');
+      this.#addWords(scratchWords, 0, length);
     }
   }
 
@@ -65,18 +66,24 @@ export class Digest {
       const isWhole = bytes.length <= scratch.length;
       const part = isWhole ? bytes : bytes.subarray(from, from + scratch.length);
       scratch.set(part);
-      this.#addScratch(part.length);
+      this.#addWords(scratchWords, 0, part.length);
     }
   }
 
-  /** Its first bytes as words, little-endian. The length that was added before tells a last one that is not full from bytes of value 0. */
-  #addScratch(length: number): void {
-    for (let at = length; at % 4 !== 0; at += 1) scratch[at] = 0;
+  /** The same as the text with the bytes from `start` to before `end`. */
+  addRange(view: DataView, start: number, end: number): void {
+    this.addWord(end - start);
+    this.#addWords(view, start, end);
+  }
+
+  /** Little-endian. The length that was added before tells a last word that is not full from bytes of value 0. */
+  #addWords(view: DataView, start: number, end: number): void {
     // In variables of its own: this loop is most of what a digest costs.
     let high = this.#high;
     let low = this.#low;
-    for (let at = 0; at < length; at += 4) {
-      const word = scratchWords.getInt32(at, true);
+    let at = start;
+    for (; at + 4 <= end; at += 4) {
+      const word = view.getInt32(at, true);
       high = Math.imul(high ^ word, highFactor);
       low = Math.imul(low ^ word, lowFactor);
       high ^= high >>> 15;
@@ -84,6 +91,10 @@ export class Digest {
     }
     this.#high = high;
     this.#low = low;
+    if (at === end) return;
+    let last = 0;
+    for (let byte = end - 1; byte >= at; byte -= 1) last = (last << 8) | view.getUint8(byte);
+    this.addWord(last);
   }
 
   /** The digest of everything added so far. */

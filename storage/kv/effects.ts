@@ -1,5 +1,6 @@
 /** What applying one entry does to the state: decided first, as values, and put into the state afterwards. */
 import type { CommandResult } from './command.ts';
+import type { EncodedWrites } from './encoded-writes.ts';
 import type { KeyText } from './keyspace.ts';
 import type { RecordText } from './record.ts';
 
@@ -11,6 +12,9 @@ export type Effects = {
   readonly result: CommandResult | undefined;
   readonly writes: Writes;
 };
+
+/** The same as they go into the state. Whoever is given them keeps nothing of `writes`. */
+export type EncodedEffects = Pick<Effects, 'result'> & { readonly writes: EncodedWrites };
 
 /** Of an entry that changes nothing. */
 export const noWrites: Writes = new Map();

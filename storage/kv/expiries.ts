@@ -16,6 +16,7 @@ import type { Engine } from '../engine/engine.ts';
 import { CorruptionError } from '../errors.ts';
 import type { FindRecord } from './atomic.ts';
 import type { Effects, Writes } from './effects.ts';
+import { noWrites } from './effects.ts';
 import {
   deadlineOfExpiryKey,
   decodeExpiryKey,
@@ -71,6 +72,17 @@ export class Expiries {
       if (after !== undefined) changes.set(after, indexRecord);
     }
     return changes === undefined ? writes : new Map([...writes, ...this.#counted(changes)]);
+  }
+
+  /** What it makes of the index that these keys of users get records without a deadline, or none. It must be applied. */
+  trackLasting(dataKeys: readonly KeyText[]): Writes {
+    if (this.#count === 0) return noWrites;
+    const changes = new Map<KeyText, undefined>();
+    for (const dataKey of dataKeys) {
+      const before = keyOf(dataKey, this.#find(dataKey));
+      if (before !== undefined) changes.set(before, undefined);
+    }
+    return changes.size === 0 ? noWrites : this.#counted(changes);
   }
 
   /** X-7, N-3: removes what the command of the leader of `term` names, is still stored so, and due by log time. */

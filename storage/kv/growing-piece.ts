@@ -4,6 +4,7 @@
  */
 import type { LogIndex } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
+import { enlarged } from './encoded-writes.ts';
 import { firstWhere } from './first-where.ts';
 import type { LoggedCommit, OnChange } from './change-codec.ts';
 import { walkCommits, writeCommit } from './change-codec.ts';
@@ -47,11 +48,8 @@ export class GrowingPiece {
   /** `length` is that of the commit as text. */
   add(commit: LoggedCommit, length: number): void {
     const end = this.#length + length;
-    if (end > this.#text.length) {
-      const text = Buffer.allocUnsafeSlow(Math.max(end, 2 * this.#text.length));
-      this.#text.copy(text, 0, 0, this.#length);
-      this.#text = text;
-    }
+    if (end > this.#text.length)
+      this.#text = enlarged(this.#text, { used: this.#length, needed: end });
     writeCommit(commit, this.#text, this.#length);
     this.#indexes.push(commit.index);
     this.#starts.push(this.#length);

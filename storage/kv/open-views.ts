@@ -1,5 +1,5 @@
 /**
- * The views that are open on one state: how far back they look, which of them end when they keep too much memory, and the end of
+ * The views that are open on one state: what they keep, which of them end when they keep too much memory, and the end of
  * them all with that state.
  */
 import type { Memtable } from './memtable.ts';
@@ -12,17 +12,16 @@ export class OpenViews {
   readonly #views = new Set<StateView>();
   /** Those that are sent to peers. */
   readonly #forPeers = new WeakSet<StateView>();
-  #newestIndex = 0;
 
-  /** The highest index at which a view was opened since there last was none. */
-  get newestIndex(): number {
-    return this.#newestIndex;
+  /** True if an open view reads from it. */
+  keeps(memtable: Memtable): boolean {
+    for (const view of this.#views) if (view.memtables.includes(memtable)) return true;
+    return false;
   }
 
   open(source: ViewSource): StateView {
-    const view = openStateView(source, () => this.#forget(view));
+    const view: StateView = openStateView(source, () => this.#views.delete(view));
     this.#views.add(view);
-    this.#newestIndex = source.appliedIndex;
     return view;
   }
 
@@ -40,7 +39,7 @@ export class OpenViews {
     const ending = findViewsToEnd(views, bounds);
     for (const view of ending) {
       view.end('the view was read so slowly that newer ones needed its memory');
-      this.#forget(view);
+      this.#views.delete(view);
     }
     return ending.length;
   }
@@ -49,12 +48,7 @@ export class OpenViews {
   endAll(reason: string): void {
     for (const view of this.#views) {
       view.end(reason);
-      this.#forget(view);
+      this.#views.delete(view);
     }
-  }
-
-  #forget(view: StateView): void {
-    this.#views.delete(view);
-    if (this.#views.size === 0) this.#newestIndex = 0;
   }
 }

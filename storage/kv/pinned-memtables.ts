@@ -25,7 +25,7 @@ export function findViewsToEnd<View extends Pinning>(
   for (const memtable of views.flatMap((view) => view.memtables).filter(isPinned)) {
     const count = viewCounts.get(memtable) ?? 0;
     viewCounts.set(memtable, count + 1);
-    if (count === 0) bytes += memtable.bytes;
+    if (count === 0) bytes += memtable.keptBytes;
   }
   const ending: View[] = [];
   for (const view of views) {
@@ -36,7 +36,7 @@ export function findViewsToEnd<View extends Pinning>(
     for (const memtable of pinned) {
       const count = viewCounts.get(memtable) ?? 0;
       viewCounts.set(memtable, count - 1);
-      if (count === 1) bytes -= memtable.bytes;
+      if (count === 1) bytes -= memtable.keptBytes;
     }
   }
   return ending;

@@ -215,12 +215,19 @@ class OpenView implements StateView {
     invariant(this.#isOpen, 'scan on a closed view');
     const cut = cutOf(source);
     const scan = new MergedScan(cut, {
-      demandSource: () => this.#demandSource(),
+      demandSource: () => this.#demandSourceOfScan(),
       engine: source.epoch.iterate({ start: cut.start, end: cut.end, reverse: cut.reverse }),
       onClose: () => this.#scans.delete(scan),
     });
     this.#scans.add(scan);
     return scan;
+  }
+
+  /** The memtables of a view that is closed may have been used again. */
+  #demandSourceOfScan(): ViewSource {
+    const source = this.#demandSource();
+    if (!this.#isOpen) throw new ViewEndedError('the view was closed while it was read');
+    return source;
   }
 
   #demandSource(): ViewSource {

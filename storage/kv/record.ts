@@ -16,6 +16,7 @@ import type { WallMs } from '../../base/brand.ts';
 import { isCount } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
 import { CorruptionError } from '../errors.ts';
+import { base64urlLength, writeBase64url } from './base64url.ts';
 import type { Value, ValueEncoding } from './command.ts';
 import { asBuffer } from './keyspace.ts';
 import { versionstampBytes } from './versionstamp.ts';
@@ -44,6 +45,25 @@ export function encodeRecord(value: Value, versionstamp: string, expiresAt?: num
   invariant(isCount(expiresAt), () => `not a deadline: ${expiresAt}`);
   const deadline = expiresAt.toString(16).padStart(deadlineLength, '0');
   return `${number + expiringOffset}${versionstamp}${deadline}${text}`;
+}
+
+/** Characters of the record of a value without a deadline. */
+export function recordLengthOf(value: Value): number {
+  return stampEnd + base64urlLength(value.bytes.length);
+}
+
+/** As `encodeRecord` without a deadline, but into `target` from `start` on, where there must be room for `recordLengthOf`. */
+export function writeRecord(
+  target: DataView,
+  start: number,
+  value: Value,
+  versionstamp: Uint8Array,
+): void {
+  target.setUint8(start, digitZero + encodingNumber(value.encoding));
+  for (let byte = 0; byte < versionstampBytes; byte += 1) {
+    target.setUint16(start + 1 + 2 * byte, hexPairs[versionstamp[byte] ?? 0] ?? 0);
+  }
+  writeBase64url(value.bytes, target, start + stampEnd);
 }
 
 /** When the entry expires; undefined if it stays. Throws `CorruptionError` for a malformed deadline. */
@@ -161,6 +181,12 @@ const digitZero = 0x30;
 const hexDigits = Uint8Array.from({ length: 0x80 }, (_, code) => {
   const digit = '0123456789abcdef'.indexOf(String.fromCharCode(code));
   return digit === -1 ? 16 : digit;
+});
+
+/** The two digits of each byte, the first one in the higher half. */
+const hexPairs = Uint16Array.from({ length: 256 }, (_, byte) => {
+  const digits = byte.toString(16).padStart(2, '0');
+  return (digits.charCodeAt(0) << 8) | digits.charCodeAt(1);
 });
 
 /** 0 to 15 for the code of a lowercase hex digit, 16 for everything else. */

@@ -14,7 +14,8 @@ import { hashInterval } from '../../raft/index.ts';
 import type { CommandResult } from './command.ts';
 import type { DigestLanes } from './digest.ts';
 import { Digest, formatDigest } from './digest.ts';
-import type { Effects } from './effects.ts';
+import type { EncodedEffects } from './effects.ts';
+import { keyEndAt, writeEndAt, writeHeadLength, writeKinds } from './encoded-writes.ts';
 
 /** What a checkpoint keeps of the chain. */
 export type StoredHash = {
@@ -66,15 +67,19 @@ export class StateHash {
   }
 
   /** To be called once for every entry, in index order. */
-  onApplied({ index, term, crc }: Entry, { result, writes }: Effects): void {
+  onApplied({ index, term, crc }: Entry, { result, writes }: EncodedEffects): void {
     const digest = new Digest(this.#chain);
     digest.addNumber(index);
     digest.addNumber(term);
     digest.addWord(crc);
     digest.addWord(result === undefined ? 0 : resultNumbers[result.kind]);
-    for (const [key, record] of writes) {
-      digest.addText(key);
-      digest.addText(record);
+    const { bytes, view } = writes;
+    for (let start = 0; start < writes.length;) {
+      const [keyEnd, end] = [keyEndAt(bytes, start), writeEndAt(bytes, start)];
+      digest.addRange(view, start + writeHeadLength, keyEnd);
+      if (bytes[start] === writeKinds.deleted) digest.addText(undefined);
+      else digest.addRange(view, keyEnd, end);
+      start = end;
     }
     this.#chain = digest.finish();
     if (index % hashInterval === 0) this.#compared = this.#chain;

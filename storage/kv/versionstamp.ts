@@ -28,6 +28,12 @@ export function versionstampWithin(index: LogIndex, order: number): Uint8Array {
   return encode(index - 1, order);
 }
 
+/** Makes it that of another commit of its entry, in place. */
+export function setOrder(versionstamp: Uint8Array, order: number): void {
+  versionstamp[orderAt] = order >> 8;
+  versionstamp[orderAt + 1] = order;
+}
+
 /** Those of all `count` commits of an entry, fewer than 65 536, as `formatVersionstamp` has them. */
 export function versionstampsUpTo(last: Uint8Array, count: number): readonly string[] {
   const index = logIndexOfVersionstamp(last);

@@ -6,7 +6,6 @@
  * watched keys, however much is written: a key is marked once until its mark is taken.
  */
 import { invariant } from '../../base/invariant.ts';
-import type { Writes } from './effects.ts';
 import type { KeyText } from './keyspace.ts';
 import { textOfBytes, userDataPrefix } from './keyspace.ts';
 
@@ -59,10 +58,10 @@ export class WatchedKeys {
     };
   }
 
-  /** An entry was applied that made `writes`. */
-  onApplied(writes: Writes): void {
+  /** An entry was applied that wrote under `keys`. */
+  onApplied(keys: readonly KeyText[]): void {
     if (this.#byKey.size === 0) return;
-    for (const key of writes.keys()) {
+    for (const key of keys) {
       const watched = this.#byKey.get(key);
       if (watched !== undefined) this.#mark(watched);
     }

@@ -8,7 +8,6 @@
 import { invariant } from '../../base/invariant.ts';
 import type { ChangeRange, KeyTextRange } from './change-range.ts';
 import { storageRange } from './change-range.ts';
-import type { Writes } from './effects.ts';
 import type { KeyText } from './keyspace.ts';
 import { isUserDataKey } from './keyspace.ts';
 
@@ -49,11 +48,11 @@ export class WatchedRanges {
     };
   }
 
-  /** An entry was applied that made `writes`. */
-  onApplied(writes: Writes): void {
+  /** An entry was applied that wrote under `keys`. */
+  onApplied(keys: readonly KeyText[]): void {
     if (this.#ranges.size === 0) return;
     let isNoted = false;
-    for (const key of writes.keys()) {
+    for (const key of keys) {
       if (!isUserDataKey(key)) continue;
       isNoted = true;
       if (this.#written.length <= writtenMax) this.#written.push(key);

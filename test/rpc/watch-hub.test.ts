@@ -17,6 +17,7 @@ import type { Mutation } from '../../storage/index.ts';
 import { WatchedKeys } from '../../storage/index.ts';
 import type { CatalogCommand } from '../../storage/kv/catalog-command.ts';
 import { encodeKey } from '../../storage/kv/key-codec.ts';
+import { bytesOfText } from '../../storage/kv/keyspace.ts';
 import { hashOf, tokenIdOf, uuidOf } from '../support/catalog-fixture.ts';
 import { atomic, bytesValue, entryOf, openMachine, setOf } from '../support/kv-fixture.ts';
 import { applyUpTo, metaOf, readAll, receive } from '../support/machine-snapshots.ts';
@@ -533,8 +534,8 @@ test.each<[string, Fault, string]>([
     ({ machine }) => {
       const { watchedKeys } = machine;
       const onApplied = watchedKeys.onApplied.bind(watchedKeys);
-      watchedKeys.onApplied = (writes) => {
-        onApplied(new Map([...writes].filter(([, record]) => record !== undefined)));
+      watchedKeys.onApplied = (keys) => {
+        onApplied(keys.filter((key) => machine.get(0, bytesOfText(key.slice(5))) !== undefined));
       };
     },
     'in the end',

@@ -42,7 +42,7 @@ async function startServer(guard: CallGuard = openGuard, catalog: Catalog = new 
   const put = (text: string): void => {
     gateway.appliedIndex++;
     gateway.put(a, bytesValue(text), stamp(gateway.appliedIndex));
-    watchedKeys.onApplied(new Map([[userDataPrefix(0) + textOfBytes(a), undefined]]));
+    watchedKeys.onApplied([userDataPrefix(0) + textOfBytes(a)]);
   };
   return { hub, server, gateway, put, stop };
 }

@@ -3,12 +3,13 @@ import { asLogIndex } from '../../../base/brand.ts';
 import { lengthOfCommit, walkCommits } from '../../../storage/kv/change-codec.ts';
 import type { OnChange } from '../../../storage/kv/change-codec.ts';
 import { GrowingPiece } from '../../../storage/kv/growing-piece.ts';
+import { encoded } from '../../support/encoded-writes.ts';
 
 /** Commits of these indexes, each of which sets its own key to a record of `size` characters. */
 function pieceOf(indexes: readonly number[], size = 10): GrowingPiece {
   const piece = new GrowingPiece();
   for (const index of indexes) {
-    const writes = new Map([[`d\0\0\0\0${index}\u0080`, `${index}`.padEnd(size, 'r')]]);
+    const writes = encoded([[`d\0\0\0\0${index}\u0080`, `${index}`.padEnd(size, 'r')]]);
     piece.add({ index: asLogIndex(index), isExpiry: false, writes }, lengthOfCommit(writes));
   }
   return piece;
@@ -44,7 +45,7 @@ test('text that was frozen does not change while the piece grows far beyond it',
   const { length } = piece;
   const bytes = piece.bytes(0, length);
   const frozen = textOf(piece, 0, length);
-  const writes = new Map([['d\0\0\0\0big', 'r'.repeat(300_000)]]);
+  const writes = encoded([['d\0\0\0\0big', 'r'.repeat(300_000)]]);
   piece.add({ index: asLogIndex(3), isExpiry: false, writes }, lengthOfCommit(writes));
   expect(textOf(piece, 0, length)).toBe(frozen);
   expect(Buffer.from(bytes).toString('latin1')).toBe(frozen);

@@ -142,7 +142,7 @@ async function live(seed: number): Promise<number> {
   const random = streamOf(seed, 'lists');
   const below = (count: number): number => Math.floor(random.next() * count);
   const engine = new HeldEngine({ current: new Map() });
-  const options = { cacheBytesMax: seed % 2 === 0 ? 4000 : 1_000_000, checkpointBytesMax: 1500 };
+  const options = { cacheBytesMax: seed % 2 === 0 ? 4000 : 1_000_000, checkpointBytesMax: 700 };
   const machine = await openMachine(engine, immediateClock, options);
   const drawKey = (): Uint8Array => Uint8Array.of(1 + below(40));
   const drawRange = (): EncodedRange => {

@@ -2,9 +2,10 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
 import { Memtable } from '../../../storage/kv/memtable.ts';
+import { encoded } from '../../support/encoded-writes.ts';
 
-function put(table: Memtable, key: string, index: number, newestView = 0): void {
-  table.put(key, `${key}@${index}`, { index: asLogIndex(index), newestView });
+function put(table: Memtable, key: string, index: number): void {
+  table.put(encoded([[key, `${key}@${index}`]]), asLogIndex(index));
 }
 
 /** All keys in order. */
@@ -22,7 +23,7 @@ describe('a memtable', () => {
   test('gives the newest version up to an index', () => {
     const table = new Memtable();
     put(table, 'k', 3);
-    put(table, 'k', 5, 4);
+    put(table, 'k', 5);
     const find = (index: number): string | undefined => table.find('k', asLogIndex(index))?.record;
     expect([find(2), find(3), find(4), find(5), find(9)]).toEqual([
       undefined,
@@ -37,28 +38,34 @@ describe('a memtable', () => {
   test('remembers a deletion as a version without a record', () => {
     const table = new Memtable();
     put(table, 'k', 3);
-    table.put('k', undefined, { index: asLogIndex(4), newestView: 3 });
-    expect(table.find('k', asLogIndex(4))).toMatchObject({ index: 4, record: undefined });
+    table.put(encoded([['k', undefined]]), asLogIndex(4));
+    expect(table.find('k', asLogIndex(4))).toEqual({ record: undefined });
     expect(table.find('k', asLogIndex(3))?.record).toBe('k@3');
     expect(table.keyCount).toBe(1);
   });
 
-  test('keeps an older version only if an open view may see it', () => {
-    const table = new Memtable();
-    put(table, 'k', 3);
-    put(table, 'k', 5, 2);
-    expect(table.find('k', asLogIndex(4))).toBeUndefined();
-    put(table, 'k', 7, 5);
-    expect(table.find('k', asLogIndex(6))?.record).toBe('k@5');
+  test('counts every version, also of log indexes beyond 32 bits', () => {
+    const [table, once] = [new Memtable(), new Memtable()];
+    const first = 2 ** 40;
+    for (let index = first; index < first + 9; index += 1) put(table, 'k', index);
+    put(once, 'k', first);
+    expect(table.bytes).toBe(9 * once.bytes);
+    expect(table.find('k', asLogIndex(first + 3))?.record).toBe(`k@${first + 3}`);
+    expect(table.find('k', asLogIndex(first - 1))).toBeUndefined();
   });
 
-  test('counts the bytes of what it keeps, and not of what it dropped', () => {
-    const [table, once] = [new Memtable(), new Memtable()];
-    for (let index = 1; index <= 9; index += 1) put(table, 'k', index);
-    put(once, 'k', 9);
-    expect(table.bytes).toBe(once.bytes);
-    put(table, 'k', 10, 9);
-    expect(table.bytes).toBeGreaterThan(once.bytes + 100);
+  test('is as a new one after it was cleared', () => {
+    const table = new Memtable();
+    for (const [at, key] of ['z', 'a', 'z'].entries()) put(table, key, at + 1);
+    keys(table);
+    const { bytes } = table;
+    table.clear();
+    expect(table.keptBytes).toBe(bytes);
+    expect([table.bytes, table.keyCount, keys(table)]).toEqual([0, 0, []]);
+    for (const [at, key] of ['c', 'b'].entries()) put(table, key, at + 7);
+    expect([keys(table), table.endsBefore('d')]).toEqual([['b', 'c'], true]);
+    expect(table.find('z', asLogIndex(9))).toBeUndefined();
+    expect([...table.newest()].map(({ key }) => key).toSorted()).toEqual(['b', 'c']);
   });
 
   test('brings many keys into order in bounded steps', () => {
@@ -96,7 +103,10 @@ describe('a memtable', () => {
         }
       }
       expect(orders).toEqual(expected);
-      const newest = [...table.newest()].map(([key, { record }]) => [key, record] as const);
+      const newest = [...table.newest()].map(
+        (write) => [write.key, write.kind === 'put' ? write.value : undefined] as const,
+      );
+      expect(newest).toHaveLength(model.size);
       expect(new Map(newest)).toEqual(model);
     });
     fc.assert(property, { seed: 1, numRuns: 300 });

@@ -13,7 +13,7 @@ import { applyUpTo, contentsOf, metaOf, readAll } from '../../support/machine-sn
 
 const range = { database: 0, start: new Uint8Array(), end: Uint8Array.of(255), reverse: false };
 
-/** Sets 100 keys and writes a checkpoint: about 20 KB in one memtable. */
+/** Sets 100 keys and writes a checkpoint: about 9 KB in one memtable. */
 async function fill(machine: KvStateMachine): Promise<void> {
   applyUpTo(machine, machine.lastApplied + 100, 100);
   await machine.checkpoint();
@@ -29,9 +29,25 @@ function isOver(of: ReadView): boolean {
   }
 }
 
+test('the memory of a memtable is not used again while a view has it, nor read by the scan of one that is closed', async () => {
+  const machine = await openMachine(new MemoryEngine(), immediateClock);
+  applyUpTo(machine, 100, 100);
+  const expected = await contentsOf(machine);
+  const view = machine.openView();
+  const [scan, forgotten] = [view.scan(range), view.scan(range)];
+  for (let round = 0; round < 4; round += 1) await fill(machine);
+  const limit = { countMax: 1000, bytesMax: Infinity };
+  expect((await scan.next(limit)).map(({ record }) => record)).toEqual(
+    expected.map((line) => line.slice(line.indexOf(' ') + 1)),
+  );
+  view.close();
+  await expect(forgotten.next(limit)).rejects.toThrow(ViewEndedError);
+  await machine.close();
+});
+
 describe('slow readers', () => {
   test('lose the oldest views when a checkpoint ends and they keep too much; others go on', async () => {
-    const options = { pinnedBytesMax: 60_000 };
+    const options = { pinnedBytesMax: 25_000 };
     const machine = await openMachine(new MemoryEngine(), immediateClock, options);
     const views: ReadView[] = [];
     const expected: (readonly string[])[] = [];
@@ -57,7 +73,7 @@ describe('slow readers', () => {
   });
 
   test('that share a memtable do not end each other', async () => {
-    const options = { pinnedBytesMax: 60_000 };
+    const options = { pinnedBytesMax: 25_000 };
     const machine = await openMachine(new MemoryEngine(), immediateClock, options);
     applyUpTo(machine, 100, 100);
     const views = Array.from({ length: 500 }, () => machine.openView());
@@ -131,7 +147,7 @@ describe('slow readers', () => {
   });
 
   test('end before a snapshot for a peer does', async () => {
-    const options = { pinnedBytesMax: 60_000 };
+    const options = { pinnedBytesMax: 25_000 };
     const machine = await openMachine(new MemoryEngine(), immediateClock, options);
     applyUpTo(machine, 100, 100);
     const source = machine.openSnapshot(metaOf(machine));

@@ -2,12 +2,13 @@ import { describe, expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
 import { Memtable } from '../../../storage/kv/memtable.ts';
 import { findViewsToEnd } from '../../../storage/kv/pinned-memtables.ts';
+import { encoded } from '../../support/encoded-writes.ts';
 
 /** Whose memory is `size` bytes. */
 function table(size: number): Memtable {
   const memtable = new Memtable();
-  // The key and the overhead of 160 bytes make the rest.
-  memtable.put('k', 'r'.repeat(size - 161), { index: asLogIndex(1), newestView: 0 });
+  // Head, key and the overhead of 40 bytes make the rest.
+  memtable.put(encoded([['k', 'r'.repeat(size - 49)]]), asLogIndex(1));
   expect(memtable.bytes).toBe(size);
   return memtable;
 }

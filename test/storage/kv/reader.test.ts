@@ -9,6 +9,7 @@ import { openStateView } from '../../../storage/kv/reader.ts';
 import type { ReadView, RangeScan } from '../../../storage/kv/reader.ts';
 import { encodeRecord, recordVersionstamp } from '../../../storage/kv/record.ts';
 import { formatVersionstamp, versionstampAt } from '../../../storage/kv/versionstamp.ts';
+import { encoded } from '../../support/encoded-writes.ts';
 
 /** A record that shows the index it was made at; undefined for a deletion. */
 type Written = { readonly key: number; readonly isDeleted: boolean };
@@ -53,8 +54,7 @@ function viewOf(layers: {
     }
     if (index > stored.length) {
       const table = index > stored.length + frozen.length ? memtables[0] : memtables[1];
-      const newestView = index > viewIndex ? viewIndex : 0;
-      table.put(text, record, { index: asLogIndex(index), newestView });
+      table.put(encoded([[text, record]]), asLogIndex(index));
     } else if (record === undefined) {
       current.delete(text);
     } else {

@@ -4,7 +4,7 @@ import { asLogIndex, asTerm, asWallMs } from '../../../base/brand.ts';
 import type { Entry } from '../../../raft/core/types.ts';
 import { encodeCommand } from '../../../storage/kv/command-codec.ts';
 import type { Command, Mutation } from '../../../storage/kv/command.ts';
-import type { Effects, Writes } from '../../../storage/kv/effects.ts';
+import type { EncodedEffects, Writes } from '../../../storage/kv/effects.ts';
 import { encodeKey } from '../../../storage/kv/key-codec.ts';
 import { emptyHash, StateHash } from '../../../storage/kv/state-hash.ts';
 import type { KvStateMachine } from '../../../storage/kv/state-machine.ts';
@@ -12,6 +12,7 @@ import { immediateClock } from '../../support/immediate-clock.ts';
 import { atomic, bytesValue, openMachine } from '../../support/kv-fixture.ts';
 import { MemoryHome } from '../../support/memory-home.ts';
 import { snapshotMeta } from '../../support/snapshot-fixtures.ts';
+import { encoded } from '../../support/encoded-writes.ts';
 
 const start = asLogIndex(0);
 
@@ -28,12 +29,12 @@ function entryAt(index: number, command: Command = atomic({})): Entry {
 
 const committed = { kind: 'committed', versionstamp: new Uint8Array(10) } as const;
 
-function effectsOf(writes: Writes): Effects {
-  return { result: committed, writes };
+function effectsOf(writes: Writes): EncodedEffects {
+  return { result: committed, writes: encoded(writes) };
 }
 
 /** The chain after one entry. */
-function hashAfter(entry: Entry, effects: Effects): string | undefined {
+function hashAfter(entry: Entry, effects: EncodedEffects): string | undefined {
   const hash = new StateHash(start, emptyHash);
   hash.onApplied(entry, effects);
   return hash.at(entry.index);

@@ -68,7 +68,7 @@ describe('a checkpoint', () => {
   test('starts when effects exceed the bound; applies go on until the bound is met again', async () => {
     const clock = new ManualClock();
     const engine = new HeldEngine(makeContents());
-    const machine = await openMachine(engine, clock, { checkpointBytesMax: 400 });
+    const machine = await openMachine(engine, clock, { checkpointBytesMax: 200 });
     machine.apply([setEntry(1, 'a', 1), setEntry(2, 'b', 2), setEntry(3, 'c', 3)]);
     expect(machine.isFull).toBe(false);
     machine.apply([setEntry(4, 'a', 4)]);

@@ -103,12 +103,10 @@ test('when another state takes the place of this one everybody is told', () => {
 test('a mark costs the keys that were written, and nothing while nobody watches', () => {
   const watched = new WatchedKeys();
   let reads = 0;
-  const writes = new Map([[`d\0\0\0\0${textOfBytes(a)}`, undefined]]);
-  const counted = new Proxy(writes, {
-    get: (target, name) => {
-      if (name === 'keys') reads++;
-      const member: unknown = Reflect.get(target, name);
-      return typeof member === 'function' ? (member.bind(target) as unknown) : member;
+  const counted = new Proxy([`d\0\0\0\0${textOfBytes(a)}`], {
+    get: (target, name): unknown => {
+      if (name === '0') reads++;
+      return Reflect.get(target, name);
     },
   });
   watched.onApplied(counted);

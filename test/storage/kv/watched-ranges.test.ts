@@ -5,8 +5,8 @@ function rangeOf(start: string, end: string, database = 0) {
   return { database, start: Buffer.from(start), end: Buffer.from(end) };
 }
 
-const writesOf = (...keys: readonly string[]): ReadonlyMap<string, undefined> =>
-  new Map(keys.map((key) => [`d\0\0\0\0${key}`, undefined]));
+const writesOf = (...keys: readonly string[]): readonly string[] =>
+  keys.map((key) => `d\0\0\0\0${key}`);
 
 test('whoever watches a range that was written in is called when the marks are taken, once', () => {
   const ranges = new WatchedRanges();
@@ -41,7 +41,7 @@ test('what users did not write marks nothing', () => {
   const onMarked = vi.fn<() => void>();
   ranges.onMarked(onMarked);
   ranges.watch(rangeOf('', '\xff'), () => undefined);
-  ranges.onApplied(new Map([['s session', undefined]]));
+  ranges.onApplied(['s session']);
   expect(onMarked).not.toHaveBeenCalled();
 });
 

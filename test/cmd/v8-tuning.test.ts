@@ -1,16 +1,17 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { compileEarly } from '../../cmd/early-compilation.ts';
+import { tuneV8 } from '../../cmd/v8-tuning.ts';
 
 function flagsFor(version: string): readonly string[] {
   const flags: string[] = [];
-  compileEarly(version, (flag) => flags.push(flag));
+  tuneV8(version, (flag) => flags.push(flag));
   return flags;
 }
 
-test('only the V8 that has the flag is given it', () => {
-  expect(flagsFor('11.3.244.8-node.33')).toHaveLength(1);
-  expect(flagsFor('12.4.254.21-node.33')).toEqual([]);
+test('only a V8 that is known to have a flag is given it', () => {
+  expect(flagsFor('11.3.244.8-node.33')).toHaveLength(2);
+  expect(flagsFor('13.6.233.10-node.28')).toEqual(['--heap-growing-percent=200']);
+  expect(flagsFor('14.6.202.33-node.19')).toEqual([]);
 });
 
 test('the V8 that runs this knows what it is given', () => {

@@ -1,0 +1,35 @@
+/**
+ * An entry whose mutations are commits of their own (docs/decisions/0002-separate-commits.md). None of them reads anything or can fail, so
+ * they go from the command into the bytes of their writes at once. Under load, most writes of a cluster come this way.
+ */
+import type { LogIndex } from '../../base/brand.ts';
+import { invariant } from '../../base/invariant.ts';
+import type { AtomicCommand } from './command.ts';
+import type { EncodedWrites } from './encoded-writes.ts';
+import { textOfBytes, userDataPrefix } from './keyspace.ts';
+import { setOrder, versionstampAt, versionstampWithin } from './versionstamp.ts';
+
+/** Adds a write for each mutation of the entry at `index`. */
+export function commitSeparately(
+  { database, mutations }: AtomicCommand,
+  index: LogIndex,
+  writes: EncodedWrites,
+): void {
+  const prefix = userDataPrefix(database);
+  const within = versionstampWithin(index, 1);
+  let order = 0;
+  for (const mutation of mutations) {
+    order += 1;
+    if (mutation.kind === 'delete') {
+      writes.add(prefix + textOfBytes(mutation.key), undefined);
+      continue;
+    }
+    invariant(
+      mutation.kind === 'set' && mutation.expiry === undefined,
+      'a separate commit is a set without expiry, or a delete',
+    );
+    setOrder(within, order);
+    const versionstamp = order === mutations.length ? versionstampAt(index) : within;
+    writes.addValue(prefix, mutation.key, mutation.value, versionstamp);
+  }
+}
