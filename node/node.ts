@@ -118,7 +118,7 @@ export async function startNode(settings: NodeSettings, deps: NodeDeps): Promise
         changeLogAgeMsMax: settings.changeLogAgeMsMax,
       },
     },
-    { home: home.generations, disk: home.disk, clock, logger, onFatal },
+    { home: home.generations, disk: home.disk, clock, random, logger, onFatal },
   );
   const hasState = stateMachine.lastApplied > 0;
   opened.add(async () => {

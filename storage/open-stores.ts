@@ -3,12 +3,10 @@
  * lock keeps a second process out, and the identity. A start is this one call, wherever the node runs.
  */
 import type { ClusterId, NodeId } from '../base/brand.ts';
-import type { Clock } from '../base/clock.ts';
 import { assertNever } from '../base/invariant.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Disk } from './disk/disk.ts';
-import type { EngineHome } from './engine/engine-home.ts';
-import type { KvStateMachineOptions } from './kv/state-machine.ts';
+import type { KvStateMachineDeps, KvStateMachineOptions } from './kv/state-machine.ts';
 import { KvStateMachine } from './kv/state-machine.ts';
 import { reconcile } from './reconcile.ts';
 import { Wal } from './wal/wal.ts';
@@ -32,22 +30,14 @@ export async function openStores(
     /** As in `WalOptions`. */
     readonly segmentBytes?: number;
   },
-  deps: {
-    /** Owned by the state machine from now on. */
-    readonly home: EngineHome;
-    readonly disk: Disk;
-    readonly clock: Clock;
-    readonly logger: Logger;
-    /** As in `KvStateMachineDeps`. */
-    readonly onFatal: (error: unknown) => void;
-  },
+  deps: KvStateMachineDeps & { readonly disk: Disk },
 ): Promise<OpenStores> {
-  const { home, disk, clock, logger, onFatal } = deps;
+  const { home, disk, clock, logger } = deps;
   const { logDirectory: directory, stateMachine: machineOptions, ...walOptions } = options;
   let stateMachine: KvStateMachine | undefined;
   let log: Wal | undefined;
   try {
-    stateMachine = await KvStateMachine.open(machineOptions, { home, clock, logger, onFatal });
+    stateMachine = await KvStateMachine.open(machineOptions, deps);
     log = await Wal.open({ ...walOptions, directory }, { disk, clock, logger });
     const needsSnapshot = await bringTogether(log, stateMachine, logger);
     return { log, stateMachine, needsSnapshot };

@@ -6,6 +6,7 @@ import type { Socket } from 'node:net';
 import { asMonotonicMs, type MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { FrontBounds, FrontLoad } from './front-bounds.ts';
+import { ReadTurns } from './read-turns.ts';
 import { ServerConnection, type ConnectionOwner } from './server-connection.ts';
 import type { Protocol } from './stream.ts';
 
@@ -13,6 +14,7 @@ export class Front implements ConnectionOwner {
   readonly protocol: Protocol;
   readonly bounds: FrontBounds;
   readonly load: FrontLoad;
+  readonly turns: ReadTurns;
   readonly #clock: Clock;
   readonly #connections = new Set<ServerConnection>();
   #nowMs: MonotonicMs = asMonotonicMs(0);
@@ -25,6 +27,7 @@ export class Front implements ConnectionOwner {
     this.bounds = options.bounds;
     this.load = options.load;
     this.protocol = deps.protocol;
+    this.turns = new ReadTurns(deps.clock);
     this.#clock = deps.clock;
     this.#nowMs = deps.clock.monotonic();
   }

@@ -25,6 +25,7 @@ import {
   type Frame,
 } from './frames.ts';
 import type { FrontBounds, FrontLoad } from './front-bounds.ts';
+import type { ReadTurns, WaitingReader } from './read-turns.ts';
 import { RequestHeadDecoder, type RequestHead } from './request-head.ts';
 import { ServerOutput, type OutputOwner } from './server-output.ts';
 import type { Protocol, Stream } from './stream.ts';
@@ -55,6 +56,7 @@ export interface ConnectionOwner {
   readonly protocol: Protocol;
   readonly bounds: FrontBounds;
   readonly load: FrontLoad;
+  readonly turns: ReadTurns;
   /** The time of the last sweep. */
   readonly nowMs: number;
   onClosed(connection: ServerConnection): void;
@@ -63,7 +65,7 @@ export interface ConnectionOwner {
 /** `failed`: GOAWAY was sent, what still comes is thrown away. */
 type State = 'preface' | 'open' | 'failed' | 'closed';
 
-export class ServerConnection implements OutputOwner {
+export class ServerConnection implements OutputOwner, WaitingReader {
   readonly #socket: Socket;
   readonly #owner: ConnectionOwner;
   readonly #output: ServerOutput;
@@ -89,6 +91,8 @@ export class ServerConnection implements OutputOwner {
   /** When it was last seen with a call. */
   #busyMs: number;
   #failedMs = 0;
+  /** Has arrived, and waits for its turn. */
+  #unread: Buffer | undefined = undefined;
   readonly #onFrame = (frame: Frame): void => {
     if (this.#state === 'open') this.#dispatch(frame);
   };
@@ -109,7 +113,12 @@ export class ServerConnection implements OutputOwner {
     this.#receiveWindow = connectionWindowBytes;
     socket.setNoDelay(true);
     socket.on('data', (bytes: Buffer) => {
-      this.#receive(bytes);
+      this.#heardMs = owner.nowMs;
+      if (this.#state !== 'open' || owner.turns.tryRead(this)) this.#receive(bytes);
+      else {
+        this.#unread = bytes;
+        socket.pause();
+      }
     });
     // Clients that half-close send no more requests; what they have asked for they cannot read reliably.
     socket.on('end', () => this.destroy());
@@ -207,10 +216,21 @@ export class ServerConnection implements OutputOwner {
   }
 
   onWritten(): void {
-    if (this.#socket.isPaused() && this.#output.waitingBytes <= backlogBytesMax) {
-      this.#socket.resume();
-    }
+    this.#resume();
     this.#closeIfDrained();
+  }
+
+  readOn(): void {
+    const bytes = this.#unread;
+    this.#unread = undefined;
+    if (bytes === undefined || this.#state === 'closed') return;
+    this.#receive(bytes);
+    this.#resume();
+  }
+
+  #resume(): void {
+    if (!this.#socket.isPaused() || this.#unread !== undefined) return;
+    if (this.#output.waitingBytes <= backlogBytesMax) this.#socket.resume();
   }
 
   #keepAlive(silentMs: number): void {
@@ -237,7 +257,6 @@ export class ServerConnection implements OutputOwner {
   }
 
   #receive(received: Buffer): void {
-    this.#heardMs = this.#owner.nowMs;
     try {
       const bytes = this.#state === 'preface' ? this.#afterPreface(received) : received;
       if (this.#state === 'open') this.#reader.read(bytes, this.#onFrame);
@@ -398,7 +417,8 @@ export class ServerConnection implements OutputOwner {
   }
 
   #onRequest(streamId: number, head: RequestHead, endStream: boolean): void {
-    const { bounds, load, protocol, nowMs } = this.#owner;
+    const { bounds, load, protocol, turns, nowMs } = this.#owner;
+    turns.onRequest();
     if (this.#streams.size >= bounds.streamsPerConnectionMax) {
       this.#refuseStream(streamId, errorCode.refusedStream);
       return;

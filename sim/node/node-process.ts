@@ -152,7 +152,7 @@ export class NodeProcess {
         stateMachine: { ...options, ...changeLog, pinnedBytesMax, cacheBytesMax },
         segmentBytes: options.segmentBytes,
       },
-      { home, disk, clock, logger, onFatal },
+      { home, disk, clock, random, logger, onFatal },
     );
     const starts = await readPeerStarts(directory, { disk });
     const opened = { clusterId, nodeId, incarnation, stateMachine, log, starts };

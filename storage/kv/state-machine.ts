@@ -14,6 +14,7 @@ import type { LogIndex, Term, WallMs } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
+import type { Random } from '../../base/random.ts';
 import type { Entry, Fence, SnapshotMeta, SnapshotSource, StateMachine } from '../../raft/index.ts';
 import type { EngineHome, StagedEngine } from '../engine/engine-home.ts';
 import { SnapshotRejectedError, ViewEndedError } from '../errors.ts';
@@ -44,7 +45,7 @@ import { WatchedKeys } from './watched-keys.ts';
 import { WatchedRanges } from './watched-ranges.ts';
 
 export type KvStateMachineOptions = AppliedStateOptions & {
-  /** Memory of effects that starts a checkpoint, and past which `isFull` holds while one is under way. */
+  /** Memory of effects that starts a checkpoint at the latest, and past which `isFull` holds while one is under way. */
   readonly checkpointBytesMax: number;
   /** Longest time that an effect waits for the start of a checkpoint. */
   readonly checkpointIntervalMs: number;
@@ -57,13 +58,15 @@ export type KvStateMachineDeps = {
   readonly home: EngineHome;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** Spreads the checkpoints of replicas in time. Absent: each begins at the bounds of the options. */
+  readonly random?: Random | undefined;
   /** Called once, if a checkpoint fails (rule D-6). The node must stop. */
   readonly onFatal: (error: unknown) => void;
 };
 
-/** Four MiB is about a second of writes at full speed; the interval bounds what a restart replays. */
+/** Six MiB is about a second of writes at full speed; the interval bounds what a restart replays. */
 export const stateMachineDefaults: KvStateMachineOptions = {
-  checkpointBytesMax: 4 * 1024 * 1024,
+  checkpointBytesMax: 6 * 1024 * 1024,
   checkpointIntervalMs: 1000,
   pinnedBytesMax: pinnedBytesMaxDefault,
   cacheBytesMax: 32 * 1024 * 1024,
@@ -90,6 +93,8 @@ export class KvStateMachine implements StateMachine<Applied> {
   #state: AppliedState;
   #timer: Timer | undefined;
   #isDue = false;
+  /** The part of its bounds at which the next checkpoint begins. */
+  #share: number;
   /** Settles, without ever rejecting, when the checkpoint under way ended. */
   #writing: Promise<void> | undefined;
   #failure: { readonly error: unknown } | undefined;
@@ -113,6 +118,7 @@ export class KvStateMachine implements StateMachine<Applied> {
     this.#deps = deps;
     this.#stateDeps = stateDeps;
     this.#state = state;
+    this.#share = drawShare(deps.random);
     this.watchedKeys = stateDeps.watchedKeys;
     this.queueChanges = stateDeps.queueChanges;
     this.watchedRanges = stateDeps.watchedRanges;
@@ -393,11 +399,12 @@ export class KvStateMachine implements StateMachine<Applied> {
   #schedule(): void {
     if (this.#writing !== undefined || this.#installing !== undefined) return;
     if (this.#state.applied.index === this.#state.checkpointed) return;
-    if (this.#isDue || this.#state.activeBytes >= this.#options.checkpointBytesMax) {
+    const { checkpointBytesMax, checkpointIntervalMs } = this.#options;
+    if (this.#isDue || this.#state.activeBytes >= this.#share * checkpointBytesMax) {
       this.#startCheckpoint();
       return;
     }
-    this.#timer ??= this.#deps.clock.after(this.#options.checkpointIntervalMs, () => {
+    this.#timer ??= this.#deps.clock.after(this.#share * checkpointIntervalMs, () => {
       this.#timer = undefined;
       this.#isDue = true;
       this.#schedule();
@@ -409,6 +416,7 @@ export class KvStateMachine implements StateMachine<Applied> {
     this.#timer?.cancel();
     this.#timer = undefined;
     this.#isDue = false;
+    this.#share = drawShare(this.#deps.random);
     this.#writing = this.#write(this.#state.freeze());
   }
 
@@ -512,6 +520,14 @@ export class KvStateMachine implements StateMachine<Applied> {
     if (ended > 0) logger.warn({ count: ended }, 'ended views that were read too slowly');
     if (this.#closing === undefined) this.#schedule();
   }
+}
+
+/**
+ * From a half to one. Replicas apply the same entries at the same time: with the same bounds, all would be slowed by a checkpoint at
+ * once, and no quorum could answer meanwhile at its usual speed.
+ */
+function drawShare(random: Random | undefined): number {
+  return random === undefined ? 1 : (1 + random.next()) / 2;
 }
 
 function isSameSnapshot(a: SnapshotMeta, b: SnapshotMeta): boolean {

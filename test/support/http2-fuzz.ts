@@ -12,6 +12,7 @@ import { FrameReader, preface } from '../../rpc/http2/frames.ts';
 import type { FrontLoad } from '../../rpc/http2/front-bounds.ts';
 import { GrpcProtocol } from '../../rpc/http2/grpc-protocol.ts';
 import { encodeFields } from '../../rpc/http2/hpack.ts';
+import { ReadTurns, requestsPerTurn } from '../../rpc/http2/read-turns.ts';
 import { ServerConnection } from '../../rpc/http2/server-connection.ts';
 import type { ConnectionOwner } from '../../rpc/http2/server-connection.ts';
 import type { MethodHandler, ServerCall } from '../../rpc/http2/server-stream.ts';
@@ -120,6 +121,9 @@ export async function converse(
   const bytes = Buffer.concat(pieces);
   for (let at = 0; at < bytes.length && !socket.isPaused();) {
     const length = 1 + below(below(3) === 0 ? 10 : 5000);
+    // Other connections have had the share of this turn.
+    if (below(30) === 0)
+      for (let left = requestsPerTurn; left > 0; left -= 1) owner.turns.onRequest();
     socket.emit('data', Buffer.from(bytes.subarray(at, at + length)));
     at += length;
     socket.turn(below(100) === 0);
@@ -129,6 +133,7 @@ export async function converse(
     if (below(40) === 0) connection.sweep();
     if (below(200) === 0) connection.drain();
     if (below(3) === 0) owner.busy.shift()?.();
+    for (const callback of owner.due.splice(0)) callback();
     // A handler that has time again reads on in a microtask.
     if (owner.busy.length > 0) await Promise.resolve();
   }
@@ -183,6 +188,9 @@ class Owner implements ConnectionOwner {
   };
   /** Each lets a handler of `/b` take its next message. */
   readonly busy: (() => void)[] = [];
+  /** What the front wants to do in its next turn. */
+  readonly due: (() => void)[] = [];
+  readonly turns = new ReadTurns({ soon: (callback) => this.due.push(callback) });
   readonly protocol: Protocol;
 
   constructor(calls: Work[], random: Random, carries: 'grpc' | 'plain') {

@@ -65,6 +65,32 @@ describe('a checkpoint', () => {
     await machine.close();
   });
 
+  test('begins at a part of its bounds that is drawn anew for each', async () => {
+    const clock = new ManualClock();
+    const draws = [0, 0.5, 0];
+    const machine = await KvStateMachine.open(
+      { ...stateMachineDefaults, checkpointBytesMax: 400, changeLogBytesMax: 0 },
+      {
+        home: homeOf(new MemoryEngine()),
+        clock,
+        logger: silentLogger,
+        random: { next: () => draws.shift() ?? 0 },
+        onFatal: () => undefined,
+      },
+    );
+    for (const [at, waitMs] of [500, 750].entries()) {
+      machine.apply([setEntry(at + 1, 'a', 1)]);
+      await clock.advance(waitMs - 1);
+      expect(machine.durableIndex).toBe(at);
+      await clock.advance(1);
+      expect(machine.durableIndex).toBe(at + 1);
+    }
+    machine.apply([3, 4, 5].map((index) => setEntry(index, 'a', 1)));
+    await clock.advance(1);
+    expect(machine.durableIndex).toBe(5);
+    await machine.close();
+  });
+
   test('starts when effects exceed the bound; applies go on until the bound is met again', async () => {
     const clock = new ManualClock();
     const engine = new HeldEngine(makeContents());
