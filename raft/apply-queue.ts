@@ -7,10 +7,10 @@ import type { Entry } from './core/types.ts';
 import type { StateMachine } from './ports.ts';
 
 /**
- * A turn applies entries for about this long. Their results are told in slices, which end with so many entries, or bytes of
+ * A turn applies entries for about this long; to answer their callers takes as long again. Their results are told in slices, which end with so many entries, or bytes of
  * commands.
  */
-const budgetMs = 4;
+const budgetMs = 2;
 const sliceEntries = 64;
 const sliceBytes = 64 * 1024;
 

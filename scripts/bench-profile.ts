@@ -55,14 +55,16 @@ async function main(options: Options): Promise<void> {
     for (const one of chosen) {
       process.stderr.write(`${one.workload} ${one.concurrency}\n`);
       const time = { warmupMs, durationMs, onMeasure: signal };
+      await cluster.measure('kvorum', one, time);
+      signal();
       const run = await cluster.measure('kvorum', one, time);
       signal();
       const recorded = await Promise.all(cluster.pids.map(async (pid) => await read(folder, pid)));
-      const [busiest] = recorded
-        .map(({ profile, delayP99Ms }) => ({ times: timeByArea(profile), delayP99Ms }))
-        .toSorted((a, b) => sum(b.times.values()) - sum(a.times.values()));
-      if (busiest === undefined) continue;
-      const { times, delayP99Ms } = busiest;
+      const [times] = recorded
+        .map(({ profile }) => timeByArea(profile))
+        .toSorted((a, b) => sum(b.values()) - sum(a.values()));
+      if (times === undefined) continue;
+      const delayP99Ms = Math.max(...recorded.map((each) => each.delayP99Ms));
       const perOperation = (us: number): string => (us / Math.max(1, run.operations)).toFixed(1);
       rows.push([
         one.workload,

@@ -1,6 +1,7 @@
 /**
- * Loaded into a node before its program (`node --import`): at a SIGUSR2 it begins to record what its thread does, and at the next one it writes
- * that to `<pid>.json`, in the folder that the query of its own URL names.
+ * Loaded into a node before its program (`node --import`). Four SIGUSR2 make one recording: between the first two it notes how late timers are, and
+ * between the others what its thread does; not at once, because the profiler's own thread makes timers later. Then it writes
+ * both to `<pid>.json`, in the folder that the query of its own URL names.
  */
 import { renameSync, writeFileSync } from 'node:fs';
 import { Session } from 'node:inspector';
@@ -9,7 +10,7 @@ import { monitorEventLoopDelay } from 'node:perf_hooks';
 
 import type { Profile } from './profile-areas.ts';
 
-/** Of one node, for the time between two signals. */
+/** Of one node. */
 export type NodeProfile = {
   readonly profile: Profile;
   /** How late timers were, in ms: 99 of 100 less than this. */
@@ -21,23 +22,26 @@ const delayStepMs = 2;
 const folder = new URL(import.meta.url).searchParams.get('folder');
 const session = new Session();
 const delays = monitorEventLoopDelay({ resolution: delayStepMs });
-let isRecording = false;
+let signalCount = 0;
 
-if (folder !== null) process.on('SIGUSR2', () => (isRecording ? end(folder) : begin()));
+if (folder !== null) {
+  const steps = [beginDelays, () => delays.disable(), beginProfile, () => end(folder)];
+  process.on('SIGUSR2', () => steps[signalCount++ % steps.length]?.());
+}
 
-function begin(): void {
-  isRecording = true;
-  session.connect();
-  session.post('Profiler.enable');
-  session.post('Profiler.setSamplingInterval', { interval: sampleUs });
-  session.post('Profiler.start');
+function beginDelays(): void {
   delays.reset();
   delays.enable();
 }
 
+function beginProfile(): void {
+  session.connect();
+  session.post('Profiler.enable');
+  session.post('Profiler.setSamplingInterval', { interval: sampleUs });
+  session.post('Profiler.start');
+}
+
 function end(to: string): void {
-  isRecording = false;
-  delays.disable();
   session.post('Profiler.stop', (error, { profile }) => {
     if (error !== null) throw error;
     const delayP99Ms = Math.max(0, delays.percentile(99) / 1e6 - delayStepMs);

@@ -273,7 +273,8 @@ export class AppliedState {
     const first = asLogIndex(checkpoint.after + 1);
     const journal = this.#journal.record({ first, last: checkpoint.target.index });
     const changes = await this.changeLog.write();
-    await this.engine.write(checkpointWrites(checkpoint, [...changes, ...journal]));
+    const newest = await checkpoint.frozen.newest(this.#pause);
+    await this.engine.write(checkpointWrites(newest, checkpoint.target, [...changes, ...journal]));
     await this.#deps.home.syncNames();
     await this.changeLog.removeFiles();
   }
@@ -302,11 +303,13 @@ export class AppliedState {
       memtables: this.#memtables,
       epoch: this.#epoch,
       findTaker: this.#findTaker,
-      pause: async () => {
-        await new Promise<void>((resolve) => this.#deps.clock.soon(resolve));
-      },
+      pause: this.#pause,
     };
   }
+
+  readonly #pause = async (): Promise<void> => {
+    await new Promise<void>((resolve) => this.#deps.clock.soon(resolve));
+  };
 
   readonly #findTaker = (encoding: ListEncoding, viewIndex: LogIndex): TakeOffer | undefined => {
     const cache = this.#listsOf(encoding);
@@ -417,10 +420,11 @@ function commandOf(entry: Entry): Command | undefined {
 
 /** Newest versions, the mark and what belongs to it: one batch, so that they exist together or not at all (rule D-1). */
 function* checkpointWrites(
-  { frozen, target }: Checkpoint,
+  newest: Iterable<EngineWrite>,
+  target: CheckpointMark,
   notes: readonly EngineWrite[],
 ): Generator<EngineWrite> {
-  yield* frozen.newest();
+  yield* newest;
   yield {
     kind: 'put',
     key: metaAppliedKey,

@@ -12,45 +12,58 @@ const bucketCount = 257;
 /** So many neighbours are left in any order. */
 export const unorderedMax = 8;
 
+/** About a millisecond of work. A group that is larger has a turn of its own. */
+const movesPerTurn = 16_384;
+
 /** Places `from` to before `to`, whose keys have the same first `depth` bytes. */
 type Group = { readonly from: number; readonly to: number; readonly depth: number };
 
 /**
- * Reorders `starts`, which are where writes of different keys begin in `bytes`, until none is `unorderedMax` places from its own. In steps,
- * from the front: each says how many are in order so far.
+ * Reorders `starts`, which are where writes of different keys begin in `bytes`, until none is `unorderedMax` places from its own. `pause`
+ * lets other work run; it is not called for a few thousand keys.
  */
-export function* orderByKey(bytes: Uint8Array, starts: Int32Array): Generator<number, void> {
+export async function orderByKey(
+  bytes: Uint8Array,
+  starts: Int32Array,
+  pause: () => Promise<void>,
+): Promise<void> {
+  if (starts.length <= unorderedMax) return;
   const sorter = new Sorter(bytes, starts);
-  const groups: Group[] = [];
-  if (starts.length > unorderedMax) groups.push({ from: 0, to: starts.length, depth: 0 });
+  const groups: Group[] = [{ from: 0, to: starts.length, depth: 0 }];
+  let moveCount = 0;
   for (let group = groups.pop(); group !== undefined; group = groups.pop()) {
-    yield group.from;
+    moveCount += group.to - group.from;
+    if (moveCount > movesPerTurn) {
+      moveCount = group.to - group.from;
+      await pause();
+    }
     sorter.split(group, groups);
   }
-  yield starts.length;
 }
 
 class Sorter {
   readonly #bytes: Uint8Array;
   readonly #starts: Int32Array;
   /** What `starts` had before a split, and the bucket of each. */
-  #before: Int32Array | undefined;
-  #buckets: Uint16Array | undefined;
-  #places: Int32Array | undefined;
+  readonly #before: Int32Array;
+  readonly #buckets: Uint16Array;
+  readonly #places = new Int32Array(bucketCount);
 
   constructor(bytes: Uint8Array, starts: Int32Array) {
     this.#bytes = bytes;
     this.#starts = starts;
+    this.#before = new Int32Array(starts.length);
+    this.#buckets = new Uint16Array(starts.length);
   }
 
-  /** Orders the group by the first byte in which its keys differ. Adds what is left to do to `groups`, the lowest last. */
+  /** Orders the group by the first byte in which its keys differ. Adds what is left to do to `groups`. */
   split(group: Group, groups: Group[]): void {
     const { from, to } = group;
     const bytes = this.#bytes;
     const starts = this.#starts;
-    const before = (this.#before ??= new Int32Array(starts.length));
-    const buckets = (this.#buckets ??= new Uint16Array(starts.length));
-    const places = (this.#places ??= new Int32Array(bucketCount)).fill(0);
+    const before = this.#before;
+    const buckets = this.#buckets;
+    const places = this.#places.fill(0);
     const depth = this.#sharedLength(group);
     for (let at = from; at < to; at += 1) {
       const start = starts[at] ?? 0;

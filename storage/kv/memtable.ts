@@ -111,18 +111,11 @@ export class Memtable implements KeyOwner {
     return true;
   }
 
-  /** The newest version of each key, nearly in the order of the keys. Nothing may be put meanwhile. */
-  *newest(): Generator<EngineWrite> {
+  /** The newest version of each key, nearly in the order of the keys. Nothing may be put until all were read. `pause` lets other work run. */
+  async newest(pause: () => Promise<void>): Promise<Iterable<EngineWrite>> {
     const starts = this.#newestStarts();
-    let at = 0;
-    for (const end of orderByKey(this.#writes, starts)) {
-      for (; at < end; at += 1) {
-        const start = starts[at] ?? 0;
-        const key = keyTextAt(this.#writes, start);
-        const value = recordTextAt(this.#writes, start);
-        yield value === undefined ? { kind: 'delete', key } : { kind: 'put', key, value };
-      }
-    }
+    await orderByKey(this.#writes, starts, pause);
+    return writesAt(this.#writes, starts);
   }
 
   /** Forgets everything, and keeps the memory. No view may have it any more. */
@@ -215,6 +208,14 @@ export class Memtable implements KeyOwner {
       versions.set(this.#versions);
       this.#versions = versions;
     }
+  }
+}
+
+function* writesAt(writes: Buffer, starts: Int32Array): Generator<EngineWrite> {
+  for (const start of starts) {
+    const key = keyTextAt(writes, start);
+    const value = recordTextAt(writes, start);
+    yield value === undefined ? { kind: 'delete', key } : { kind: 'put', key, value };
   }
 }
 

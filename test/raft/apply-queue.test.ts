@@ -79,7 +79,7 @@ it('looks at the clock and for room more often when entries are large', () => {
 });
 
 it('stops when a turn has taken long enough, and goes on in the next', () => {
-  const { queue, slices } = make(3);
+  const { queue, slices } = make(1.5);
   queue.add(entriesOf(1, 200));
   queue.run();
   expect(slices).toHaveLength(2);

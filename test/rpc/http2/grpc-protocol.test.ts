@@ -25,6 +25,8 @@ let valid: Set<string>;
 const open: GrpcServer[] = [];
 beforeEach(() => {
   clock = new ManualClock();
+  // Time stands still, but the sockets are real, and so are the turns in which they are read.
+  clock.soon = (callback) => setImmediate(callback);
   valid = new Set(['one', 'other']);
 });
 afterEach(async () => {

@@ -47,6 +47,24 @@ test('an answer is headers, one message and trailers, and leaves no stream behin
   await expect.poll(() => front.server.load.calls).toBe(0);
 });
 
+test('many requests on several connections, more than one turn begins, are all answered', async () => {
+  const peers = await Promise.all(
+    Array.from({ length: 8 }, async () => await RawPeer.open(front.server.port)),
+  );
+  for (let round = 0; round < 5; round += 1) {
+    const ids = Array.from({ length: 50 }, (_, at) => 2 * (50 * round + at) + 1);
+    // In pieces that end inside frames, so that one which was overtaken would break its connection.
+    const bytes = Buffer.concat(ids.map((id) => call(id)));
+    for (let at = 0; at < bytes.length; at += 701) {
+      for (const peer of peers) peer.send(bytes.subarray(at, at + 701));
+      await new Promise((resolve) => setImmediate(resolve));
+    }
+    for (const peer of peers) for (const id of ids) await peer.trailers(id);
+  }
+  expect(front.requests).toHaveLength(8 * 5 * 50);
+  for (const peer of peers) peer[Symbol.dispose]();
+});
+
 function heldBytes(): number {
   collectGarbage();
   return process.memoryUsage().arrayBuffers;

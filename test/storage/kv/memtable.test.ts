@@ -8,6 +8,8 @@ function put(table: Memtable, key: string, index: number): void {
   table.put(encoded([[key, `${key}@${index}`]]), asLogIndex(index));
 }
 
+const pause = async (): Promise<void> => await Promise.resolve();
+
 /** All keys in order. */
 function keys(table: Memtable): readonly string[] {
   while (!table.sortSome()) continue;
@@ -54,7 +56,7 @@ describe('a memtable', () => {
     expect(table.find('k', asLogIndex(first - 1))).toBeUndefined();
   });
 
-  test('is as a new one after it was cleared', () => {
+  test('is as a new one after it was cleared', async () => {
     const table = new Memtable();
     for (const [at, key] of ['z', 'a', 'z'].entries()) put(table, key, at + 1);
     keys(table);
@@ -65,7 +67,7 @@ describe('a memtable', () => {
     for (const [at, key] of ['c', 'b'].entries()) put(table, key, at + 7);
     expect([keys(table), table.endsBefore('d')]).toEqual([['b', 'c'], true]);
     expect(table.find('z', asLogIndex(9))).toBeUndefined();
-    expect([...table.newest()].map(({ key }) => key).toSorted()).toEqual(['b', 'c']);
+    expect([...(await table.newest(pause))].map(({ key }) => key).toSorted()).toEqual(['b', 'c']);
   });
 
   test('brings many keys into order in bounded steps', () => {
@@ -86,9 +88,9 @@ describe('a memtable', () => {
     expect(table.keyAt(-1)).toBeUndefined();
   });
 
-  test('agrees with a plain map, whenever keys are put in order', () => {
+  test('agrees with a plain map, whenever keys are put in order', async () => {
     const step = fc.oneof(fc.string({ maxLength: 3 }), fc.constant(undefined));
-    const property = fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
+    const property = fc.asyncProperty(fc.array(step, { maxLength: 60 }), async (steps) => {
       const table = new Memtable();
       const model = new Map<string, string>();
       const orders: (readonly string[])[] = [];
@@ -103,13 +105,13 @@ describe('a memtable', () => {
         }
       }
       expect(orders).toEqual(expected);
-      const newest = [...table.newest()].map(
+      const newest = [...(await table.newest(pause))].map(
         (write) => [write.key, write.kind === 'put' ? write.value : undefined] as const,
       );
       expect(newest).toHaveLength(model.size);
       expect(new Map(newest)).toEqual(model);
     });
-    fc.assert(property, { seed: 1, numRuns: 300 });
+    await fc.assert(property, { seed: 1, numRuns: 300 });
   });
 });
 
