@@ -2,12 +2,12 @@
  * Shares out the turns of the event loop among the connections of a port. A thousand requests that arrive together would else be begun
  * in one turn, and timers, peers and the log would wait for all of them.
  *
- * What arrives when a turn has had its share waits in line, in the order in which it came: one piece for each connection, which reads
- * no more meanwhile.
+ * A connection on which something arrives when a turn has had its share waits in line, and then reads all that its socket has. Only
+ * requests count: streams pace their own messages.
  */
 import type { Clock } from '../../base/clock.ts';
 
-/** About 2 ms of work. A piece that was begun is read to its end, which is 64 KiB at most. */
+/** About 2 ms of work. A connection is not interrupted, so a turn may exceed this by what one socket holds, 128 KiB at most. */
 export const requestsPerTurn = 128;
 
 export interface WaitingReader {

@@ -91,8 +91,8 @@ export class ServerConnection implements OutputOwner, WaitingReader {
   /** When it was last seen with a call. */
   #busyMs: number;
   #failedMs = 0;
-  /** Has arrived, and waits for its turn. */
-  #unread: Buffer | undefined = undefined;
+  /** `waiting`: what has arrived stays in the socket until the connection is called. */
+  #turn: 'free' | 'waiting' | 'called' = 'free';
   readonly #onFrame = (frame: Frame): void => {
     if (this.#state === 'open') this.#dispatch(frame);
   };
@@ -114,10 +114,11 @@ export class ServerConnection implements OutputOwner, WaitingReader {
     socket.setNoDelay(true);
     socket.on('data', (bytes: Buffer) => {
       this.#heardMs = owner.nowMs;
-      if (this.#state !== 'open' || owner.turns.tryRead(this)) this.#receive(bytes);
+      if (this.#turn === 'called' || owner.turns.tryRead(this)) this.#receive(bytes);
       else {
-        this.#unread = bytes;
+        this.#turn = 'waiting';
         socket.pause();
+        socket.unshift(bytes);
       }
     });
     // Clients that half-close send no more requests; what they have asked for they cannot read reliably.
@@ -221,15 +222,15 @@ export class ServerConnection implements OutputOwner, WaitingReader {
   }
 
   readOn(): void {
-    const bytes = this.#unread;
-    this.#unread = undefined;
-    if (bytes === undefined || this.#state === 'closed') return;
-    this.#receive(bytes);
+    this.#turn = 'called';
+    // All that has come meanwhile, or who sends small pieces would get one of them a round. It is given to the listener of `data`.
+    while (this.#state !== 'closed' && this.#socket.read() !== null);
+    this.#turn = 'free';
     this.#resume();
   }
 
   #resume(): void {
-    if (!this.#socket.isPaused() || this.#unread !== undefined) return;
+    if (!this.#socket.isPaused() || this.#turn !== 'free') return;
     if (this.#output.waitingBytes <= backlogBytesMax) this.#socket.resume();
   }
 

@@ -15,12 +15,17 @@ export const unorderedMax = 8;
 /** About a millisecond of work. A group that is larger has a turn of its own. */
 const movesPerTurn = 16_384;
 
+/** So many bytes that keys share are passed in one split at most: a last key may differ sooner, and then all were read in vain. */
+const skippedMax = 32;
+/** Splits that keys go through on average. Some sets of keys need one for each of their bytes; order is not worth that. */
+const movesPerKeyMax = 16;
+
 /** Places `from` to before `to`, whose keys have the same first `depth` bytes. */
 type Group = { readonly from: number; readonly to: number; readonly depth: number };
 
 /**
- * Reorders `starts`, which are where writes of different keys begin in `bytes`, until none is `unorderedMax` places from its own. `pause`
- * lets other work run; it is not called for a few thousand keys.
+ * Reorders `starts`, which are where writes of different keys begin in `bytes`, until none is `unorderedMax` places from its own, or that
+ * has become too dear: the time is linear in their number. `pause` lets other work run; it is not called for a thousand keys.
  */
 export async function orderByKey(
   bytes: Uint8Array,
@@ -31,7 +36,9 @@ export async function orderByKey(
   const sorter = new Sorter(bytes, starts);
   const groups: Group[] = [{ from: 0, to: starts.length, depth: 0 }];
   let moveCount = 0;
-  for (let group = groups.pop(); group !== undefined; group = groups.pop()) {
+  let movesLeft = movesPerKeyMax * starts.length;
+  for (let group = groups.pop(); group !== undefined && movesLeft > 0; group = groups.pop()) {
+    movesLeft -= group.to - group.from;
     moveCount += group.to - group.from;
     if (moveCount > movesPerTurn) {
       moveCount = group.to - group.from;
@@ -89,11 +96,11 @@ class Sorter {
     }
   }
 
-  /** How many first bytes all keys of the group have in common. */
+  /** How many first bytes all keys of the group have in common, or fewer. */
   #sharedLength({ from, to, depth }: Group): number {
     const bytes = this.#bytes;
     const first = this.#starts[from] ?? 0;
-    let shared = keyLengthAt(bytes, first);
+    let shared = Math.min(keyLengthAt(bytes, first), depth + skippedMax);
     for (let at = from + 1; at < to && shared > depth; at += 1) {
       const start = this.#starts[at] ?? 0;
       const end = Math.min(shared, keyLengthAt(bytes, start));

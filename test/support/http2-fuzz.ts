@@ -26,6 +26,7 @@ class MemorySocket extends EventEmitter {
   readonly written: Buffer[] = [];
   isDestroyed = false;
   #isPaused = false;
+  #unread: Buffer | null = null;
   #hasEnded = false;
   readonly #callbacks: ((error?: Error) => void)[] = [];
   readonly #isDeaf: boolean;
@@ -54,6 +55,17 @@ class MemorySocket extends EventEmitter {
 
   resume(): void {
     this.#isPaused = false;
+  }
+
+  unshift(bytes: Buffer): void {
+    this.#unread = bytes;
+  }
+
+  read(): Buffer | null {
+    const bytes = this.#unread;
+    this.#unread = null;
+    if (bytes !== null) this.emit('data', bytes);
+    return bytes;
   }
 
   isPaused(): boolean {

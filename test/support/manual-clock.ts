@@ -73,3 +73,10 @@ export class ManualClock implements Clock {
     this.#now += ms;
   }
 }
+
+/** For tests with real sockets: time stands still, but turns of the event loop come by themselves. */
+export class TurningClock extends ManualClock {
+  override soon(callback: () => void): void {
+    setImmediate(callback);
+  }
+}

@@ -4,7 +4,7 @@ import { errorCode, frameFlag, frameType } from '../../../rpc/http2/frames.ts';
 import { strangerBounds, type FrontBounds } from '../../../rpc/http2/front-bounds.ts';
 import { GrpcServer } from '../../../rpc/http2/server.ts';
 import type { ServerCall } from '../../../rpc/http2/server-stream.ts';
-import { ManualClock } from '../../support/manual-clock.ts';
+import { TurningClock } from '../../support/manual-clock.ts';
 import {
   body,
   bounds,
@@ -20,13 +20,11 @@ const nothing = { calls: 0, requestBytes: 0, answerBytes: 0 };
 const served = { 'grpc-status': '0' };
 const refused = { 'grpc-status': '8' };
 
-let clock: ManualClock;
+let clock: TurningClock;
 let valid: Set<string>;
 const open: GrpcServer[] = [];
 beforeEach(() => {
-  clock = new ManualClock();
-  // Time stands still, but the sockets are real, and so are the turns in which they are read.
-  clock.soon = (callback) => setImmediate(callback);
+  clock = new TurningClock();
   valid = new Set(['one', 'other']);
 });
 afterEach(async () => {

@@ -1,8 +1,10 @@
 /** One connection, frame by frame, with a raw client. `server-conformance.test.ts` has what the RFCs demand. */
+import { setImmediate as turn } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { errorCode, frameFlag, frameType, settingId } from '../../../rpc/http2/frames.ts';
+import { requestsPerTurn } from '../../../rpc/http2/read-turns.ts';
 import { collectGarbage } from '../../support/collect-garbage.ts';
-import { ManualClock } from '../../support/manual-clock.ts';
+import { ManualClock, TurningClock } from '../../support/manual-clock.ts';
 import * as support from './server-support.ts';
 import { call, headers, hello, RawPeer, startFront, uint32, type Front } from './server-support.ts';
 import { frame, grpcMessage } from './support.ts';
@@ -57,12 +59,38 @@ test('many requests on several connections, more than one turn begins, are all a
     const bytes = Buffer.concat(ids.map((id) => call(id)));
     for (let at = 0; at < bytes.length; at += 701) {
       for (const peer of peers) peer.send(bytes.subarray(at, at + 701));
-      await new Promise((resolve) => setImmediate(resolve));
+      await turn();
     }
     for (const peer of peers) for (const id of ids) await peer.trailers(id);
   }
   expect(front.requests).toHaveLength(8 * 5 * 50);
   for (const peer of peers) peer[Symbol.dispose]();
+});
+
+test('who comes when a turn has had its share waits, and then all that was sent is begun, also before its end', async () => {
+  const clock = new ManualClock();
+  const busy = await startFront({}, clock);
+  const open = async (): Promise<RawPeer> => await RawPeer.open(busy.server.port);
+  using first = await open();
+  using second = await open();
+  using late = await open();
+  for (const peer of [first, second, late]) await peer.settled();
+  const ids = Array.from({ length: requestsPerTurn / 2 }, (_, at) => 2 * at + 1);
+  for (const peer of [first, second]) {
+    peer.send(Buffer.concat(ids.map((id) => call(id))));
+    await peer.trailers(requestsPerTurn - 1);
+  }
+  for (const id of [1, 3, 5]) {
+    late.send(call(id));
+    await turn();
+    await turn();
+  }
+  late.socket.end();
+  for (let count = 0; count < 5; count += 1) await turn();
+  expect(busy.requests).toHaveLength(requestsPerTurn);
+  await clock.run();
+  await expect.poll(() => busy.requests.length).toBe(requestsPerTurn + 3);
+  await Promise.all([busy.server.stop(0), clock.advance(1)]);
 });
 
 function heldBytes(): number {
@@ -71,7 +99,7 @@ function heldBytes(): number {
 }
 
 test('a connection that is quiet keeps no room for what it writes', async () => {
-  const clock = new ManualClock();
+  const clock = new TurningClock();
   const quiet = await startFront({}, clock);
   const peers = await Promise.all(
     Array.from({ length: 90 }, async () => await RawPeer.open(quiet.server.port)),
