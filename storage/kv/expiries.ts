@@ -79,8 +79,8 @@ export class Expiries {
     if (this.#count === 0) return noWrites;
     const changes = new Map<KeyText, undefined>();
     for (const dataKey of dataKeys) {
-      const before = keyOf(dataKey, this.#find(dataKey));
-      if (before !== undefined) changes.set(before, undefined);
+      const replaced = keyOf(dataKey, this.#find(dataKey));
+      if (replaced !== undefined) changes.set(replaced, undefined);
     }
     return changes.size === 0 ? noWrites : this.#counted(changes);
   }
