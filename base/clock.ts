@@ -16,8 +16,11 @@ export interface Clock {
   wall(): WallMs;
   /** Calls `callback` once, `delayMs` (0 or more) from now at the earliest. */
   after(delayMs: number, callback: () => void): Timer;
-  /** Calls `callback` once, after the input and output that is ready now has been handled. */
-  soon(callback: () => void): void;
+  /**
+   * Calls `callback` once, after the input and output that is ready now has been handled. If it `isUrgent` it may come before that, as soon as
+   * the present callback has returned; so only input may ask for it, or the event loop would never turn again.
+   */
+  soon(callback: () => void, isUrgent?: boolean): void;
 }
 
 /** Settles `delayMs` (0 or more) from now at the earliest. It cannot be called off. */

@@ -1,4 +1,5 @@
 /** The real clock and the real randomness: the only place that touches them (rule T-1). */
+import { performance } from 'node:perf_hooks';
 import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from 'node:timers';
 import { asMonotonicMs, asWallMs } from './brand.ts';
 import type { MonotonicMs, WallMs } from './brand.ts';
@@ -7,6 +8,7 @@ import type { Random } from './random.ts';
 
 /** The longest delay that setTimeout takes; it fires at once for a longer one. */
 const delayMsMax = 2 ** 31 - 1;
+const settled = Promise.resolve();
 
 export class SystemClock implements Clock {
   readonly #isBackground: boolean;
@@ -35,8 +37,9 @@ export class SystemClock implements Clock {
     };
   }
 
-  soon(callback: () => void): void {
-    setImmediate(callback);
+  soon(callback: () => void, isUrgent = false): void {
+    if (isUrgent) void settled.then(callback);
+    else setImmediate(callback);
   }
 }
 

@@ -2,6 +2,7 @@
  * What an atomic operation asks for, and its way to the request: with the refusals of Deno's runtime, in their order, before
  * anything is sent.
  */
+import { copyOf } from '../base/bytes.ts';
 import type { AtomicWrite } from '../rpc/client/index.ts';
 import type { Expiry, KeyPart, Mutation, Value } from '../storage/kv/index.ts';
 import {
@@ -121,7 +122,7 @@ function encodeMutation(mutation: PlannedMutation, { parts, isVersionstamped }: 
   if (mutation.type === 'delete') return { kind: 'delete', key };
   const { bytes, encoding } = mutation.value;
   // The caller may write into its own bytes while they are on their way.
-  const value: Value = { bytes: Buffer.from(bytes), encoding };
+  const value: Value = { bytes: copyOf(bytes), encoding };
   if (mutation.type === 'sum') {
     return { kind: 'sum', key, value, min: noBytes, max: noBytes, clamp: false };
   }

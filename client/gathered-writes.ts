@@ -2,6 +2,7 @@
  * Sets, or deletes, that a program begins in one turn of the event loop, sent as one request of separate commits: each has a
  * versionstamp of its own, but together they cost the cluster one request of a session and one entry of the log.
  */
+import { copyOf } from '../base/bytes.ts';
 import type { AtomicOutcome, AtomicWrite } from '../rpc/client/index.ts';
 import { formatVersionstamp, versionstampsUpTo, type Mutation } from '../storage/kv/index.ts';
 
@@ -43,7 +44,7 @@ export class GatheredWrites {
   add(mutation: Mutation): GatheredWrite | undefined {
     const bytes = bytesOf(mutation);
     if (bytes === undefined || bytes > bytesMax) return undefined;
-    const key = Buffer.from(mutation.key).toString('latin1');
+    const key = copyOf(mutation.key).toString('latin1');
     if (this.#open !== undefined && !fits(this.#open, { kind: mutation.kind, key, bytes }))
       this.flush();
     if (this.#open === undefined && this.#underWayCount >= underWayMax) return undefined;

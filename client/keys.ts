@@ -31,7 +31,12 @@ function isPart(part: unknown): part is KeyPart {
   if (typeof part === 'object') {
     return part instanceof Uint8Array && !(part.buffer instanceof SharedArrayBuffer);
   }
-  return ['string', 'number', 'bigint', 'boolean'].includes(typeof part);
+  return (
+    typeof part === 'string' ||
+    typeof part === 'number' ||
+    typeof part === 'bigint' ||
+    typeof part === 'boolean'
+  );
 }
 
 export function notAnArray(value: unknown): TypeError {

@@ -71,8 +71,9 @@ async function serveUntilStopped(config: NodeConfig): Promise<number> {
   // Loaded here only: a client command needs neither the server nor the storage engine. Whoever wants the node to stop may say so meanwhile.
   const { serve } = await import('./serve.ts');
   const { createLogger } = await import('./logging.ts');
-  const { tuneV8 } = await import('./v8-tuning.ts');
+  const { pinGlobals, tuneV8 } = await import('./v8-tuning.ts');
   tuneV8(process.versions.v8);
+  pinGlobals(globalThis);
   return await serve(config, {
     clock,
     random: new SystemRandom(),

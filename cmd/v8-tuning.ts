@@ -1,4 +1,4 @@
-/** Two settings of V8 whose defaults do not fit a node. docs/performance.md has what each was seen to change. */
+/** Settings of V8 and Node.js whose defaults do not fit a node. docs/performance.md has what each was seen to change. */
 import { setFlagsFromString } from 'node:v8';
 
 /**
@@ -20,4 +20,11 @@ const heapGrowingPercent = 200;
 export function tuneV8(version: string, setFlags = setFlagsFromString): void {
   if (version.startsWith('11.3.')) setFlags(`--interrupt-budget=${interruptBudget}`);
   if (Number.parseInt(version, 10) <= 13) setFlags(`--heap-growing-percent=${heapGrowingPercent}`);
+}
+
+/** Node.js has these behind getters, which V8 calls at each use, and whose results it cannot take for constants. */
+export function pinGlobals(scope: Pick<typeof globalThis, 'Buffer' | 'process'>): void {
+  for (const name of ['Buffer', 'process'] as const) {
+    Object.defineProperty(scope, name, { value: scope[name], writable: true, configurable: true });
+  }
 }

@@ -14,6 +14,6 @@ export function logClock(clock: Clock, state: { readonly now: WallMs }): Clock {
       return own > state.now ? own : state.now;
     },
     after: (delayMs, callback) => clock.after(delayMs, callback),
-    soon: (callback) => clock.soon(callback),
+    soon: (callback, isUrgent) => clock.soon(callback, isUrgent),
   };
 }

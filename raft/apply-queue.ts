@@ -29,14 +29,15 @@ export class ApplyQueue {
   #entries: Entry[] = [];
   #next = 0;
   #isAwaitingRoom = false;
+  #hasSkipped = false;
 
   constructor(deps: Deps) {
     this.#deps = deps;
   }
 
-  /** Entries wait, and the state machine has room for them as far as is known. */
+  /** Entries wait that want a turn, and the state machine has room for them as far as is known. */
   get isReady(): boolean {
-    return this.#next < this.#entries.length && !this.#isAwaitingRoom;
+    return this.#next < this.#entries.length && !this.#isAwaitingRoom && !this.#hasSkipped;
   }
 
   /** Takes entries that follow those which are here. */
@@ -50,8 +51,15 @@ export class ApplyQueue {
     }
   }
 
+  /** In the place of `run`, if another turn is sure to come: leaves the entries to that one. Twice in a row it is `run`. */
+  skip(): void {
+    if (this.#hasSkipped) this.run();
+    else this.#hasSkipped = true;
+  }
+
   /** Applies for as long as a turn may. */
   run(): void {
+    this.#hasSkipped = false;
     if (this.#entries.length === 0) return;
     const { stateMachine, clock, apply } = this.#deps;
     const until = clock.monotonic() + budgetMs;

@@ -160,7 +160,7 @@ export class RaftNode<Result> {
       nextDeadline: () => this.#core.nextDeadline(),
       onDue: wake,
     });
-    this.#writes = new LogWrites({ log, now, onDurable: wake, onFailed });
+    this.#writes = new LogWrites({ log, now, onDurable: () => this.#hasten(), onFailed });
     this.#applying = new ApplyQueue({
       stateMachine,
       clock,
@@ -267,7 +267,7 @@ export class RaftNode<Result> {
       if (this.#messages.length >= messagesMax) break;
       this.#messages.push(envelope);
     }
-    this.#schedule();
+    this.#hasten();
   }
 
   /** A leader offers a snapshot. Rejects with the reason if it cannot be received. */
@@ -407,6 +407,17 @@ export class RaftNode<Result> {
     this.#deps.clock.soon(this.#onTurn);
   }
 
+  /**
+   * As `#schedule`, for what a commit waits for. The turn need not wait for other input unless a deadline has passed: then a heartbeat may
+   * lie in another socket.
+   */
+  #hasten(): void {
+    if (this.#turnScheduled || this.#state !== 'running') return;
+    const { clock } = this.#deps;
+    this.#turnScheduled = true;
+    clock.soon(this.#onTurn, clock.monotonic() < this.#core.nextDeadline());
+  }
+
   readonly #onTurn = (): void => {
     this.#turnScheduled = false;
     if (this.#state !== 'running' || this.#isInstalling) return;
@@ -428,8 +439,11 @@ export class RaftNode<Result> {
     this.#proposals.run(this.#core, this.#now);
     this.#requests.run(this.#core, this.#now);
     this.#reads.request(this.#core, clock.monotonic());
+    const wasIdle = this.#writes.isIdle;
     if (this.#core.hasReady()) this.#perform(this.#core.takeReady());
-    this.#applying.run();
+    // The leader waits for that write, and its end would wait for the event loop. The turn that tells of it applies.
+    if (wasIdle && !this.#writes.isIdle && this.#core.role === 'follower') this.#applying.skip();
+    else this.#applying.run();
     this.#reads.expire(clock.monotonic());
     this.#requests.observe(this.#core, this.#now);
     if (this.#core.hasReady() || this.#hasInput()) this.#schedule();

@@ -19,6 +19,11 @@ export type CoreConfig = {
    * loses when a peer that was needed for the one before becomes slow.
    */
   readonly commitNoticeMs: number;
+  /**
+   * While commits follow each other more closely than that, spare peers get their entries once in this time. 10 ms: about ten
+   * writes of one caller; eventual reads and watches at such a peer are so much further behind.
+   */
+  readonly spareWaitMs: number;
   /** How long a quorum's answer to a round lets the leader serve reads alone. 0.9 E tolerates 5.2% drift. */
   readonly leaseMs: number;
   /** rho (T-5): how far any member's monotonic clock may run fast or slow. 0.05; real clocks stay below 0.001. */
@@ -64,6 +69,7 @@ export const defaultCoreConfig: CoreConfig = {
   electionTimeoutMs: 500,
   heartbeatMs: 50,
   commitNoticeMs: 5,
+  spareWaitMs: 10,
   leaseMs: 450,
   clockDriftMax: 0.05,
   leaseEnabled: true,

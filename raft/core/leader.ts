@@ -4,7 +4,7 @@
  *
  * Messages are built once per turn, in `collect`, so that a peer gets one append for everything that a turn
  * brought. An append may leave before our own write is durable (P-5); our own copy counts only afterwards.
- * Shortly after a commit, peers that it was reached without get further entries with its notice (see `Progress`).
+ * Shortly after a commit, peers that it was reached without get further entries together (see `Progress`).
  * A leader never truncates its log (I-2).
  */
 import { asLogIndex, asMonotonicMs } from '../../base/brand.ts';
@@ -58,6 +58,9 @@ export class Leader {
   /** When peers are told of a new commit index, unless entries have carried it to them by then (R-7). */
   #commitNoticeAt: number = Infinity;
   #isCommitNoticeDue = false;
+  /** When spare peers were last sent all that there was. */
+  #sparesServedAt: MonotonicMs;
+  #areSparesDue = false;
   /** The time of the latest input, at which what is put into messages is judged. */
   #now: MonotonicMs;
 
@@ -67,6 +70,7 @@ export class Leader {
     this.#quorumMissedFrom = now;
     this.#now = now;
     this.#nextHeartbeatAt = now;
+    this.#sparesServedAt = now;
     this.#clocks = shared.peerClocks;
     this.#disks = shared.peerDisks;
     this.#clocks.forget();
@@ -111,6 +115,8 @@ export class Leader {
     this.#now = now;
     const firstIndex = asLogIndex(this.#shared.persistence.log.last.index + 1);
     this.#appendEntries(proposals, stampedAt);
+    // Now, and not by a timer: that would come between a commit and its answers as often as not.
+    if (now - this.#sparesServedAt >= this.#shared.config.spareWaitMs) this.#areSparesDue = true;
     return firstIndex;
   }
 
@@ -351,14 +357,16 @@ export class Leader {
 
   /** Builds the messages of this turn. */
   collect(): void {
+    const position = this.#logPosition();
     for (const [peer, progress] of this.#peers.all) {
       if (this.#isHeartbeatDue) this.#sendHeartbeat(peer, progress);
-      const position = this.#logPosition();
       sendAppends(this.#shared, { peer, progress, position, round: this.#rounds.current });
     }
     if (this.#isHeartbeatDue) this.#rounds.close();
     this.#isHeartbeatDue = false;
     this.#isCommitNoticeDue = false;
+    if (!position.maySpareWait) this.#sparesServedAt = this.#now;
+    this.#areSparesDue = false;
     this.#peers.forgetDeparted();
   }
 
@@ -467,7 +475,8 @@ export class Leader {
     const isCommitNoticeDue = this.#isCommitNoticeDue;
     // A successor must have all of the log, and the last commit says nothing of whom another quorum needs.
     const isSteady = this.#transfer.target === undefined && !this.#reconfiguration.isUnderWay;
-    const maySpareWait = this.#commitNoticeAt < Infinity && !isCommitNoticeDue && isSteady;
+    const isNoticePending = this.#commitNoticeAt < Infinity && !isCommitNoticeDue;
+    const maySpareWait = isNoticePending && isSteady && !this.#areSparesDue;
     return { lastIndex: log.last.index, commitIndex, isCommitNoticeDue, maySpareWait };
   }
 
@@ -539,10 +548,8 @@ export class Leader {
     if (index === undefined) return;
     const before = persistence.commitIndex;
     if (!persistence.advanceCommit(index)) return;
-    this.#commitNoticeAt = Math.min(
-      this.#commitNoticeAt,
-      this.#now + this.#shared.config.commitNoticeMs,
-    );
+    // Put off by each commit. Commits end unless new entries are sent, and those carry the index.
+    this.#commitNoticeAt = this.#now + this.#shared.config.commitNoticeMs;
     for (const progress of this.#peers.all.values()) progress.onCommitted(index);
     if (before < this.#startIndex) {
       this.#reads.onFirstCommit(persistence.commitIndex);

@@ -54,7 +54,7 @@ export class Call {
   /** Received bytes that no WINDOW_UPDATE has given back. */
   uncreditedBytes = 0;
   /** A message that has begun and not ended. */
-  readonly #partial = new GrowingBuffer();
+  #partial: GrowingBuffer | undefined = undefined;
   #neededBytes = 0;
 
   constructor(
@@ -73,16 +73,17 @@ export class Call {
 
   /** True while a message has begun and not ended. */
   get isInsideMessage(): boolean {
-    return this.#partial.length > 0;
+    return this.#partial !== undefined;
   }
 
   /** Hands the messages that are now complete to the handler. Gives a text if the bytes are malformed. */
   receive(payload: Buffer): string | undefined {
     let bytes = payload;
-    if (this.#partial.length > 0) {
+    if (this.#partial !== undefined) {
       this.#partial.append(payload);
       if (this.#partial.length < this.#neededBytes) return undefined;
       bytes = this.#partial.take();
+      this.#partial = undefined;
     }
     let at = 0;
     this.#neededBytes = messagePrefixBytes;
@@ -99,7 +100,10 @@ export class Call {
       this.handler.onMessage(bytes.subarray(start, end));
       at = end;
     }
-    if (at < bytes.length) this.#partial.append(bytes.subarray(at));
+    if (at < bytes.length) {
+      this.#partial = new GrowingBuffer();
+      this.#partial.append(bytes.subarray(at));
+    }
     return undefined;
   }
 }

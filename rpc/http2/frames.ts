@@ -6,6 +6,7 @@
  *     | length (24)  | type (8) | flags (8) | stream (31) | payload |
  *     +--------------+----------+-----------+-------------+---------+
  */
+import { copyOf } from '../../base/bytes.ts';
 import { PeerProtocolError } from './errors.ts';
 
 export const frameType = {
@@ -147,9 +148,9 @@ export class FrameWriter {
     const written = this.#bytes.subarray(0, this.#length);
     const room = this.#bytes.length;
     this.#length = 0;
-    if (room <= writerBytesKept) return Buffer.from(written);
+    if (room <= writerBytesKept) return copyOf(written);
     this.#bytes = emptyBuffer;
-    return room - written.length <= written.length / 8 ? written : Buffer.from(written);
+    return room - written.length <= written.length / 8 ? written : copyOf(written);
   }
 
   /** Keeps no buffer until there is something to write again. */

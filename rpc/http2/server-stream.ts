@@ -2,6 +2,7 @@
  * One gRPC call on a server: the cutting of what arrives into messages, what waits to be sent, and its share of what
  * all calls may hold. The connection drives it; handlers see it as a `ServerCall`.
  */
+import { copyOf } from '../../base/bytes.ts';
 import type { FrontBounds, FrontLoad } from './front-bounds.ts';
 import { GrowingBuffer } from './growing-buffer.ts';
 import type { RequestHead } from './request-head.ts';
@@ -38,8 +39,8 @@ export interface ServerCall {
    */
   tryAnswer(message: Uint8Array): boolean;
   /**
-   * Sends one of several messages, which is copied; `onSent` is called when it has left this process, and not
-   * if it never does. False if there is no room for it, which a small one always has: then nothing was sent, and the call
+   * Sends one of several messages, which is copied; `onSent` is called when it has left this process, possibly after the
+   * call was cancelled, and not if it never does. False if there is no room for it, which a small one always has: then nothing was sent, and the call
    * must be failed.
    */
   tryWrite(message: Uint8Array, onSent: () => void): boolean;
@@ -243,16 +244,20 @@ export class ServerStream implements ServerCall, Stream {
 
   tryWrite(message: Uint8Array, onSent: () => void): boolean {
     if (this.isAnswered) return true;
-    const heldBytes = message.length <= this.#bounds.smallAnswerBytesMax ? 0 : message.length;
-    if (!this.#tryHold(heldBytes)) return false;
+    const isSmall = message.length <= this.#bounds.smallAnswerBytesMax;
+    if (!isSmall && !this.#tryHold(message.length)) return false;
     this.#sendHeaders();
-    this.#output.message(this, message, () => {
+    this.#output.message(this, message, isSmall ? onSent : this.#releasing(message.length, onSent));
+    return true;
+  }
+
+  #releasing(heldBytes: number, onSent: () => void): () => void {
+    return () => {
       if (this.#isOver) return;
       this.#answerBytes -= heldBytes;
       this.#load.answerBytes -= heldBytes;
       onSent();
-    });
-    return true;
+    };
   }
 
   keep(bytes: number): () => void {
@@ -317,7 +322,6 @@ export class ServerStream implements ServerCall, Stream {
   }
 
   #tryHold(bytes: number): boolean {
-    if (bytes === 0) return true;
     if (this.#load.answerBytes + bytes > this.#bounds.answerBytesMax) return false;
     this.#answerBytes += bytes;
     this.#load.answerBytes += bytes;
@@ -342,7 +346,7 @@ export class ServerStream implements ServerCall, Stream {
       } else {
         failure = this.#checkPrefix(payload, at);
         if (failure === undefined) {
-          this.#deliver(Buffer.from(payload.subarray(at + prefixBytes, end)));
+          this.#deliver(copyOf(payload.subarray(at + prefixBytes, end)));
         }
         at = end;
       }

@@ -18,12 +18,18 @@ import {
   type Operation,
 } from '../../cmd/bench/index.ts';
 import { kvorum } from '../../protos/gen/kv.js';
-import { Connection, parseEndpoint, type CallHandler } from '../../rpc/http2/index.ts';
+import {
+  Connection,
+  parseEndpoint,
+  type CallEnd,
+  type CallHandler,
+} from '../../rpc/http2/index.ts';
 
 const openMsMax = 10_000;
 const watchedKey = 0;
 /** Stands in the value before the time at which it was sent. */
 const timeMark = Buffer.from('sent at ', 'latin1');
+const time = new DataView(new ArrayBuffer(8));
 
 /** How a database is asked to watch, and how it tells what it saw. */
 export type WatchDialect = {
@@ -72,8 +78,9 @@ export async function runWatchLoad(
     const nextValue = makeValues({ keys: 1, valueBytes: load.valueBytes }, random);
     const nextWrite = (): Operation => {
       const value = Buffer.from(nextValue());
-      value.set(timeMark);
-      value.writeDoubleBE(clock.monotonic(), timeMark.length);
+      // At the end, from where it is looked for.
+      value.set(timeMark, value.length - time.byteLength - timeMark.length);
+      value.writeDoubleBE(clock.monotonic(), value.length - time.byteLength);
       return load.dialect.put(watchedKey, value);
     };
     const written = runLoad(
@@ -96,38 +103,65 @@ async function openWatches(
   tally: Tally,
 ): Promise<void> {
   const request = watchDialect.request(encodeBenchKey(watchedKey));
-  const open = async (connection: Connection): Promise<void> =>
-    await new Promise((resolve, reject) => {
-      const handler: CallHandler = {
-        onMessage: (message) => {
-          resolve();
-          const events = watchDialect.countEvents(message);
-          const sentMs = sendingTimeIn(message);
-          if (sentMs === undefined) return;
-          tally.succeed(sentMs);
-          tally.receive(events - 1);
-        },
-        onEnd: ({ message }) => {
-          tally.fail('WATCH_ENDED');
-          reject(new Error(`a watch ended: ${message}`));
-        },
-      };
-      const stream = connection.stream(watchDialect.path, handler);
-      if (watchDialect.isOpenEnded) stream.write(request, () => undefined);
-      else stream.end(request);
-    });
   const perConnection = Math.ceil(watches / connections.length);
-  await Promise.all(
-    Array.from({ length: watches }, async (_, at) => {
+  await new Promise<void>((resolve, reject) => {
+    const watching: Watching = { tally, watchDialect, silentCount: watches, resolve, reject };
+    for (let at = 0; at < watches; at += 1) {
       const connection = connections[Math.floor(at / perConnection)];
-      if (connection !== undefined) await open(connection);
-    }),
-  );
+      const stream = connection?.stream(watchDialect.path, new Watcher(watching));
+      if (watchDialect.isOpenEnded) stream?.write(request, () => undefined);
+      else stream?.end(request);
+    }
+  });
 }
 
-/** When the last value of a message was sent; undefined of one that was there before. */
+/** What all watches share. */
+type Watching = {
+  readonly tally: Tally;
+  readonly watchDialect: WatchDialect;
+  /** Watches that have not got a message yet. */
+  silentCount: number;
+  readonly resolve: () => void;
+  readonly reject: (error: Error) => void;
+};
+
+/** One object for a watch: each further one is fetched from memory for each event, on the cores that the servers need. */
+class Watcher implements CallHandler {
+  readonly #watching: Watching;
+  #isSilent = true;
+
+  constructor(watching: Watching) {
+    this.#watching = watching;
+  }
+
+  onMessage(message: Uint8Array): void {
+    const watching = this.#watching;
+    if (this.#isSilent) {
+      this.#isSilent = false;
+      watching.silentCount -= 1;
+      if (watching.silentCount === 0) watching.resolve();
+    }
+    const sentMs = sendingTimeIn(message);
+    if (sentMs === undefined) return;
+    watching.tally.succeed(sentMs);
+    watching.tally.receive(watching.watchDialect.countEvents(message) - 1);
+  }
+
+  onEnd({ message }: CallEnd): void {
+    this.#watching.tally.fail('WATCH_ENDED');
+    this.#watching.reject(new Error(`a watch ended: ${message}`));
+  }
+}
+
+/** When the last value of a message was sent; undefined of one that was there before. By loops, which are through before a call to `Buffer` has begun. */
 function sendingTimeIn(message: Uint8Array): number | undefined {
-  const bytes = Buffer.from(message.buffer, message.byteOffset, message.length);
-  const at = bytes.lastIndexOf(timeMark);
-  return at === -1 ? undefined : bytes.readDoubleBE(at + timeMark.length);
+  const markBytes = timeMark.length;
+  for (let start = message.length - markBytes - time.byteLength; start >= 0; start -= 1) {
+    let same = 0;
+    while (same < markBytes && message[start + same] === timeMark[same]) same += 1;
+    if (same < markBytes) continue;
+    for (let at = 0; at < 8; at += 1) time.setUint8(at, message[start + markBytes + at] ?? 0);
+    return time.getFloat64(0);
+  }
+  return undefined;
 }

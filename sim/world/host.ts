@@ -19,6 +19,9 @@ import type { Scheduler, Task } from './scheduler.ts';
 const epochMs = 1_767_225_600_000;
 /** A turn of the event loop, from shortest to longest. */
 const turnMs = { min: 0.01, max: 0.08 };
+/** Share of the urgent callbacks that come within the same event. */
+const urgentShare = 0.9;
+const settled = Promise.resolve();
 /** As timers are no finer: one that fires a rounding error early, and is set again for the rest, would stop the time of the world. */
 const timerMsMin = 0.001;
 /** A leader runs at least once in this time, for its heartbeats. */
@@ -273,7 +276,13 @@ export class Host {
       monotonic: (): MonotonicMs => asMonotonicMs(this.localMs),
       wall: (): WallMs => asWallMs(Math.floor(this.#steadyMs() + this.wallOffsetMs)),
       after: (delayMs, callback): Timer => this.#afterLocal(delayMs, new Visit(this, callback)),
-      soon: (callback): void => {
+      soon: (callback, isUrgent = false): void => {
+        // A real clock always does this; the other way is allowed, and lets more come in between.
+        if (isUrgent && chance(this.#random, urgentShare)) {
+          const visit = new Visit(this, callback);
+          void settled.then(() => this.admit(visit));
+          return;
+        }
         const { now } = this.#scheduler;
         const at = Math.max(now, this.#lastTurnAt) + between(this.#random, turnMs.min, turnMs.max);
         this.#lastTurnAt = at;

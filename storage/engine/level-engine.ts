@@ -40,8 +40,11 @@ const writeBufferBytes = 8 * 1024 * 1024;
 const tableBytesMax = 8 * 1024 * 1024;
 /** LevelDB makes a system call for each block that it writes; with its 4 KiB those are about a quarter of a compaction. */
 const blockBytes = 16 * 1024;
-/** Records that are added to a batch in one turn of the event loop: about 3 ms of work. */
-const recordsPerTurn = 500;
+/** Records that are added to a batch between two looks at the time, and in one turn of the event loop at most: about 0.3 and 3 ms of work. */
+const recordsPerStep = 64;
+const recordsPerTurn = 512;
+/** With less, the turning itself would count. */
+const turnMsMin = 0.25;
 /** A value counts as one more record for each so many characters. */
 const charactersPerRecord = 1024;
 /** A longer key is refused. The longest that there is, in the index of deadlines, has some 2100 characters. */
@@ -144,7 +147,10 @@ export class LevelEngine implements Engine {
     batch: ChainedBatch<Level, string, string>,
     writes: Iterable<EngineWrite>,
   ): Promise<void> {
+    const clock = this.#clock;
     let count = 0;
+    let stepEnd = recordsPerStep;
+    let turnEndsAt = clock.monotonic() + turnMsMin;
     for (const write of writes) {
       if (write.kind === 'put') {
         // The first one goes the usual way, or the batch would take itself for empty.
@@ -154,10 +160,16 @@ export class LevelEngine implements Engine {
         count += write.value.length / charactersPerRecord;
       } else batch.del(write.key);
       count += 1;
-      if (count >= recordsPerTurn) {
+      if (count < stepEnd) continue;
+      const now = clock.monotonic();
+      if (now >= turnEndsAt || count >= recordsPerTurn) {
+        await new Promise<void>((resolve) => clock.soon(resolve));
+        // A write that is waited for passes through several turns, so these are short. But a busy node must get its batch done: it has half of what others took.
+        const next = clock.monotonic();
+        turnEndsAt = next + Math.max(turnMsMin, (next - now) / 2);
         count = 0;
-        await new Promise<void>((resolve) => this.#clock.soon(resolve));
       }
+      stepEnd = count + recordsPerStep;
     }
   }
 }

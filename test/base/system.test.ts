@@ -19,6 +19,18 @@ test('timers fire in order, and one that was cancelled never does', async () => 
   expect(clock.monotonic() - before).toBeGreaterThan(4);
 });
 
+test('what is urgent comes when the present callback has returned, ahead of what is not', async () => {
+  const clock = new SystemClock();
+  const fired: string[] = [];
+  await new Promise<void>((resolve) => {
+    clock.soon(() => fired.push('soon'));
+    clock.soon(() => fired.push('urgent'), true);
+    fired.push('returned');
+    clock.soon(resolve);
+  });
+  expect(fired).toEqual(['returned', 'urgent', 'soon']);
+});
+
 test('a fraction of a millisecond is not cut off, as the system would do', () => {
   const set = vi.spyOn(timers, 'setTimeout');
   syncBuiltinESMExports();

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { tuneV8 } from '../../cmd/v8-tuning.ts';
+import { pinGlobals, tuneV8 } from '../../cmd/v8-tuning.ts';
 
 function flagsFor(version: string): readonly string[] {
   const flags: string[] = [];
@@ -17,4 +17,19 @@ test('only a V8 that is known to have a flag is given it', () => {
 test('the V8 that runs this knows what it is given', () => {
   const ran = spawnSync(process.execPath, [...flagsFor(process.versions.v8), '--eval', '']);
   expect([ran.status, ran.stderr.toString()]).toEqual([0, '']);
+});
+
+test('globals behind getters become plain values, and stay the same', () => {
+  const scope = {
+    get Buffer() {
+      return Buffer;
+    },
+    get process() {
+      return process;
+    },
+  };
+  pinGlobals(scope);
+  const found = Object.getOwnPropertyDescriptors(scope);
+  expect(found.Buffer.value).toBe(Buffer);
+  expect(found.process.value).toBe(process);
 });

@@ -11,6 +11,21 @@ function heartbeat(echo?: Echo): Envelope {
   return { from: other, to: alone, term: asTerm(2), message: { kind: 'heartbeat', ...rest } };
 }
 
+/** Of `other`: the entry at `index`, and the commit of the one before. */
+function appendAt(index: number): Envelope {
+  const [term, before] = [asTerm(2), asLogIndex(index - 1)];
+  const fields = {
+    index: asLogIndex(index),
+    term,
+    kind: 'normal',
+    stampedAt: asWallMs(1),
+  } as const;
+  const entries = [{ ...fields, command: bytes('x'), crc: checksum() }];
+  const prev = { index: before, term: index === 2 ? asTerm(1) : term };
+  const message = { kind: 'append', prev, entries, commitIndex: before, round: 1 } as const;
+  return { from: other, to: alone, term, message };
+}
+
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 describe('the node loop', () => {
@@ -211,6 +226,39 @@ describe('the node loop', () => {
     expect(node.leadership()).toMatchObject({ role: 'follower', leader: other });
     await clock.advance(1_100);
     expect(node.leadership()).toMatchObject({ role: 'preCandidate' });
+  });
+
+  it('hurries with what a commit waits for, unless a deadline has passed and other input may come first', async () => {
+    const { clock, log, node } = startNode([alone, other, third]);
+    await clock.run();
+    const turns = vi.spyOn(clock, 'soon');
+    log.settleAtOnce = false;
+    node.receive([appendAt(2)]);
+    await clock.run();
+    log.settleNext();
+    await clock.run();
+    expect(turns.mock.calls.map(([, isUrgent]) => isUrgent)).toEqual([true, true]);
+    clock.jump(2_000);
+    node.receive([heartbeat()]);
+    expect(turns).toHaveBeenLastCalledWith(expect.any(Function), false);
+  });
+
+  it('applies as a follower when it has answered an append, or with the next message if its disk is slow', async () => {
+    const { clock, log, machine, node } = startNode([alone, other, third]);
+    node.receive([appendAt(2)]);
+    await clock.run();
+    log.settleAtOnce = false;
+    node.receive([appendAt(3)]);
+    await clock.run();
+    expect(machine.lastApplied).toBe(1);
+    log.settleNext();
+    await clock.run();
+    expect(machine.lastApplied).toBe(2);
+    node.receive([appendAt(4)]);
+    await clock.run();
+    node.receive([heartbeat()]);
+    await clock.run();
+    expect(machine.lastApplied).toBe(3);
   });
 
   it('stops when its leader contradicts what is committed: one of the two logs is damaged (rule L-2.5)', async () => {

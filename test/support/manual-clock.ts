@@ -34,7 +34,7 @@ export class ManualClock implements Clock {
     };
   }
 
-  soon(callback: () => void): void {
+  soon(callback: () => void, _isUrgent?: boolean): void {
     this.#soon.push(callback);
   }
 

@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { asMonotonicMs } from '../../../base/brand.ts';
 import type { EngineWrite } from '../../../storage/engine/engine.ts';
 import { LevelEngine } from '../../../storage/engine/level-engine.ts';
 import { LockedError } from '../../../storage/errors.ts';
@@ -81,6 +82,40 @@ test('a long batch lets other work run while it is built', async () => {
   await engine.close();
   home.dispose();
 });
+
+test.each([
+  { othersMs: 0, recordsMax: 64 },
+  { othersMs: 2, recordsMax: 256 },
+  { othersMs: 100, recordsMax: 512 },
+])(
+  'beside turns of $othersMs ms a batch takes $recordsMax records in each',
+  async ({ othersMs, recordsMax }) => {
+    const home = makeHome();
+    let nowMs = 0;
+    const counts = [0];
+    const clock = {
+      ...immediateClock,
+      monotonic: () => asMonotonicMs(nowMs),
+      soon: (callback: () => void): void => {
+        nowMs += othersMs;
+        counts.push(0);
+        setImmediate(callback);
+      },
+    };
+    function* timedWrites(): Generator<EngineWrite> {
+      for (const write of manyWrites(2000)) {
+        nowMs += 1 / 256;
+        counts.push((counts.pop() ?? 0) + 1);
+        yield write;
+      }
+    }
+    const engine = await LevelEngine.open({ path: home.path }, { clock });
+    await engine.write(timedWrites());
+    expect(Math.max(...counts)).toBe(recordsMax);
+    await engine.close();
+    home.dispose();
+  },
+);
 
 test('after a failed write every further write is refused (rule D-6)', async () => {
   const home = makeHome();
