@@ -43,7 +43,7 @@ export class ApplyQueue {
   /** Takes entries that follow those which are here. */
   add(entries: readonly Entry[]): void {
     if (entries.length === 0) return;
-    if (this.#next === this.#entries.length) {
+    if (this.isEmpty) {
       this.#entries = [...entries];
       this.#next = 0;
     } else {
@@ -51,10 +51,13 @@ export class ApplyQueue {
     }
   }
 
-  /** In the place of `run`, if another turn is sure to come: leaves the entries to that one. Twice in a row it is `run`. */
+  get isEmpty(): boolean {
+    return this.#next === this.#entries.length;
+  }
+
+  /** In the place of `run`, if another turn is sure to come: leaves the entries to that one. */
   skip(): void {
-    if (this.#hasSkipped) this.run();
-    else this.#hasSkipped = true;
+    this.#hasSkipped = true;
   }
 
   /** Applies for as long as a turn may. */

@@ -4,7 +4,8 @@
  *
  * Batching is natural: whatever arrives while a write is in flight goes into the next turn (rule W-1).
  * Order within a turn: messages leave first, then the write is issued (P-5: the leader's own write runs
- * beside replication; what must wait for durability is withheld by the core), then entries are applied.
+ * beside replication; what must wait for durability is withheld by the core), then entries are applied;
+ * on a follower that has begun a write, in the next turn.
  *
  * Anything unexpected (a failed write, an exception in apply, a broken invariant) ends the node through
  * `onFatal`; nothing is caught and continued (rules C-4, W-12, D-6).
@@ -439,10 +440,11 @@ export class RaftNode<Result> {
     this.#proposals.run(this.#core, this.#now);
     this.#requests.run(this.#core, this.#now);
     this.#reads.request(this.#core, clock.monotonic());
-    const wasIdle = this.#writes.isIdle;
+    const wasIdle = this.#writes.isIdle && this.#applying.isEmpty && !this.#reads.mayNeedApply;
     if (this.#core.hasReady()) this.#perform(this.#core.takeReady());
     // The leader waits for that write, and its end would wait for the event loop. The turn that tells of it applies.
-    if (wasIdle && !this.#writes.isIdle && this.#core.role === 'follower') this.#applying.skip();
+    const isWriting = this.#writes.oldestIssuedAt !== undefined;
+    if (wasIdle && isWriting && this.#core.role === 'follower') this.#applying.skip();
     else this.#applying.run();
     this.#reads.expire(clock.monotonic());
     this.#requests.observe(this.#core, this.#now);

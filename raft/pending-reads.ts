@@ -41,6 +41,11 @@ export class PendingReads {
     return this.#readers.length > 0;
   }
 
+  /** Reads wait for entries to be applied, or will when the leader has answered. */
+  get mayNeedApply(): boolean {
+    return this.#waiting.length > 0 || this.#unconfirmed.size > 0;
+  }
+
   /** Takes a read for the next turn. */
   add(settle: SettleRead): void {
     if (this.#readers.length >= readersMax) settle(undefined);

@@ -13,15 +13,15 @@ export type CoreConfig = {
   /** H: how often a leader makes contact. 50 ms: ten contacts fit into E. */
   readonly heartbeatMs: number;
   /**
-   * How long a new commit index waits for entries that carry it to the peers before it is sent by itself.
+   * How long the newest commit index waits for entries that carry it to the peers before it is sent by itself.
    * 5 ms: one caller's next write takes it along, which halves the messages of that load; a read on a
-   * follower does not wait for it. Entries for spare peers wait with it, so it is also the most that a commit
-   * loses when a peer that was needed for the one before becomes slow.
+   * follower does not wait for it. Entries for spare peers wait with it, so it is also what a commit
+   * loses when a peer that was needed for the one before falls silent.
    */
   readonly commitNoticeMs: number;
   /**
-   * While commits follow each other more closely than that, spare peers get their entries once in this time. 10 ms: about ten
-   * writes of one caller; eventual reads and watches at such a peer are so much further behind.
+   * While writes put the notice off again and again, spare peers get their entries with the first one after this time. 10 ms: about ten
+   * writes of one caller. Eventual reads and watches at such a peer are so much further behind, and two notices more at worst.
    */
   readonly spareWaitMs: number;
   /** How long a quorum's answer to a round lets the leader serve reads alone. 0.9 E tolerates 5.2% drift. */

@@ -57,6 +57,8 @@ export class Leader {
   #isHeartbeatDue = false;
   /** When peers are told of a new commit index, unless entries have carried it to them by then. */
   #commitNoticeAt: number = Infinity;
+  /** Where the log ended when that was set. */
+  #commitNoticeSetAtIndex = 0;
   #isCommitNoticeDue = false;
   /** When spare peers were last sent all that there was. */
   #sparesServedAt: MonotonicMs;
@@ -548,8 +550,12 @@ export class Leader {
     if (index === undefined) return;
     const before = persistence.commitIndex;
     if (!persistence.advanceCommit(index)) return;
-    // Put off by each commit. Commits end unless new entries are sent, and those carry the index.
-    this.#commitNoticeAt = this.#now + this.#shared.config.commitNoticeMs;
+    // Put off only while there are new entries to carry it.
+    const { last } = log;
+    if (this.#commitNoticeAt === Infinity || last.index > this.#commitNoticeSetAtIndex) {
+      this.#commitNoticeAt = this.#now + this.#shared.config.commitNoticeMs;
+      this.#commitNoticeSetAtIndex = last.index;
+    }
     for (const progress of this.#peers.all.values()) progress.onCommitted(index);
     if (before < this.#startIndex) {
       this.#reads.onFirstCommit(persistence.commitIndex);

@@ -11,8 +11,8 @@
  *
  * `matchIndex < nextIndex` always (R-1), and `matchIndex` never falls within a term.
  *
- * A peer without which the last commit was reached is spare. While the notice of a commit is pending, new entries wait for it
- * instead of going to such a peer one by one: one message and one write of its disk then serve them all. If the others are
+ * A peer without which the last commit was reached is spare. While the notice of a commit is pending, new entries wait for it, or
+ * for `spareWaitMs`, instead of going to such a peer one by one: one message and one write of its disk then serve them all. If the others are
  * slow meanwhile, it gets the entries with the notice, makes the quorum, and one of them is spare (docs/decisions/0004-spare-followers.md).
  */
 import { asLogIndex } from '../../base/brand.ts';

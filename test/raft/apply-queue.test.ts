@@ -53,12 +53,12 @@ function make(sliceMs = 0, entriesMax = Infinity) {
   };
 }
 
-it('leaves its entries to the next turn once, and asks for none meanwhile', () => {
+it('leaves its entries to the next turn, and asks for none meanwhile', () => {
   const { queue, slices } = make();
   queue.add(entriesOf(1, 2));
   queue.skip();
   expect([slices, queue.isReady]).toEqual([[], false]);
-  queue.skip();
+  queue.run();
   expect(slices).toEqual([[1, 2]]);
   queue.add(entriesOf(3, 1));
   expect(queue.isReady).toBe(true);

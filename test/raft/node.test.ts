@@ -261,6 +261,17 @@ describe('the node loop', () => {
     expect(machine.lastApplied).toBe(3);
   });
 
+  it('applies as a follower at once while a read waits', async () => {
+    const { clock, log, machine, node } = startNode([alone, other, third]);
+    node.receive([appendAt(2)]);
+    await clock.run();
+    log.settleAtOnce = false;
+    node.requestRead(() => undefined);
+    node.receive([appendAt(3)]);
+    await clock.run();
+    expect(machine.lastApplied).toBe(2);
+  });
+
   it('stops when its leader contradicts what is committed: one of the two logs is damaged (rule L-2.5)', async () => {
     const { clock, node, log, fatal } = startNode([alone, other, third]);
     const fields = { index: asLogIndex(1), kind: 'normal', stampedAt: asWallMs(1) } as const;
