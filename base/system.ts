@@ -38,6 +38,7 @@ export class SystemClock implements Clock {
   }
 
   soon(callback: () => void, isUrgent = false): void {
+    // oxlint-disable-next-line promise/no-callback-in-promise -- `queueMicrotask` makes an async resource for each.
     if (isUrgent) void settled.then(callback);
     else setImmediate(callback);
   }

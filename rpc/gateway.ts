@@ -23,13 +23,9 @@ import type {
   ReadTicket,
 } from '../raft/index.ts';
 import type { Applied, ClientCommand, CommandResult, Origin } from '../storage/index.ts';
-import {
-  decodeCommand,
-  decodeCommandResult,
-  encodeCommand,
-  encodeCommandResult,
-} from '../storage/index.ts';
+import { decodeCommandResult, encodeCommand } from '../storage/index.ts';
 import { AppliedWaiters } from './applied-waiters.ts';
+import { decodeForwarded, refusals, toForwardOutcome, tryDecode } from './proposal-outcomes.ts';
 import { storesMore } from './disk-full.ts';
 import {
   DiskFullError,
@@ -237,23 +233,12 @@ export class RequestGateway implements Gateway {
   }
 
   /**
-   * The leader's side of `forward`: proposes a peer's command if this node leads in exactly that term. What this
-   * version cannot decode is refused here, because once in the log it would stop every node that applies it.
+   * The leader's side of `forward`: proposes a peer's command if this node leads in exactly that term.
    */
   async proposeForwarded(term: Term, command: Uint8Array): Promise<ForwardOutcome> {
-    const decoded = tryDecode(decodeCommand, command);
+    const decoded = decodeForwarded(command);
     if (decoded instanceof KvorumError) {
       return { kind: 'refused', code: 'INVALID_REQUEST', message: decoded.message };
-    }
-    if (
-      decoded.kind === 'sweepSessions' ||
-      decoded.kind === 'expireEntries' ||
-      decoded.kind === 'rejectMessages' ||
-      decoded.kind === 'endQueueTimers' ||
-      decoded.kind === 'clearDatabase'
-    ) {
-      const message = 'only a leader itself proposes internal commands';
-      return { kind: 'refused', code: 'INVALID_REQUEST', message };
     }
     const full = this.#refuseForSpace(decoded);
     if (full !== undefined) return { kind: 'refused', code: full.code, message: full.message };
@@ -609,54 +594,4 @@ export class RequestGateway implements Gateway {
 
 function loseProof(state: ForwardedState): void {
   state.isProvable = false;
-}
-
-/** Why the core refuses a proposal, as the client hears it; "notLeader" only if nobody else could be asked. */
-const refusals = {
-  notLeader: () => new NoLeaderError(),
-  transferring: () => new NoLeaderError(),
-  overloaded: () =>
-    new OverloadedError('the leader has too much uncommitted data; try again later'),
-  tooLarge: () => new InvalidRequestError('the command exceeds the largest log entry'),
-  stopped: () => new StoppingError(),
-} satisfies Record<Refusal, () => KvorumError>;
-
-/** As a peer hears it. Everything but these two codes lets it try again with whoever leads then. */
-const forwardedRefusalCodes = {
-  notLeader: 'NOT_LEADER',
-  transferring: 'NOT_LEADER',
-  overloaded: 'OVERLOADED',
-  tooLarge: 'INVALID_REQUEST',
-  stopped: 'NOT_LEADER',
-} satisfies Record<Refusal, string>;
-
-type Refusal = Extract<ProposalOutcome<Applied>, { readonly kind: 'refused' }>['reason'];
-
-/** Gives the error for bytes that a peer sent and that this version does not know. */
-function tryDecode<T>(decode: (bytes: Uint8Array) => T, bytes: Uint8Array): T | KvorumError {
-  try {
-    return decode(bytes);
-  } catch (error) {
-    if (error instanceof KvorumError) return error;
-    throw error;
-  }
-}
-
-function toForwardOutcome(outcome: ProposalOutcome<Applied>): ForwardOutcome {
-  switch (outcome.kind) {
-    case 'committed':
-      return outcome.result.result === undefined
-        ? { kind: 'unknown' }
-        : { kind: 'result', bytes: encodeCommandResult(outcome.result.result) };
-    case 'lost':
-      return { kind: 'refused', code: 'NOT_LEADER', message: 'leadership was lost' };
-    case 'refused':
-      return {
-        kind: 'refused',
-        code: forwardedRefusalCodes[outcome.reason],
-        message: refusals[outcome.reason]().message,
-      };
-    case 'unknown':
-      return { kind: 'unknown' };
-  }
 }

@@ -3,6 +3,7 @@
  * received bytes into messages. Each message on the wire is a flag byte (0: not compressed), a length of 4 bytes
  * big-endian, and the bytes.
  */
+import { viewAt } from '../../base/bytes.ts';
 import { GrowingBuffer } from './growing-buffer.ts';
 
 /** How a call ended. */
@@ -97,7 +98,7 @@ export class Call {
         this.#neededBytes = end - at;
         break;
       }
-      this.handler.onMessage(bytes.subarray(start, end));
+      this.handler.onMessage(viewAt(bytes.buffer, bytes.byteOffset + start, messageBytes));
       at = end;
     }
     if (at < bytes.length) {

@@ -6,7 +6,7 @@
  *     | length (24)  | type (8) | flags (8) | stream (31) | payload |
  *     +--------------+----------+-----------+-------------+---------+
  */
-import { copyOf } from '../../base/bytes.ts';
+import { copyOf, viewAt } from '../../base/bytes.ts';
 import { PeerProtocolError } from './errors.ts';
 
 export const frameType = {
@@ -182,6 +182,7 @@ export class FrameReader {
    */
   read(received: Buffer, onFrame: (frame: Frame) => void): void {
     const bytes = this.#rest.length === 0 ? received : Buffer.concat([this.#rest, received]);
+    const { buffer, byteOffset } = bytes;
     let at = 0;
     while (bytes.length - at >= frameHeaderBytes) {
       const lengthAndType = bytes.readUInt32BE(at);
@@ -199,7 +200,7 @@ export class FrameReader {
         type: lengthAndType & 0xff,
         flags: bytes.readUInt8(at + 4),
         streamId: bytes.readUInt32BE(at + 5) & 0x7fffffff,
-        payload: bytes.subarray(start, end),
+        payload: viewAt(buffer, byteOffset + start, payloadBytes),
       });
       at = end;
     }

@@ -4,6 +4,7 @@
  * peer stands for itself: equal bytes mean equal headers, and decoded blocks are cached by their bytes.
  * Our own blocks are literals that are never indexed, encoded once per method.
  */
+import { areEqual, copyOf } from '../../base/bytes.ts';
 import { PeerProtocolError } from './errors.ts';
 import { errorCode } from './frames.ts';
 import { decodeHuffman } from './huffman.ts';
@@ -11,8 +12,8 @@ import { decodeHuffman } from './huffman.ts';
 /** Headers by lower-case name. Of a repeated name the last value is kept. */
 export type Headers = ReadonlyMap<string, string>;
 
-/** A decoded table of at most this many blocks is kept; then it starts anew. */
-const cachedBlocksMax = 1024;
+/** So many decoded blocks are kept; then the cache starts anew. Answers that succeed have two. */
+const cachedBlocksMax = 8;
 /** Longer blocks are decoded but not cached. */
 const cachedBlockBytesMax = 1024;
 const integerMax = 2 ** 28;
@@ -72,17 +73,15 @@ export function encodeFields(fields: readonly Field[]): Uint8Array {
 
 /** Decodes header blocks, with the cache. */
 export class HeaderDecoder {
-  readonly #cache = new Map<string, Headers>();
+  #cache: { readonly block: Buffer; readonly headers: Headers }[] = [];
 
   /** Throws `PeerProtocolError` if the block is malformed. Does not keep `block`. */
   decode(block: Buffer): Headers {
     if (block.length > cachedBlockBytesMax) return decodeBlock(block);
-    const key = block.toString('latin1');
-    const cached = this.#cache.get(key);
-    if (cached !== undefined) return cached;
+    for (const cached of this.#cache) if (areEqual(cached.block, block)) return cached.headers;
     const headers = decodeBlock(block);
-    if (this.#cache.size >= cachedBlocksMax) this.#cache.clear();
-    this.#cache.set(key, headers);
+    if (this.#cache.length >= cachedBlocksMax) this.#cache = [];
+    this.#cache.push({ block: copyOf(block), headers });
     return headers;
   }
 }

@@ -2,6 +2,7 @@
  * What the header block of a request says, checked against RFC 9113 §8.1 to §8.3, and a decoder that remembers the
  * blocks it has seen: a client's calls of one method have equal blocks, as a rule.
  */
+import { areEqual } from '../../base/bytes.ts';
 import { FieldDecoder, type FieldSink } from './field-decoder.ts';
 
 /** The fields that matter to a server. Immutable once decoded, and shared between calls. */
@@ -43,7 +44,6 @@ const validLength = /^\d{1,15}$/;
 /** Blocks that are remembered for each connection, and their size. */
 const cachedHeadsMax = 8;
 const cachedBlockBytesMax = 512;
-const loopedBytesMax = 32;
 
 /** Most fronts ask for none. */
 const noFields: ReadonlyMap<string, string> = new Map();
@@ -63,7 +63,7 @@ export class RequestHeadDecoder {
   decode(block: Buffer): RequestHead {
     if (this.#cacheChanges === this.#decoder.changes) {
       for (const cached of this.#cache) {
-        if (isSame(cached.block, block)) return cached.head;
+        if (areEqual(cached.block, block)) return cached.head;
       }
     }
     const builder = new HeadBuilder(this.#fieldNames);
@@ -79,14 +79,6 @@ export class RequestHeadDecoder {
     }
     return head;
   }
-}
-
-/** A block that refers to the table for all its fields has a byte for each: a loop is through it before a call has begun. */
-function isSame(one: Buffer, other: Buffer): boolean {
-  if (one.length !== other.length) return false;
-  if (one.length > loopedBytesMax) return one.equals(other);
-  for (let at = 0; at < one.length; at += 1) if (one[at] !== other[at]) return false;
-  return true;
 }
 
 class HeadBuilder implements FieldSink {

@@ -14,6 +14,7 @@
  */
 import type { WallMs } from '../../base/brand.ts';
 import { isCount } from '../../base/brand.ts';
+import { viewAt } from '../../base/bytes.ts';
 import { invariant } from '../../base/invariant.ts';
 import { CorruptionError } from '../errors.ts';
 import { base64urlLength, writeBase64url } from './base64url.ts';
@@ -101,9 +102,11 @@ export function decodeRecord(record: RecordText): StoredEntry {
   const bytes = Buffer.allocUnsafe(versionstampBytes + valueBytesOf(record));
   writeRecordVersionstamp(record, bytes, 0);
   writeRecordValue(record, bytes, versionstampBytes);
+  const { buffer, byteOffset, length } = bytes;
+  const value = viewAt(buffer, byteOffset + versionstampBytes, length - versionstampBytes);
   return {
-    value: { bytes: bytes.subarray(versionstampBytes), encoding },
-    versionstamp: bytes.subarray(0, versionstampBytes),
+    value: { bytes: value, encoding },
+    versionstamp: viewAt(buffer, byteOffset, versionstampBytes),
   };
 }
 

@@ -77,7 +77,7 @@ const packages: Readonly<Record<string, Grants>> = {
 const builtins: Readonly<Record<string, Grants>> = {
   'protos/gen': [],
   protos: [],
-  base: ['timers'],
+  base: ['buffer', 'perf_hooks', 'timers'],
   'raft/core': [],
   raft: [],
   storage: ['zlib'],
@@ -170,6 +170,7 @@ const testedElsewhere: Readonly<Record<string, string>> = {
   'rpc/http1/server.ts': 'test/rpc/http1/connection.test.ts, test/rpc/http/server.test.ts',
   'rpc/pipeline-codec.ts': 'test/rpc/pipeline-service.test.ts: against the generated codec',
   'rpc/client-services.ts': 'test/rpc/server.test.ts: whatever it answers',
+  'rpc/proposal-outcomes.ts': 'test/rpc/gateway.test.ts: what callers and peers are told',
   'rpc/client/call-failures.ts': 'test/rpc/client/channel.test.ts: what each failure proves',
   'rpc/client/pipeline-codec.ts': 'test/rpc/client/pipeline.test.ts: against the generated codec',
   'rpc/client/queue-handlers.ts': 'test/rpc/client/queue-client.test.ts: nodes that are lost',
