@@ -19,8 +19,8 @@ import { plotRatios } from './bench/ratio-plot.ts';
 import { runCommand } from './bench/run-command.ts';
 import type { ClusterName } from './failover/cluster.ts';
 
-/** Before each run. In the first round V8 has yet to compile what the workload needs. */
-const warmupMs = { first: 5000, later: 500 };
+/** Before each run. In the first round V8 has yet to compile what the workload needs, and later some of it again; one caller takes longer to get it there. */
+const warmupMs = { first: 5000, later: 500, laterAlone: 2000 };
 const deps = { clock: new SystemClock(), random: new SystemRandom() };
 
 type Options = {
@@ -65,12 +65,14 @@ async function main(options: Options): Promise<void> {
     for (const { one, subject, cluster } of plan) {
       const { workload, concurrency } = one;
       const isFirst = runs.length < plan.length / rounds;
+      const laterMs = concurrency === 1 ? warmupMs.laterAlone : warmupMs.later;
       const run = await cluster.measure(
         subject,
         { workload, concurrency },
-        { warmupMs: isFirst ? warmupMs.first : warmupMs.later, durationMs },
+        { warmupMs: isFirst ? warmupMs.first : laterMs, durationMs },
       );
       runs.push(run);
+      await cluster.settle();
       progress(
         `${runs.length} of ${plan.length}  ${subject} ${workload} ${concurrency}: ` +
           `${run.perSecond}/s, ${run.serverCpuUs} µs CPU`,

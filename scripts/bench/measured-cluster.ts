@@ -26,8 +26,8 @@ import { runDequeueLoad, startEnqueue } from './queue-load.ts';
 import { kvorumWatch, runWatchLoad } from './watch-load.ts';
 
 const valueBytes = 100;
-/** What the load before has left behind has this time to end. */
-const settleMs = 300;
+/** A cluster is at rest when it takes less than this share of a core for so long. It is not waited for without end. */
+const rest = { ms: 300, coreShareMax: 0.3, waitMsMax: 30_000 };
 const fillMsMax = 120_000;
 const readOnly: readonly Case['workload'][] = ['get', 'get-eventual', 'list'];
 
@@ -76,6 +76,15 @@ export class MeasuredCluster {
     return this.#cluster.pids;
   }
 
+  /** Waits until what a load has left behind is done, such as a compaction: it would take the cores from the next one, whoever serves that. */
+  async settle(): Promise<void> {
+    for (let waitedMs = 0; waitedMs < rest.waitMsMax; waitedMs += rest.ms) {
+      const before = this.cpuUs;
+      await sleep(rest.ms);
+      if (this.cpuUs - before < rest.coreShareMax * rest.ms * 1000) return;
+    }
+  }
+
   async measure(
     subject: Subject,
     one: Case,
@@ -83,7 +92,7 @@ export class MeasuredCluster {
     connections: Connections = usualConnections,
   ): Promise<Run> {
     await this.#forgetEarlierLoad(one);
-    await sleep(settleMs);
+    await this.settle();
     const leader = await this.#cluster.findLeader();
     const { pids } = this.#cluster;
     let cpuAtStart = 0;
@@ -140,7 +149,8 @@ export class MeasuredCluster {
       }
       if (workload === 'dequeue') {
         const from = { endpoint: leader, connections: connections.count, consumers: concurrency };
-        return await runDequeueLoad({ ...load, ...from, characters: valueBytes }, deps);
+        const settle = async (): Promise<void> => await this.settle();
+        return await runDequeueLoad({ ...load, ...from, characters: valueBytes, settle }, deps);
       }
       const next =
         workload === 'enqueue'

@@ -1,7 +1,7 @@
 /** Messages into a queue of Kvorum, one to a commit, and out of it again: each consumer has one at a time, and acknowledges it. */
 import { serialize } from 'node:v8';
 
-import { pause, type Clock } from '../../base/clock.ts';
+import type { Clock } from '../../base/clock.ts';
 import {
   measure,
   runLoad,
@@ -22,8 +22,6 @@ const openMsMax = 10_000;
 /** So many messages to a commit are enqueued many times as fast as they are taken out, so a part of the time is enough. */
 const fillBatch = 100;
 const fillTimeRatio = 0.5;
-/** Time for LevelDB to compact what the fill wrote, which would take four tenths of the CPU from the consumers. */
-const restMs = 4000;
 /** Tag of `AtomicResponse.committed`. */
 const committedTag = 0x0a;
 
@@ -50,6 +48,8 @@ export type DequeueLoad = MeasuredTime & {
   readonly consumers: number;
   /** Of each message. */
   readonly characters: number;
+  /** Waits until LevelDB has compacted what the fill wrote, which would take the CPU from the consumers. */
+  readonly settle: () => Promise<void>;
 };
 
 /** Fills the queue through `client`, then counts acknowledged messages. Throws if they run out. */
@@ -58,7 +58,7 @@ export async function runDequeueLoad(
   { client, clock }: { client: LoadTarget; clock: Clock },
 ): Promise<LoadResult> {
   const messages = await fill(load, { client, clock });
-  await pause(clock, restMs);
+  await load.settle();
   const tally = new Tally(clock);
   const connections = await Promise.all(
     Array.from(
