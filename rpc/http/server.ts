@@ -51,6 +51,8 @@ export type HttpServerDeps = {
 };
 
 const leaving = 'this node is about to stop';
+/** For clients of HTTP/1.1 to read their last answer: a request that meets a closed socket brings a reset, which may come first. */
+const partingMs = 250;
 
 export class HttpServer {
   readonly load: FrontLoad = { calls: 0, requestBytes: 0, answerBytes: 0 };
@@ -128,7 +130,7 @@ export class HttpServer {
     this.#listener?.renewTls(identity);
   }
 
-  /** Settles when no connection is left, after `graceMs` or a little more at the latest. Calling twice is safe. */
+  /** Settles when no connection is left, 250 ms after `graceMs` at the latest. Calling twice is safe. */
   async stop(graceMs: number): Promise<void> {
     this.#stopped ??= this.#drain(graceMs);
     await this.#stopped;
@@ -142,11 +144,16 @@ export class HttpServer {
     this.#deps.onDraining();
     this.#http1.drain();
     this.#http2.drain();
-    const grace = this.#deps.clock.after(graceMs, () => {
-      for (const socket of this.#sockets) socket.destroy();
+    const { clock } = this.#deps;
+    let timer = clock.after(graceMs, () => {
+      this.#http1.dismiss();
+      this.#http2.destroy();
+      timer = clock.after(partingMs, () => {
+        for (const socket of this.#sockets) socket.destroy();
+      });
     });
     await closed;
-    grace.cancel();
+    timer.cancel();
   }
 
   #makeTcp(tls: TlsIdentity | undefined): Server {

@@ -83,6 +83,14 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
     } else if (this.#exchanges.length === 0 && waitingMs > bounds.keepAliveMs) this.destroy();
   }
 
+  /**
+   * Ends the connection of a server that stops. A request may be on its way, and `fetch` does not repeat what is lost to a connection
+   * that was closed; so its answer is sent ahead, and is true, since nothing more is read. A client that has sent none drops it.
+   */
+  dismiss(): void {
+    if (this.#state === 'open') this.#refuse(503);
+  }
+
   /** Closes the connection at once; its exchanges are over. Calling twice is safe. */
   destroy(): void {
     if (this.#state === 'closed') return;
@@ -205,7 +213,7 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
     this.#takeNoMore();
   }
 
-  /** Ends a connection on which comes what is no request, or nothing for too long. */
+  /** Ends a connection, and answers with `status` what has begun to come, or may come next. */
   #refuse(status: number): void {
     const arriving = this.#arriving;
     const isAnswered = arriving?.isAnswered === true;

@@ -64,4 +64,9 @@ export class Http1Server implements ConnectionOwner {
   drain(): void {
     this.isDraining = true;
   }
+
+  /** Cuts what is not answered, and ends the other connections so that a request on its way gets 503. Each closes when its client has. */
+  dismiss(): void {
+    for (const connection of this.#connections) connection.dismiss();
+  }
 }

@@ -1,7 +1,9 @@
 /** One port for both versions: who is served, what is bounded, probes, and the end. */
+import { once } from 'node:events';
 import { connect as connectHttp2, type ClientHttp2Session } from 'node:http2';
 import { connect as connectTcp } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
+import type { Timer } from '../../../base/clock.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import type { HttpAdmission, HttpHead } from '../../../rpc/http/http-port.ts';
 import { errorCode, frameType } from '../../../rpc/http2/frames.ts';
@@ -290,6 +292,44 @@ describe('a port that stops', () => {
     await Promise.all([over2, client.closed(), idle.closed()]);
     for (const { answer } of port.held) answer({ status: 200, body: Buffer.from('late') });
     await expect.poll(() => port.server.load).toEqual(nothing);
+  });
+
+  test('a request that crosses the end of the grace is not handled, and fetch is told so', async () => {
+    const graceMs = 2000;
+    let crossing: Promise<Response> | undefined = undefined;
+    const post = async (path: string): Promise<Response> =>
+      await fetch(`http://127.0.0.1:${port.port}${path}`, { method: 'POST', body: 'hello' });
+    // In one turn of the event loop, so that the client has not heard of the end when it sends.
+    class CrossingClock extends ManualClock {
+      override after(delayMs: number, callback: () => void): Timer {
+        return super.after(delayMs, () => {
+          callback();
+          if (delayMs === graceMs) crossing = post('/hold');
+        });
+      }
+    }
+    const clock = new CrossingClock();
+    const port = await start({ clock });
+    expect(await (await post('/echo')).text()).toBe('hello');
+    const stopped = port.server.stop(graceMs);
+    await clock.advance(graceMs);
+    await expect(crossing).resolves.toMatchObject({ status: 503 });
+    await stopped;
+    expect(port.held).toEqual([]);
+  });
+
+  test('waits only a moment for a client that does not leave after the grace', async () => {
+    const clock = new ManualClock();
+    const port = await start({ clock });
+    const socket = connectTcp({ port: port.port, host: '127.0.0.1', allowHalfOpen: true });
+    socket.write(http1('GET', '/livez'));
+    await once(socket, 'data');
+    const stopped = port.server.stop(2000);
+    await Promise.all([once(socket, 'end'), clock.advance(2000)]);
+    expect(port.server.connectionCount).toBe(1);
+    await clock.advance(250);
+    await stopped;
+    socket.destroy();
   });
 });
 
