@@ -11,7 +11,7 @@ cpSync(join(root, 'protos'), join(root, 'dist', 'protos'), {
 const generated = join(root, 'dist', 'protos', 'gen');
 for (const name of readdirSync(generated)) {
   const path = join(generated, name);
-  writeFileSync(path, readFileSync(path, 'utf8').replace('message-writer.ts', 'message-writer.js'));
+  writeFileSync(path, readFileSync(path, 'utf8').replaceAll(/(message-\w+)\.ts/g, '$1.js'));
 }
 // Before there was bin/kvorum.js, npx linked this one, and it never looks again.
 chmodSync(join(root, 'dist', 'cmd', 'kvorum.js'), 0o755);

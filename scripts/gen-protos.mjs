@@ -22,7 +22,10 @@ const options = [
   '--no-typeurl',
   '--no-service',
 ];
-const writerImport = 'import { MessageWriter as $Writer } from "../message-writer.ts";';
+const ownImports = [
+  'import { readerOf as $readerOf } from "../message-reader.ts";',
+  'import { MessageWriter as $Writer } from "../message-writer.ts";',
+].join('\n');
 const check = process.argv.includes('--check');
 const folder = mkdtempSync(join(tmpdir(), 'kvorum-gen-'));
 
@@ -60,13 +63,15 @@ try {
 /**
  * The runtime is CommonJS, so its names are reached through the default import. It gives 64-bit numbers
  * as objects of the package `long` wherever that happens to be installed; here they are always numbers, which
- * the codecs in rpc/ and storage/ check to be safe integers. Encoders write to protos/message-writer.ts, which says why.
+ * the codecs in rpc/ and storage/ check to be safe integers. Encoders write to protos/message-writer.ts, and decoders read from
+ * protos/message-reader.ts, which say why.
  */
 function adapt(code) {
   return code
     .replace('import * as $protobuf from', 'import $protobuf from')
-    .replace('\n\n// Common aliases', `\n${writerImport}\n\n// Common aliases`)
+    .replace('\n\n// Common aliases', `\n${ownImports}\n\n// Common aliases`)
     .replace(' $Writer = $protobuf.Writer,', '')
+    .replaceAll('$Reader.create(', '$readerOf(')
     .replaceAll(/\$util\.Long \? \$util\.Long\.fromBits\(0,0,(?:true|false)\) : 0/g, '0')
     .replaceAll(/reader\.([su]?int64|s?fixed64)\(\)/g, '$number(reader.$1())')
     .replace(

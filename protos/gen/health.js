@@ -1,5 +1,6 @@
 /*eslint-disable block-scoped-var, id-length, no-control-regex, no-magic-numbers, no-prototype-builtins, no-redeclare, no-shadow, no-var, sort-vars*/
 import $protobuf from "protobufjs/minimal.js";
+import { readerOf as $readerOf } from "../message-reader.ts";
 import { MessageWriter as $Writer } from "../message-writer.ts";
 
 // Common aliases
@@ -103,7 +104,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 HealthCheckRequest.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -210,7 +211,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 HealthCheckResponse.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -324,7 +325,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 HealthListRequest.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -431,7 +432,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 HealthListResponse.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)

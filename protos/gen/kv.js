@@ -1,5 +1,6 @@
 /*eslint-disable block-scoped-var, id-length, no-control-regex, no-magic-numbers, no-prototype-builtins, no-redeclare, no-shadow, no-var, sort-vars*/
 import $protobuf from "protobufjs/minimal.js";
+import { readerOf as $readerOf } from "../message-reader.ts";
 import { MessageWriter as $Writer } from "../message-writer.ts";
 
 // Common aliases
@@ -148,7 +149,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Value.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -281,7 +282,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Entry.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -440,7 +441,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 GetRequest.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -594,7 +595,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 GetResponse.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -837,7 +838,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ListRequest.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1024,7 +1025,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ListResponse.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1147,7 +1148,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 WatchRequest.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1281,7 +1282,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 WatchResponse.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1405,7 +1406,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 WatchedState.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1529,7 +1530,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 WatchedEntry.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1649,7 +1650,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 WatchKeepAlive.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1810,7 +1811,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ChangesRequest.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1965,7 +1966,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ChangesResponse.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -2093,7 +2094,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ChangesCommits.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -2226,7 +2227,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ChangesProgress.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -2359,7 +2360,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ChangesResync.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -2503,7 +2504,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Commit.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -2649,7 +2650,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Change.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -2797,7 +2798,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Check.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -3018,7 +3019,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Mutation.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -3227,7 +3228,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 AtomicRequest.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -3460,7 +3461,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Enqueue.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -3602,7 +3603,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 BackoffSchedule.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -3744,7 +3745,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 SessionRequest.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -3859,7 +3860,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 OpenSessionRequest.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -3966,7 +3967,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 OpenSessionResponse.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -4073,7 +4074,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 CloseSessionRequest.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -4169,7 +4170,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 CloseSessionResponse.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -4297,7 +4298,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 AtomicResponse.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -4432,7 +4433,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Committed.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -4570,7 +4571,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Conflict.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -4709,7 +4710,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 PipelineRequests.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -4898,7 +4899,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 PipelineRequest.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -5042,7 +5043,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 PipelineAnswers.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -5235,7 +5236,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 PipelineAnswer.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -5388,7 +5389,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 PipelineFailure.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -5536,7 +5537,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 PipelineNode.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -5704,7 +5705,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ErrorDetail.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -5847,7 +5848,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 StatusDetails.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -5975,7 +5976,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 DetailAny.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)

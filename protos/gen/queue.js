@@ -1,5 +1,6 @@
 /*eslint-disable block-scoped-var, id-length, no-control-regex, no-magic-numbers, no-prototype-builtins, no-redeclare, no-shadow, no-var, sort-vars*/
 import $protobuf from "protobufjs/minimal.js";
+import { readerOf as $readerOf } from "../message-reader.ts";
 import { MessageWriter as $Writer } from "../message-writer.ts";
 
 // Common aliases
@@ -161,7 +162,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ListenRequest.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -339,7 +340,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Subscribe.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -464,7 +465,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Want.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -573,7 +574,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 GiveBack.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -697,7 +698,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Settle.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -814,7 +815,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Extend.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -992,7 +993,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ListenResponse.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1130,7 +1131,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Subscribed.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1243,7 +1244,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Delivered.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1407,7 +1408,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Message.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1555,7 +1556,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Settled.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1681,7 +1682,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ListenKeepAlive.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1773,7 +1774,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 NoMore.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1878,7 +1879,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Lapsed.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1987,7 +1988,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 SettleRequest.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -2094,7 +2095,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 SettleResponse.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -2201,7 +2202,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ExtendRequest.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -2313,7 +2314,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ExtendResponse.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -2455,7 +2456,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 PeekRequest.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -2583,7 +2584,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 PeekResponse.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -2705,7 +2706,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 StatsRequest.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -2854,7 +2855,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 QueueStats.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -2986,7 +2987,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 StatsResponse.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -3121,7 +3122,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ListDeadLettersRequest.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -3280,7 +3281,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 DeadLetter.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -3416,7 +3417,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ListDeadLettersResponse.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -3545,7 +3546,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ChangeDeadLettersRequest.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -3669,7 +3670,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ChangeDeadLettersResponse.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)

@@ -1,5 +1,6 @@
 /*eslint-disable block-scoped-var, id-length, no-control-regex, no-magic-numbers, no-prototype-builtins, no-redeclare, no-shadow, no-var, sort-vars*/
 import $protobuf from "protobufjs/minimal.js";
+import { readerOf as $readerOf } from "../message-reader.ts";
 import { MessageWriter as $Writer } from "../message-writer.ts";
 
 // Common aliases
@@ -172,7 +173,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 Question.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -357,7 +358,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 Answer.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -482,7 +483,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 Files.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -593,7 +594,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 Services.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -702,7 +703,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 Service.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -820,7 +821,7 @@ export const grpc = $root.grpc = (() => {
                  */
                 Refusal.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)

@@ -1,5 +1,6 @@
 /*eslint-disable block-scoped-var, id-length, no-control-regex, no-magic-numbers, no-prototype-builtins, no-redeclare, no-shadow, no-var, sort-vars*/
 import $protobuf from "protobufjs/minimal.js";
+import { readerOf as $readerOf } from "../message-reader.ts";
 import { MessageWriter as $Writer } from "../message-writer.ts";
 
 // Common aliases
@@ -315,7 +316,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Command.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -505,7 +506,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 OpenSession.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -627,7 +628,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 CloseSession.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -738,7 +739,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 SweepSessions.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -858,7 +859,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ExpireEntries.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -993,7 +994,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Origin.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1171,7 +1172,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Atomic.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1332,7 +1333,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 SettleMessages.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1489,7 +1490,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ChangeDeadLetters.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1645,7 +1646,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 RejectMessages.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1775,7 +1776,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 EndQueueTimers.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -1972,7 +1973,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Enqueue.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -2144,7 +2145,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 SessionRequest.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -2270,7 +2271,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Check.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -2497,7 +2498,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Mutation.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -2771,7 +2772,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Result.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -2943,7 +2944,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 MessagesSettled.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -3080,7 +3081,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 DeadLettersChanged.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -3187,7 +3188,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 QueueTimersEnded.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -3294,7 +3295,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 SessionOpened.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -3390,7 +3391,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 SessionClosed.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -3493,7 +3494,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 SessionsSwept.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -3600,7 +3601,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 EntriesExpired.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -3727,7 +3728,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 SessionRefused.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -3847,7 +3848,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Committed.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -3971,7 +3972,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 CombinedValue.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -4103,7 +4104,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Conflict.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -4240,7 +4241,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Rejected.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -4358,7 +4359,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 CreateDatabase.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -4469,7 +4470,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 DropDatabase.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -4611,7 +4612,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ClearDatabase.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -4794,7 +4795,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 CreateToken.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -4917,7 +4918,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 RevokeToken.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)
@@ -5055,7 +5056,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 CatalogResult.decode = function decode(reader, length, error, long) {
                     if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
+                        reader = $readerOf(reader);
                     if (long === undefined)
                         long = 0;
                     if (long > $Reader.recursionLimit)

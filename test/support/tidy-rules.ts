@@ -16,7 +16,7 @@ type Grants = readonly string[] | typeof anything;
  */
 const arrows: Readonly<Record<string, Grants>> = {
   'protos/gen': ['protos'],
-  protos: [],
+  protos: ['base'],
   base: [],
   'raft/core': ['base'],
   raft: ['raft/core', 'base'],
@@ -42,7 +42,7 @@ const arrows: Readonly<Record<string, Grants>> = {
 /** npm packages per folder. */
 const packages: Readonly<Record<string, Grants>> = {
   'protos/gen': ['protobufjs'],
-  protos: [],
+  protos: ['protobufjs'],
   base: [],
   'raft/core': [],
   raft: [],
