@@ -26,6 +26,9 @@ type TextFilesOptions = {
   readonly fileBytesMax: number;
 };
 
+/** So much is made durable at a time. Writes of the log wait for the disk meanwhile, and with them all who write to the cluster. */
+const stretchBytes = 192 * 1024;
+
 export class TextFiles {
   readonly #options: TextFilesOptions;
   readonly #disk: Disk;
@@ -89,6 +92,7 @@ export class TextFiles {
   ): Promise<readonly TextPlace[]> {
     const places: TextPlace[] = [];
     const written = new Set<DiskFile>();
+    let unsyncedBytes = 0;
     for (const { bytes, before } of texts) {
       if (before === undefined && this.#end.position >= this.#options.fileBytesMax) {
         await this.#beginFile(this.#end.file + 1);
@@ -109,8 +113,12 @@ export class TextFiles {
         characters: (before?.characters ?? 0) + bytes.length,
         crc: crc32(bytes, before?.crc),
       });
+      unsyncedBytes += bytes.length;
+      if (unsyncedBytes < stretchBytes && places.length < texts.length) continue;
+      for (const each of written) await each.sync();
+      written.clear();
+      unsyncedBytes = 0;
     }
-    for (const file of written) await file.sync();
     return places;
   }
 

@@ -51,6 +51,18 @@ test('what was damaged or lost is noticed', async () => {
   await expect(TextFiles.open(options, disk, [place])).rejects.toThrow('/texts/1 is missing');
 });
 
+test.each([1, 3, 4, 7])('%i long texts are all durable, in stretches', async (count) => {
+  const disk = new SimDisk(count);
+  const roomy = { ...options, fileBytesMax: 300_000 };
+  const texts = Array.from({ length: count }, (_, at) => String(at).repeat(64 * 1024));
+  const files = await TextFiles.open(roomy, disk, []);
+  const places = await files.append(texts.map((text) => anew(text)));
+  expect(disk.paths().filter((path) => !disk.isAtRest(path))).toEqual([]);
+  disk.crash('power loss', count);
+  const again = await TextFiles.open(roomy, disk, places);
+  expect(places.map((place) => again.read(place))).toEqual(texts);
+});
+
 /** The engine's part is played by `named`: what a settled append gave. */
 test('a crash at any operation leaves all that was named', async () => {
   for (let seed = 1; seed <= 300; seed += 1) {
