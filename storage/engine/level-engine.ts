@@ -22,6 +22,8 @@ import type {
   EngineSnapshot,
   EngineWrite,
 } from './engine.ts';
+import { PutOfBytes } from './put-of-bytes.ts';
+import { scratchedBytesMax, Utf8Scratch } from './utf8-scratch.ts';
 
 export type LevelEngineOptions = {
   /** Directory of the database; made if it does not exist. */
@@ -56,6 +58,8 @@ export class LevelEngine implements Engine {
   readonly #level: Level;
   readonly #path: string;
   readonly #clock: Clock;
+  readonly #keys = new Utf8Scratch();
+  readonly #values = new Utf8Scratch();
   #state: 'open' | 'writing' | 'failed' | 'closed' = 'open';
 
   private constructor(level: Level, path: string, clock: Clock) {
@@ -152,14 +156,12 @@ export class LevelEngine implements Engine {
     let stepEnd = recordsPerStep;
     let turnEndsAt = clock.monotonic() + turnMsMin;
     for (const write of writes) {
-      if (write.kind === 'put') {
-        // The first one goes the usual way, or the batch would take itself for empty.
-        // oxlint-disable-next-line no-underscore-dangle -- the library's name.
-        if (batch.length > 0 && isBare(batch)) batch._put(write.key, write.value);
-        else batch.put(write.key, write.value);
-        count += write.value.length / charactersPerRecord;
-      } else batch.del(write.key);
       count += 1;
+      if (write.kind === 'delete') batch.del(write.key);
+      // The first one goes the usual way, or the batch would take itself for empty.
+      else if (batch.length > 0 && isBare(batch))
+        count += this.#put(batch, write) / charactersPerRecord;
+      else batch.put(write.key, write.value);
       if (count < stepEnd) continue;
       const now = clock.monotonic();
       if (now >= turnEndsAt || count >= recordsPerTurn) {
@@ -172,13 +174,30 @@ export class LevelEngine implements Engine {
       stepEnd = count + recordsPerStep;
     }
   }
+
+  /** Gives the characters of the value. The library copies key and value at once. */
+  #put(batch: BareBatch, write: Extract<EngineWrite, { readonly kind: 'put' }>): number {
+    /* oxlint-disable no-underscore-dangle -- the library's name. */
+    if (write instanceof PutOfBytes && write.end - write.keyStart <= scratchedBytesMax) {
+      const { source, keyStart, valueStart, end } = write;
+      const key = this.#keys.encode(source.view, keyStart, valueStart);
+      batch._put(key, this.#values.encode(source.view, valueStart, end));
+      return end - valueStart;
+    }
+    const { key, value } = write;
+    batch._put(key, value);
+    /* oxlint-enable no-underscore-dangle */
+    return value.length;
+  }
 }
+
+type BareBatch = { _put(key: string | Buffer, value: string | Buffer): void };
 
 /**
  * `_put` is what abstract-level documents for those who implement it, and calls after its options, hooks, sublevels and encodings. None of them is
  * used here, and they cost more than the put itself.
  */
-function isBare(batch: object): batch is { _put(key: string, value: string): void } {
+function isBare(batch: object): batch is BareBatch {
   return '_put' in batch;
 }
 

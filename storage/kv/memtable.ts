@@ -10,14 +10,17 @@
  */
 import type { LogIndex } from '../../base/brand.ts';
 import type { EngineWrite } from '../engine/engine.ts';
+import { PutOfBytes, sourceOf } from '../engine/put-of-bytes.ts';
 import type { EncodedWrites } from './encoded-writes.ts';
 import {
   enlarged,
+  keyEndAt,
   keyLengthAt,
   keyTextAt,
   recordTextAt,
   writeEndAt,
   writeHeadLength,
+  writeKinds,
 } from './encoded-writes.ts';
 import { orderByKey } from './key-order.ts';
 import type { KeyOwner } from './key-slots.ts';
@@ -111,7 +114,7 @@ export class Memtable implements KeyOwner {
     return true;
   }
 
-  /** The newest version of each key, nearly in the order of the keys. Nothing may be put until all were read. `pause` lets other work run. */
+  /** The newest version of each key, nearly in the order of the keys. Nothing may be put, nor the table cleared, while they are in use. `pause` lets other work run. */
   async newest(pause: () => Promise<void>): Promise<Iterable<EngineWrite>> {
     const starts = this.#newestStarts();
     await orderByKey(this.#writes, starts, pause);
@@ -212,10 +215,16 @@ export class Memtable implements KeyOwner {
 }
 
 function* writesAt(writes: Buffer, starts: Int32Array): Generator<EngineWrite> {
+  const source = sourceOf(writes);
   for (const start of starts) {
-    const key = keyTextAt(writes, start);
-    const value = recordTextAt(writes, start);
-    yield value === undefined ? { kind: 'delete', key } : { kind: 'put', key, value };
+    yield writes[start] === writeKinds.deleted
+      ? { kind: 'delete', key: keyTextAt(writes, start) }
+      : new PutOfBytes(
+          source,
+          start + writeHeadLength,
+          keyEndAt(writes, start),
+          writeEndAt(writes, start),
+        );
   }
 }
 

@@ -1,6 +1,7 @@
 /** What every engine must do. Each engine's test calls it with a way to open one on contents that survive. */
 import { describe, expect, test } from 'vitest';
 import type { Engine, EngineRange, EngineWrite } from '../../storage/engine/engine.ts';
+import { PutOfBytes, sourceOf } from '../../storage/engine/put-of-bytes.ts';
 
 /** Opens engines one after the other on the same contents. */
 export type EngineHome = {
@@ -40,6 +41,19 @@ export function describeEngine(name: string, makeHome: () => EngineHome): void {
         expect(await iterator.next(1000)).toEqual(writes.map(({ key }) => [key, engine.get(key)]));
         await iterator.close();
         snapshot.close();
+      });
+    });
+
+    test('takes puts that lie in a buffer, short and long, as it takes their texts', async () => {
+      await withEngine(makeHome, async (engine) => {
+        const all = Buffer.from(Array.from({ length: 2000 }, (_, at) => at % 256));
+        const writes = [300, 0, 1, 100, 506, 507, 1500].flatMap((length, number) =>
+          [number, 0x7a + number, 0xf0 + number].map(
+            (start) => new PutOfBytes(sourceOf(all), start, start + 6, start + 6 + length),
+          ),
+        );
+        await engine.write(writes);
+        for (const { key, value } of writes) expect(hex(engine.get(key))).toBe(hex(value));
       });
     });
 

@@ -1,0 +1,30 @@
+/** Bytes as LevelDB is to store them, each as the UTF-8 of the character with its number, in memory that is used again and again. */
+
+/** Longer ones go as strings, whose making then counts for little beside their length. */
+export const scratchedBytesMax = 512;
+const highBits = 0x80_80_80_80 | 0;
+
+export class Utf8Scratch {
+  readonly #bytes = Buffer.allocUnsafeSlow(2 * scratchedBytesMax);
+  readonly #view = new DataView(this.#bytes.buffer);
+  /** The beginnings of `#bytes` by their length, as far as they were needed. */
+  readonly #beginnings = Array.from<Buffer | undefined>({ length: 2 * scratchedBytesMax + 1 });
+
+  /** Of the bytes from `start` to before `end`, `scratchedBytesMax` at most. Written over by the next call. */
+  encode(source: DataView, start: number, end: number): Buffer {
+    const target = this.#view;
+    let length = 0;
+    let at = start;
+    for (; at + 4 <= end; at += 4, length += 4) {
+      const word = source.getInt32(at, true);
+      if ((word & highBits) !== 0) break;
+      target.setInt32(length, word, true);
+    }
+    for (; at < end; at += 1) {
+      const byte = source.getUint8(at);
+      if (byte >= 0x80) target.setUint8(length++, 0xc0 | (byte >> 6));
+      target.setUint8(length++, byte >= 0x80 ? byte & 0xbf : byte);
+    }
+    return (this.#beginnings[length] ??= this.#bytes.subarray(0, length));
+  }
+}

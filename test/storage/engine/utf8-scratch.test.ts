@@ -1,0 +1,25 @@
+import * as fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { scratchedBytesMax, Utf8Scratch } from '../../../storage/engine/utf8-scratch.ts';
+
+const scratch = new Utf8Scratch();
+
+function encode(numbers: readonly number[]): Buffer {
+  const { buffer } = Uint8Array.of(0xff, ...numbers, 0xff);
+  return scratch.encode(new DataView(buffer), 1, 1 + numbers.length);
+}
+
+const utf8Of = (numbers: readonly number[]): Buffer => Buffer.from(String.fromCharCode(...numbers));
+
+test('bytes become the UTF-8 of the characters with their numbers', () => {
+  const byte = fc.oneof({ arbitrary: fc.nat(127), weight: 9 }, fc.nat(255));
+  const property = fc.property(fc.array(byte, { maxLength: 40, size: 'max' }), (numbers) => {
+    expect(encode(numbers)).toEqual(utf8Of(numbers));
+  });
+  fc.assert(property, { seed: 1, numRuns: 1000 });
+});
+
+test.each([0x7f, 0x80, 0xff])('the most that it takes has room, all of them %i', (byte) => {
+  const numbers = Array.from({ length: scratchedBytesMax }, () => byte);
+  expect(encode(numbers)).toEqual(utf8Of(numbers));
+});
