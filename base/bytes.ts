@@ -21,6 +21,19 @@ export function viewAt(memory: ArrayBufferLike, offset: number, length: number):
     : new Species(memory, offset, length);
 }
 
+/** As `subarray` within the bounds, at half the cost. */
+export function sliceOf(bytes: Uint8Array, start: number, end: number): Buffer {
+  return viewAt(bytes.buffer, bytes.byteOffset + start, end - start);
+}
+
+/** A hash of 30 bits, which V8 keeps without an object (FNV-1a, folded). Anybody can make bytes that have the same one. */
+export function fingerprintOf(bytes: Uint8Array): number {
+  let hash = 0x81_1c_9d_c5 | 0;
+  for (let at = 0; at < bytes.length; at += 1)
+    hash = Math.imul(hash ^ (bytes[at] ?? 0), 0x1_00_01_93);
+  return (hash ^ (hash >>> 30)) & 0x3f_ff_ff_ff;
+}
+
 const loopedBytesMax = 64;
 
 /** As `equals`. A loop is through a few bytes before a call to C++ has begun. */

@@ -2,7 +2,7 @@
  * Sets, or deletes, that a program begins in one turn of the event loop, sent as one request of separate commits: each has a
  * versionstamp of its own, but together they cost the cluster one request of a session and one entry of the log.
  */
-import { copyOf } from '../base/bytes.ts';
+import { fingerprintOf } from '../base/bytes.ts';
 import type { AtomicOutcome, AtomicWrite } from '../rpc/client/index.ts';
 import { formatVersionstamp, versionstampsUpTo, type Mutation } from '../storage/kv/index.ts';
 
@@ -21,7 +21,8 @@ export type GatheredWrite = {
 type Group = {
   readonly kind: Mutation['kind'];
   readonly mutations: Mutation[];
-  readonly keys: Set<string>;
+  /** Their fingerprints. Another key with the same one merely goes into the next request. */
+  readonly keys: Set<number>;
   bytes: number;
   readonly versionstamps: GatheredWrite['versionstamps'];
   readonly settle: ((versionstamps: GatheredWrite['versionstamps']) => void) | undefined;
@@ -44,7 +45,7 @@ export class GatheredWrites {
   add(mutation: Mutation): GatheredWrite | undefined {
     const bytes = bytesOf(mutation);
     if (bytes === undefined || bytes > bytesMax) return undefined;
-    const key = copyOf(mutation.key).toString('latin1');
+    const key = fingerprintOf(mutation.key);
     if (this.#open !== undefined && !fits(this.#open, { kind: mutation.kind, key, bytes }))
       this.flush();
     if (this.#open === undefined && this.#underWayCount >= underWayMax) return undefined;
@@ -103,7 +104,7 @@ function fits(
     kind,
     key,
     bytes,
-  }: { readonly kind: Mutation['kind']; readonly key: string; readonly bytes: number },
+  }: { readonly kind: Mutation['kind']; readonly key: number; readonly bytes: number },
 ): boolean {
   const hasRoom = group.mutations.length < commitsMax && group.bytes + bytes <= bytesMax;
   return hasRoom && kind === group.kind && !group.keys.has(key);

@@ -78,12 +78,13 @@ export class Kv {
     return toEntriesMaybe<T>(entries, asked);
   }
 
-  async set(
-    key: KvKey,
-    value: unknown,
-    options?: KvSetOptions & KvCallOptions,
-  ): Promise<KvCommitResult> {
-    return await this.#mutate(planSet(key, value, options), options);
+  set(key: KvKey, value: unknown, options?: KvSetOptions & KvCallOptions): Promise<KvCommitResult> {
+    // As an async function would, without its second promise.
+    try {
+      return this.#mutate(planSet(key, value, options), options);
+    } catch (error) {
+      return Promise.reject(error);
+    }
   }
 
   /** It is no mistake if there is no such entry. */

@@ -8,10 +8,11 @@
  *
  * Writes go on in the order in which they came. Those of one entry have one fate; only such are gathered as cannot fail alone.
  */
+import { fingerprintOf } from '../base/bytes.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import { invariant } from '../base/invariant.ts';
 import type { AtomicCommand, ClientCommand, CommandResult, Mutation } from '../storage/index.ts';
-import { logIndexOfVersionstamp, textOfBytes, versionstampWithin } from '../storage/index.ts';
+import { logIndexOfVersionstamp, versionstampWithin } from '../storage/index.ts';
 import type { Gateway, RequestTimes } from './gateway-port.ts';
 
 /** Of one entry: it is applied in one piece, and its callers are answered together. */
@@ -35,7 +36,8 @@ type Gathering = {
   readonly times: RequestTimes;
   readonly mutations: Mutation[];
   readonly callers: Caller[];
-  readonly keys: Set<string>;
+  /** Their fingerprints. Another key with the same one merely goes into the next entry. */
+  readonly keys: Set<number>;
   bytes: number;
 };
 
@@ -116,7 +118,7 @@ export class GatheredSets {
   };
 
   #gather(set: PlainSet, { database, times }: Pick<Gathering, 'database' | 'times'>): Gathering {
-    const key = textOfBytes(set.key);
+    const key = fingerprintOf(set.key);
     const bytes = set.key.length + set.value.bytes.length;
     const open = this.#gathering;
     const fits =

@@ -5,6 +5,7 @@
  */
 import type { LogIndex, WallMs } from '../base/brand.ts';
 import { isCount } from '../base/brand.ts';
+import { fingerprintOf } from '../base/bytes.ts';
 import { kvorum } from '../protos/gen/kv.js';
 import type {
   Check,
@@ -24,6 +25,7 @@ import { encodeGetMessage } from './entries-message.ts';
 import { countFields, decodeMessage } from './decode.ts';
 import type { MessageShape } from './decode.ts';
 import * as limits from './limits.ts';
+import { fieldBytes, writeBytes, writeHead } from './protobuf-writer.ts';
 import { decodeReadDemand } from './read-demand.ts';
 import type { ReadDemand } from './read-demand.ts';
 import { backoffIntervalBytes, settledMax } from './queue-limits.ts';
@@ -31,6 +33,8 @@ import { decodeSessionRequest, sessionShape } from './session-codec.ts';
 
 const { AtomicRequest, AtomicResponse, GetRequest, MutationKind } = kvorum.kv.v1;
 const wireEncodings = kvorum.kv.v1.ValueEncoding;
+/** Of one that is delimited by its length. */
+const firstFieldTag = 0x0a;
 
 // Numbers come from clients: what is not in its table is refused.
 const valuedKinds: Readonly<Record<number, Exclude<Mutation['kind'], 'delete'>>> = {
@@ -173,11 +177,11 @@ export function decodeAtomicRequest(
     database,
     checks,
     mutations,
-    ...(enqueues.length > 0 && { enqueues }),
-    ...(acknowledgements.length > 0 && { acknowledgements }),
-    ...(message.returnValues && { returnsValues: true as const }),
-    ...(message.separate && { areSeparate: true as const }),
-    ...(session !== undefined && { session }),
+    enqueues: enqueues.length > 0 ? enqueues : undefined,
+    acknowledgements: acknowledgements.length > 0 ? acknowledgements : undefined,
+    returnsValues: message.returnValues || undefined,
+    areSeparate: message.separate || undefined,
+    session,
   };
 }
 
@@ -193,12 +197,15 @@ function requireSeparable(
       !returnValues,
     'Separate commits need at least one mutation, and have no checks, enqueues, acknowledge or return_values.',
   );
-  const keys = new Set<string>();
+  const fingerprints = new Set<number>();
+  for (const { key } of mutations) fingerprints.add(fingerprintOf(key));
+  const keys = fingerprints.size < mutations.length ? new Set<string>() : undefined;
   decodeEach('mutations', mutations, (mutation) => {
     demand(
       mutation.kind === 'delete' || (mutation.kind === 'set' && mutation.expiry === undefined),
       'A separate commit is a set without expiry, or a delete.',
     );
+    if (keys === undefined) return;
     const key = textOfBytes(mutation.key);
     demand(!keys.has(key), 'Separate commits of one request need different keys.');
     keys.add(key);
@@ -210,6 +217,9 @@ export function encodeAtomicResponse(
   result: Exclude<AtomicResult, { readonly kind: 'rejected' }>,
   areSeparate = false,
 ): Uint8Array {
+  if (result.kind === 'committed' && result.values === undefined && !areSeparate) {
+    return encodeCommitted(result.versionstamp);
+  }
   const outcome =
     result.kind === 'committed'
       ? {
@@ -226,6 +236,19 @@ export function encodeAtomicResponse(
           },
         };
   return AtomicResponse.encode(outcome).finish();
+}
+
+/** The answer to most writes, by hand: the field 1 of its field 1. */
+function encodeCommitted(versionstamp: Uint8Array): Uint8Array {
+  const committedBytes = fieldBytes(versionstamp.length);
+  const message = Buffer.allocUnsafe(fieldBytes(committedBytes));
+  writeBytes(
+    message,
+    writeHead(message, 0, firstFieldTag, committedBytes),
+    firstFieldTag,
+    versionstamp,
+  );
+  return message;
 }
 
 /** One that was left out has neither data nor encoding. */
@@ -290,7 +313,7 @@ function decodeMutation(wire: kvorum.kv.v1.IMutation): Mutation {
   const value = decodeValue(wire.value);
   if (known === 'set' || known === 'setVersionstampedKey') {
     const expiry = decodeExpiry(wire);
-    return { kind: known, key, value, ...(expiry !== undefined && { expiry }) };
+    return expiry === undefined ? { kind: known, key, value } : { kind: known, key, value, expiry };
   }
   if (known !== 'sum') return { kind: known, key, value };
   const min = wire.sumMin ?? emptyBytes;

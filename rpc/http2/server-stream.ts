@@ -2,7 +2,7 @@
  * One gRPC call on a server: the cutting of what arrives into messages, what waits to be sent, and its share of what
  * all calls may hold. The connection drives it; handlers see it as a `ServerCall`.
  */
-import { copyOf } from '../../base/bytes.ts';
+import { copyOf, sliceOf } from '../../base/bytes.ts';
 import type { FrontBounds, FrontLoad } from './front-bounds.ts';
 import { GrowingBuffer } from './growing-buffer.ts';
 import type { RequestHead } from './request-head.ts';
@@ -346,7 +346,7 @@ export class ServerStream implements ServerCall, Stream {
       } else {
         failure = this.#checkPrefix(payload, at);
         if (failure === undefined) {
-          this.#deliver(copyOf(payload.subarray(at + prefixBytes, end)));
+          this.#deliver(copyOf(sliceOf(payload, at + prefixBytes, end)));
         }
         at = end;
       }

@@ -27,17 +27,13 @@ export async function runClientLoad(
   const { shape, workload } = load;
   const value = new Uint8Array(shape.valueBytes).fill(0xa5);
   const tally = new Tally(clock);
-  const call = async (): Promise<void> => {
-    const key = ['bench', Math.floor(random.next() * shape.keys)];
-    if (workload === 'get') await kv.get(key);
-    else await kv.set(key, value);
-  };
-  const end = new AbortController();
+  const time = { isOver: false };
   const callInTurn = async (): Promise<void> => {
-    while (!end.signal.aborted) {
+    while (!time.isOver) {
+      const key = ['bench', Math.floor(random.next() * shape.keys)];
       const sentMs = clock.monotonic();
       try {
-        await call();
+        await (workload === 'get' ? kv.get(key) : kv.set(key, value));
         tally.succeed(sentMs);
       } catch (error) {
         if (!(error instanceof KvorumCallError || error instanceof OutcomeUnknownError))
@@ -48,7 +44,7 @@ export async function runClientLoad(
   };
   const callers = Promise.all(Array.from({ length: load.concurrency }, callInTurn));
   const result = await measure(tally, load, { clock });
-  end.abort();
+  time.isOver = true;
   await callers;
   return result;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { areEqual, copyOf, viewAt } from '../../base/bytes.ts';
+import { areEqual, copyOf, fingerprintOf, sliceOf, viewAt } from '../../base/bytes.ts';
 
 test.each([0, 1, 100, 100_000])('a copy of %i bytes does not change with them', (length) => {
   const bytes = new Uint8Array(length + 2).fill(7).subarray(1, -1);
@@ -20,6 +20,17 @@ test('a view is a Buffer on the same memory', () => {
   bytes[2] = 9;
   expect(Buffer.isBuffer(view)).toBe(true);
   expect(view.toString('hex')).toBe('0209');
+});
+
+test('a slice counts from the beginning of its array', () => {
+  const bytes = Uint8Array.of(1, 2, 3, 4, 5).subarray(1);
+  expect(sliceOf(bytes, 1, 3).toString('hex')).toBe('0304');
+});
+
+test('fingerprints of similar bytes differ, and have 30 bits', () => {
+  const all = Array.from({ length: 4096 }, (_, at) => fingerprintOf(Uint8Array.of(at >> 8, at)));
+  expect(new Set(all).size).toBe(all.length);
+  expect(all.filter((each) => each < 0 || each >= 2 ** 30)).toEqual([]);
 });
 
 test.each([1, 64, 65])('%i bytes are equal only in all of them, and in their length', (length) => {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { asLogIndex, asWallMs } from '../../base/brand.ts';
+import { fingerprintOf } from '../../base/bytes.ts';
 import { kvorum } from '../../protos/gen/kv.js';
 import {
   decodeAtomicResponse,
@@ -379,4 +380,11 @@ test.each([
   const decode = () => decodeAtomicRequest(AtomicRequest.encode({ ...request, ...parts }).finish());
   expect(decode).toThrow(InvalidRequestError);
   expect(decode).toThrow(message);
+});
+
+test('separate commits may have different keys with one fingerprint', () => {
+  const keys = [keyOf('k57593'), keyOf('k80858')];
+  expect(new Set(keys.map((key) => fingerprintOf(key))).size).toBe(1);
+  const request = { mutations: keys.map((key) => ({ kind: 2, key })), separate: true };
+  expect(decodeAtomicRequest(AtomicRequest.encode(request).finish()).mutations).toHaveLength(2);
 });
