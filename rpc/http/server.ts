@@ -75,6 +75,8 @@ export class HttpServer {
   #stopped: Promise<void> | undefined = undefined;
   /** Clients are told to go, and nobody new can connect. */
   #isLeaving = false;
+  /** No request is begun any more. */
+  #isGraceOver = false;
 
   /** Settles when clients can connect. Rejects when the address cannot be bound, or certificate and key are of no use. */
   static async open(options: HttpServerOptions, deps: HttpServerDeps): Promise<HttpServer> {
@@ -146,6 +148,7 @@ export class HttpServer {
     this.#http2.drain();
     const { clock } = this.#deps;
     let timer = clock.after(graceMs, () => {
+      this.#isGraceOver = true;
       this.#http1.dismiss();
       this.#http2.destroy();
       timer = clock.after(partingMs, () => {
@@ -203,10 +206,12 @@ export class HttpServer {
       this.#newcomers.delete(socket);
       if (spoken === 'http1') {
         this.#http1.accept(socket);
-        return;
+        if (this.#isGraceOver) this.#http1.dismiss();
+      } else if (this.#isGraceOver) socket.destroy();
+      else {
+        this.#http2.accept(socket);
+        if (this.#isLeaving) this.#http2.drain();
       }
-      this.#http2.accept(socket);
-      if (this.#isLeaving) this.#http2.drain();
     });
   }
 

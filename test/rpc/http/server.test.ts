@@ -318,6 +318,24 @@ describe('a port that stops', () => {
     expect(port.held).toEqual([]);
   });
 
+  test('begins nothing for connections that first speak after the grace', async () => {
+    const clock = new ManualClock();
+    const port = await start({ clock });
+    using old = await RawClient.open(port.port);
+    using peer = await RawPeer.open(port.port, Buffer.of());
+    await expect.poll(() => port.server.connectionCount).toBe(2);
+    const stopped = port.server.stop(2000);
+    await clock.advance(2000);
+    old.send(http1('POST', '/echo', 'hello'));
+    peer.send(hello, frame(frameType.headers, 5, 1, plainBlock('/hold')));
+    await old.closed();
+    expect(old.text).toMatch(/^HTTP\/1.1 503 /);
+    await peer.closed();
+    await clock.advance(250);
+    await stopped;
+    expect(port.held).toEqual([]);
+  });
+
   test('waits only a moment for a client that does not leave after the grace', async () => {
     const clock = new ManualClock();
     const port = await start({ clock });
