@@ -19,7 +19,10 @@ import { plotRatios } from './bench/ratio-plot.ts';
 import { runCommand } from './bench/run-command.ts';
 import type { ClusterName } from './failover/cluster.ts';
 
-/** Before each run. In the first round V8 has yet to compile what the workload needs, and later some of it again; one caller takes longer to get it there. */
+/**
+ * Before each run. In the first round V8 has yet to compile what the workload needs, and later some of it again; one caller takes longer to get it there.
+ * The first reads of a queue that was just filled have LevelDB merge its levels, for some seconds: dequeues always get as long as in the first round.
+ */
 const warmupMs = { first: 5000, later: 500, laterAlone: 2000 };
 const deps = { clock: new SystemClock(), random: new SystemRandom() };
 
@@ -69,7 +72,7 @@ async function main(options: Options): Promise<void> {
       const run = await cluster.measure(
         subject,
         { workload, concurrency },
-        { warmupMs: isFirst ? warmupMs.first : laterMs, durationMs },
+        { warmupMs: isFirst || workload === 'dequeue' ? warmupMs.first : laterMs, durationMs },
       );
       runs.push(run);
       await cluster.settle();

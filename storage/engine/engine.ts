@@ -17,6 +17,7 @@ export type EngineRange = {
   readonly reverse: boolean;
 };
 
+/** A put may make its texts when they are read (`PutOfBytes`): it is not to be spread, nor kept after its batch has settled. */
 export type EngineWrite =
   | { readonly kind: 'put'; readonly key: string; readonly value: string }
   | { readonly kind: 'delete'; readonly key: string };
