@@ -11,7 +11,7 @@ import { Command, Option } from 'commander';
 
 import { SystemClock, SystemRandom } from '../base/system.ts';
 import { parseDurationMs } from '../cmd/duration.ts';
-import { chooseCases, formatComparison, judge, type Run } from './bench/comparison.ts';
+import { chooseCases, formatComparison, inRounds, judge, type Run } from './bench/comparison.ts';
 import { etcdVersion } from './bench/etcd-nodes.ts';
 import { MeasuredCluster } from './bench/measured-cluster.ts';
 import { Processes } from './bench/nodes.ts';
@@ -57,17 +57,14 @@ async function main(options: Options): Promise<void> {
       const basePort = Number(options.basePort);
       clusters.push(await MeasuredCluster.start(name, { ...deps, processes, keys, basePort }));
     }
-    const plan = Array.from({ length: rounds }, () => chosen)
-      .flat()
-      .flatMap((one) =>
-        one.subjects.flatMap((subject) => {
-          const cluster = clusters.find(({ name }) => name === clusterOf(subject));
-          return cluster === undefined ? [] : [{ one, subject, cluster }];
-        }),
-      );
-    for (const { one, subject, cluster } of plan) {
+    const plan = inRounds(chosen, rounds).flatMap(({ one, isFirst }) =>
+      one.subjects.flatMap((subject) => {
+        const cluster = clusters.find(({ name }) => name === clusterOf(subject));
+        return cluster === undefined ? [] : [{ one, isFirst, subject, cluster }];
+      }),
+    );
+    for (const { one, isFirst, subject, cluster } of plan) {
       const { workload, concurrency } = one;
-      const isFirst = runs.length < plan.length / rounds;
       const laterMs = concurrency === 1 ? warmupMs.laterAlone : warmupMs.later;
       const run = await cluster.measure(
         subject,

@@ -34,6 +34,22 @@ export const cases: readonly (Case & { readonly subjects: readonly Subject[] })[
   { workload: 'dequeue', concurrency: 64, subjects: ['kvorum'] },
 ];
 
+/**
+ * All rounds of what is compared, then all of what only Kvorum does. So both databases have the same past while they are compared: the
+ * queues leave hundreds of thousands of messages behind, which LevelDB merges again and again with what is written later.
+ */
+export function inRounds<One extends { readonly subjects: readonly Subject[] }>(
+  chosen: readonly One[],
+  rounds: number,
+): readonly { readonly one: One; readonly isFirst: boolean }[] {
+  return [true, false].flatMap((isCompared) => {
+    const group = chosen.filter(({ subjects }) => subjects.includes('etcd') === isCompared);
+    return Array.from({ length: rounds }, (_, round) =>
+      group.map((one) => ({ one, isFirst: round === 0 })),
+    ).flat();
+  });
+}
+
 /** The cases named as `workload:callers`, or all. */
 export function chooseCases(names: string | undefined): typeof cases {
   if (names === undefined) return cases;

@@ -1,6 +1,6 @@
 /** The targets beside etcd: they count medians, can be missed, and are not judged without both sides. */
 import { expect, test } from 'vitest';
-import { cases, formatComparison, judge } from '../../../scripts/bench/comparison.ts';
+import { cases, formatComparison, inRounds, judge } from '../../../scripts/bench/comparison.ts';
 import type { Case } from '../../../scripts/bench/comparison.ts';
 import { makeRun } from './runs.ts';
 
@@ -43,4 +43,10 @@ test('when all was measured, every ratio is judged, and every case is in the tab
     .split('\n')
     .filter((line) => /^\| (?:etcd|kvorum|connect|client) /.test(line));
   expect(rows).toHaveLength(runs.length);
+});
+
+test('what only Kvorum does comes after all rounds of what is compared', () => {
+  const chosen = cases.filter(({ workload }) => ['list', 'watch', 'enqueue'].includes(workload));
+  const plan = inRounds(chosen, 2).map(({ one, isFirst }) => one.workload + (isFirst ? '!' : ''));
+  expect(plan).toEqual(['list!', 'watch!', 'list', 'watch', 'enqueue!', 'enqueue']);
 });
