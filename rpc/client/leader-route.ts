@@ -2,7 +2,7 @@
  * Which node leads, as far as the nodes that were asked have said, and the connection to it: writes and strong reads take the
  * shortest way there. Only a hint: every node takes every request, so nothing waits until the leader is found or connected to.
  */
-import type { Clock } from '../../base/clock.ts';
+import type { Clock, Timer } from '../../base/clock.ts';
 import { locateMember } from '../http2/index.ts';
 import type { ClientChannel } from './channel.ts';
 import type { NodeNews } from './pipeline-codec.ts';
@@ -10,6 +10,11 @@ import type { NodeNews } from './pipeline-codec.ts';
 /** How long a leader that does not take a connection is left alone: its address may be good only inside of its network. */
 const unreachableMs = 5000;
 const connectMsMax = 2000;
+/**
+ * When a leader names its successor, in ms: for so long it is still asked, and forwards. The successor has all that waited to do at first,
+ * and every client hears of it at the same moment. Ends well before a leader that hands over stops serving (raft/hand-over.ts).
+ */
+const staysMs = { min: 40, max: 160 };
 /** Connections to leaders that are no endpoints of the client. The oldest makes room. */
 const namedMax = 8;
 
@@ -25,13 +30,15 @@ export class LeaderRoute {
   readonly #unreachableUntilMs = new Map<string, number>();
   #heard: NodeNews | undefined;
   #leader: ClientChannel | undefined;
+  /** Present while a leader of the past is still asked. */
+  #stay: Timer | undefined;
   #isClosed = false;
 
   constructor(deps: LeaderRouteDeps) {
     this.#deps = deps;
   }
 
-  /** A connected node that leads; undefined if none is known. */
+  /** A connected node that leads, or did a moment ago; undefined if none is known. */
   get leader(): ClientChannel | undefined {
     return this.#leader;
   }
@@ -44,9 +51,19 @@ export class LeaderRoute {
     // A node that is cut off knows of no leader either.
     if (news.leader === undefined && channel !== this.#leader) return;
     this.#heard = news;
-    if (news.isLeader && !news.isStopping) this.#leader = channel;
-    else if (news.isLeader || news.leader === undefined) this.#leader = undefined;
-    else this.#approach(this.#locate(news.leader, channel));
+    this.#stay?.cancel();
+    if (news.isLeader || news.leader === undefined) {
+      this.#leader = news.isLeader && !news.isStopping ? channel : undefined;
+      return;
+    }
+    const endpoint = this.#locate(news.leader, channel);
+    if (this.#leader?.endpoint === endpoint) return;
+    if (channel === this.#leader && !news.isStopping) {
+      this.#stay = this.#deps.clock.after(this.#drawStayMs(), () => this.#approach(endpoint));
+      return;
+    }
+    this.#leader = undefined;
+    this.#approach(endpoint);
   }
 
   /** To be called when `channel` has failed. */
@@ -54,17 +71,22 @@ export class LeaderRoute {
     if (this.#leader !== channel) return;
     this.#leader = undefined;
     this.#heard = undefined;
+    this.#stay?.cancel();
   }
 
   close(): void {
     this.#isClosed = true;
+    this.#stay?.cancel();
     for (const channel of this.#named.values()) channel.close();
+  }
+
+  /** By the fraction of a millisecond that the clock shows, which is as good as chance among clients. */
+  #drawStayMs(): number {
+    return staysMs.min + (this.#deps.clock.monotonic() % 1) * (staysMs.max - staysMs.min);
   }
 
   /** Until it is connected, requests go where they went. */
   #approach(endpoint: string): void {
-    if (this.#leader?.endpoint === endpoint) return;
-    this.#leader = undefined;
     const { clock } = this.#deps;
     if (clock.monotonic() < (this.#unreachableUntilMs.get(endpoint) ?? 0)) return;
     const channel = this.#channelTo(endpoint);

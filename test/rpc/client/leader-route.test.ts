@@ -80,7 +80,7 @@ test('a node that says that it leads is believed, and left when it fails or stop
 });
 
 test('a node that is behind, or cut off, changes nothing', async () => {
-  const { a, b, route } = setUp();
+  const { clock, a, b, route } = setUp();
   a.says({ isLeader: true, leader: 'a:1', term: 5 });
   route.learn(a);
   b.says({ leader: 'b:1', term: 4 });
@@ -91,8 +91,49 @@ test('a node that is behind, or cut off, changes nothing', async () => {
   expect(route.leader).toBe(a);
   a.says({ leader: 'b:1', term: 6 });
   route.learn(a);
+  await clock.advance(160);
+  expect(route.leader).toBe(b);
+});
+
+/** A client whose leader has just named its successor. */
+async function afterHandOver(atMs: number) {
+  const made = setUp();
+  const { clock, a, route } = made;
+  await clock.advance(atMs);
+  a.says({ isLeader: true, leader: 'a:1' });
+  route.learn(a);
+  a.says({ leader: 'b:1', term: 2 });
+  route.learn(a);
+  return made;
+}
+
+test.each([
+  [7, 40],
+  [7.5, 100],
+  [7.75, 130],
+])('a leader that names its successor at %d ms is asked for %i more', async (atMs, stayMs) => {
+  const { clock, a, b, route } = await afterHandOver(atMs);
+  await clock.advance(stayMs - 1);
+  expect([route.leader, b.connects]).toEqual([a, 0]);
+  await clock.advance(1);
+  expect(route.leader).toBe(b);
+});
+
+test('a leader of the past that stops is left at once', async () => {
+  const { clock, a, b, route } = await afterHandOver(0);
+  a.says({ leader: 'b:1', term: 2, isStopping: true });
+  route.learn(a);
   await settled();
   expect(route.leader).toBe(b);
+  await clock.advance(1000);
+  expect(b.connects).toBe(1);
+});
+
+test.each(['forget', 'close'] as const)('no successor is dialled after %s', async (method) => {
+  const { clock, a, b, route } = await afterHandOver(0);
+  route[method](a);
+  await clock.advance(1000);
+  expect(b.connects).toBe(0);
 });
 
 test('a leader that cannot be reached is left alone for a while', async () => {
