@@ -75,7 +75,7 @@ const pieceAgePart = 1 / 16;
 /** What a piece costs beside its text, in the engine and in memory. */
 const pieceOverheadBytes = 256;
 /** Pieces that one checkpoint removes: more than one can add. */
-const removedPiecesMax = 512;
+const removedPiecesMax = 2048;
 /** A file is ended when it exceeds this, or this part of all: so there are few, and what has passed takes little room. */
 const fileBytesMin = 16 * 1024 * 1024;
 const filePart = 1 / 32;

@@ -38,7 +38,7 @@ const fieldCount = 4;
 const overheadBytes = 40;
 /** Keys that one call of `sortSome` sorts at most. */
 const sortStep = 2048;
-/** Up to so many new keys are put in place one by one instead of merging everything. */
+/** Up to so many new keys are put in place one by one instead of being merged in. */
 const insertMax = 8;
 const noBytes = Buffer.alloc(0);
 
@@ -166,7 +166,7 @@ export class Memtable implements KeyOwner {
     if (keys.length <= insertMax) {
       for (const key of keys) this.#sorted.splice(lowerBound(this.#sorted, key), 0, key);
     } else {
-      this.#sorted = merge(
+      mergeInto(
         this.#sorted,
         keys.toSorted((a, b) => (a < b ? -1 : 1)),
       );
@@ -228,9 +228,10 @@ function* writesAt(writes: Buffer, starts: Int32Array): Generator<EngineWrite> {
   }
 }
 
-function lowerBound(keys: readonly KeyText[], key: KeyText): number {
+/** The first position before `end` whose key is not below `key`, else `end`. */
+function lowerBound(keys: readonly KeyText[], key: KeyText, end = keys.length): number {
   let low = 0;
-  let high = keys.length;
+  let high = end;
   while (low < high) {
     const middle = (low + high) >>> 1;
     const candidate = keys[middle];
@@ -240,21 +241,15 @@ function lowerBound(keys: readonly KeyText[], key: KeyText): number {
   return low;
 }
 
-function merge(left: readonly KeyText[], right: readonly KeyText[]): KeyText[] {
-  const merged: KeyText[] = [];
-  let position = 0;
-  for (const key of right) {
-    let candidate = left[position];
-    while (candidate !== undefined && candidate < key) {
-      merged.push(candidate);
-      position += 1;
-      candidate = left[position];
-    }
-    merged.push(key);
+/** Both are in order. From the back, and by searching: most keys are only moved, which costs far less than to compare them. */
+function mergeInto(keys: KeyText[], added: readonly KeyText[]): void {
+  let end = keys.length;
+  keys.push(...added);
+  for (let count = added.length; count > 0; count -= 1) {
+    const key = added[count - 1] ?? '';
+    const place = lowerBound(keys, key, end);
+    for (let at = end - 1; at >= place; at -= 1) keys[at + count] = keys[at] ?? '';
+    keys[place + count - 1] = key;
+    end = place;
   }
-  for (; position < left.length; position += 1) {
-    const candidate = left[position];
-    if (candidate !== undefined) merged.push(candidate);
-  }
-  return merged;
 }

@@ -5,7 +5,7 @@
  */
 import type { Memtable } from './memtable.ts';
 
-/** Memory of memtables that only views keep, when a checkpoint ends: a dozen full ones. Beyond, the oldest views end. */
+/** Memory of memtables that only views keep, when a checkpoint ends: four full ones. Beyond, the oldest views end. */
 export const pinnedBytesMaxDefault = 64 * 1024 * 1024;
 
 /** A view, as far as it matters here. */

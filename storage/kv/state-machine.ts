@@ -22,6 +22,8 @@ import type { AppliedStateDeps, AppliedStateOptions, Checkpoint } from './applie
 import { AppliedState, laterOf } from './applied-state.ts';
 import type { CatalogReads } from './catalog.ts';
 import type { CheckpointMark } from './checkpoint-mark.ts';
+import { CheckpointTiming } from './checkpoint-timing.ts';
+import type { CheckpointBounds } from './checkpoint-timing.ts';
 import type { ChangeReads } from './change-log.ts';
 import type { Applied, InternalCommand } from './command.ts';
 import type { ClearingStep } from './database-clearing.ts';
@@ -44,14 +46,12 @@ import { ViewSnapshotSource } from './snapshot-source.ts';
 import { WatchedKeys } from './watched-keys.ts';
 import { WatchedRanges } from './watched-ranges.ts';
 
-export type KvStateMachineOptions = AppliedStateOptions & {
-  /** Memory of effects that starts a checkpoint at the latest, and past which `isFull` holds while one is under way. */
-  readonly checkpointBytesMax: number;
-  /** Longest time that an effect waits for the start of a checkpoint. */
-  readonly checkpointIntervalMs: number;
-  /** Memory that open views may keep beside what the state machine needs itself, when a checkpoint ends. */
-  readonly pinnedBytesMax: number;
-};
+/** `isFull` holds past `checkpointBytesMax` while a checkpoint is under way. */
+export type KvStateMachineOptions = AppliedStateOptions &
+  CheckpointBounds & {
+    /** Memory that open views may keep beside what the state machine needs itself, when a checkpoint ends. */
+    readonly pinnedBytesMax: number;
+  };
 
 export type KvStateMachineDeps = {
   /** Owned by the state machine from now on: it closes it. */
@@ -64,9 +64,9 @@ export type KvStateMachineDeps = {
   readonly onFatal: (error: unknown) => void;
 };
 
-/** Six MiB is about a second of writes at full speed; the interval bounds what a restart replays. */
+/** Sixteen MiB are two or three seconds of writes at full speed. With the interval they bound what a restart replays. */
 export const stateMachineDefaults: KvStateMachineOptions = {
-  checkpointBytesMax: 6 * 1024 * 1024,
+  checkpointBytesMax: 16 * 1024 * 1024,
   checkpointIntervalMs: 1000,
   pinnedBytesMax: pinnedBytesMaxDefault,
   cacheBytesMax: 32 * 1024 * 1024,
@@ -91,10 +91,7 @@ export class KvStateMachine implements StateMachine<Applied> {
   readonly #deps: KvStateMachineDeps;
   readonly #stateDeps: AppliedStateDeps;
   #state: AppliedState;
-  #timer: Timer | undefined;
-  #isDue = false;
-  /** The part of its bounds at which the next checkpoint begins. */
-  #share: number;
+  readonly #timing: CheckpointTiming;
   /** Settles, without ever rejecting, when the checkpoint under way ended. */
   #writing: Promise<void> | undefined;
   #failure: { readonly error: unknown } | undefined;
@@ -118,7 +115,12 @@ export class KvStateMachine implements StateMachine<Applied> {
     this.#deps = deps;
     this.#stateDeps = stateDeps;
     this.#state = state;
-    this.#share = drawShare(deps.random);
+    this.#timing = new CheckpointTiming(options, {
+      clock: deps.clock,
+      random: deps.random,
+      waitingBytes: () => this.#state.activeBytes,
+      onInterval: () => this.#schedule(),
+    });
     this.watchedKeys = stateDeps.watchedKeys;
     this.queueChanges = stateDeps.queueChanges;
     this.watchedRanges = stateDeps.watchedRanges;
@@ -388,7 +390,7 @@ export class KvStateMachine implements StateMachine<Applied> {
     await this.#sink?.stop();
     await this.#fencing;
     if (this.#failure === undefined) await this.checkpoint();
-    this.#timer?.cancel();
+    this.#timing.reset();
     // Who still reads learns that, and not that the engine is closed.
     this.#state.endAllViews('the node is stopping');
     await this.#state.changeLog.close();
@@ -399,24 +401,13 @@ export class KvStateMachine implements StateMachine<Applied> {
   #schedule(): void {
     if (this.#writing !== undefined || this.#installing !== undefined) return;
     if (this.#state.applied.index === this.#state.checkpointed) return;
-    const { checkpointBytesMax, checkpointIntervalMs } = this.#options;
-    if (this.#isDue || this.#state.activeBytes >= this.#share * checkpointBytesMax) {
-      this.#startCheckpoint();
-      return;
-    }
-    this.#timer ??= this.#deps.clock.after(this.#share * checkpointIntervalMs, () => {
-      this.#timer = undefined;
-      this.#isDue = true;
-      this.#schedule();
-    });
+    if (this.#timing.isDue) this.#startCheckpoint();
+    else this.#timing.wait();
   }
 
   #startCheckpoint(): void {
     invariant(this.#writing === undefined, 'two checkpoints at a time');
-    this.#timer?.cancel();
-    this.#timer = undefined;
-    this.#isDue = false;
-    this.#share = drawShare(this.#deps.random);
+    this.#timing.reset();
     this.#writing = this.#write(this.#state.freeze());
   }
 
@@ -485,9 +476,7 @@ export class KvStateMachine implements StateMachine<Applied> {
     const before = this.#state;
     // From here on in one turn: nobody sees a part of the old state beside a part of the new one.
     before.endAllViews('a snapshot was installed while the view was read');
-    this.#timer?.cancel();
-    this.#timer = undefined;
-    this.#isDue = false;
+    this.#timing.reset();
     this.#state = state;
     this.watchedKeys.onReplaced();
     this.queueChanges.onReplaced();
@@ -520,14 +509,6 @@ export class KvStateMachine implements StateMachine<Applied> {
     if (ended > 0) logger.warn({ count: ended }, 'ended views that were read too slowly');
     if (this.#closing === undefined) this.#schedule();
   }
-}
-
-/**
- * From a half to one. Replicas apply the same entries at the same time: with the same bounds, all would be slowed by a checkpoint at
- * once, and no quorum could answer meanwhile at its usual speed.
- */
-function drawShare(random: Random | undefined): number {
-  return random === undefined ? 1 : (1 + random.next()) / 2;
 }
 
 function isSameSnapshot(a: SnapshotMeta, b: SnapshotMeta): boolean {

@@ -69,7 +69,7 @@ describe('a checkpoint', () => {
     const clock = new ManualClock();
     const draws = [0, 0.5, 0];
     const machine = await KvStateMachine.open(
-      { ...stateMachineDefaults, checkpointBytesMax: 400, changeLogBytesMax: 0 },
+      { ...stateMachineDefaults, checkpointBytesMax: 4000, changeLogBytesMax: 0 },
       {
         home: homeOf(new MemoryEngine()),
         clock,
@@ -85,9 +85,9 @@ describe('a checkpoint', () => {
       await clock.advance(1);
       expect(machine.durableIndex).toBe(at + 1);
     }
-    machine.apply([3, 4, 5].map((index) => setEntry(index, 'a', 1)));
+    machine.apply(Array.from({ length: 30 }, (_, at) => setEntry(at + 3, 'a', 1)));
     await clock.advance(1);
-    expect(machine.durableIndex).toBe(5);
+    expect(machine.durableIndex).toBe(32);
     await machine.close();
   });
 
