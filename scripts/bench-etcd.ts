@@ -11,7 +11,14 @@ import { Command, Option } from 'commander';
 
 import { SystemClock, SystemRandom } from '../base/system.ts';
 import { parseDurationMs } from '../cmd/duration.ts';
-import { chooseCases, formatComparison, inRounds, judge, type Run } from './bench/comparison.ts';
+import {
+  chooseCases,
+  formatComparison,
+  inRounds,
+  isReadOnly,
+  judge,
+  type Run,
+} from './bench/comparison.ts';
 import { etcdVersion } from './bench/etcd-nodes.ts';
 import { MeasuredCluster } from './bench/measured-cluster.ts';
 import { Processes } from './bench/nodes.ts';
@@ -21,9 +28,10 @@ import type { ClusterName } from './failover/cluster.ts';
 
 /**
  * Before each run. In the first round V8 has yet to compile what the workload needs, and later some of it again; one caller takes longer to get it there.
+ * Writes go on until checkpoints have begun to follow each other: measured sooner, they would be spared their share of those.
  * The first reads of a queue that was just filled have LevelDB merge its levels, for some seconds: dequeues always get as long as in the first round.
  */
-const warmupMs = { first: 5000, later: 500, laterAlone: 2000 };
+const warmupMs = { first: 5000, later: 2000, laterOfManyReaders: 500 };
 const deps = { clock: new SystemClock(), random: new SystemRandom() };
 
 type Options = {
@@ -65,14 +73,15 @@ async function main(options: Options): Promise<void> {
     );
     for (const { one, isFirst, subject, cluster } of plan) {
       const { workload, concurrency } = one;
-      const laterMs = concurrency === 1 ? warmupMs.laterAlone : warmupMs.later;
+      const laterMs =
+        concurrency > 1 && isReadOnly(workload) ? warmupMs.laterOfManyReaders : warmupMs.later;
       const run = await cluster.measure(
         subject,
         { workload, concurrency },
         { warmupMs: isFirst || workload === 'dequeue' ? warmupMs.first : laterMs, durationMs },
       );
       runs.push(run);
-      await cluster.settle();
+      await cluster.makeWay();
       progress(
         `${runs.length} of ${plan.length}  ${subject} ${workload} ${concurrency}: ` +
           `${run.perSecond}/s, ${run.serverCpuUs} µs CPU`,

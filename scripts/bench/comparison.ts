@@ -194,3 +194,7 @@ export function table(
   const lines = [head, head.map(() => '---'), ...rows.map((row) => row.map((cell) => cell ?? '–'))];
   return lines.map((line) => `| ${line.join(' | ')} |\n`).join('');
 }
+
+export function isReadOnly(workload: Case['workload']): boolean {
+  return workload === 'get' || workload === 'get-eventual' || workload === 'list';
+}

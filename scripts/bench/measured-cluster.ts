@@ -15,9 +15,10 @@ import {
   type MeasuredTime,
 } from '../../cmd/bench/index.ts';
 import { LoadClient } from '../../rpc/http2/index.ts';
+import { stateMachineDefaults } from '../../storage/index.ts';
 import { FailoverCluster, type ClusterName } from '../failover/cluster.ts';
 import { runClientLoad } from './client-load.ts';
-import type { Case, Run, Subject } from './comparison.ts';
+import { isReadOnly, type Case, type Run, type Subject } from './comparison.ts';
 import { etcdWatch } from './etcd-dialect.ts';
 import { openConnectAccess, startConnectWorkload, type ConnectAccess } from './kv-connect.ts';
 import { cpuUs, memoryMiB, type Processes } from './nodes.ts';
@@ -29,7 +30,8 @@ const valueBytes = 100;
 /** A cluster is at rest when it takes less than this share of a core for so long. It is not waited for without end. */
 const rest = { ms: 300, coreShareMax: 0.3, waitMsMax: 30_000 };
 const fillMsMax = 120_000;
-const readOnly: readonly Case['workload'][] = ['get', 'get-eventual', 'list'];
+/** Kvorum has begun the checkpoint of its last write within two intervals. */
+const lastCheckpointMs = 2 * stateMachineDefaults.checkpointIntervalMs;
 
 export type MeasuredClusterDeps = {
   readonly processes: Processes;
@@ -85,6 +87,12 @@ export class MeasuredCluster {
     }
   }
 
+  /** The same before another cluster is measured: also for what has not begun yet. */
+  async makeWay(): Promise<void> {
+    if (this.name === 'kvorum' && this.#wasWritten) await sleep(lastCheckpointMs);
+    await this.settle();
+  }
+
   async measure(
     subject: Subject,
     one: Case,
@@ -118,7 +126,7 @@ export class MeasuredCluster {
    */
   async #forgetEarlierLoad({ workload }: Case): Promise<void> {
     if (this.name === 'etcd' && this.#wasWritten) await this.#cluster.restartEtcd();
-    this.#wasWritten = !readOnly.includes(workload);
+    this.#wasWritten = !isReadOnly(workload);
   }
 
   async #fill(): Promise<void> {
