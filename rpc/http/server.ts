@@ -204,10 +204,8 @@ export class HttpServer {
     socket.on('close', () => this.#newcomers.delete(socket));
     listenTo(socket, (spoken) => {
       this.#newcomers.delete(socket);
-      if (spoken === 'http1') {
-        this.#http1.accept(socket);
-        if (this.#isGraceOver) this.#http1.dismiss();
-      } else if (this.#isGraceOver) socket.destroy();
+      if (spoken === 'http1') this.#http1.accept(socket);
+      else if (this.#isGraceOver) socket.destroy();
       else {
         this.#http2.accept(socket);
         if (this.#isLeaving) this.#http2.drain();

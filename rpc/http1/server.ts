@@ -15,6 +15,7 @@ export class Http1Server implements ConnectionOwner {
   readonly admit: Admit;
   readonly handle: ExchangeHandler;
   isDraining = false;
+  #isDismissing = false;
   nowMs: number;
   readonly #clock: Clock;
   readonly #connections = new Set<Http1Connection>();
@@ -47,7 +48,9 @@ export class Http1Server implements ConnectionOwner {
   /** Serves a client. What it has sent already must be put back into the socket. */
   accept(socket: Socket): void {
     const deps = { owner: this, onClosed: this.#onClosed };
-    this.#connections.add(new Http1Connection(socket, deps));
+    const connection = new Http1Connection(socket, deps);
+    this.#connections.add(connection);
+    if (this.#isDismissing) connection.dismiss();
   }
 
   /** Lets the connections look for what takes too long. To be called about once a second. */
@@ -65,8 +68,9 @@ export class Http1Server implements ConnectionOwner {
     this.isDraining = true;
   }
 
-  /** Cuts what is not answered, and ends the other connections so that a request on its way gets 503. Each closes when its client has. */
+  /** Cuts what is not answered, and ends the other connections, and those that come later, so that a request on its way gets 503. Each closes when its client has. */
   dismiss(): void {
+    this.#isDismissing = true;
     for (const connection of this.#connections) connection.dismiss();
   }
 }
