@@ -183,6 +183,11 @@ export class StoppingError extends KvorumError {
   constructor(message = 'the node is stopping') {
     super(message);
   }
+
+  /** Of a node that is no member any more (rule M-11). */
+  static removed(): StoppingError {
+    return new StoppingError('this node was removed from the cluster; use another one');
+  }
 }
 
 /**

@@ -101,6 +101,7 @@ const builtins: Readonly<Record<string, Grants>> = {
 
 /** Sources whose behaviour is tested elsewhere, with where. Each must still lack a test of its own. */
 const testedElsewhere: Readonly<Record<string, string>> = {
+  'rpc/open-writes.ts': 'test/rpc/gateway.test.ts, forwarding-model.test.ts: through the gateway',
   'chaos/run.ts': 'test/cluster/chaos.test.ts: all of it',
   'chaos/schedule.ts': 'test/cluster/chaos.test.ts: every kind of fault',
   'chaos/cluster/chaos-node.ts': 'test/cluster/chaos.test.ts: every kind of fault',

@@ -155,14 +155,14 @@ export const simMutants: readonly SimMutant[] = [
   },
   {
     rule: '8.4: a deadline says that a forwarded write was not applied',
-    file: 'rpc/gateway',
+    file: 'rpc/open-writes',
     find: `: new OutcomeUnknownError('the deadline passed before the outcome was known')`,
     replace: `: new NoLeaderError()`,
     seedsMax: 80,
   },
   {
     rule: '8.4: a write is tried again before it is proven lost',
-    file: 'rpc/gateway',
+    file: 'rpc/open-writes',
     find: `state.kind === 'forwarded' && state.term < term`,
     replace: `state.kind === 'forwarded' && state.term <= term`,
     seedsMax: 40,
@@ -176,7 +176,7 @@ export const simMutants: readonly SimMutant[] = [
   },
   {
     rule: '8.4: a late refusal counts for the attempt that is under way',
-    file: 'rpc/gateway',
+    file: 'rpc/open-writes',
     find: `if (outcome.kind === 'result' || write.state === attempt)`,
     replace: `if (this.#writes.has(write.requestId))`,
     seedsMax: 1000,
@@ -342,7 +342,7 @@ export const simMutants: readonly SimMutant[] = [
   },
   {
     rule: '8.4: a write counts as lost that a snapshot may have jumped over',
-    file: 'rpc/gateway',
+    file: 'rpc/open-writes',
     find: ` state.isProvable = false;`,
     replace: ` void state;`,
     seedsMax: 800,
