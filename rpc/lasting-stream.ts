@@ -67,8 +67,11 @@ export class LastingStream<State> implements Receiver<State> {
   #isWriting = false;
   #isLastWritten = false;
   #isOver = false;
-  /** When the last message was written, or has left, or the source was opened. Whole, since V8 keeps a fraction in an object of its own. */
-  #sinceMs = 0;
+  /**
+   * When the last message has left, or the source was opened. Of one that is on its way: when that was first seen by `#look`, and undefined
+   * until then, since nearly all leave before. Whole, since V8 keeps a fraction in an object of its own.
+   */
+  #sinceMs: number | undefined = undefined;
   #timer: Timer | undefined = undefined;
   readonly #onSent = (): void => {
     if (this.#isOver) return;
@@ -88,7 +91,6 @@ export class LastingStream<State> implements Receiver<State> {
     this.#options = options;
     this.#encoder = options.encoder;
     this.#outlet = outlet;
-    this.#noteTime();
     void this.#open();
   }
 
@@ -157,7 +159,7 @@ export class LastingStream<State> implements Receiver<State> {
 
   #write(message: Uint8Array): void {
     this.#isWriting = true;
-    this.#noteTime();
+    this.#sinceMs = undefined;
     if (!this.#outlet.tryWrite(message, this.#onSent)) {
       this.#end(new OverloadedError(unreadAnswersMessage));
     }
@@ -172,6 +174,7 @@ export class LastingStream<State> implements Receiver<State> {
     const { clock, gateway } = this.#deps;
     const { deadline = Infinity, encodeSignOfLife } = this.#options;
     const nowMs = clock.monotonic();
+    this.#sinceMs ??= Math.floor(nowMs);
     const restMs = nowMs - this.#sinceMs;
     if (gateway.isFenced) this.#end(new DivergedError());
     else if (nowMs >= deadline) this.#end(new DeadlineExceededError('not-applied'));
