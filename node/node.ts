@@ -31,6 +31,7 @@ import {
 import type { Applied, CatalogReads } from '../storage/index.ts';
 import {
   DiskWatch,
+  findCheckpointRoom,
   entryChecksum,
   logDirectory,
   openStores,
@@ -106,6 +107,7 @@ export async function startNode(settings: NodeSettings, deps: NodeDeps): Promise
   const { identity } = home;
   const { clusterId } = identity;
   invariant(clusterId !== undefined, 'a node is started when it belongs to a cluster');
+  const checkpointRoom = await findCheckpointRoom(home.disk, home.directory);
   const { log, stateMachine } = await openStores(
     {
       logDirectory: logDirectory(home.directory),
@@ -114,6 +116,7 @@ export async function startNode(settings: NodeSettings, deps: NodeDeps): Promise
       incarnation: identity.incarnation,
       stateMachine: {
         ...stateMachineDefaults,
+        checkpointBytesMax: Math.min(stateMachineDefaults.checkpointBytesMax, checkpointRoom),
         changeLogBytesMax: settings.changeLogBytesMax,
         changeLogAgeMsMax: settings.changeLogAgeMsMax,
       },

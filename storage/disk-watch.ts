@@ -10,12 +10,14 @@ import { IoError } from './errors.ts';
 const intervalMs = 1000;
 /**
  * What must be left on a large disk. 512 MiB: the next segment of the log (64 MiB, made ahead), entries that are under way (128 MiB),
- * a checkpoint and a compaction of LevelDB (about 100 MiB), and as much again for what comes within an interval, and
+ * a checkpoint and a compaction of LevelDB (about 150 MiB), and the rest for what comes within an interval, and
  * for what goes on while clients may not write.
  */
 const reserveBytesMax = 512 * 1024 * 1024;
 /** On a disk of less than 2 GiB, whose log has not grown to large segments, a quarter must do. */
 const reservePart = 0.25;
+/** Two checkpoints may wait unseen in memory, and each is written three times: to the change log, LevelDB's log, and a table. */
+const checkpointPart = 0.1;
 /** The alarm ends only with so many times the reserve, so that a disk at the bound does not flicker. */
 const enoughAgainTimes = 1.25;
 
@@ -61,7 +63,7 @@ export class DiskWatch {
   }
 
   async #look(): Promise<void> {
-    const space = await this.#measure();
+    const space = await measure(this.#deps.disk, this.#directory);
     if (this.#isClosed) return;
     if (space !== undefined) this.#judge(space);
     this.#timer = this.#deps.clock.after(intervalMs, () => {
@@ -69,20 +71,9 @@ export class DiskWatch {
     });
   }
 
-  /** Undefined if the file system does not say: that is no reason to refuse anything. */
-  async #measure(): Promise<DiskSpace | undefined> {
-    try {
-      const space = await this.#deps.disk.space(this.#directory);
-      return space.totalBytes > 0 ? space : undefined;
-    } catch (error) {
-      if (error instanceof IoError) return undefined;
-      throw error;
-    }
-  }
-
   #judge({ freeBytes, totalBytes }: DiskSpace): void {
     const { logger, onChange } = this.#deps;
-    const reserveBytes = Math.min(reserveBytesMax, Math.floor(totalBytes * reservePart));
+    const reserveBytes = reserveOf(totalBytes);
     const wasLow = this.#room.isLow;
     const isLow = freeBytes < reserveBytes * (wasLow ? enoughAgainTimes : 1);
     this.#room = { freeBytes, isLow };
@@ -96,5 +87,26 @@ export class DiskWatch {
       logger.info({ freeBytes, reserveBytes }, 'the disk of this node has room again');
     }
     onChange(isLow);
+  }
+}
+
+/** Bytes that a checkpoint may have on the disk of `directory`, so that the reserve is enough; infinite if the file system does not say. */
+export async function findCheckpointRoom(disk: Deps['disk'], directory: string): Promise<number> {
+  const space = await measure(disk, directory);
+  return space === undefined ? Infinity : Math.floor(checkpointPart * reserveOf(space.totalBytes));
+}
+
+function reserveOf(totalBytes: number): number {
+  return Math.min(reserveBytesMax, Math.floor(totalBytes * reservePart));
+}
+
+/** Undefined if the file system does not say: that is no reason to refuse anything. */
+async function measure(disk: Deps['disk'], directory: string): Promise<DiskSpace | undefined> {
+  try {
+    const space = await disk.space(directory);
+    return space.totalBytes > 0 ? space : undefined;
+  } catch (error) {
+    if (error instanceof IoError) return undefined;
+    throw error;
   }
 }

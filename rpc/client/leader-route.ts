@@ -38,7 +38,7 @@ export class LeaderRoute {
     this.#deps = deps;
   }
 
-  /** A connected node that leads, or did a moment ago; undefined if none is known. */
+  /** A connected node that leads, or did and whose successor is not connected yet; undefined if none is known. */
   get leader(): ClientChannel | undefined {
     return this.#leader;
   }

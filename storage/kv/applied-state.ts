@@ -182,9 +182,9 @@ export class AppliedState {
     return this.#hash.at(index);
   }
 
-  /** Approximate memory of what the next checkpoint writes. The change log has no more than that besides. */
-  get activeBytes(): number {
-    return this.#memtables[0].bytes;
+  /** What the next checkpoint writes. The change log has no more memory than that besides. */
+  get active(): Pick<Memtable, 'bytes' | 'keyCount'> {
+    return this.#memtables[0];
   }
 
   /** To be called once for every entry, in the order of the log. */

@@ -17,13 +17,15 @@ export type CheckpointBounds = {
 /** A node is busy if one interval has brought this part of `checkpointBytesMax`. */
 const busyPart = 1 / 16;
 const intervalsMax = 3;
+/** However small they are: the first step towards their order takes one turn of the event loop, about 5 ms for so many (`key-order.ts`). */
+const keysMax = 80_000;
 
 type Deps = {
   readonly clock: Clock;
   /** Spreads the checkpoints of replicas in time. Absent: each begins at the bounds. */
   readonly random?: Random | undefined;
-  /** Memory of the effects that wait. */
-  readonly waitingBytes: () => number;
+  /** The effects that wait for a checkpoint to begin. */
+  readonly waiting: () => { readonly bytes: number; readonly keyCount: number };
   /** An interval has passed: `isDue` is to be asked again. */
   readonly onInterval: () => void;
 };
@@ -46,7 +48,12 @@ export class CheckpointTiming {
   }
 
   get isDue(): boolean {
-    return this.#isOverdue || this.#deps.waitingBytes() >= this.#bytesMax;
+    return this.#isOverdue || this.#fullness >= this.#share;
+  }
+
+  /** As much waits as one checkpoint may have. */
+  get isFull(): boolean {
+    return this.#fullness >= 1;
   }
 
   /** Something waits, and no checkpoint is due yet: begins an interval, unless one runs. */
@@ -65,13 +72,15 @@ export class CheckpointTiming {
     this.#share = drawShare(this.#deps.random);
   }
 
-  get #bytesMax(): number {
-    return this.#share * this.#bounds.checkpointBytesMax;
+  get #fullness(): number {
+    const { bytes, keyCount } = this.#deps.waiting();
+    return Math.max(bytes / this.#bounds.checkpointBytesMax, keyCount / keysMax);
   }
 
   #endInterval(): void {
-    const bytes = this.#deps.waitingBytes();
-    const isBusy = bytes - this.#earlierBytes >= busyPart * this.#bytesMax;
+    const { bytes } = this.#deps.waiting();
+    const isBusy =
+      bytes - this.#earlierBytes >= busyPart * this.#share * this.#bounds.checkpointBytesMax;
     this.#timer = undefined;
     this.#earlierBytes = bytes;
     this.#intervalCount += 1;

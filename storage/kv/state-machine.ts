@@ -118,7 +118,7 @@ export class KvStateMachine implements StateMachine<Applied> {
     this.#timing = new CheckpointTiming(options, {
       clock: deps.clock,
       random: deps.random,
-      waitingBytes: () => this.#state.activeBytes,
+      waiting: () => this.#state.active,
       onInterval: () => this.#schedule(),
     });
     this.watchedKeys = stateDeps.watchedKeys;
@@ -293,10 +293,7 @@ export class KvStateMachine implements StateMachine<Applied> {
   }
 
   get isFull(): boolean {
-    return (
-      this.#installing !== undefined ||
-      (this.#writing !== undefined && this.#state.activeBytes >= this.#options.checkpointBytesMax)
-    );
+    return this.#installing !== undefined || (this.#writing !== undefined && this.#timing.isFull);
   }
 
   async whenRoom(): Promise<void> {

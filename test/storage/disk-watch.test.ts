@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Logger } from '../../base/logger.ts';
 import { silentLogger } from '../../base/logger.ts';
-import { DiskWatch } from '../../storage/disk-watch.ts';
+import { DiskWatch, findCheckpointRoom } from '../../storage/disk-watch.ts';
 import type { DiskSpace } from '../../storage/disk/disk.ts';
 import { IoError } from '../../storage/errors.ts';
 import { ManualClock } from '../support/manual-clock.ts';
@@ -82,4 +82,13 @@ test('nobody looks any more once it is closed', async () => {
   watch.close();
   await clock.advance(5000);
   expect(played.looks).toBe(1);
+});
+
+test.each([
+  [240 * mib, 6 * mib],
+  [100 * gib, Math.floor(51.2 * mib)],
+  [0, Infinity],
+])('on a disk of %d bytes a checkpoint may have %d', async (totalBytes, room) => {
+  const space = async (): Promise<DiskSpace> => await Promise.resolve({ totalBytes, freeBytes: 0 });
+  expect(await findCheckpointRoom({ space }, '/data')).toBe(room);
 });

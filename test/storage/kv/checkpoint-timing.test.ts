@@ -12,7 +12,7 @@ function setUp(random?: Random) {
   const timing: CheckpointTiming = new CheckpointTiming(bounds, {
     clock,
     random,
-    waitingBytes: () => waitingBytes,
+    waiting: () => ({ bytes: waitingBytes, keyCount: 1 }),
     onInterval: () => {
       if (!timing.isDue) timing.wait();
     },
@@ -58,4 +58,18 @@ test('what was reset does not become due', async () => {
   timing.reset();
   await clock.advance(5000);
   expect(timing.isDue).toBe(false);
+});
+
+test.each([
+  [39_999, false, false],
+  [40_000, true, false],
+  [80_000, true, true],
+])('with %i keys, however small: due %s, full %s', (keyCount, isDue, isFull) => {
+  const timing = new CheckpointTiming(bounds, {
+    clock: new ManualClock(),
+    random: { next: () => 0 },
+    waiting: () => ({ bytes: 1, keyCount }),
+    onInterval: () => undefined,
+  });
+  expect([timing.isDue, timing.isFull]).toEqual([isDue, isFull]);
 });
