@@ -159,6 +159,7 @@ async function measureCpuUs(
   const run = await cluster.measure(subject, { workload, concurrency: callers }, time);
   const errors = Object.keys(run.errors);
   if (errors.length > 0) throw new Error(`${name} failed: ${errors.join(', ')}`);
+  await cluster.makeWay();
   return run.operations > 0 ? run.serverCpuUs : undefined;
 }
 

@@ -28,7 +28,7 @@ import type { ClusterName } from './failover/cluster.ts';
 
 /**
  * Before each run. In the first round V8 has yet to compile what the workload needs, and later some of it again; one caller takes longer to get it there.
- * Writes go on until checkpoints have begun to follow each other: measured sooner, they would be spared their share of those.
+ * Writes go on for about the time between two checkpoints: measured sooner, they would be spared their share of those.
  * The first reads of a queue that was just filled have LevelDB merge its levels, for some seconds: dequeues always get as long as in the first round.
  */
 const warmupMs = { first: 5000, later: 2000, laterOfManyReaders: 500 };

@@ -21,7 +21,8 @@ import { runCommand } from './bench/run-command.ts';
 
 const callers = 64;
 const keys = 10_000;
-const warmupMs = 500;
+/** About the time between two checkpoints: measured sooner, writes would be spared their share of those. */
+const warmupMs = 2000;
 const missedExitCode = 10;
 const deps = { clock: new SystemClock(), random: new SystemRandom() };
 

@@ -30,7 +30,7 @@ const valueBytes = 100;
 /** A cluster is at rest when it takes less than this share of a core for so long. It is not waited for without end. */
 const rest = { ms: 300, coreShareMax: 0.3, waitMsMax: 30_000 };
 const fillMsMax = 120_000;
-/** Kvorum has begun the checkpoint of its last write within two intervals. */
+/** A node that has become quiet begins its last checkpoint within two intervals, if none is under way. */
 const lastCheckpointMs = 2 * stateMachineDefaults.checkpointIntervalMs;
 
 export type MeasuredClusterDeps = {
