@@ -5,7 +5,7 @@
  */
 import type { ConversingChannel } from './channel.ts';
 import { Listening } from './queue-listening.ts';
-import type { Delivered, ListeningDeps, QueueMessage } from './queue-listening.ts';
+import type { Delivered, ListeningDeps, QueueMessage, Subscription } from './queue-listening.ts';
 
 /**
  * What became of a delivery: `done` and it never comes again; `failed`, and it comes again after the next interval of its schedule;
@@ -73,28 +73,12 @@ export class QueueHandlers {
 
   /** Settles when `isDone`. Rejects with the `KvorumCallError` with which the node has failed. */
   async listenAt(channel: ConversingChannel, deps: ListeningDeps): Promise<void> {
-    const { topic, inFlightMax, leaseMs, demand } = this.#wish;
-    const isLeaving = this.signal.aborted;
-    // Without any open the next message comes by itself when one is settled, which costs less.
-    this.#isCounted = demand === undefined && (this.#open.size > 0 || isLeaving);
-    const room = Math.max(0, inFlightMax - this.#open.size);
-    const count = demand?.count() ?? (this.#isCounted ? room : undefined);
-    const wanted = isLeaving ? 0 : count;
-    const listening = new Listening(
-      channel,
-      {
-        topic,
-        inFlightMax,
-        held: [...this.#open].map(({ delivery }) => delivery),
-        ...(leaseMs !== undefined && { leaseMs }),
-        ...(wanted !== undefined && { wanted }),
-      },
-      {
-        ...deps,
-        onBegun: () => this.#begin(listening),
-        onDelivered: (message) => this.#take(message),
-      },
-    );
+    const listening = new Listening(channel, {
+      ...deps,
+      subscription: () => this.#subscribe(),
+      onBegun: () => this.#begin(listening),
+      onDelivered: (message) => this.#take(message),
+    });
     const onAbort = (): void => void this.#leave(listening);
     this.signal.addEventListener('abort', onAbort);
     try {
@@ -113,6 +97,23 @@ export class QueueHandlers {
       await Promise.all([...this.#open].map(async ({ handled }) => await handled));
     }
     if (this.#failure !== undefined) throw this.#failure.error;
+  }
+
+  #subscribe(): Subscription {
+    const { topic, inFlightMax, leaseMs, demand } = this.#wish;
+    const isLeaving = this.signal.aborted;
+    // Without any open the next message comes by itself when one is settled, which costs less.
+    this.#isCounted = demand === undefined && (this.#open.size > 0 || isLeaving);
+    const room = Math.max(0, inFlightMax - this.#open.size);
+    const count = demand?.count() ?? (this.#isCounted ? room : undefined);
+    const wanted = isLeaving ? 0 : count;
+    return {
+      topic,
+      inFlightMax,
+      held: [...this.#open].map(({ delivery }) => delivery),
+      ...(leaseMs !== undefined && { leaseMs }),
+      ...(wanted !== undefined && { wanted }),
+    };
   }
 
   #begin(node: Listening): void {

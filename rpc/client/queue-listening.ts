@@ -46,6 +46,8 @@ export type ListeningDeps = {
 };
 
 type Handlers = {
+  /** Asked when the node is reached, in one turn with `onBegun`: of what changes before that, the node can be told in no other way. */
+  readonly subscription: () => Subscription;
   /** From now on the node can be told things. */
   readonly onBegun: () => void;
   readonly onDelivered: (message: Delivered) => void;
@@ -53,7 +55,6 @@ type Handlers = {
 
 export class Listening {
   readonly #channel: ConversingChannel;
-  readonly #subscription: Subscription;
   readonly #deps: ListeningDeps & Handlers;
   /** Aborted when the call is over. */
   readonly #call = new AbortController();
@@ -63,13 +64,8 @@ export class Listening {
   #send: Conversation['send'] = () => undefined;
   #renewal: Timer | undefined;
 
-  constructor(
-    channel: ConversingChannel,
-    subscription: Subscription,
-    deps: ListeningDeps & Handlers,
-  ) {
+  constructor(channel: ConversingChannel, deps: ListeningDeps & Handlers) {
     this.#channel = channel;
-    this.#subscription = subscription;
     this.#deps = deps;
   }
 
@@ -78,7 +74,7 @@ export class Listening {
     try {
       const { messages, send } = await this.#converse();
       this.#send = send;
-      const { topic, inFlightMax: maxInFlight, held, ...rest } = this.#subscription;
+      const { topic, inFlightMax: maxInFlight, held, ...rest } = this.#deps.subscription();
       this.#say({ subscribe: { topic, maxInFlight, held: [...held], ...rest } });
       this.#deps.onBegun();
       for (;;) {

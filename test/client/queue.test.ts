@@ -47,6 +47,13 @@ test('a message comes when it is asked for, and is done when the program says so
   await queue.close();
 });
 
+test('all who ask before the node is reached get a message', async () => {
+  await send('early', 1, 2, 3);
+  await using queue = kv.queue<number>({ topic: 'early' });
+  const asked = [1, 2, 3].map(async () => await queue.receive({ timeoutMs: 10_000 }));
+  expect((await Promise.all(asked)).map(({ value }) => value)).toEqual([1, 2, 3]);
+});
+
 test('a commit can be what makes it done, once', async () => {
   await using queue = kv.queue<number>({ topic: 'writes' });
   await send('writes', 2);
