@@ -24,6 +24,9 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
   #isLastBatch = false;
   #count = 0;
   #cursor: string | undefined;
+  /** Of the last entry that was given; takes the place of `#cursor`, which few programs ask for. */
+  #lastKey: Uint8Array | undefined = undefined;
+  #commonPrefix: Uint8Array = new Uint8Array();
 
   constructor(
     calls: Calls,
@@ -49,10 +52,9 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
 
   /** Goes on after the last entry that was given, in another list with the same selector; empty after the end. */
   get cursor(): string {
-    if (this.#cursor === undefined) {
-      throw new Error('Cannot get cursor before first iteration');
-    }
-    return this.#cursor;
+    const cursor = this.#findCursor();
+    if (cursor === undefined) throw new Error('Cannot get cursor before first iteration');
+    return cursor;
   }
 
   async next(): Promise<IteratorResult<Item, undefined>> {
@@ -61,11 +63,12 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
     const entry = this.#batch[this.#position];
     if (entry === undefined) {
       this.#cursor = '';
+      this.#lastKey = undefined;
       return done;
     }
     this.#position += 1;
     this.#count += 1;
-    this.#cursor = encodeCursor(entry.key, this.#resolve('').commonPrefix);
+    this.#lastKey = entry.key;
     return { done: false, value: this.#toItem(entry) };
   }
 
@@ -74,7 +77,10 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
   }
 
   async #readBatch(): Promise<void> {
-    const { start, end } = this.#resolve(this.#cursor ?? '');
+    const reverse = this.#options.reverse === true;
+    const cursor = this.#findCursor() ?? '';
+    const { start, end, commonPrefix } = resolveRange(this.#selector, { cursor, reverse });
+    this.#commonPrefix = commonPrefix;
     if (this.#batchSize > batchSizeMax) {
       throw new TypeError(`Too many entries (max ${batchSizeMax})`);
     }
@@ -82,7 +88,7 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
       start,
       end,
       limit: this.#batchSize,
-      reverse: this.#options.reverse === true,
+      reverse,
       keysOnly: this.#keysOnly,
     };
     let entries: ClientEntry[] = [];
@@ -95,8 +101,9 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
     this.#isLastBatch = entries.length < this.#batchSize;
   }
 
-  #resolve(cursor: string): ResolvedRange {
-    return resolveRange(this.#selector, { cursor, reverse: this.#options.reverse === true });
+  #findCursor(): string | undefined {
+    const key = this.#lastKey;
+    return key === undefined ? this.#cursor : encodeCursor(key, this.#commonPrefix);
   }
 }
 
