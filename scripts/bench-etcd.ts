@@ -3,7 +3,7 @@
  * load from one generator to the leader of each in turn, several rounds, medians. What counts are the
  * ratios in one run. docs/performance.md tells how to read them.
  *
- *     node dist/scripts/bench-etcd.js [--rounds 3] [--duration 2s] [--keys 100000] [--only etcd|kvorum] [--cases put:1,list:64] [--plot FILE] [--output FILE] [--base-port 23790]
+ *     node dist/scripts/bench-etcd.js [--rounds 3] [--duration 2s] [--write-duration 10s] [--keys 100000] [--only etcd|kvorum] [--cases put:1,list:64] [--plot FILE] [--output FILE] [--base-port 23790]
  */
 import { writeFileSync } from 'node:fs';
 
@@ -37,6 +37,7 @@ const deps = { clock: new SystemClock(), random: new SystemRandom() };
 type Options = {
   rounds: string;
   duration: string;
+  writeDuration: string;
   keys: string;
   basePort: string;
   only?: ClusterName;
@@ -47,10 +48,10 @@ type Options = {
 
 async function main(options: Options): Promise<void> {
   const rounds = Number(options.rounds);
-  const durationMs = parseDurationMs(options.duration);
-  if (!Number.isSafeInteger(rounds) || rounds < 1 || durationMs === undefined || durationMs === 0) {
-    throw new Error('--rounds must be a whole number from 1, --duration a time such as 5s');
-  }
+  if (!Number.isSafeInteger(rounds) || rounds < 1)
+    throw new Error('--rounds must be a whole number from 1');
+  const otherMs = timeOf('--duration', options.duration);
+  const writeMs = timeOf('--write-duration', options.writeDuration);
   const keys = Number(options.keys);
   if (!Number.isSafeInteger(keys) || keys < 1000)
     throw new Error('--keys must be a whole number from 1000');
@@ -75,6 +76,8 @@ async function main(options: Options): Promise<void> {
       const { workload, concurrency } = one;
       const laterMs =
         concurrency > 1 && isReadOnly(workload) ? warmupMs.laterOfManyReaders : warmupMs.later;
+      // What a write costs comes in waves of some seconds, with checkpoints and compactions: a shorter run is mostly inside or outside of one.
+      const durationMs = one.subjects.includes('etcd') && !isReadOnly(workload) ? writeMs : otherMs;
       const run = await cluster.measure(
         subject,
         { workload, concurrency },
@@ -98,6 +101,12 @@ async function main(options: Options): Promise<void> {
   }
 }
 
+function timeOf(option: string, text: string): number {
+  const ms = parseDurationMs(text);
+  if (ms === undefined || ms === 0) throw new Error(`${option} must be a time such as 5s`);
+  return ms;
+}
+
 function describe(name: ClusterName): string {
   return name === 'etcd' ? `etcd ${etcdVersion()}` : `Kvorum on Node.js ${process.versions.node}`;
 }
@@ -113,7 +122,8 @@ function progress(line: string): void {
 const command = new Command('bench-etcd')
   .description('compare Kvorum with etcd on this machine')
   .option('--rounds <n>', 'how often each workload runs on each cluster', '3')
-  .option('--duration <time>', 'measured time of each run', '2s')
+  .option('--duration <time>', 'measured time of a run of reads or queues', '2s')
+  .option('--write-duration <time>', 'measured time of a run that writes keys', '10s')
   .option('--keys <n>', 'keys that are there, and that are read and written', '100000')
   .option('--base-port <port>', 'first of the ports that are used, about 750', '23790')
   .addOption(new Option('--only <cluster>', 'measure one alone').choices(['etcd', 'kvorum']))

@@ -6,6 +6,7 @@ export {
   encodeBenchKey,
   listEntries,
   makeValues,
+  mixedGetRatio,
   startFill,
   startWorkload,
   Template,

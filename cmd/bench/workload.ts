@@ -28,7 +28,7 @@ export const listEntries = 100;
 const fillBatchMax = 100;
 const fillBytesMax = 512 * 1024;
 /** The part of gets in `mixed`. */
-const mixedGetRatio = 0.8;
+export const mixedGetRatio = 0.8;
 
 export type LoadShape = {
   /** Keys are 0 to this, exclusive; at least `listEntries`. */
@@ -53,7 +53,7 @@ export interface Dialect {
 export function startWorkload(
   name: WorkloadName,
   shape: LoadShape,
-  deps: { dialect: Dialect; random: Random },
+  deps: { dialect: Omit<Dialect, 'setAll'>; random: Random },
 ): NextOperation {
   const { dialect, random } = deps;
   const nextKey = (): number => Math.floor(random.next() * shape.keys);

@@ -15,8 +15,9 @@ export type Case = {
 export type Subject = 'etcd' | 'kvorum' | 'connect' | 'client';
 
 const both = ['etcd', 'kvorum'] as const;
+const all = [...both, 'connect', 'client'] as const;
 
-/** In the order in which they are measured. */
+/** In the order in which they are measured. KV Connect has no dequeue, and its eventual reads are strong ones. */
 export const cases: readonly (Case & { readonly subjects: readonly Subject[] })[] = [
   { workload: 'put', concurrency: 1, subjects: both },
   { workload: 'put', concurrency: 64, subjects: [...both, 'connect'] },
@@ -25,13 +26,13 @@ export const cases: readonly (Case & { readonly subjects: readonly Subject[] })[
   { workload: 'get', concurrency: 1, subjects: both },
   { workload: 'get', concurrency: 64, subjects: [...both, 'connect'] },
   { workload: 'get', concurrency: 256, subjects: [...both, 'client'] },
-  { workload: 'get-eventual', concurrency: 64, subjects: both },
-  { workload: 'list', concurrency: 64, subjects: both },
-  { workload: 'mixed', concurrency: 64, subjects: both },
-  { workload: 'atomic', concurrency: 64, subjects: both },
-  { workload: 'watch', concurrency: 1000, subjects: both },
-  { workload: 'enqueue', concurrency: 64, subjects: ['kvorum'] },
-  { workload: 'dequeue', concurrency: 64, subjects: ['kvorum'] },
+  { workload: 'get-eventual', concurrency: 64, subjects: [...both, 'client'] },
+  { workload: 'list', concurrency: 64, subjects: all },
+  { workload: 'mixed', concurrency: 64, subjects: all },
+  { workload: 'atomic', concurrency: 64, subjects: all },
+  { workload: 'watch', concurrency: 1000, subjects: all },
+  { workload: 'enqueue', concurrency: 64, subjects: ['kvorum', 'connect', 'client'] },
+  { workload: 'dequeue', concurrency: 64, subjects: ['kvorum', 'client'] },
 ];
 
 /**
@@ -103,8 +104,17 @@ const ratios: readonly Ratio[] = [
   { of: 'kvorum', workload: 'watch', concurrency: 1000, metric: 'perSecond', atLeast: 2 },
   { of: 'connect', workload: 'put', concurrency: 64, metric: 'perSecond', atLeast: 1.8 },
   { of: 'connect', workload: 'get', concurrency: 64, metric: 'perSecond', atLeast: 2.2 },
+  { of: 'connect', workload: 'list', concurrency: 64, metric: 'perSecond' },
+  { of: 'connect', workload: 'mixed', concurrency: 64, metric: 'perSecond' },
+  { of: 'connect', workload: 'atomic', concurrency: 64, metric: 'perSecond' },
+  { of: 'connect', workload: 'watch', concurrency: 1000, metric: 'perSecond' },
   { of: 'client', workload: 'put', concurrency: 256, metric: 'perSecond', atLeast: 4 },
   { of: 'client', workload: 'get', concurrency: 256, metric: 'perSecond', atLeast: 4 },
+  { of: 'client', workload: 'get-eventual', concurrency: 64, metric: 'perSecond' },
+  { of: 'client', workload: 'list', concurrency: 64, metric: 'perSecond' },
+  { of: 'client', workload: 'mixed', concurrency: 64, metric: 'perSecond' },
+  { of: 'client', workload: 'atomic', concurrency: 64, metric: 'perSecond' },
+  { of: 'client', workload: 'watch', concurrency: 1000, metric: 'perSecond' },
 ];
 
 /** The middle value; of an even number the lower middle one. Undefined for none. */

@@ -3,10 +3,21 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-import type { Random } from '../../base/random.ts';
-import { makeValues, Template, type LoadShape, type NextOperation } from '../../cmd/bench/index.ts';
+import {
+  encodeBenchKey,
+  listEntries,
+  Template,
+  type Dialect,
+  type Operation,
+} from '../../cmd/bench/index.ts';
 import { parseEndpoint, type Field } from '../../rpc/http2/index.ts';
-import { encodeRead, encodeWrite } from '../../test/rpc/kvconnect/datapath-reference.ts';
+import {
+  encodeRead,
+  encodeWatch,
+  encodeWrite,
+} from '../../test/rpc/kvconnect/datapath-reference.ts';
+import type { PlainClient } from './plain-client.ts';
+import { watchedKey, type Watches } from './watch-load.ts';
 
 const run = promisify(execFile);
 /** M_SET and VE_BYTES (deno-kv.md 4.1). */
@@ -15,40 +26,66 @@ const bytesEncoding = 3;
 /** Tag of `SnapshotReadOutput.ranges`. */
 const rangesTag = 0x0a;
 
-/** Writes, or strong reads, of one key each; keys and values are chosen as for other databases. */
-export function startConnectWorkload(
-  workload: 'put' | 'get',
-  shape: LoadShape,
-  { random }: { readonly random: Random },
-): NextOperation {
-  const nextKey = (): number => Math.floor(random.next() * shape.keys);
-  if (workload === 'put') {
-    const nextValue = makeValues(shape, random);
-    const write = new Template({ keys: 1, valueBytes: shape.valueBytes }, ([key], data) =>
-      encodeWrite({
-        mutations: [{ key, value: { data, encoding: bytesEncoding }, mutation_type: setMutation }],
-      }),
-    );
-    return () => ({
-      path: '/v2/atomic_write',
-      message: write.key(0, nextKey()).value(nextValue()).message,
-      answerBytesMin: 1,
-      accepts: isCommitted,
-    });
-  }
+/** Kvorum names one endpoint to clients, a strong one, so an eventual get is a strong one. */
+export function connectDialect(valueBytes: number): Omit<Dialect, 'setAll'> {
+  const put = new Template({ keys: 1, valueBytes }, ([key], data) =>
+    encodeWrite({ mutations: [set(key, data)] }),
+  );
+  const atomic = new Template({ keys: 2, valueBytes }, (keys, data) =>
+    encodeWrite({
+      checks: [{ key: encodeBenchKey(-1) }],
+      mutations: keys.map((key) => set(key, data)),
+    }),
+  );
   // As `Kv.get` asks: up to the smallest key behind it.
-  const read = new Template({ keys: 2, valueBytes: 0 }, ([start, same]) =>
+  const get = new Template({ keys: 2, valueBytes: 0 }, ([start, same]) =>
     encodeRead({ ranges: [{ start, end: Buffer.from([...(same ?? []), 0]), limit: 1 }] }),
   );
-  return () => {
-    const key = nextKey();
-    return {
-      path: '/v2/snapshot_read',
-      message: read.key(0, key).key(1, key).message,
-      answerBytesMin: shape.valueBytes,
-      accepts: (answer) => answer[0] === rangesTag,
-    };
+  const list = new Template({ keys: 2, valueBytes: 0 }, ([start, end]) =>
+    encodeRead({ ranges: [{ start, end, limit: listEntries }] }),
+  );
+  return {
+    put: (key, value) => write(put.key(0, key).value(value).message),
+    get: (key) => read(get.key(0, key).key(1, key).message, valueBytes),
+    list: (key) =>
+      read(list.key(0, key).key(1, key + listEntries).message, listEntries * valueBytes),
+    atomic: ([first, second], value) =>
+      write(atomic.key(0, first).key(1, second).value(value).message),
   };
+}
+
+/** A commit with one message for the queue without a name, which is due at `nowMs` since 1970. */
+export function connectEnqueue(payload: Uint8Array, nowMs: number): Operation {
+  return write(encodeWrite({ enqueues: [{ payload, deadline_ms: nowMs }] }));
+}
+
+/** Watches at so many nodes as there are clients, which are closed with them. */
+export function connectWatches(clients: readonly PlainClient[]): Watches {
+  const request = encodeWatch({ keys: [{ key: encodeBenchKey(watchedKey) }] });
+  return {
+    begin: (place, handler) =>
+      clients[Math.floor(place * clients.length)]?.call('/v2/watch', request, handler),
+    countEvents: () => 1,
+    close: () => {
+      for (const client of clients) client.close();
+    },
+  };
+}
+
+function set(key: Uint8Array | undefined, data: Uint8Array): object {
+  return { key, value: { data, encoding: bytesEncoding }, mutation_type: setMutation };
+}
+
+function write(message: Uint8Array): Operation {
+  return { path: '/v2/atomic_write', message, answerBytesMin: 1, accepts: isCommitted };
+}
+
+function read(message: Uint8Array, answerBytesMin: number): Operation {
+  return { path: '/v2/snapshot_read', message, answerBytesMin, accepts: hasRanges };
+}
+
+function hasRanges(answer: Uint8Array): boolean {
+  return answer[0] === rangesTag;
 }
 
 /** `AtomicWriteOutput` begins with AW_SUCCESS. */

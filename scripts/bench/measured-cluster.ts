@@ -3,6 +3,7 @@
  * to ask: the lean generator, KV Connect, and Kvorum's own client.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { serialize } from 'node:v8';
 
 import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
@@ -13,18 +14,32 @@ import {
   startWorkload,
   type LoadResult,
   type MeasuredTime,
+  type NextOperation,
+  type Operation,
 } from '../../cmd/bench/index.ts';
 import { LoadClient } from '../../rpc/http2/index.ts';
 import { stateMachineDefaults } from '../../storage/index.ts';
 import { FailoverCluster, type ClusterName } from '../failover/cluster.ts';
-import { runClientLoad } from './client-load.ts';
+import { clientWatches, runClientConsumers, runClientLoad } from './client-load.ts';
 import { isReadOnly, type Case, type Run, type Subject } from './comparison.ts';
 import { etcdWatch } from './etcd-dialect.ts';
-import { openConnectAccess, startConnectWorkload, type ConnectAccess } from './kv-connect.ts';
+import {
+  connectDialect,
+  connectEnqueue,
+  connectWatches,
+  openConnectAccess,
+  type ConnectAccess,
+} from './kv-connect.ts';
 import { cpuUs, memoryMiB, type Processes } from './nodes.ts';
 import { PlainClient } from './plain-client.ts';
-import { runDequeueLoad, startEnqueue } from './queue-load.ts';
-import { kvorumWatch, runWatchLoad } from './watch-load.ts';
+import {
+  enqueue,
+  messageOf,
+  runConsumers,
+  runDequeueLoad,
+  type DequeueLoad,
+} from './queue-load.ts';
+import { kvorumWatch, openGrpcWatches, runWatchLoad, type Watches } from './watch-load.ts';
 
 const valueBytes = 100;
 /** A cluster is at rest when it takes less than this share of a core for so long. It is not waited for without end. */
@@ -142,61 +157,113 @@ export class MeasuredCluster {
   }
 
   async #load(subject: Subject, load: Load, way: Way): Promise<LoadResult> {
-    if (subject === 'client') return await this.#loadThroughClient(load);
+    if (subject === 'client') return await this.#loadThroughClient(load, way);
     if (subject === 'connect') return await this.#loadOverConnect(load, way);
+    return await this.#loadOverGrpc(load, way);
+  }
+
+  async #loadOverGrpc(load: Load, way: Way): Promise<LoadResult> {
     const { clock, random, keys } = this.#deps;
     const { dialect, endpoints } = this.#cluster;
-    const { workload, concurrency } = load;
+    const { workload } = load;
     const { leader, connections } = way;
-    return await this.#withClient(leader, connections, async (client) => {
-      const deps = { client, clock, random };
-      if (workload === 'watch') {
-        const watchDialect = this.name === 'etcd' ? etcdWatch : kvorumWatch;
-        const watch = { watches: concurrency, endpoints, valueBytes, dialect, watchDialect };
-        return await runWatchLoad({ ...load, ...watch }, deps);
-      }
-      if (workload === 'dequeue') {
-        const from = { endpoint: leader, connections: connections.count, consumers: concurrency };
-        const settle = async (): Promise<void> => await this.settle();
-        return await runDequeueLoad({ ...load, ...from, characters: valueBytes, settle }, deps);
-      }
-      const next =
-        workload === 'enqueue'
-          ? startEnqueue(valueBytes)
-          : startWorkload(workload, { keys, valueBytes }, { dialect, random });
-      return await runLoad(next, load, deps);
-    });
+    if (workload === 'watch') {
+      const watchDialect = this.name === 'etcd' ? etcdWatch : kvorumWatch;
+      return await this.#writeWatched(load, way, await openGrpcWatches(endpoints, watchDialect));
+    }
+    if (workload === 'dequeue') {
+      const consumers = { ...load, endpoint: leader, connections: connections.count };
+      return await this.#dequeue(
+        load,
+        way,
+        async (onHandled) => await runConsumers(consumers, { clock, onHandled }),
+      );
+    }
+    const next =
+      workload === 'enqueue'
+        ? always(enqueue(valueBytes, 1))
+        : startWorkload(workload, { keys, valueBytes }, { dialect, random });
+    return await this.#withClient(
+      leader,
+      connections,
+      async (client) => await runLoad(next, load, { client, clock }),
+    );
   }
 
   /** The client is told of all nodes and finds the leader itself. */
-  async #loadThroughClient(load: Load): Promise<LoadResult> {
+  async #loadThroughClient(load: Load, way: Way): Promise<LoadResult> {
     const { clock, random, keys } = this.#deps;
-    const { endpoints } = this.#cluster;
-    const kv = await openKv({ endpoints });
+    const { workload } = load;
+    const kv = await openKv({ endpoints: this.#cluster.endpoints });
     try {
-      const workload = oneKeyWorkload(load);
-      return await runClientLoad(
-        { ...load, workload, shape: { keys, valueBytes } },
-        { kv, clock, random },
-      );
+      if (workload === 'watch') return await this.#writeWatched(load, way, clientWatches(kv));
+      if (workload === 'dequeue') {
+        return await this.#dequeue(
+          load,
+          way,
+          async (onHandled) => await runClientConsumers(load, { kv, clock, onHandled }),
+        );
+      }
+      const shape = { keys, valueBytes };
+      return await runClientLoad({ ...load, workload, shape }, { kv, clock, random });
     } finally {
       kv.close();
     }
   }
 
-  async #loadOverConnect(load: Load, { leader, connections }: Way): Promise<LoadResult> {
+  async #loadOverConnect(load: Load, way: Way): Promise<LoadResult> {
     const { clock, random, keys } = this.#deps;
+    const { workload } = load;
+    const { leader, connections } = way;
+    if (workload === 'dequeue') throw new Error('KV Connect has no dequeue');
     this.#access ??= await openConnectAccess(leader);
     const { fields, endpointOf } = this.#access;
-    const { count, protocol } = connections;
-    const endpoint = endpointOf(leader);
-    const client = await PlainClient.open({ endpoint, fields, protocol, connections: count });
+    const { protocol } = connections;
+    const open = async (node: string, count: number): Promise<PlainClient> =>
+      await PlainClient.open({ endpoint: endpointOf(node), fields, protocol, connections: count });
+    if (workload === 'watch') {
+      const clients = await Promise.all(
+        this.#cluster.endpoints.map(async (node) => await open(node, 1)),
+      );
+      return await this.#writeWatched(load, way, connectWatches(clients));
+    }
+    const next =
+      workload === 'enqueue'
+        ? always(connectEnqueue(serialize(messageOf(valueBytes)), clock.wall()))
+        : startWorkload(
+            workload,
+            { keys, valueBytes },
+            { dialect: connectDialect(valueBytes), random },
+          );
+    const client = await open(leader, connections.count);
     try {
-      const next = startConnectWorkload(oneKeyWorkload(load), { keys, valueBytes }, { random });
       return await runLoad(next, load, { client, clock });
     } finally {
       client.close();
     }
+  }
+
+  /** The writer is the lean generator, whichever way the watches are told. */
+  async #writeWatched(load: Load, way: Way, watches: Watches): Promise<LoadResult> {
+    const { clock, random } = this.#deps;
+    const written = { ...load, valueBytes, dialect: this.#cluster.dialect };
+    return await this.#withClient(
+      way.leader,
+      way.connections,
+      async (client) => await runWatchLoad(written, { client, watches, clock, random }),
+    );
+  }
+
+  /** The lean generator fills the queue, whoever consumes. */
+  async #dequeue(load: Load, way: Way, consume: DequeueLoad['consume']): Promise<LoadResult> {
+    const { clock } = this.#deps;
+    const settle = async (): Promise<void> => await this.settle();
+    const filled = { ...load, characters: valueBytes, settle, consume };
+    return await this.#withClient(
+      way.leader,
+      way.connections,
+      async (client) => await runDequeueLoad(filled, { client, clock }),
+    );
   }
 
   async #withClient<T>(
@@ -217,8 +284,6 @@ export class MeasuredCluster {
 type Load = Case & MeasuredTime;
 type Way = { readonly leader: string; readonly connections: Connections };
 
-/** What KV Connect and the client are asked for here. */
-function oneKeyWorkload({ workload }: Case): 'put' | 'get' {
-  if (workload === 'put' || workload === 'get') return workload;
-  throw new Error(`${workload} is measured over gRPC alone`);
+function always(operation: Operation): NextOperation {
+  return () => operation;
 }

@@ -9,7 +9,6 @@ import {
   type LoadResult,
   type LoadTarget,
   type MeasuredTime,
-  type NextOperation,
   type Operation,
 } from '../../cmd/bench/index.ts';
 import { kvorum as kv } from '../../protos/gen/kv.js';
@@ -17,7 +16,7 @@ import { kvorum as queue } from '../../protos/gen/queue.js';
 import { Connection, parseEndpoint, type RequestStream } from '../../rpc/http2/index.ts';
 
 const { ListenRequest, ListenResponse } = queue.queue.v1;
-const topic = 'bench';
+export const topic = 'bench';
 const openMsMax = 10_000;
 /** So many messages to a commit are enqueued many times as fast as they are taken out, so a part of the time is enough. */
 const fillBatch = 100;
@@ -25,14 +24,14 @@ const fillTimeRatio = 0.5;
 /** Tag of `AtomicResponse.committed`. */
 const committedTag = 0x0a;
 
-/** Commits that enqueue one message, which is a text of so many characters. */
-export function startEnqueue(characters: number): NextOperation {
-  const operation = enqueue(characters, 1);
-  return () => operation;
+/** What is enqueued: a text of so many characters. */
+export function messageOf(characters: number): string {
+  return 'm'.repeat(characters);
 }
 
-function enqueue(characters: number, messages: number): Operation {
-  const payload = serialize('m'.repeat(characters));
+/** A commit over gRPC that enqueues so many messages. */
+export function enqueue(characters: number, messages: number): Operation {
+  const payload = serialize(messageOf(characters));
   const enqueues = Array.from({ length: messages }, () => ({ payload, topic }));
   return {
     path: '/kvorum.kv.v1.KV/Atomic',
@@ -43,22 +42,40 @@ function enqueue(characters: number, messages: number): Operation {
 }
 
 export type DequeueLoad = MeasuredTime & {
-  readonly endpoint: string;
-  readonly connections: number;
-  readonly consumers: number;
+  /** Consumers. */
+  readonly concurrency: number;
   /** Of each message. */
   readonly characters: number;
   /** Waits until LevelDB has compacted what the fill wrote, which would take the CPU from the consumers. */
   readonly settle: () => Promise<void>;
+  /** Lets the consumers work for the time of the load. They call `onHandled` for each message, those of the warm-up included. */
+  readonly consume: (onHandled: () => void) => Promise<LoadResult>;
 };
 
-/** Fills the queue through `client`, then counts acknowledged messages. Throws if they run out. */
+/** Fills the queue through `client`, then lets the consumers work. Throws if the messages run out. */
 export async function runDequeueLoad(
   load: DequeueLoad,
-  { client, clock }: { client: LoadTarget; clock: Clock },
+  deps: { client: LoadTarget; clock: Clock },
 ): Promise<LoadResult> {
-  const messages = await fill(load, { client, clock });
+  const messages = await fill(load, deps);
   await load.settle();
+  let handled = 0;
+  const result = await load.consume(() => {
+    handled += 1;
+  });
+  if (handled >= messages) throw new Error('the queue ran empty while it was measured');
+  return result;
+}
+
+/** Consumers over gRPC, at `endpoint`. */
+export async function runConsumers(
+  load: MeasuredTime & {
+    readonly endpoint: string;
+    readonly connections: number;
+    readonly concurrency: number;
+  },
+  { clock, onHandled }: { clock: Clock; onHandled: () => void },
+): Promise<LoadResult> {
   const tally = new Tally(clock);
   const connections = await Promise.all(
     Array.from(
@@ -68,14 +85,12 @@ export async function runDequeueLoad(
     ),
   );
   try {
-    const consumers = Array.from({ length: load.consumers }, (_, at) => {
+    for (let at = 0; at < load.concurrency; at += 1) {
       const connection = connections[at % connections.length];
-      return connection === undefined ? [] : [new Consumer(connection, { tally, clock })];
-    }).flat();
-    const result = await measure(tally, load, { clock });
-    const handled = consumers.reduce((sum, { acknowledged }) => sum + acknowledged, 0);
-    if (handled >= messages) throw new Error('the queue ran empty while it was measured');
-    return result;
+      if (connection !== undefined)
+        new Consumer(connection, { tally, clock, onHandled }).subscribe();
+    }
+    return await measure(tally, load, { clock });
   } finally {
     for (const connection of connections) connection.close();
   }
@@ -90,7 +105,7 @@ async function fill(
   const { operations } = await runLoad(
     () => operation,
     {
-      concurrency: load.consumers,
+      concurrency: load.concurrency,
       warmupMs: 0,
       durationMs: (load.warmupMs + load.durationMs) * fillTimeRatio,
     },
@@ -103,25 +118,28 @@ async function fill(
 class Consumer {
   readonly #tally: Tally;
   readonly #clock: Clock;
+  readonly #onHandled: () => void;
   readonly #stream: RequestStream;
   #sentMs = 0;
-  /** Messages, those of the warm-up included. */
-  acknowledged = 0;
 
-  constructor(connection: Connection, deps: { readonly tally: Tally; readonly clock: Clock }) {
+  constructor(connection: Connection, deps: { tally: Tally; clock: Clock; onHandled: () => void }) {
+    this.#onHandled = deps.onHandled;
     this.#tally = deps.tally;
     this.#clock = deps.clock;
     this.#stream = connection.stream('/kvorum.queue.v1.Queue/Listen', {
       onMessage: (message) => this.#take(message),
       onEnd: () => this.#tally.fail('CONSUMER_ENDED'),
     });
+  }
+
+  subscribe(): void {
     this.#send({ subscribe: { topic, maxInFlight: 1 } });
   }
 
   #take(message: Uint8Array): void {
     const { delivered, settled } = ListenResponse.decode(message);
     if (settled !== null && settled !== undefined) {
-      this.acknowledged += 1;
+      this.#onHandled();
       if ((settled.failedAcknowledge ?? []).length > 0) this.#tally.fail('NOT_ACKNOWLEDGED');
       else this.#tally.succeed(this.#sentMs);
     }

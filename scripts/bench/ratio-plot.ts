@@ -3,7 +3,7 @@ import type { Verdict } from './comparison.ts';
 import { colours, drawPicture, drawTick } from './picture.ts';
 
 const width = 720;
-const left = 230;
+const left = 270;
 const right = 50;
 const top = 60;
 const rowHeight = 22;

@@ -26,7 +26,7 @@ import {
 } from '../../rpc/http2/index.ts';
 
 const openMsMax = 10_000;
-const watchedKey = 0;
+export const watchedKey = 0;
 /** Stands in the value before the time at which it was sent. */
 const timeMark = Buffer.from('sent at ', 'latin1');
 const time = new DataView(new ArrayBuffer(8));
@@ -51,30 +51,57 @@ export const kvorumWatch: WatchDialect = {
   countEvents: (message) => (message[0] === stateTag ? 1 : 0),
 };
 
-export type WatchLoad = MeasuredTime & {
-  /** The watches are spread over them. */
-  readonly endpoints: readonly string[];
-  readonly watches: number;
-  /** At least 16. */
-  readonly valueBytes: number;
-  readonly watchDialect: WatchDialect;
-  readonly dialect: Dialect;
+/** A way to watch `watchedKey`. */
+export type Watches = {
+  /** Begins one. `place`, from 0 to below 1, spreads them over the nodes. Each message has the bytes of the value in it. */
+  readonly begin: (place: number, handler: CallHandler) => void;
+  readonly countEvents: WatchDialect['countEvents'];
+  /** Ends all. */
+  readonly close: () => void;
 };
 
-/** `client` is for the writer. */
-export async function runWatchLoad(
-  load: WatchLoad,
-  { client, clock, random }: { client: LoadTarget; clock: Clock; random: Random },
-): Promise<LoadResult> {
-  const tally = new Tally(clock);
+/** Watches over gRPC, on one connection to each endpoint. */
+export async function openGrpcWatches(
+  endpoints: readonly string[],
+  { path, request, isOpenEnded, countEvents }: WatchDialect,
+): Promise<Watches> {
   const connections = await Promise.all(
-    load.endpoints.map(
+    endpoints.map(
       async (endpoint) =>
         await Connection.open(parseEndpoint(endpoint), AbortSignal.timeout(openMsMax)),
     ),
   );
+  const message = request(encodeBenchKey(watchedKey));
+  return {
+    countEvents,
+    begin: (place, handler) => {
+      const stream = connections[Math.floor(place * connections.length)]?.stream(path, handler);
+      if (isOpenEnded) stream?.write(message, () => undefined);
+      else stream?.end(message);
+    },
+    close: () => {
+      for (const connection of connections) connection.close();
+    },
+  };
+}
+
+export type WatchLoad = MeasuredTime & {
+  /** Watches. */
+  readonly concurrency: number;
+  /** At least 16. */
+  readonly valueBytes: number;
+  readonly dialect: Dialect;
+};
+
+/** `client` is for the writer. Closes `watches`. */
+export async function runWatchLoad(
+  load: WatchLoad,
+  deps: { client: LoadTarget; watches: Watches; clock: Clock; random: Random },
+): Promise<LoadResult> {
+  const { client, watches, clock, random } = deps;
+  const tally = new Tally(clock);
   try {
-    await openWatches(load, connections, tally);
+    await beginWatches(watches, load.concurrency, tally);
     const nextValue = makeValues({ keys: 1, valueBytes: load.valueBytes }, random);
     const nextWrite = (): Operation => {
       const value = Buffer.from(nextValue());
@@ -92,33 +119,26 @@ export async function runWatchLoad(
     const { errors } = await written;
     return { ...result, errors: { ...result.errors, ...errors } };
   } finally {
-    for (const connection of connections) connection.close();
+    watches.close();
   }
 }
 
 /** Settles when each watch has got its first message. */
-async function openWatches(
-  { watchDialect, watches }: WatchLoad,
-  connections: readonly Connection[],
+async function beginWatches(
+  { begin, countEvents }: Watches,
+  count: number,
   tally: Tally,
 ): Promise<void> {
-  const request = watchDialect.request(encodeBenchKey(watchedKey));
-  const perConnection = Math.ceil(watches / connections.length);
   await new Promise<void>((resolve, reject) => {
-    const watching: Watching = { tally, watchDialect, silentCount: watches, resolve, reject };
-    for (let at = 0; at < watches; at += 1) {
-      const connection = connections[Math.floor(at / perConnection)];
-      const stream = connection?.stream(watchDialect.path, new Watcher(watching));
-      if (watchDialect.isOpenEnded) stream?.write(request, () => undefined);
-      else stream?.end(request);
-    }
+    const watching: Watching = { tally, countEvents, silentCount: count, resolve, reject };
+    for (let at = 0; at < count; at += 1) begin(at / count, new Watcher(watching));
   });
 }
 
 /** What all watches share. */
 type Watching = {
   readonly tally: Tally;
-  readonly watchDialect: WatchDialect;
+  readonly countEvents: Watches['countEvents'];
   /** Watches that have not got a message yet. */
   silentCount: number;
   readonly resolve: () => void;
@@ -144,7 +164,7 @@ class Watcher implements CallHandler {
     const sentMs = sendingTimeIn(message);
     if (sentMs === undefined) return;
     watching.tally.succeed(sentMs);
-    watching.tally.receive(watching.watchDialect.countEvents(message) - 1);
+    watching.tally.receive(watching.countEvents(message) - 1);
   }
 
   onEnd({ message }: CallEnd): void {

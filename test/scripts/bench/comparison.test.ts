@@ -38,7 +38,7 @@ test('a side that was not measured leaves nothing to judge', () => {
 
 test('when all was measured, every ratio is judged, and every case is in the table', () => {
   const runs = cases.flatMap((one) => one.subjects.map((subject) => makeRun(subject, one, {})));
-  expect(judge(runs)).toHaveLength(16);
+  expect(judge(runs)).toHaveLength(25);
   const rows = formatComparison(runs)
     .split('\n')
     .filter((line) => /^\| (?:etcd|kvorum|connect|client) /.test(line));
