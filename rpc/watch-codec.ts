@@ -74,7 +74,8 @@ export class WatchMessages {
     const last = this.#last.told;
     const isShared = last?.state === state && areSame(last.before, this.#sent);
     const told = isShared ? last : this.#tell(state);
-    this.#last.told = told;
+    // Not again for each watch: V8 keeps books of each store of a new object into an old one.
+    if (!isShared) this.#last.told = told;
     this.#sent = told.versions;
     return told.message;
   }

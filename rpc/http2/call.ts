@@ -4,6 +4,7 @@
  * big-endian, and the bytes.
  */
 import { viewAt } from '../../base/bytes.ts';
+import { messagePrefixBytes } from './frames.ts';
 import { GrowingBuffer } from './growing-buffer.ts';
 
 /** How a call ended. */
@@ -36,7 +37,6 @@ export interface CallHandler {
 
 /** The longest message that is accepted. */
 const messageBytesMax = 64 * 1024 * 1024;
-export const messagePrefixBytes = 5;
 
 /** A call in flight. Mutable; owned by its connection. */
 export class Call {

@@ -4,13 +4,14 @@
  * microtask, or with `flush`.
  */
 import type { Socket } from 'node:net';
-import { messagePrefixBytes, type Call } from './call.ts';
+import type { Call } from './call.ts';
 import {
   errorCode,
   frameBytesMax,
   frameFlag,
   frameType,
   FrameWriter,
+  messagePrefixBytes,
   preface,
   settingId,
   violation,
@@ -78,9 +79,7 @@ export class ClientOutput {
       call.sendWindow -= bodyBytes;
       const flags = call.isOpenEnded ? 0 : frameFlag.endStream;
       this.#writer.frame(frameType.data, flags, streamId, bodyBytes);
-      this.#writer.appendUInt8(0);
-      this.#writer.appendUInt32(message.length);
-      this.#writer.append(message);
+      this.#writer.appendMessage(message);
       if (onWritten !== undefined) this.#whenWritten.push(onWritten);
       return;
     }

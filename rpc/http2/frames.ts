@@ -59,6 +59,9 @@ export const frameBytesMax = 16_384;
 /** The largest size of a flow-control window. */
 export const windowBytesMax = 2 ** 31 - 1;
 
+/** Before each message of gRPC: a flag byte, 0 for not compressed, and the length in 4 bytes. */
+export const messagePrefixBytes = 5;
+
 const frameHeaderBytes = 9;
 const writerBytesAtStart = 4096;
 /** A larger buffer is not kept for the next turn. */
@@ -86,9 +89,19 @@ export class FrameWriter {
   /** Starts a frame; exactly `payloadBytes` must be appended next. */
   frame(type: number, flags: number, streamId: number, payloadBytes: number): void {
     const at = this.#reserve(frameHeaderBytes);
-    this.#bytes.writeUInt32BE(payloadBytes * 256 + type, at);
-    this.#bytes.writeUInt8(flags, at + 4);
-    this.#bytes.writeUInt32BE(streamId, at + 5);
+    const bytes = this.#bytes;
+    storeUInt32(bytes, at, payloadBytes * 256 + type);
+    bytes[at + 4] = flags;
+    storeUInt32(bytes, at + 5, streamId);
+  }
+
+  /** A message of gRPC behind its prefix. Copies `message`. */
+  appendMessage(message: Uint8Array): void {
+    const at = this.#reserve(messagePrefixBytes + message.length);
+    const bytes = this.#bytes;
+    bytes[at] = 0;
+    storeUInt32(bytes, at + 1, message.length);
+    bytes.set(message, at + messagePrefixBytes);
   }
 
   /** Copies `bytes`. */
@@ -109,7 +122,7 @@ export class FrameWriter {
 
   appendUInt32(value: number): void {
     const at = this.#reserve(4);
-    this.#bytes.writeUInt32BE(value, at);
+    storeUInt32(this.#bytes, at, value);
   }
 
   /** A whole frame whose payload is one number: RST_STREAM, WINDOW_UPDATE. */
@@ -170,6 +183,14 @@ export class FrameWriter {
     this.#length = at + size;
     return at;
   }
+}
+
+/** As `writeUInt32BE` without its checks, which cost more than the rest of a small frame. */
+function storeUInt32(bytes: Uint8Array, at: number, value: number): void {
+  bytes[at] = value >>> 24;
+  bytes[at + 1] = value >>> 16;
+  bytes[at + 2] = value >>> 8;
+  bytes[at + 3] = value;
 }
 
 /** Cuts a byte stream into frames. Holds at most one incomplete frame, so at most `frameBytesMax`. */

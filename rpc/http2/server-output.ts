@@ -8,11 +8,10 @@
  */
 import type { Socket } from 'node:net';
 import { errorCode, frameBytesMax, frameFlag, FrameWriter, frameType } from './frames.ts';
-import { settingId, windowBytesMax } from './frames.ts';
+import { messagePrefixBytes, settingId, windowBytesMax } from './frames.ts';
 import type { Stream } from './stream.ts';
 
 const initialWindowBytes = 65_535;
-const prefixBytes = 5;
 const nothing = new Uint8Array();
 /** A dynamic table size update to 0 (RFC 7541 §6.3). */
 const noTable = 0x20;
@@ -95,18 +94,16 @@ export class ServerOutput {
   /** A message of gRPC, behind its prefix, which is copied. `onSent` is called when it has left. */
   message(stream: Stream, message: Uint8Array, onSent: (() => void) | undefined): void {
     if (this.#isClosed) return;
-    const bodyBytes = prefixBytes + message.length;
+    const bodyBytes = messagePrefixBytes + message.length;
     if (this.#fits(stream, bodyBytes)) {
       this.#dataFrame(stream, bodyBytes, { flags: 0, onSent });
-      this.#writer.appendUInt8(0);
-      this.#writer.appendUInt32(message.length);
-      this.#writer.append(message);
+      this.#writer.appendMessage(message);
       return;
     }
     const bytes = Buffer.allocUnsafe(bodyBytes);
     bytes.writeUInt8(0, 0);
     bytes.writeUInt32BE(message.length, 1);
-    bytes.set(message, prefixBytes);
+    bytes.set(message, messagePrefixBytes);
     stream.unsent.push({ bytes, onSent });
     this.#sendUnsent(stream);
   }

@@ -3,6 +3,7 @@
  * all calls may hold. The connection drives it; handlers see it as a `ServerCall`.
  */
 import { copyOf, sliceOf } from '../../base/bytes.ts';
+import { messagePrefixBytes } from './frames.ts';
 import type { FrontBounds, FrontLoad } from './front-bounds.ts';
 import { GrowingBuffer } from './growing-buffer.ts';
 import type { RequestHead } from './request-head.ts';
@@ -88,8 +89,6 @@ export type MethodHandler =
       readonly isLasting?: boolean;
       open(call: ServerCall): RequestSink;
     };
-
-const prefixBytes = 5;
 
 export class ServerStream implements ServerCall, Stream {
   readonly id: number;
@@ -346,7 +345,7 @@ export class ServerStream implements ServerCall, Stream {
       } else {
         failure = this.#checkPrefix(payload, at);
         if (failure === undefined) {
-          this.#deliver(copyOf(sliceOf(payload, at + prefixBytes, end)));
+          this.#deliver(copyOf(sliceOf(payload, at + messagePrefixBytes, end)));
         }
         at = end;
       }
@@ -359,10 +358,10 @@ export class ServerStream implements ServerCall, Stream {
   #readPiece(piece: Buffer): CallFailure | undefined {
     this.#partial.append(piece);
     const { bytes } = this.#partial;
-    if (bytes.length < prefixBytes) return undefined;
-    const failure = bytes.length === prefixBytes ? this.#checkPrefix(bytes, 0) : undefined;
+    if (bytes.length < messagePrefixBytes) return undefined;
+    const failure = bytes.length === messagePrefixBytes ? this.#checkPrefix(bytes, 0) : undefined;
     if (failure !== undefined || bytes.length < neededBytes(this.#partial)) return failure;
-    this.#deliver(this.#partial.take().subarray(prefixBytes));
+    this.#deliver(this.#partial.take().subarray(messagePrefixBytes));
     return undefined;
   }
 
@@ -385,7 +384,7 @@ export class ServerStream implements ServerCall, Stream {
       this.#request = message;
       return;
     }
-    const bytes = prefixBytes + message.length;
+    const bytes = messagePrefixBytes + message.length;
     this.#requestBytes -= bytes;
     this.#load.requestBytes -= bytes;
     const pause = this.#sink?.onMessage(message);
@@ -414,12 +413,14 @@ function cardinality(message: string): CallFailure {
 
 /** Where the message at `at` ends, if all of it is there. */
 function endOfWhole(payload: Buffer, at: number): number | undefined {
-  if (payload.length - at < prefixBytes) return undefined;
-  const end = at + prefixBytes + payload.readUInt32BE(at + 1);
+  if (payload.length - at < messagePrefixBytes) return undefined;
+  const end = at + messagePrefixBytes + payload.readUInt32BE(at + 1);
   return end <= payload.length ? end : undefined;
 }
 
 /** Bytes of the message when it is whole, as far as is known. */
 function neededBytes({ bytes }: GrowingBuffer): number {
-  return bytes.length < prefixBytes ? prefixBytes : prefixBytes + bytes.readUInt32BE(1);
+  return bytes.length < messagePrefixBytes
+    ? messagePrefixBytes
+    : messagePrefixBytes + bytes.readUInt32BE(1);
 }

@@ -173,15 +173,25 @@ class Watcher implements CallHandler {
   }
 }
 
+/** Where the mark was found last, counted from the end of its message: mostly it is there again. */
+let lastDistance = 0;
+
 /** When the last value of a message was sent; undefined of one that was there before. By loops, which are through before a call to `Buffer` has begun. */
 function sendingTimeIn(message: Uint8Array): number | undefined {
-  const markBytes = timeMark.length;
-  for (let start = message.length - markBytes - time.byteLength; start >= 0; start -= 1) {
-    let same = 0;
-    while (same < markBytes && message[start + same] === timeMark[same]) same += 1;
-    if (same < markBytes) continue;
-    for (let at = 0; at < 8; at += 1) time.setUint8(at, message[start + markBytes + at] ?? 0);
-    return time.getFloat64(0);
+  let start = message.length - lastDistance;
+  if (!hasMarkAt(message, start)) {
+    start = message.length - timeMark.length - time.byteLength;
+    while (start >= 0 && !hasMarkAt(message, start)) start -= 1;
+    if (start < 0) return undefined;
+    lastDistance = message.length - start;
   }
-  return undefined;
+  for (let at = 0; at < 8; at += 1) time.setUint8(at, message[start + timeMark.length + at] ?? 0);
+  return time.getFloat64(0);
+}
+
+function hasMarkAt(message: Uint8Array, start: number): boolean {
+  if (start < 0 || start >= message.length) return false;
+  let same = 0;
+  while (same < timeMark.length && message[start + same] === timeMark[same]) same += 1;
+  return same === timeMark.length;
 }

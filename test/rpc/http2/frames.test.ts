@@ -91,6 +91,15 @@ describe('a writer', () => {
     expect(writer.take()).toHaveLength(0);
   });
 
+  test('puts a message behind its prefix, also where it has to grow for it', () => {
+    const writer = new FrameWriter();
+    const message = Buffer.alloc(0x1_02_03, 7);
+    writer.appendUInt8(9);
+    writer.appendMessage(message);
+    const expected = Buffer.concat([Uint8Array.of(9, 0, 0, 1, 2, 3), message]);
+    expect(expected.equals(writer.take())).toBe(true);
+  });
+
   test('grows, and what was taken does not change by what is written later', () => {
     const writer = new FrameWriter();
     writer.append(Buffer.alloc(100_000, 1));
