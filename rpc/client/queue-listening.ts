@@ -60,6 +60,7 @@ export class Listening {
   readonly #call = new AbortController();
   /** Who waits for an answer to a settlement, in the order of what was said. */
   readonly #settling: ((isAnswered: boolean) => void)[] = [];
+  /** The same for each `want` of 0. */
   readonly #refusing: (() => void)[] = [];
   #send: Conversation['send'] = () => undefined;
   #renewal: Timer | undefined;
@@ -93,8 +94,10 @@ export class Listening {
     }
   }
 
-  /** So many further messages are to come. */
+  /** So many further messages are to come; with 0 none of those that were asked for. */
   want(count: number): void {
+    // Its answer must not be taken for that to `refuse`.
+    if (count === 0 && !this.#call.signal.aborted) this.#refusing.push(() => undefined);
     this.#say({ want: { count } });
   }
 
@@ -107,7 +110,7 @@ export class Listening {
         timer.cancel();
         resolve();
       });
-      this.want(0);
+      this.#say({ want: { count: 0 } });
     });
   }
 

@@ -172,7 +172,7 @@ export class QueueNode {
   }
 }
 
-function openChannel(endpoint: string, { service }: QueueFront): ConversingChannel {
+export function openChannel(endpoint: string, { service }: QueueFront): ConversingChannel {
   return {
     endpoint,
     isConnected: true,

@@ -1,13 +1,15 @@
 /** Consumers that listen with the client of programs, to a node that is played by nobody. */
-import { beforeEach, expect, test } from 'vitest';
+import { PassThrough } from 'node:stream';
+import { beforeEach, expect, test, vi } from 'vitest';
+import { Listening } from '../../../rpc/client/queue-listening.ts';
 import type { ListenWish, MessageFate } from '../../../rpc/client/queue-handlers.ts';
 import { asMonotonicMs } from '../../../base/brand.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
 import { kvorum } from '../../../protos/gen/queue.js';
 import { defaultAccess } from '../../../rpc/access.ts';
-import { QueueNode } from '../../support/queue-node.ts';
+import { openChannel, QueueNode } from '../../support/queue-node.ts';
 
-const { ListDeadLettersResponse } = kvorum.queue.v1;
+const { ListDeadLettersResponse, ListenResponse } = kvorum.queue.v1;
 
 let node: QueueNode;
 beforeEach(async () => {
@@ -92,6 +94,40 @@ test('who comes and goes uses up no attempt of what nobody began', async () => {
   expect(new Set(begun).size).toBe(begun.length);
   const waiting = texts.filter((text) => !begun.includes(text)).map((text) => `${text} 1`);
   expect(await left()).toEqual(waiting);
+});
+
+test('who leaves waits for the answer to its own last word, not for that to an earlier change of mind', async () => {
+  const { clock } = node.kv;
+  const told = new PassThrough({ objectMode: true });
+  async function* messages(): AsyncGenerator<Uint8Array, void, undefined> {
+    yield* told;
+  }
+  const channel = {
+    ...openChannel('0', node),
+    converse: () => ({ messages: messages(), send: () => undefined }),
+  };
+  const listening = new Listening(channel, {
+    clock,
+    timeoutMs: 1000,
+    subscription: () => ({ topic: '', inFlightMax: 2, wanted: 2, held: [] }),
+    onServed: () => undefined,
+    onBegun: () => undefined,
+    onDelivered: () => undefined,
+  });
+  const running = listening.run();
+  await clock.advance(1);
+  listening.want(0);
+  listening.want(1);
+  const refused = vi.fn<() => void>();
+  void listening.refuse().then(refused);
+  const noMore = ListenResponse.encode({ noMore: {} }).finish();
+  told.write(noMore);
+  await clock.advance(1);
+  // The message that was asked for in between may still come, and would lose an attempt with the end of the call.
+  expect(refused).not.toHaveBeenCalled();
+  told.end(noMore);
+  await running;
+  expect(refused).toHaveBeenCalledOnce();
 });
 
 test('a node that stops costs its consumers nothing: the next one hears what they have, and how it ended', async () => {
