@@ -118,6 +118,13 @@ async function list(kv: Kv, first: number): Promise<void> {
   if (count !== listEntries) throw new Error(`a list had ${count} entries`);
 }
 
+/** Of a get that has found nothing, although every key is there. */
+function isMiss(answer: unknown): boolean {
+  return (
+    typeof answer === 'object' && answer !== null && 'value' in answer && answer.value === null
+  );
+}
+
 function keyOf(n: number): KvKey {
   return ['bench', n];
 }
@@ -133,8 +140,8 @@ async function callInTurn(
     while (!time.isOver) {
       const sentMs = clock.monotonic();
       try {
-        await call();
-        tally.succeed(sentMs);
+        if (isMiss(await call())) tally.fail('UNEXPECTED_ANSWER');
+        else tally.succeed(sentMs);
       } catch (error) {
         if (!(error instanceof KvorumCallError || error instanceof OutcomeUnknownError))
           throw error;

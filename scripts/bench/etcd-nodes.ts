@@ -1,4 +1,4 @@
-/** Three nodes of etcd on loopback: how they are started, and which of them leads. */
+/** Three nodes of etcd on loopback: how they are started, which of them leads, and how they are rid of their history. */
 import { spawnSync } from 'node:child_process';
 import protobuf from 'protobufjs/minimal.js';
 
@@ -73,29 +73,71 @@ export async function isEtcdServing(
   return (await askStatus(endpoint, deps)) !== undefined;
 }
 
+/**
+ * Drops all revisions but the last of each key, and gives their room back, as an operator does from time to time. By default etcd keeps
+ * them for ever, and would be measured with a database that grows from run to run. Throws if a node refuses.
+ */
+export async function compactEtcd(
+  endpoints: readonly string[],
+  deps: { readonly clock: Clock; readonly leader: string; readonly settle: () => Promise<void> },
+): Promise<void> {
+  const status = (await askStatus(deps.leader, deps)) ?? new Uint8Array();
+  // CompactionRequest: 1 revision (3 of the header), 2 physical.
+  const request = Buffer.from(`08${findVarint(headerOf(status), 3) ?? ''}1001`, 'hex');
+  const demand = async (endpoint: string, path: string, message: Uint8Array): Promise<void> => {
+    const result = await ask({ endpoint, path, message }, deps);
+    // What takes longer than a call may goes on, and is waited for with all else that etcd does.
+    if (result?.kind === 'ok' || result?.end.kind === 'unknown') return;
+    throw new Error(
+      `etcd at ${endpoint} has refused ${path}: ${result?.end.message ?? 'not reached'}`,
+    );
+  };
+  await demand(deps.leader, '/etcdserverpb.KV/Compact', request);
+  await deps.settle();
+  await Promise.all(
+    endpoints.map(
+      async (endpoint) =>
+        await demand(endpoint, '/etcdserverpb.Maintenance/Defragment', new Uint8Array()),
+    ),
+  );
+}
+
 async function askStatus(
   endpoint: string,
   deps: { readonly clock: Clock },
 ): Promise<Uint8Array | undefined> {
+  const path = '/etcdserverpb.Maintenance/Status';
+  const result = await ask({ endpoint, path, message: new Uint8Array() }, deps);
+  return result?.kind === 'ok' ? result.message : undefined;
+}
+
+/** Undefined if the node is not reached. */
+async function ask(
+  call: { readonly endpoint: string; readonly path: string; readonly message: Uint8Array },
+  deps: { readonly clock: Clock },
+): Promise<Awaited<ReturnType<LoadClient['unary']>> | undefined> {
   try {
-    const options = { endpoints: [endpoint], connectionsPerEndpoint: 1 };
+    const options = { endpoints: [call.endpoint], connectionsPerEndpoint: 1 };
     const client = await LoadClient.open(options, deps);
-    const result = await client.unary('/etcdserverpb.Maintenance/Status', new Uint8Array());
+    const result = await client.unary(call.path, call.message);
     client.close();
-    return result.kind === 'ok' ? result.message : undefined;
+    return result;
   } catch (error) {
     if (error instanceof ConnectError) return undefined;
     throw error;
   }
 }
 
-/** StatusResponse: 1 header (with 2 member_id), 4 leader. Both are uint64; compared as bytes. */
-function isLeader(message: Uint8Array): boolean {
+function headerOf(message: Uint8Array): Uint8Array {
   const reader = protobuf.Reader.create(message);
   reader.uint32();
-  const header = reader.bytes();
+  return reader.bytes();
+}
+
+/** StatusResponse: 1 header (with 2 member_id), 4 leader. Both are uint64; compared as bytes. */
+function isLeader(message: Uint8Array): boolean {
   const leader = findVarint(message, 4);
-  return leader !== undefined && leader === findVarint(header, 2);
+  return leader !== undefined && leader === findVarint(headerOf(message), 2);
 }
 
 /** The bytes, as hex, of a varint field: etcd's ids need all 64 bits. */

@@ -23,6 +23,7 @@ import { FailoverCluster, type ClusterName } from '../failover/cluster.ts';
 import { clientWatches, runClientConsumers, runClientLoad } from './client-load.ts';
 import { isReadOnly, type Case, type Run, type Subject } from './comparison.ts';
 import { etcdWatch } from './etcd-dialect.ts';
+import { compactEtcd } from './etcd-nodes.ts';
 import {
   connectDialect,
   connectEnqueue,
@@ -140,7 +141,12 @@ export class MeasuredCluster {
    * (https://github.com/etcd-io/etcd/pull/12933). After the fill they would give a quarter of their reads.
    */
   async #forgetEarlierLoad({ workload }: Case): Promise<void> {
-    if (this.name === 'etcd' && this.#wasWritten) await this.#cluster.restartEtcd();
+    if (this.name === 'etcd' && this.#wasWritten) {
+      const leader = await this.#cluster.findLeader();
+      const settle = async (): Promise<void> => await this.settle();
+      await compactEtcd(this.#cluster.endpoints, { clock: this.#deps.clock, leader, settle });
+      await this.#cluster.restartEtcd();
+    }
     this.#wasWritten = !isReadOnly(workload);
   }
 
