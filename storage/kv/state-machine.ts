@@ -46,7 +46,7 @@ import { ViewSnapshotSource } from './snapshot-source.ts';
 import { WatchedKeys } from './watched-keys.ts';
 import { WatchedRanges } from './watched-ranges.ts';
 
-/** `isFull` holds past `checkpointBytesMax` while a checkpoint is under way. */
+/** `isFull` holds past the bounds of `CheckpointTiming` while a checkpoint is under way. */
 export type KvStateMachineOptions = AppliedStateOptions &
   CheckpointBounds & {
     /** Memory that open views may keep beside what the state machine needs itself, when a checkpoint ends. */

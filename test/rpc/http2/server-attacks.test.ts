@@ -240,7 +240,7 @@ describe('slow clients', () => {
 });
 
 describe('flow control', () => {
-  test('that is exceeded on a stream ends the stream', async () => {
+  test('keeps nothing of what comes for a stream that was refused', async () => {
     using peer = await RawPeer.open(front.server.port);
     peer.send(headers(1, '/t/Hold'));
     // Its answer is not awaited, so nothing is credited: the message is too large at its first bytes.

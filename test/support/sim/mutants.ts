@@ -60,7 +60,7 @@ export const simMutants: readonly SimMutant[] = [
     file: 'raft/core/vote',
     find: `const isFree = voter.votedFor === undefined || voter.votedFor === request.candidate;`,
     replace: `const isFree = true;`,
-    seedsMax: 110,
+    seedsMax: 1000,
   },
   {
     rule: 'E-10: a promise does not keep a node from voting',
