@@ -200,8 +200,14 @@ export class FrameReader {
   /**
    * Hands each frame that is now complete to `onFrame`, in order. `received` may be overwritten after
    * the return. Throws `PeerProtocolError` at a frame that is too large.
+   *
+   * If `stopsBefore` says so of the type of a frame, gives back the bytes from that frame on, and holds nothing: they are to be read next.
    */
-  read(received: Buffer, onFrame: (frame: Frame) => void): void {
+  read(
+    received: Buffer,
+    onFrame: (frame: Frame) => void,
+    stopsBefore?: (type: number) => boolean,
+  ): Buffer | undefined {
     const bytes = this.#rest.length === 0 ? received : Buffer.concat([this.#rest, received]);
     const { buffer, byteOffset } = bytes;
     let at = 0;
@@ -217,8 +223,13 @@ export class FrameReader {
       const start = at + frameHeaderBytes;
       const end = start + payloadBytes;
       if (end > bytes.length) break;
+      const type = lengthAndType & 0xff;
+      if (stopsBefore?.(type) === true) {
+        this.#rest = emptyBuffer;
+        return bytes.subarray(at);
+      }
       onFrame({
-        type: lengthAndType & 0xff,
+        type,
         flags: bytes.readUInt8(at + 4),
         streamId: bytes.readUInt32BE(at + 5) & 0x7fffffff,
         payload: viewAt(buffer, byteOffset + start, payloadBytes),
@@ -226,6 +237,7 @@ export class FrameReader {
       at = end;
     }
     this.#rest = at === bytes.length ? emptyBuffer : Buffer.from(bytes.subarray(at));
+    return undefined;
   }
 }
 

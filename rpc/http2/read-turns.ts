@@ -2,12 +2,12 @@
  * Shares out the turns of the event loop among the connections of a port. A thousand requests that arrive together would else be begun
  * in one turn, and timers, peers and the log would wait for all of them.
  *
- * A connection on which something arrives when a turn has had its share waits in line, and then reads all that its socket has. Only
- * requests count: streams pace their own messages.
+ * A connection on which something arrives when a turn has had its share waits in line, and so does one that has begun a whole share by
+ * itself. Only requests count: streams pace their own messages.
  */
 import type { Clock } from '../../base/clock.ts';
 
-/** About 2 ms of work. A connection is not interrupted, so a turn may exceed this by what one socket holds, 128 KiB at most. */
+/** About 2 ms of work. A connection is interrupted only after so many of its own, so a turn begins less than twice as many. */
 export const requestsPerTurn = 128;
 
 export interface WaitingReader {
@@ -25,11 +25,14 @@ export class ReadTurns {
     this.#clock = clock;
   }
 
-  /** False if nothing is to be read now: then `reader` is in line, and must not ask again before it is called. */
-  tryRead(reader: WaitingReader): boolean {
-    if (this.#requestCount < requestsPerTurn) return true;
+  /** This turn has not had its share. */
+  get mayRead(): boolean {
+    return this.#requestCount < requestsPerTurn;
+  }
+
+  /** Puts `reader` at the end of the line. Only while nothing may be read: else nobody would serve the line. */
+  wait(reader: WaitingReader): void {
     this.#line.add(reader);
-    return false;
   }
 
   onRequest(): void {
@@ -40,7 +43,7 @@ export class ReadTurns {
   readonly #serve = (): void => {
     this.#requestCount = 0;
     for (const reader of this.#line) {
-      if (this.#requestCount >= requestsPerTurn) return;
+      if (!this.mayRead) return;
       this.#line.delete(reader);
       reader.readOn();
     }

@@ -25,7 +25,7 @@ import {
   type Frame,
 } from './frames.ts';
 import type { FrontBounds, FrontLoad } from './front-bounds.ts';
-import type { ReadTurns, WaitingReader } from './read-turns.ts';
+import { requestsPerTurn, type ReadTurns, type WaitingReader } from './read-turns.ts';
 import { RequestHeadDecoder, type RequestHead } from './request-head.ts';
 import { ServerOutput, type OutputOwner } from './server-output.ts';
 import type { Protocol, Stream } from './stream.ts';
@@ -44,6 +44,8 @@ const lastingMs = 1000;
 const quietMs = 5000;
 /** While this much waits for the client, nothing is read from it. */
 const backlogBytesMax = 1_048_576;
+/** Taken at a time of what has waited in a socket. Were all taken, and most put back, the socket would fetch more each time, without a bound. */
+const pieceBytesMax = 16_384;
 /** A connection that is given up may read its GOAWAY for this long. */
 const lingerMs = 1000;
 /** The greatest stream id, which says of a GOAWAY that it is only announced (RFC 9113 §6.8). */
@@ -91,8 +93,12 @@ export class ServerConnection implements OutputOwner, WaitingReader {
   /** When it was last seen with a call. */
   #busyMs: number;
   #failedMs = 0;
-  /** `waiting`: what has arrived stays in the socket until the connection is called. */
-  #turn: 'free' | 'waiting' | 'called' = 'free';
+  /** What has arrived stays in the socket until the connection is called. */
+  #isInLine = false;
+  /** Requests begun of what is being read. */
+  #begunCount = 0;
+  readonly #stopsBefore = (type: number): boolean =>
+    this.#begunCount >= requestsPerTurn && type === frameType.headers && this.#state === 'open';
   readonly #onFrame = (frame: Frame): void => {
     if (this.#state === 'open') this.#dispatch(frame);
   };
@@ -114,12 +120,12 @@ export class ServerConnection implements OutputOwner, WaitingReader {
     socket.setNoDelay(true);
     socket.on('data', (bytes: Buffer) => {
       this.#heardMs = owner.nowMs;
-      if (this.#turn === 'called' || owner.turns.tryRead(this)) this.#receive(bytes);
-      else {
-        this.#turn = 'waiting';
-        socket.pause();
-        socket.unshift(bytes);
-      }
+      const unread = owner.turns.mayRead ? this.#receive(bytes) : bytes;
+      if (unread === undefined) return;
+      this.#isInLine = true;
+      socket.pause();
+      socket.unshift(unread);
+      owner.turns.wait(this);
     });
     // Clients that half-close send no more requests; what they have asked for they cannot read reliably.
     socket.on('end', () => this.destroy());
@@ -222,16 +228,21 @@ export class ServerConnection implements OutputOwner, WaitingReader {
   }
 
   readOn(): void {
-    this.#turn = 'called';
+    this.#isInLine = false;
     // All that has come meanwhile, or who sends small pieces would get one of them a round. It is given to the listener of `data`.
-    while (this.#state !== 'closed' && this.#socket.read() !== null);
-    this.#turn = 'free';
+    while (this.#state !== 'closed' && this.#wantsBytes) {
+      const size = Math.min(this.#socket.readableLength, pieceBytesMax);
+      if (this.#socket.read(size) === null) break;
+    }
     this.#resume();
   }
 
   #resume(): void {
-    if (!this.#socket.isPaused() || this.#turn !== 'free') return;
-    if (this.#output.waitingBytes <= backlogBytesMax) this.#socket.resume();
+    if (this.#socket.isPaused() && this.#wantsBytes) this.#socket.resume();
+  }
+
+  get #wantsBytes(): boolean {
+    return !this.#isInLine && this.#output.waitingBytes <= backlogBytesMax;
   }
 
   #keepAlive(silentMs: number): void {
@@ -257,16 +268,21 @@ export class ServerConnection implements OutputOwner, WaitingReader {
     }
   }
 
-  #receive(received: Buffer): void {
+  /** Gives back what is left for a later turn. */
+  #receive(received: Buffer): Buffer | undefined {
+    let unread: Buffer | undefined;
+    this.#begunCount = 0;
     try {
       const bytes = this.#state === 'preface' ? this.#afterPreface(received) : received;
-      if (this.#state === 'open') this.#reader.read(bytes, this.#onFrame);
+      if (this.#state === 'open')
+        unread = this.#reader.read(bytes, this.#onFrame, this.#stopsBefore);
     } catch (error) {
       if (!(error instanceof PeerProtocolError)) throw error;
       this.#fail(error);
     }
     this.#output.flush();
     if (this.#output.waitingBytes > backlogBytesMax) this.#socket.pause();
+    return unread;
   }
 
   /** RFC 9113 §3.4. Throws at the first byte that differs. */
@@ -420,6 +436,7 @@ export class ServerConnection implements OutputOwner, WaitingReader {
   #onRequest(streamId: number, head: RequestHead, endStream: boolean): void {
     const { bounds, load, protocol, turns, nowMs } = this.#owner;
     turns.onRequest();
+    this.#begunCount += 1;
     if (this.#streams.size >= bounds.streamsPerConnectionMax) {
       this.#refuseStream(streamId, errorCode.refusedStream);
       return;

@@ -81,7 +81,8 @@ export async function compactEtcd(
   endpoints: readonly string[],
   deps: { readonly clock: Clock; readonly leader: string; readonly settle: () => Promise<void> },
 ): Promise<void> {
-  const status = (await askStatus(deps.leader, deps)) ?? new Uint8Array();
+  const status = await askStatus(deps.leader, deps);
+  if (status === undefined) throw new Error(`etcd at ${deps.leader} does not tell its revision`);
   // CompactionRequest: 1 revision (3 of the header), 2 physical.
   const request = Buffer.from(`08${findVarint(headerOf(status), 3) ?? ''}1001`, 'hex');
   const demand = async (endpoint: string, path: string, message: Uint8Array): Promise<void> => {

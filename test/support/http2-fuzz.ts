@@ -61,6 +61,10 @@ class MemorySocket extends EventEmitter {
     this.#unread = bytes;
   }
 
+  get readableLength(): number {
+    return this.#unread?.length ?? 0;
+  }
+
   read(): Buffer | null {
     const bytes = this.#unread;
     this.#unread = null;

@@ -10,7 +10,8 @@ function setUp() {
       read.push(name);
       for (let count = 0; count < requestCount; count += 1) turns.onRequest();
     };
-    if (turns.tryRead({ readOn })) readOn();
+    if (turns.mayRead) readOn();
+    else turns.wait({ readOn });
   };
   /** Gives who was read since the last one. */
   const endTurn = (): readonly string[] => {

@@ -93,6 +93,24 @@ test('who comes when a turn has had its share waits, and then all that was sent 
   await Promise.all([busy.server.stop(0), clock.advance(1)]);
 });
 
+test('a connection that sends more requests at once than a turn may begin is interrupted, and loses none', async () => {
+  const clock = new ManualClock();
+  const busy = await startFront({}, clock);
+  using greedy = await RawPeer.open(busy.server.port);
+  await greedy.settled();
+  const ids = Array.from({ length: 2 * requestsPerTurn + 5 }, (_, at) => 2 * at + 1);
+  const sent = Buffer.concat(ids.map((id) => call(id, '/t/Echo', Buffer.from(`${id}`))));
+  // The last frame is cut, so that what is left over ends within one.
+  greedy.send(sent.subarray(0, -3));
+  await greedy.trailers(2 * requestsPerTurn - 1);
+  expect(busy.requests).toHaveLength(requestsPerTurn);
+  greedy.send(sent.subarray(-3));
+  await clock.run();
+  for (const id of ids) expect(await greedy.trailers(id)).toEqual({ 'grpc-status': '0' });
+  expect(busy.requests).toHaveLength(ids.length);
+  await Promise.all([busy.server.stop(0), clock.advance(1)]);
+});
+
 function heldBytes(): number {
   collectGarbage();
   return process.memoryUsage().arrayBuffers;
