@@ -7,8 +7,8 @@
  */
 import type { Clock } from '../../base/clock.ts';
 
-/** About 2 ms of work. A connection is interrupted only after so many of its own, so a turn begins less than twice as many. */
-export const requestsPerTurn = 128;
+/** About 1 ms of work. A connection is interrupted only after so many of its own, so a turn begins less than twice as many. */
+export const requestsPerTurn = 64;
 
 export interface WaitingReader {
   /** Its turn has come. */
