@@ -7,8 +7,11 @@
  */
 import type { Clock } from '../../base/clock.ts';
 
-/** About 1 ms of work. A connection is interrupted only after so many of its own, so a turn begins less than twice as many. */
-export const requestsPerTurn = 64;
+/**
+ * About 2 ms of work. A connection is interrupted only after so many of its own, so a turn begins less than twice as many. With fewer, a
+ * crowd of connections that each need several turns makes the line long for everybody (test/cluster/bad-http-crowds.test.ts).
+ */
+export const requestsPerTurn = 128;
 
 export interface WaitingReader {
   /** Its turn has come. */
