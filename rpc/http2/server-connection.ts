@@ -229,7 +229,7 @@ export class ServerConnection implements OutputOwner, WaitingReader {
 
   readOn(): void {
     this.#isInLine = false;
-    // All that has come meanwhile, or who sends small pieces would get one of them a round. It is given to the listener of `data`.
+    // Until the turn has had its share, or who sends small pieces would get one of them a round. Each is given to the listener of `data`.
     while (this.#state !== 'closed' && this.#wantsBytes) {
       const size = Math.min(this.#socket.readableLength, pieceBytesMax);
       if (this.#socket.read(size) === null) break;
