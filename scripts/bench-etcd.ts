@@ -18,6 +18,7 @@ import {
   isReadOnly,
   judge,
   type Run,
+  type Step,
 } from './bench/comparison.ts';
 import { etcdVersion } from './bench/etcd-nodes.ts';
 import { MeasuredCluster } from './bench/measured-cluster.ts';
@@ -31,7 +32,7 @@ import type { ClusterName } from './failover/cluster.ts';
  * Writes go on for about the time between two checkpoints: measured sooner, they would be spared their share of those.
  * The first reads of a queue that was just filled have LevelDB merge its levels, for some seconds: dequeues always get as long as in the first round.
  */
-const warmupMs = { first: 5000, later: 2000, laterOfManyReaders: 500 };
+const warmupMs = { first: 5000, later: 2000, laterOfManyReaders: 500, laterSlice: 300 };
 const deps = { clock: new SystemClock(), random: new SystemRandom() };
 
 type Options = {
@@ -66,22 +67,20 @@ async function main(options: Options): Promise<void> {
       const basePort = Number(options.basePort);
       clusters.push(await MeasuredCluster.start(name, { ...deps, processes, keys, basePort }));
     }
-    const plan = inRounds(chosen, rounds).flatMap(({ one, isFirst }) =>
-      one.subjects.flatMap((subject) => {
+    const plan = inRounds(chosen, rounds).flatMap((step) =>
+      step.one.subjects.flatMap((subject) => {
         const cluster = clusters.find(({ name }) => name === clusterOf(subject));
-        return cluster === undefined ? [] : [{ one, isFirst, subject, cluster }];
+        return cluster === undefined ? [] : [{ step, subject, cluster }];
       }),
     );
-    for (const { one, isFirst, subject, cluster } of plan) {
-      const { workload, concurrency } = one;
-      const laterMs =
-        concurrency > 1 && isReadOnly(workload) ? warmupMs.laterOfManyReaders : warmupMs.later;
+    for (const { step, subject, cluster } of plan) {
+      const { workload, concurrency, subjects, slices = 1 } = step.one;
       // What a write costs comes in waves of some seconds, with checkpoints and compactions: a shorter run is mostly inside or outside of one.
-      const durationMs = one.subjects.includes('etcd') && !isReadOnly(workload) ? writeMs : otherMs;
+      const roundMs = subjects.includes('etcd') && !isReadOnly(workload) ? writeMs : otherMs;
       const run = await cluster.measure(
         subject,
         { workload, concurrency },
-        { warmupMs: isFirst || workload === 'dequeue' ? warmupMs.first : laterMs, durationMs },
+        { warmupMs: warmupMsOf(step), durationMs: roundMs / slices, goesOn: step.slice > 0 },
       );
       runs.push(run);
       await cluster.makeWay();
@@ -99,6 +98,13 @@ async function main(options: Options): Promise<void> {
     }
     await processes.stop();
   }
+}
+
+function warmupMsOf({ one, round, slice }: Step): number {
+  if (slice > 0) return warmupMs.laterSlice;
+  if (round === 0 || one.workload === 'dequeue') return warmupMs.first;
+  const areManyReaders = one.concurrency > 1 && isReadOnly(one.workload);
+  return areManyReaders ? warmupMs.laterOfManyReaders : warmupMs.later;
 }
 
 function timeOf(option: string, text: string): number {

@@ -10,21 +10,30 @@ export type Case = {
 
 /**
  * Who is asked: either database over gRPC by the lean generator, or a cluster of Kvorum over KV Connect (HTTP/2) or through its own
- * client, as programs do it.
+ * client, as programs do it. `follower` is `kvorum` at a node that does not lead, and so forwards writes and asks for read indexes.
  */
-export type Subject = 'etcd' | 'kvorum' | 'connect' | 'client';
+export type Subject = 'etcd' | 'kvorum' | 'follower' | 'connect' | 'client';
+
+type ListedCase = Case & {
+  readonly subjects: readonly Subject[];
+  /** The subjects take so many turns in each round, and share its time among them; one unless said. */
+  readonly slices?: number;
+};
 
 const both = ['etcd', 'kvorum'] as const;
 const all = [...both, 'connect', 'client'] as const;
 
-/** In the order in which they are measured. KV Connect has no dequeue, and its eventual reads are strong ones. */
-export const cases: readonly (Case & { readonly subjects: readonly Subject[] })[] = [
-  { workload: 'put', concurrency: 1, subjects: both },
-  { workload: 'put', concurrency: 64, subjects: [...both, 'connect'] },
+/**
+ * In the order in which they are measured. KV Connect has no dequeue, and its eventual reads are strong ones. What one caller waits for a put
+ * follows the pace of the machine, which may change by half from one run of ten seconds to the next: in slices both databases meet the same.
+ */
+export const cases: readonly ListedCase[] = [
+  { workload: 'put', concurrency: 1, subjects: both, slices: 10 },
+  { workload: 'put', concurrency: 64, subjects: [...both, 'follower', 'connect'] },
   { workload: 'put', concurrency: 256, subjects: [...both, 'client'] },
   { workload: 'put', concurrency: 1000, subjects: both },
   { workload: 'get', concurrency: 1, subjects: both },
-  { workload: 'get', concurrency: 64, subjects: [...both, 'connect'] },
+  { workload: 'get', concurrency: 64, subjects: [...both, 'follower', 'connect'] },
   { workload: 'get', concurrency: 256, subjects: [...both, 'client'] },
   { workload: 'get-eventual', concurrency: 64, subjects: [...both, 'client'] },
   { workload: 'list', concurrency: 64, subjects: all },
@@ -39,16 +48,20 @@ export const cases: readonly (Case & { readonly subjects: readonly Subject[] })[
  * All rounds of what is compared, then all of what only Kvorum does. So both databases have the same past while they are compared: the
  * queues leave hundreds of thousands of messages behind, which LevelDB merges again and again with what is written later.
  */
-export function inRounds<One extends { readonly subjects: readonly Subject[] }>(
-  chosen: readonly One[],
-  rounds: number,
-): readonly { readonly one: One; readonly isFirst: boolean }[] {
+export function inRounds(chosen: readonly ListedCase[], rounds: number): readonly Step[] {
   return [true, false].flatMap((isCompared) => {
     const group = chosen.filter(({ subjects }) => subjects.includes('etcd') === isCompared);
     return Array.from({ length: rounds }, (_, round) =>
-      group.map((one) => ({ one, isFirst: round === 0 })),
+      group.flatMap((one) => inSlices(one, round)),
     ).flat();
   });
+}
+
+/** A case for each of its subjects. Rounds and slices count from 0. */
+export type Step = { readonly one: ListedCase; readonly round: number; readonly slice: number };
+
+function inSlices(one: ListedCase, round: number): readonly Step[] {
+  return Array.from({ length: one.slices ?? 1 }, (_, slice) => ({ one, round, slice }));
 }
 
 /** The cases named as `workload:callers`, or all. */
@@ -84,7 +97,7 @@ const metrics = {
 type Metric = keyof typeof metrics;
 
 /** A ratio to etcd, and what it is to be, if that was said. */
-type Ratio = Case & { readonly of: Exclude<Subject, 'etcd'> } & (
+type Ratio = Case & { readonly of: Exclude<Subject, 'etcd' | 'follower'> } & (
     | { readonly metric: 'perSecond'; readonly atLeast?: number }
     | { readonly metric: 'p50Us'; readonly atMost: number }
   );

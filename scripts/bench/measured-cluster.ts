@@ -1,11 +1,12 @@
 /**
- * Three nodes on this machine that are asked one workload after the other, straight at their leader, and what each costs them. It knows every way
+ * Three nodes on this machine that are asked one workload after the other, straight at their leader or at a follower, and what each costs them. It knows every way
  * to ask: the lean generator, KV Connect, and Kvorum's own client.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { serialize } from 'node:v8';
 
 import type { Clock } from '../../base/clock.ts';
+import { invariant } from '../../base/invariant.ts';
 import type { Random } from '../../base/random.ts';
 import { openKv } from '../../client/index.ts';
 import {
@@ -109,23 +110,26 @@ export class MeasuredCluster {
     await this.settle();
   }
 
+  /** `goesOn`: this is a further slice of the run before, which is not to be forgotten. */
   async measure(
     subject: Subject,
     one: Case,
-    time: MeasuredTime,
+    time: MeasuredTime & { readonly goesOn?: boolean },
     connections: Connections = usualConnections,
   ): Promise<Run> {
-    await this.#forgetEarlierLoad(one);
+    if (time.goesOn !== true) await this.#forgetEarlierLoad(one);
     await this.settle();
     const leader = await this.#cluster.findLeader();
-    const { pids } = this.#cluster;
+    const { pids, endpoints } = this.#cluster;
+    const node = subject === 'follower' ? endpoints.find((each) => each !== leader) : leader;
+    invariant(node !== undefined, 'a cluster has followers');
     let cpuAtStart = 0;
     const onMeasure = (): void => {
       time.onMeasure?.();
       cpuAtStart = cpuUs(pids);
     };
     const load = { ...one, ...time, onMeasure };
-    const result = await this.#load(subject, load, { leader, connections });
+    const result = await this.#load(subject, load, { node, connections });
     const serverCpu = cpuUs(pids) - cpuAtStart;
     return {
       cluster: subject,
@@ -172,13 +176,13 @@ export class MeasuredCluster {
     const { clock, random, keys } = this.#deps;
     const { dialect, endpoints } = this.#cluster;
     const { workload } = load;
-    const { leader, connections } = way;
+    const { node, connections } = way;
     if (workload === 'watch') {
       const watchDialect = this.name === 'etcd' ? etcdWatch : kvorumWatch;
       return await this.#writeWatched(load, way, await openGrpcWatches(endpoints, watchDialect));
     }
     if (workload === 'dequeue') {
-      const consumers = { ...load, endpoint: leader, connections: connections.count };
+      const consumers = { ...load, endpoint: node, connections: connections.count };
       return await this.#dequeue(
         load,
         way,
@@ -190,7 +194,7 @@ export class MeasuredCluster {
         ? always(enqueue(valueBytes, 1))
         : startWorkload(workload, { keys, valueBytes }, { dialect, random });
     return await this.#withClient(
-      leader,
+      node,
       connections,
       async (client) => await runLoad(next, load, { client, clock }),
     );
@@ -220,16 +224,16 @@ export class MeasuredCluster {
   async #loadOverConnect(load: Load, way: Way): Promise<LoadResult> {
     const { clock, random, keys } = this.#deps;
     const { workload } = load;
-    const { leader, connections } = way;
+    const { node, connections } = way;
     if (workload === 'dequeue') throw new Error('KV Connect has no dequeue');
-    this.#access ??= await openConnectAccess(leader);
+    this.#access ??= await openConnectAccess(node);
     const { fields, endpointOf } = this.#access;
     const { protocol } = connections;
-    const open = async (node: string, count: number): Promise<PlainClient> =>
-      await PlainClient.open({ endpoint: endpointOf(node), fields, protocol, connections: count });
+    const open = async (at: string, count: number): Promise<PlainClient> =>
+      await PlainClient.open({ endpoint: endpointOf(at), fields, protocol, connections: count });
     if (workload === 'watch') {
       const clients = await Promise.all(
-        this.#cluster.endpoints.map(async (node) => await open(node, 1)),
+        this.#cluster.endpoints.map(async (each) => await open(each, 1)),
       );
       return await this.#writeWatched(load, way, connectWatches(clients));
     }
@@ -241,7 +245,7 @@ export class MeasuredCluster {
             { keys, valueBytes },
             { dialect: connectDialect(valueBytes), random },
           );
-    const client = await open(leader, connections.count);
+    const client = await open(node, connections.count);
     try {
       return await runLoad(next, load, { client, clock });
     } finally {
@@ -254,7 +258,7 @@ export class MeasuredCluster {
     const { clock, random } = this.#deps;
     const written = { ...load, valueBytes, dialect: this.#cluster.dialect };
     return await this.#withClient(
-      way.leader,
+      way.node,
       way.connections,
       async (client) => await runWatchLoad(written, { client, watches, clock, random }),
     );
@@ -266,7 +270,7 @@ export class MeasuredCluster {
     const settle = async (): Promise<void> => await this.settle();
     const filled = { ...load, characters: valueBytes, settle, consume };
     return await this.#withClient(
-      way.leader,
+      way.node,
       way.connections,
       async (client) => await runDequeueLoad(filled, { client, clock }),
     );
@@ -288,7 +292,8 @@ export class MeasuredCluster {
 }
 
 type Load = Case & MeasuredTime;
-type Way = { readonly leader: string; readonly connections: Connections };
+/** `node`: the endpoint of the one that is asked. */
+type Way = { readonly node: string; readonly connections: Connections };
 
 function always(operation: Operation): NextOperation {
   return () => operation;

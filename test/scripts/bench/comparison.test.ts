@@ -41,12 +41,25 @@ test('when all was measured, every ratio is judged, and every case is in the tab
   expect(judge(runs)).toHaveLength(25);
   const rows = formatComparison(runs)
     .split('\n')
-    .filter((line) => /^\| (?:etcd|kvorum|connect|client) /.test(line));
+    .filter((line) => /^\| (?:etcd|kvorum|follower|connect|client) /.test(line));
   expect(rows).toHaveLength(runs.length);
 });
 
 test('what only Kvorum does comes after all rounds of what is compared', () => {
   const chosen = cases.filter(({ workload }) => ['list', 'watch', 'enqueue'].includes(workload));
-  const plan = inRounds(chosen, 2).map(({ one, isFirst }) => one.workload + (isFirst ? '!' : ''));
+  const plan = inRounds(chosen, 2).map(({ one, round }) => one.workload + (round === 0 ? '!' : ''));
   expect(plan).toEqual(['list!', 'watch!', 'list', 'watch', 'enqueue!', 'enqueue']);
+});
+
+test('the slices of a case follow each other in every round', () => {
+  const sliced = { ...put1, subjects: ['etcd'], slices: 2 } as const;
+  const plan = inRounds([sliced, { ...put64, subjects: ['etcd'] }], 2);
+  expect(plan.map(({ one, round, slice }) => `${one.concurrency} ${round}.${slice}`)).toEqual([
+    '1 0.0',
+    '1 0.1',
+    '64 0.0',
+    '1 1.0',
+    '1 1.1',
+    '64 1.0',
+  ]);
 });
