@@ -6,7 +6,7 @@
  * Exit codes: 0 nothing was found, 1 a rule is broken.
  */
 import { parseArgs } from 'node:util';
-import { converse, decodeNoise } from '../test/support/http2-fuzz.ts';
+import { converse, decodeNoise, emptyCount } from '../test/support/http2-fuzz.ts';
 
 const { values } = parseArgs({
   options: {
@@ -16,7 +16,7 @@ const { values } = parseArgs({
 });
 const from = Number(values.from);
 const end = from + Number(values.seeds);
-const count = { frames: 0, answers: 0, goAways: 0 };
+const count = emptyCount();
 for (let seed = from; seed < end; seed += 1) {
   await converse(seed, count, { carries: seed % 2 === 0 ? 'grpc' : 'plain' });
   decodeNoise(seed);

@@ -9,7 +9,7 @@
  */
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import type { AnswerHead } from '../http2/index.ts';
+import { PacedSocket, type AnswerHead } from '../http2/index.ts';
 import { Http1Exchange, type ExchangeConnection } from './exchange.ts';
 import type { ConnectionOwner } from './owner.ts';
 import type { RequestHead } from './request-head.ts';
@@ -62,7 +62,10 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
     const { bounds, fieldNames, nowMs } = deps.owner;
     this.#reader = new RequestReader({ headBytesMax: bounds.headBytesMax, fieldNames }, this);
     this.#waitingSinceMs = nowMs;
-    socket.on('data', (bytes: Buffer) => this.#receive(bytes));
+    const receive = (bytes: Buffer): undefined => {
+      this.#receive(bytes);
+    };
+    new PacedSocket(socket, { turns: deps.owner.turns, receive }).resume();
     socket.on('end', () => this.#onClientEnded());
     socket.on('error', () => this.destroy());
     socket.on('close', () => this.destroy());
@@ -106,6 +109,7 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
       this.destroy();
       return;
     }
+    this.#owner.turns.onRequest();
     const deps = { connection: this, owner: this.#owner };
     const exchange = new Http1Exchange(head, contentLength, deps);
     this.#exchanges.push(exchange);
@@ -114,6 +118,7 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
   }
 
   onBody(piece: Buffer): void {
+    this.#owner.turns.onFrame();
     this.#arriving?.receive(piece);
   }
 

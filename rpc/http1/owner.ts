@@ -1,5 +1,12 @@
 /** What the connections of HTTP/1.1 share. */
-import type { Admit, ExchangeHandler, FrontBounds, FrontLoad, FrontShare } from '../http2/index.ts';
+import type {
+  Admit,
+  ExchangeHandler,
+  FrontBounds,
+  FrontLoad,
+  FrontShare,
+  ReadTurns,
+} from '../http2/index.ts';
 import type { AnswerHeads } from './answer-head.ts';
 
 /** Times in ms, kept to within about a second. */
@@ -22,6 +29,7 @@ export interface ConnectionOwner {
   /** Header fields that are kept, in lower case. */
   readonly fieldNames: ReadonlySet<string>;
   readonly heads: AnswerHeads;
+  readonly turns: ReadTurns;
   readonly admit: Admit;
   readonly handle: ExchangeHandler;
   /** Answers tell their clients to leave. */

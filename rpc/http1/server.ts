@@ -2,6 +2,7 @@
 import type { Socket } from 'node:net';
 import type { Clock } from '../../base/clock.ts';
 import type { Admit, ExchangeHandler, FrontLoad, FrontShare } from '../http2/index.ts';
+import { ReadTurns } from '../http2/index.ts';
 import { AnswerHeads } from './answer-head.ts';
 import { Http1Connection } from './connection.ts';
 import type { ConnectionOwner, Http1Bounds } from './owner.ts';
@@ -12,6 +13,7 @@ export class Http1Server implements ConnectionOwner {
   readonly strangers: FrontShare;
   readonly fieldNames: ReadonlySet<string>;
   readonly heads: AnswerHeads;
+  readonly turns: ReadTurns;
   readonly admit: Admit;
   readonly handle: ExchangeHandler;
   isDraining = false;
@@ -40,6 +42,7 @@ export class Http1Server implements ConnectionOwner {
     this.admit = deps.admit;
     this.handle = deps.handle;
     this.#clock = deps.clock;
+    this.turns = new ReadTurns(deps.clock);
     this.nowMs = deps.clock.monotonic();
     const { keepAliveMs } = options.bounds;
     this.heads = new AnswerHeads({ keepAliveMs, wallMs: deps.clock.wall() });

@@ -25,7 +25,8 @@ import {
   type Frame,
 } from './frames.ts';
 import type { FrontBounds, FrontLoad } from './front-bounds.ts';
-import { requestsPerTurn, type ReadTurns, type WaitingReader } from './read-turns.ts';
+import { PacedSocket } from './paced-socket.ts';
+import { requestsPerTurn, type ReadTurns } from './read-turns.ts';
 import { RequestHeadDecoder, type RequestHead } from './request-head.ts';
 import { ServerOutput, type OutputOwner } from './server-output.ts';
 import type { Protocol, Stream } from './stream.ts';
@@ -44,8 +45,6 @@ const lastingMs = 1000;
 const quietMs = 5000;
 /** While this much waits for the client, nothing is read from it. */
 const backlogBytesMax = 1_048_576;
-/** Taken at a time of what has waited in a socket. Were all taken, and most put back, the socket would fetch more each time, without a bound. */
-const pieceBytesMax = 16_384;
 /** A connection that is given up may read its GOAWAY for this long. */
 const lingerMs = 1000;
 /** The greatest stream id, which says of a GOAWAY that it is only announced (RFC 9113 §6.8). */
@@ -67,9 +66,10 @@ export interface ConnectionOwner {
 /** `failed`: GOAWAY was sent, what still comes is thrown away. */
 type State = 'preface' | 'open' | 'failed' | 'closed';
 
-export class ServerConnection implements OutputOwner, WaitingReader {
+export class ServerConnection implements OutputOwner {
   readonly #socket: Socket;
   readonly #owner: ConnectionOwner;
+  readonly #input: PacedSocket;
   readonly #output: ServerOutput;
   readonly #reader = new FrameReader();
   readonly #heads: RequestHeadDecoder;
@@ -93,13 +93,12 @@ export class ServerConnection implements OutputOwner, WaitingReader {
   /** When it was last seen with a call. */
   #busyMs: number;
   #failedMs = 0;
-  /** What has arrived stays in the socket until the connection is called. */
-  #isInLine = false;
   /** Requests begun of what is being read. */
   #begunCount = 0;
   readonly #stopsBefore = (type: number): boolean =>
     this.#begunCount >= requestsPerTurn && type === frameType.headers && this.#state === 'open';
   readonly #onFrame = (frame: Frame): void => {
+    this.#owner.turns.onFrame();
     if (this.#state === 'open') this.#dispatch(frame);
   };
 
@@ -118,14 +117,13 @@ export class ServerConnection implements OutputOwner, WaitingReader {
     const { streamWindowBytes, connectionWindowBytes } = owner.bounds;
     this.#receiveWindow = connectionWindowBytes;
     socket.setNoDelay(true);
-    socket.on('data', (bytes: Buffer) => {
-      this.#heardMs = owner.nowMs;
-      const unread = owner.turns.mayRead ? this.#receive(bytes) : bytes;
-      if (unread === undefined) return;
-      this.#isInLine = true;
-      socket.pause();
-      socket.unshift(unread);
-      owner.turns.wait(this);
+    this.#input = new PacedSocket(socket, {
+      turns: owner.turns,
+      onHeard: () => {
+        this.#heardMs = owner.nowMs;
+      },
+      receive: (bytes) => this.#receive(bytes),
+      isBacklogged: () => this.#output.waitingBytes > backlogBytesMax,
     });
     // Clients that half-close send no more requests; what they have asked for they cannot read reliably.
     socket.on('end', () => this.destroy());
@@ -223,26 +221,8 @@ export class ServerConnection implements OutputOwner, WaitingReader {
   }
 
   onWritten(): void {
-    this.#resume();
+    this.#input.resume();
     this.#closeIfDrained();
-  }
-
-  readOn(): void {
-    this.#isInLine = false;
-    // Until the turn has had its share, or who sends small pieces would get one of them a round. Each is given to the listener of `data`.
-    while (this.#state !== 'closed' && this.#wantsBytes) {
-      const size = Math.min(this.#socket.readableLength, pieceBytesMax);
-      if (this.#socket.read(size) === null) break;
-    }
-    this.#resume();
-  }
-
-  #resume(): void {
-    if (this.#socket.isPaused() && this.#wantsBytes) this.#socket.resume();
-  }
-
-  get #wantsBytes(): boolean {
-    return !this.#isInLine && this.#output.waitingBytes <= backlogBytesMax;
   }
 
   #keepAlive(silentMs: number): void {
@@ -281,7 +261,6 @@ export class ServerConnection implements OutputOwner, WaitingReader {
       this.#fail(error);
     }
     this.#output.flush();
-    if (this.#output.waitingBytes > backlogBytesMax) this.#socket.pause();
     return unread;
   }
 
@@ -419,6 +398,7 @@ export class ServerConnection implements OutputOwner, WaitingReader {
     if (streamId > this.#lastStreamId) {
       this.#lastStreamId = streamId;
       if (streamId <= this.#lastStreamIdMax) this.#onRequest(streamId, head, endStream);
+      else this.#allowance.countIdleFrame();
       return;
     }
     const stream = this.#streams.get(streamId);

@@ -24,9 +24,9 @@ import { seededRandom } from './seeded-random.ts';
 class MemorySocket extends EventEmitter {
   writableLength = 0;
   readonly written: Buffer[] = [];
-  isDestroyed = false;
+  destroyed = false;
   #isPaused = false;
-  #unread: Buffer | null = null;
+  #unread: Buffer = Buffer.alloc(0);
   #hasEnded = false;
   readonly #callbacks: ((error?: Error) => void)[] = [];
   readonly #isDeaf: boolean;
@@ -58,17 +58,18 @@ class MemorySocket extends EventEmitter {
   }
 
   unshift(bytes: Buffer): void {
-    this.#unread = bytes;
+    this.#unread = Buffer.concat([bytes, this.#unread]);
   }
 
   get readableLength(): number {
-    return this.#unread?.length ?? 0;
+    return this.#unread.length;
   }
 
-  read(): Buffer | null {
-    const bytes = this.#unread;
-    this.#unread = null;
-    if (bytes !== null) this.emit('data', bytes);
+  read(size: number): Buffer | null {
+    if (size === 0) return null;
+    const bytes = this.#unread.subarray(0, size);
+    this.#unread = this.#unread.subarray(size);
+    this.emit('data', bytes);
     return bytes;
   }
 
@@ -82,7 +83,7 @@ class MemorySocket extends EventEmitter {
 
   /** What a real socket calls back in a later turn. */
   turn(breaks: boolean): void {
-    if (this.isDestroyed) return;
+    if (this.destroyed) return;
     if (breaks) {
       const error = new Error('EPIPE');
       for (const onWritten of this.#callbacks.splice(0)) onWritten(error);
@@ -94,14 +95,19 @@ class MemorySocket extends EventEmitter {
   }
 
   destroy(): void {
-    this.isDestroyed = true;
+    this.destroyed = true;
   }
 }
 
 /** How many frames one conversation has at most. */
 const framesMax = 30;
 
-export type FuzzCount = { frames: number; answers: number; goAways: number };
+/** `frames` has none of a burst. `interruptions`: a connection began a whole share of requests, and left the others for later. */
+export type FuzzCount = { frames: number; answers: number; goAways: number; interruptions: number };
+
+export function emptyCount(): FuzzCount {
+  return { frames: 0, answers: 0, goAways: 0, interruptions: 0 };
+}
 
 /** What handlers may do with a request; both kinds of streams are played alike. */
 type Work = {
@@ -115,32 +121,41 @@ export type ConverseOptions = {
   readonly endsCalls?: boolean;
   /** What the streams carry. */
   readonly carries?: 'grpc' | 'plain';
+  /** False: the front forgets its next turns, which must be found. */
+  readonly takesTurns?: boolean;
 };
 
 /** One conversation. Adds to `count`. Throws if the server breaks a rule of its own. */
 export async function converse(
   seed: number,
   count: FuzzCount,
-  { endsCalls = true, carries = 'grpc' }: ConverseOptions = {},
+  { endsCalls = true, carries = 'grpc', takesTurns = true }: ConverseOptions = {},
 ): Promise<void> {
   const random = seededRandom(seed);
   const below = (bound: number): number => Math.floor(random.next() * bound);
   const calls: Work[] = [];
   const owner = new Owner(calls, random, carries);
-  const socket = new MemorySocket(below(10) === 0);
+  const isDeaf = below(10) === 0;
+  const socket = new MemorySocket(isDeaf);
   const connection = new ServerConnection(socket as unknown as Socket, owner);
   const pieces: Buffer[] = [below(50) === 0 ? noise(random, 30) : preface, frameOf(4, 0, 0)];
   const frames = 1 + below(framesMax);
   const streams = { next: 1 };
-  for (let at = 0; at < frames; at += 1) pieces.push(anyFrame(random, streams));
+  const burstAt = below(20) === 0 ? below(Math.min(frames, 5)) : undefined;
+  for (let at = 0; at < frames; at += 1) {
+    if (at === burstAt) pieces.push(burst(requestsPerTurn * (1 + 2 * random.next()), streams));
+    pieces.push(anyFrame(random, streams));
+  }
   count.frames += frames;
   const bytes = Buffer.concat(pieces);
   for (let at = 0; at < bytes.length && !socket.isPaused();) {
-    const length = 1 + below(below(3) === 0 ? 10 : 5000);
+    const length = 1 + below(below(3) === 0 ? 10 : burstAt === undefined ? 5000 : 40_000);
     // Other connections have had the share of this turn.
     if (below(30) === 0)
       for (let left = requestsPerTurn; left > 0; left -= 1) owner.turns.onRequest();
+    const { mayRead } = owner.turns;
     socket.emit('data', Buffer.from(bytes.subarray(at, at + length)));
+    if (mayRead && socket.readableLength > 0) count.interruptions += 1;
     at += length;
     socket.turn(below(100) === 0);
     if (below(10) === 0) calls[below(calls.length)]?.answer(noise(random, 3000));
@@ -149,9 +164,12 @@ export async function converse(
     if (below(40) === 0) connection.sweep();
     if (below(200) === 0) connection.drain();
     if (below(3) === 0) owner.busy.shift()?.();
-    for (const callback of owner.due.splice(0)) callback();
+    if (takesTurns) while (owner.due.length > 0) owner.due.shift()?.();
     // A handler that has time again reads on in a microtask.
     if (owner.busy.length > 0) await Promise.resolve();
+  }
+  if (!isDeaf && !socket.destroyed && socket.isPaused()) {
+    throw new Error(`seed ${seed}: the connection is not read any more`);
   }
   readAnswers(socket.written, count);
   connection.destroy();
@@ -338,6 +356,16 @@ const heads = ['/a', '/b', '/c'].map((path) =>
     ]),
   ),
 );
+
+/** More requests than a turn begins; those of gRPC are for a method that nobody has, and so are over at once. */
+function burst(count: number, streams: { next: number }): Buffer {
+  const first = streams.next;
+  const requests = Array.from({ length: count }, (_, at) =>
+    frameOf(1, 5, first + 2 * at, heads[2]),
+  );
+  streams.next += 2 * requests.length;
+  return Buffer.concat(requests);
+}
 
 /** A right block, one with a flaw or with entries for the table, or noise. */
 function anyBlock(random: Random): Buffer {

@@ -3,6 +3,7 @@
  * client is served meanwhile.
  */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { errorCode, frameFlag, frameType } from '../../../rpc/http2/frames.ts';
@@ -29,6 +30,8 @@ beforeEach(async () => {
   front = await startFront();
   other = await RawPeer.open(front.server.port);
   otherId = 1;
+  // Or the peak of an earlier test would hide this one's (proc(5)).
+  if (process.platform === 'linux') writeFileSync('/proc/self/clear_refs', '5');
   startedAt = usage();
 });
 afterEach(async () => {
@@ -38,19 +41,22 @@ afterEach(async () => {
   expectLittle(startedAt, used);
 });
 
-type Usage = { readonly bytes: number; readonly cpuMs: number };
+/** `peakBytes`: the most that was ever resident, which also shows what an attack has taken for a moment only. */
+type Usage = { readonly bytes: number; readonly peakBytes: number; readonly cpuMs: number };
 
 /** Of this process, which is attacker and server in one. */
 function usage(): Usage {
   collectGarbage();
   const { heapUsed, arrayBuffers } = process.memoryUsage();
   const { user, system } = process.cpuUsage();
-  return { bytes: heapUsed + arrayBuffers, cpuMs: (user + system) / 1000 };
+  const peakBytes = process.resourceUsage().maxRSS * 1024;
+  return { bytes: heapUsed + arrayBuffers, peakBytes, cpuMs: (user + system) / 1000 };
 }
 
 /** More than the attacker itself keeps, and many times the CPU time of the dearest of these attacks. */
 function expectLittle(from: Usage, to: Usage): void {
   expect(to.bytes - from.bytes).toBeLessThan(100_000_000);
+  expect(to.peakBytes - from.peakBytes).toBeLessThan(200_000_000);
   expect(to.cpuMs - from.cpuMs).toBeLessThan(5000);
 }
 
@@ -114,6 +120,14 @@ describe('a flood', () => {
     [
       'requests that are malformed',
       repeat(300, (at) => frame(1, 5, 2 * at + 1, requestBlock('/t/Echo', { te: 'x' }))),
+    ],
+    [
+      'requests after GOAWAY',
+      Buffer.concat([
+        headers(1),
+        frame(frameType.goAway, 0, 0, Buffer.alloc(8)),
+        repeat(11_000, (at) => headers(2 * at + 3)),
+      ]),
     ],
     ['streams beyond the limit', repeat(500, (at) => headers(2 * at + 1, '/t/Hold'))],
     [
@@ -183,9 +197,10 @@ test('a bomb of indexed fields is refused, and costs no memory', async () => {
 
 test('an attack that costs much is found', () => {
   const from = usage();
-  const kept = Buffer.alloc(300_000_000);
+  const kept = Buffer.alloc(300_000_000, 1);
   const to = usage();
-  expect(() => expectLittle(from, to)).toThrow('to be less than');
+  expect(() => expectLittle(from, { ...from, bytes: to.bytes })).toThrow('to be less than');
+  expect(() => expectLittle(from, { ...from, peakBytes: to.peakBytes })).toThrow('to be less than');
   expect(() => expectLittle(from, { ...from, cpuMs: to.cpuMs + 6000 })).toThrow('to be less than');
   expect(kept.length).toBeGreaterThan(0);
   startedAt = to;
