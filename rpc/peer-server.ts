@@ -16,6 +16,8 @@ const bounds = {
   // More than what the members of the largest cluster make: five streams each, and what restarts leave behind for seconds.
   connectionsMax: 256,
   strangersMakeRoom: true,
+  // Heartbeats that wait behind strangers would cost the leader its quorum.
+  knownGoFirst: true,
   // One connection carries one stream, or the few calls of bootstrap.
   streamsPerConnectionMax: 8,
   resetsMax: 16,

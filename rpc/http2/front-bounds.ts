@@ -6,6 +6,8 @@ export type FrontBounds = {
   readonly connectionsMax: number;
   /** The oldest connection on which no caller is known is dropped for a further one. */
   readonly strangersMakeRoom: boolean;
+  /** A connection on which a caller is known is read at once, whatever others have used of the turn (`read-turns.ts`). */
+  readonly knownGoFirst?: boolean;
   /** Streams of one connection at the same time. Further ones are refused (REFUSED_STREAM). */
   readonly streamsPerConnectionMax: number;
   /**

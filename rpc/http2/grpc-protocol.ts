@@ -76,7 +76,14 @@ export class GrpcProtocol implements Protocol {
         sinceMs: start.sinceMs,
         sendWindow: start.sendWindow,
       },
-      { output: deps.output, bounds, load, refusal, isCallerKnown: strangers?.isKnown },
+      {
+        output: deps.output,
+        turns: deps.turns,
+        bounds,
+        load,
+        refusal,
+        isCallerKnown: strangers?.isKnown,
+      },
     );
   }
 

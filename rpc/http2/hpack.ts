@@ -147,9 +147,11 @@ export class Cursor {
     const length = this.integer(7);
     const end = this.#at + length;
     if (end > this.#block.length) throw malformed('a string is longer than the block');
-    const bytes = this.#block.subarray(this.#at, end);
+    const start = this.#at;
     this.#at = end;
-    return Buffer.from(isHuffman ? decodeHuffman(bytes) : bytes).toString('latin1');
+    if (length === 0) return '';
+    if (!isHuffman) return this.#block.toString('latin1', start, end);
+    return decodeHuffman(this.#block.subarray(start, end)).toString('latin1');
   }
 }
 

@@ -52,7 +52,7 @@ const nodes = buildTree();
 const steps = buildSteps();
 
 /** The bytes that `encoded` stands for. Throws `PeerProtocolError` if it is not a valid Huffman string. */
-export function decodeHuffman(encoded: Uint8Array): Uint8Array {
+export function decodeHuffman(encoded: Uint8Array): Buffer {
   const decoded = Buffer.allocUnsafe(Math.ceil((encoded.length * 8) / 5));
   let length = 0;
   let node = 0;

@@ -11,6 +11,8 @@ type Deps = {
   readonly onHeard?: () => void;
   /** Gives back what it leaves for a later turn, which it may only when this one has had its share. */
   readonly receive: (bytes: Buffer) => Buffer | undefined;
+  /** True if it need not wait for others. */
+  readonly isPreferred?: () => boolean;
   /** While this is true nothing is read; `resume` is to be called when that may have ended. */
   readonly isBacklogged?: () => boolean;
 };
@@ -47,9 +49,9 @@ export class PacedSocket implements WaitingReader {
   }
 
   #onData(bytes: Buffer): void {
-    const { turns, onHeard, receive, isBacklogged } = this.#deps;
+    const { turns, onHeard, receive, isPreferred, isBacklogged } = this.#deps;
     onHeard?.();
-    const unread = turns.mayRead ? receive(bytes) : bytes;
+    const unread = turns.mayRead || isPreferred?.() === true ? receive(bytes) : bytes;
     turns.onBytes(bytes.length - (unread?.length ?? 0));
     if (unread === undefined) {
       if (isBacklogged?.() === true) this.#socket.pause();

@@ -4,7 +4,7 @@
  * which thirty clients can send enough to depose a leader.
  *
  * A connection on which something arrives when a turn has had its share waits in line, and so does one of HTTP/2 that has begun a whole share of
- * requests by itself.
+ * requests by itself, and a stream whose next message finds the share used up.
  */
 import type { Clock } from '../../base/clock.ts';
 
@@ -46,8 +46,9 @@ export class ReadTurns {
     this.#line.add(reader);
   }
 
-  onRequest(): void {
-    this.#requestCount += 1;
+  /** Or what costs as much as `count` of them. */
+  onRequest(count = 1): void {
+    this.#requestCount += count;
     if (this.#requestCount >= requestsPerTurn) this.#endShare();
   }
 

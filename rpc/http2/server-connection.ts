@@ -34,6 +34,8 @@ import type { Protocol, Stream } from './stream.ts';
 const initialWindowBytes = 65_535;
 /** A header block in its encoded form; longer ones end the connection. */
 const headerBlockBytesMax = 32_768;
+/** Each header block counts as a request in the share of a turn, and as one more for so many bytes: two of them can be a field. */
+const blockBytesPerRequest = 256;
 /**
  * So much is given back at a time. Far less than the window, because on a slow link nothing else tells the client for seconds that what
  * it sends arrives: its PINGs wait behind that.
@@ -123,6 +125,7 @@ export class ServerConnection implements OutputOwner {
         this.#heardMs = owner.nowMs;
       },
       receive: (bytes) => this.#receive(bytes),
+      isPreferred: () => owner.bounds.knownGoFirst === true && this.isKnown,
       isBacklogged: () => this.#output.waitingBytes > backlogBytesMax,
     });
     // Clients that half-close send no more requests; what they have asked for they cannot read reliably.
@@ -395,6 +398,9 @@ export class ServerConnection implements OutputOwner {
   #onHeaderBlock(streamId: number, endStream: boolean, block: Buffer): void {
     // Always, because it may change the table (RFC 9113 §4.3).
     const head = this.#heads.decode(block);
+    const requestCount = 1 + Math.floor(block.length / blockBytesPerRequest);
+    this.#owner.turns.onRequest(requestCount);
+    this.#begunCount += requestCount;
     if (streamId > this.#lastStreamId) {
       this.#lastStreamId = streamId;
       if (streamId <= this.#lastStreamIdMax) this.#onRequest(streamId, head, endStream);
@@ -415,8 +421,6 @@ export class ServerConnection implements OutputOwner {
 
   #onRequest(streamId: number, head: RequestHead, endStream: boolean): void {
     const { bounds, load, protocol, turns, nowMs } = this.#owner;
-    turns.onRequest();
-    this.#begunCount += 1;
     if (this.#streams.size >= bounds.streamsPerConnectionMax) {
       this.#refuseStream(streamId, errorCode.refusedStream);
       return;
@@ -428,7 +432,7 @@ export class ServerConnection implements OutputOwner {
     const stream = protocol.begin(
       head,
       { id: streamId, sinceMs: nowMs, sendWindow: this.#output.streamWindow },
-      { socket: this.#socket, output: this.#output, bounds, load },
+      { socket: this.#socket, output: this.#output, bounds, load, turns },
     );
     if (stream instanceof Uint8Array) {
       this.#output.refuse(streamId, stream);

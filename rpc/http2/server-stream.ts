@@ -6,6 +6,7 @@ import { copyOf, sliceOf } from '../../base/bytes.ts';
 import { messagePrefixBytes } from './frames.ts';
 import type { FrontBounds, FrontLoad } from './front-bounds.ts';
 import { GrowingBuffer } from './growing-buffer.ts';
+import type { ReadTurns } from './read-turns.ts';
 import type { RequestHead } from './request-head.ts';
 import {
   answerHeaders,
@@ -114,11 +115,13 @@ export class ServerStream implements ServerCall, Stream {
   readonly #output: ServerOutput;
   readonly #bounds: FrontBounds;
   readonly #load: FrontLoad;
+  readonly #turns: ReadTurns;
   #sink: RequestSink | undefined = undefined;
   #request: Buffer | undefined = undefined;
   readonly #partial = new GrowingBuffer();
   /** What came while the sink was busy, in the order in which it came. */
   #held: GrowingBuffer | undefined = undefined;
+  /** Or it waits for a turn. */
   #sinkIsBusy = false;
   #requestBytes = 0;
   #answerBytes = 0;
@@ -136,6 +139,7 @@ export class ServerStream implements ServerCall, Stream {
       readonly sendWindow: number;
     },
     deps: StreamDeps & {
+      readonly turns: ReadTurns;
       /** How a call is refused for which there is no room. */
       readonly refusal: (message: string) => CallFailure;
       /** Absent: nobody is a stranger. */
@@ -154,6 +158,7 @@ export class ServerStream implements ServerCall, Stream {
     this.#output = deps.output;
     this.#bounds = deps.bounds;
     this.#load = deps.load;
+    this.#turns = deps.turns;
     this.#load.calls += 1;
   }
 
@@ -327,9 +332,18 @@ export class ServerStream implements ServerCall, Stream {
     return true;
   }
 
+  /** Each message of a stream counts as a request, and waits like one. Not those of peers: a commit would wait with them. */
+  get #isPaced(): boolean {
+    return this.#sink !== undefined && this.#sink.isKnown !== true;
+  }
+
   #read(payload: Buffer): CallFailure | undefined {
     let at = 0;
     while (at < payload.length && !this.isAnswered) {
+      if (this.#isPaced && !this.#sinkIsBusy && !this.#turns.mayRead) {
+        this.#sinkIsBusy = true;
+        this.#turns.wait({ readOn: () => this.#readOn() });
+      }
       if (this.#sinkIsBusy) {
         this.#held ??= new GrowingBuffer();
         this.#held.append(payload.subarray(at));
@@ -387,6 +401,7 @@ export class ServerStream implements ServerCall, Stream {
     const bytes = messagePrefixBytes + message.length;
     this.#requestBytes -= bytes;
     this.#load.requestBytes -= bytes;
+    if (this.#isPaced) this.#turns.onRequest();
     const pause = this.#sink?.onMessage(message);
     if (pause === undefined) return;
     this.#sinkIsBusy = true;

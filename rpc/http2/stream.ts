@@ -4,6 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import type { FrontBounds, FrontLoad } from './front-bounds.ts';
+import type { ReadTurns } from './read-turns.ts';
 import type { RequestHead } from './request-head.ts';
 import type { ServerOutput } from './server-output.ts';
 
@@ -65,7 +66,7 @@ export type StreamDeps = {
 };
 
 /** With the connection, for who wants to know it again. */
-export type BeginDeps = StreamDeps & { readonly socket: Socket };
+export type BeginDeps = StreamDeps & { readonly socket: Socket; readonly turns: ReadTurns };
 
 /** What requests of one front are. */
 export interface Protocol {

@@ -7,11 +7,12 @@ import { Http1Server } from '../../../rpc/http1/server.ts';
 import { frameFlag, frameType } from '../../../rpc/http2/frames.ts';
 import { GrpcProtocol } from '../../../rpc/http2/grpc-protocol.ts';
 import { ReadTurns, requestsPerTurn } from '../../../rpc/http2/read-turns.ts';
-import { ServerConnection } from '../../../rpc/http2/server-connection.ts';
+import { ServerConnection, type ConnectionOwner } from '../../../rpc/http2/server-connection.ts';
+import type { MethodHandler, RequestSink } from '../../../rpc/http2/server-stream.ts';
 import { httpBounds } from '../../../rpc/http/bounds.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
-import { headers, hello, uint32 } from './server-support.ts';
-import { frame } from './support.ts';
+import { headers, hello, requestBlock, uint32 } from './server-support.ts';
+import { frame, grpcMessage } from './support.ts';
 
 const chunkBytes = 65_536;
 
@@ -53,20 +54,25 @@ class Flood extends Duplex {
   }
 }
 
-/** Gives how many of `turnsMax` turns were needed, and what the socket held in the end. */
-async function serve(flood: Flood, turnsMax: number) {
-  const due: (() => void)[] = [];
-  const connection = new ServerConnection(flood as unknown as Socket, {
-    protocol: new GrpcProtocol({
-      handlers: new Map(),
-      refusal: (message) => ({ code: 8, message }),
-    }),
-    bounds: httpBounds,
+function connect(
+  flood: Flood,
+  handlers: ReadonlyMap<string, MethodHandler>,
+  front: Pick<ConnectionOwner, 'turns' | 'bounds'>,
+): ServerConnection {
+  return new ServerConnection(flood as unknown as Socket, {
+    ...front,
+    protocol: new GrpcProtocol({ handlers, refusal: (message) => ({ code: 8, message }) }),
     load: { calls: 0, requestBytes: 0, answerBytes: 0 },
-    turns: new ReadTurns({ soon: (callback) => due.push(callback) }),
     nowMs: 0,
     onClosed: () => undefined,
   });
+}
+
+/** Gives how many of `turnsMax` turns were needed, and what the socket held in the end. */
+async function serve(flood: Flood, turnsMax: number, handlers = new Map<string, MethodHandler>()) {
+  const due: (() => void)[] = [];
+  const turns = new ReadTurns({ soon: (callback) => due.push(callback) });
+  const connection = connect(flood, handlers, { turns, bounds: httpBounds });
   let neededCount = 0;
   for (let count = 0; count < turnsMax; count += 1) {
     await turn();
@@ -92,6 +98,70 @@ test.each([
   const { neededCount, readableLength } = await serve(new Flood({ frameAt: () => bytes }), 100);
   expect(neededCount).toBeGreaterThan(3);
   expect(readableLength).toBeLessThan(3 * chunkBytes);
+});
+
+test('a long header block counts as many requests', async () => {
+  let count = 0;
+  const open = (): RequestSink => {
+    count += 1;
+    return { onMessage: () => undefined, onEnd: () => undefined };
+  };
+  const block = requestBlock('/t/Count', { long: 'x'.repeat(8000) });
+  const frameAt = (at: number): Buffer =>
+    frame(frameType.headers, frameFlag.endHeaders, 2 * at + 1, block);
+  await serve(new Flood({ frameAt }), 20, new Map([['/t/Count', { kind: 'stream', open }]]));
+  expect(count).toBeGreaterThan(20);
+  expect(count).toBeLessThan(20 * 6);
+});
+
+test('the messages of a stream count as requests, and all come, in their order', async () => {
+  const seen: number[] = [];
+  const onMessage = (message: Buffer): undefined => void seen.push(message.readUInt32BE());
+  const handler: MethodHandler = {
+    kind: 'stream',
+    open: () => ({ onMessage, onEnd: () => seen.push(-1) }),
+  };
+  const numbers = Array.from({ length: 1000 }, (_, at) => at);
+  const data = Buffer.concat(numbers.map((number) => grpcMessage(uint32(number))));
+  const first = Buffer.concat([
+    hello,
+    headers(1, '/t/Count'),
+    frame(frameType.data, frameFlag.endStream, 1, data),
+  ]);
+  const ignored = frame(0xee, 0, 0, Buffer.alloc(16_000));
+  const take = async (turnsMax: number): Promise<readonly number[]> => {
+    await serve(
+      new Flood({ first, frameAt: () => ignored }),
+      turnsMax,
+      new Map([['/t/Count', handler]]),
+    );
+    return seen.splice(0);
+  };
+  expect((await take(3)).length).toBeLessThanOrEqual(3 * requestsPerTurn);
+  expect(await take(100)).toEqual([...numbers, -1]);
+});
+
+test('a peer is read while strangers have used up the share', async () => {
+  let count = 0;
+  const onMessage = (): undefined => void (count += 1);
+  const open = (): RequestSink => ({ isKnown: true, onMessage, onEnd: () => undefined });
+  const data = frame(frameType.data, 0, 1, grpcMessage(Buffer.alloc(16_000)));
+  const flood = new Flood({
+    first: Buffer.concat([hello, headers(1, '/t/Peer')]),
+    frameAt: () => data,
+  });
+  // No further turn ever comes.
+  const turns = new ReadTurns({ soon: () => undefined });
+  const bounds = { ...httpBounds, knownGoFirst: true };
+  const connection = connect(flood, new Map([['/t/Peer', { kind: 'stream', open }]]), {
+    turns,
+    bounds,
+  });
+  await expect.poll(() => count).toBeGreaterThan(0);
+  turns.onRequest(requestsPerTurn);
+  const before = count;
+  await expect.poll(() => count).toBeGreaterThan(before + 100);
+  connection.destroy();
 });
 
 test('who does not read its answers gets no further turns', async () => {

@@ -37,12 +37,11 @@ test.each(['grpc', 'plain'] as const)(
 );
 
 test('a connection that is never called again is found', async () => {
-  const conversations = async (): Promise<void> => {
-    for (let seed = 1; seed <= 50; seed += 1) {
-      await converse(seed, emptyCount(), { takesTurns: false });
-    }
-  };
-  await expect(conversations()).rejects.toThrow(/not read any more/);
+  const conversations = Array.from(
+    { length: 50 },
+    async (_, seed) => await converse(seed, emptyCount(), { takesTurns: false }),
+  );
+  await expect(Promise.all(conversations)).rejects.toThrow(/not read any more/);
 });
 
 test.each([
