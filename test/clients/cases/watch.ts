@@ -79,17 +79,21 @@ export const watchCases: readonly (Case | LeftOutCase)[] = [
       await kv.set(['a'], -1);
       const watch = new WatchReader(kv.watch([['a']]));
       await watch.next();
-      const writing = (async (): Promise<void> => {
+      const writing = (async (): Promise<number> => {
+        const startedAt = performance.now();
         for (let round = 0; round < 1000; round += 1) await kv.set(['a'], round);
+        return performance.now() - startedAt;
       })();
       let chunks = 0;
       for (let value: unknown; value !== 999; chunks += 1) {
         [value] = await watch.values();
         await pause(100);
       }
-      await writing;
+      const writingMs = await writing;
       await watch.silent();
-      assert.ok(chunks < 500, `${chunks} chunks`);
+      // Buffers hide a slow reader from a server, which tells a watch of KV Connect once in 20 ms: slow writes make more chunks.
+      const chunksMax = Math.max(500, writingMs / 20 + 5);
+      assert.ok(chunks < chunksMax, `${chunks} chunks in ${Math.round(writingMs)} ms`);
     },
   ),
   defineCase(156, 'D', 'a key that is watched twice is in both places', async ({ kv }) => {
