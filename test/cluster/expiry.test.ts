@@ -54,11 +54,14 @@ test('entries are there until their deadline, and gone from an idle cluster with
   const answeredAt = Date.now();
   const goneAt = await Promise.all(
     cluster.nodes.map(async (node) => {
+      // A node may be behind what was acknowledged, and what has not come yet looks like what is gone.
+      await waitFor('all entries to be there', async () =>
+        (await seenBy(node, names)).length === names.length ? true : undefined,
+      );
       for (;;) {
         const seen = await seenBy(node, names);
         const now = Date.now();
         if (seen.join() === 'kept,longer') return now;
-        // A node may be behind what was acknowledged, but not before its deadline ahead.
         if (now > answeredAt + 10_000) return Infinity;
       }
     }),
