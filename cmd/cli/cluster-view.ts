@@ -111,7 +111,7 @@ function combine(
   const named = (current ?? newest)?.members ?? [];
   const members: MemberView[] = named.map((member) => {
     const status = statuses.find(({ nodeId }) => nodeId === member.id);
-    const weakness = current && weaknessOf(member, current);
+    const weakness = current && weaknessOf(member, { own: status, leader: current });
     const silence =
       current && weakness === 'cut off' ? describeSilence(member, current) : undefined;
     return {
@@ -139,9 +139,14 @@ function standingOf({ standing, voter }: MemberStatus): Standing {
   return standing ?? (voter ? 'voter' : 'learner');
 }
 
-function weaknessOf(member: MemberStatus, leader: NodeStatus): MemberView['weakness'] {
+function weaknessOf(
+  member: MemberStatus,
+  { own, leader }: { readonly own: NodeStatus | undefined; readonly leader: NodeStatus },
+): MemberView['weakness'] {
   if (standingOf(member) === 'learner') return undefined;
-  if (isCutOff(member)) return 'cut off';
+  // The silence of one that has only just started is that of its absence, and says nothing about the network.
+  const hasJustStarted = own !== undefined && own.uptimeMs <= silentMsMax;
+  if (isCutOff(member)) return hasJustStarted ? 'catching up' : 'cut off';
   return isFarBehind(member, leader) ? 'catching up' : undefined;
 }
 

@@ -121,6 +121,7 @@ test.each([
       member.name === 'n3' ? { ...member, silentMs } : member,
     );
     client.statuses.set(addressOf('n1'), { ...leader, members });
+    client.statuses.set(addressOf('n3'), sampleStatus('n3', { uptimeMs: 2_001 }));
     const { io } = await show(client, 'table');
     expect(io.stdout).toMatch(/degraded .* tolerates 0 failures/);
     expect(io.stdout).toMatch(/^n3 +follower +cut off /m);
@@ -137,6 +138,20 @@ test.each([
     });
   },
 );
+
+test('a voter that has only just started is not cut off, and does not count yet', async () => {
+  const client = threeNodes();
+  const leader = sampleLeader();
+  const members = leader.members.map((member) =>
+    member.name === 'n3' ? { ...member, silentMs: 60_000 } : member,
+  );
+  client.statuses.set(addressOf('n1'), { ...leader, members });
+  client.statuses.set(addressOf('n3'), sampleStatus('n3', { uptimeMs: 2_000 }));
+  const { io } = await show(client, 'table');
+  expect(io.stdout).toMatch(/degraded .* tolerates 0 failures/);
+  expect(io.stdout).toMatch(/^n3 +follower +catching up /m);
+  expect(io.stdout).not.toMatch(/cut off/);
+});
 
 test('a voter that has missed some heartbeats still counts', async () => {
   const client = threeNodes();
