@@ -214,7 +214,8 @@ export class OpenWrites {
       incarnation: this.#owner.incarnation,
       requestId: write.requestId,
     };
-    const command = encodeCommand({ ...write.command, origin });
+    // On Node.js 20 a key that is added after a spread gives each object a shape of its own, which is slow to make and to read.
+    const command = encodeCommand(Object.assign({}, write.command, { origin }));
     this.#deps.forward(leader, { term, command }).then(
       (outcome) => {
         // An attempt may be proven lost before its leader, which was paused or cut off, says so: that answer must not

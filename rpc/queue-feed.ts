@@ -122,8 +122,8 @@ export class QueueFeed {
     const view = openView();
     let found: PageOf<StoredMessage> = { items: [], hasMore: false };
     try {
-      const page = { countMax: readCountMax, bytesMax: readBytesMax };
-      found = await readMessages(view, this.#queue, { ...page, from: this.#next });
+      const page = { countMax: readCountMax, bytesMax: readBytesMax, from: this.#next };
+      found = await readMessages(view, this.#queue, page);
     } catch (error) {
       // A view that was ended to make room: it is looked again.
       if (error instanceof ViewEndedError) found = { items: [], hasMore: true };

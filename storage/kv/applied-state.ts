@@ -174,7 +174,8 @@ export class AppliedState {
 
   /** What a checkpoint or a snapshot of this moment says of itself. */
   get mark(): CheckpointMark {
-    return { ...this.#applied, hash: this.#hash.stored };
+    const { index, term, now } = this.#applied;
+    return { index, term, now, hash: this.#hash.stored };
   }
 
   /** As `StateHash.at`. */

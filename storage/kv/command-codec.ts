@@ -81,7 +81,7 @@ export function encodeCommand(command: Command): Uint8Array {
 
 function encode(origin: Origin | undefined, kind: kvorum.storage.v1.ICommand): Uint8Array {
   return wire.Command.encode(
-    origin === undefined ? kind : { ...kind, origin: encodeOrigin(origin) },
+    origin === undefined ? kind : { origin: encodeOrigin(origin), ...kind },
   ).finish();
 }
 
