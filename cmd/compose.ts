@@ -177,7 +177,6 @@ async function compose(
       onFatal,
       onHealthChange: () => listening?.reportHealth(),
       opened,
-      startedAtMs: startedAt,
     },
   );
   const { clusterId, node, gateway, isRemoved, transport, streams } = parts;

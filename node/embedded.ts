@@ -111,7 +111,6 @@ async function start(
   },
 ): Promise<LocalFront> {
   const { clock, random, logger, opened, disk = new NodeDisk() } = deps;
-  const startedAtMs = clock.monotonic();
   const shared = { clock, random, logger, opened };
   const home = await Home.open({ directory, name: self.name }, { ...shared, disk });
   if (home.identity.clusterId === undefined) {
@@ -136,7 +135,6 @@ async function start(
   const parts = await startNode(settings, {
     ...shared,
     home,
-    startedAtMs,
     onFatal,
     onHealthChange: () => undefined,
   });

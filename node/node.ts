@@ -80,7 +80,6 @@ export type NodeDeps = {
   readonly onHealthChange: () => void;
   /** Gets what is to be closed in the end, in reverse; also what was opened before a failure. */
   readonly opened: Opened;
-  readonly startedAtMs: number;
 };
 
 /** The parts of a running node that others talk to. */
@@ -103,7 +102,7 @@ export type NodeParts = {
 
 /** Starts the node of `home`, which belongs to a cluster. What it opens is closed by `opened`, in any case. */
 export async function startNode(settings: NodeSettings, deps: NodeDeps): Promise<NodeParts> {
-  const { home, clock, random, logger, onFatal, opened, startedAtMs: startedAt } = deps;
+  const { home, clock, random, logger, onFatal, opened } = deps;
   const { identity } = home;
   const { clusterId } = identity;
   invariant(clusterId !== undefined, 'a node is started when it belongs to a cluster');
@@ -123,6 +122,7 @@ export async function startNode(settings: NodeSettings, deps: NodeDeps): Promise
     },
     { home: home.generations, disk: home.disk, clock, random, logger, onFatal },
   );
+  const recoveredAt = clock.monotonic();
   const hasState = stateMachine.lastApplied > 0;
   opened.add(async () => {
     await stateMachine.close();
@@ -207,7 +207,7 @@ export async function startNode(settings: NodeSettings, deps: NodeDeps): Promise
       fsyncP99Us: log.fsyncP99Us,
       diskBytes: diskUsage.bytes,
       memoryBytes: process.memoryUsage.rss(),
-      uptimeMs: clock.monotonic() - startedAt,
+      uptimeMs: clock.monotonic() - recoveredAt,
       cpuUs: user + system,
       leaseHeld: core.leaseHeld,
       divergence: core.divergence,

@@ -2,6 +2,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { asMonotonicMs, asWallMs } from '../../base/brand.ts';
+import type { Clock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { SystemClock } from '../../base/system.ts';
 import { openNode } from '../../cmd/compose.ts';
@@ -10,7 +12,7 @@ import type { EmbeddedNode } from '../../node/embedded.ts';
 import { Channel } from '../../rpc/client/channel.ts';
 import { KvorumClient } from '../../rpc/client/client.ts';
 import { NodeDisk } from '../../storage/disk/node-disk.ts';
-import { encodeKey } from '../../storage/index.ts';
+import { encodeKey, logDirectory } from '../../storage/index.ts';
 import { BreakingDisk } from '../support/faulty-disks.ts';
 import { seededRandom } from '../support/seeded-random.ts';
 import { singleNodeConfig } from '../cmd/single-node.ts';
@@ -95,6 +97,31 @@ test('a directory is open once, and whoever opens it again while it is closed wa
   const next = await openEmbeddedNode(directory, deps);
   await closed;
   await next.close();
+});
+
+test('the time that recovery takes is no uptime', async () => {
+  const recoveryMs = 3_600_000;
+  let lostMs = 0;
+  class SlowDisk extends NodeDisk {
+    override async list(path: string): Promise<readonly string[]> {
+      if (path === logDirectory(directory)) lostMs = recoveryMs;
+      return await super.list(path);
+    }
+  }
+  const lateClock: Clock = {
+    monotonic: () => asMonotonicMs(clock.monotonic() + lostMs),
+    wall: () => asWallMs(clock.wall() + lostMs),
+    after: (delayMs, callback) => clock.after(delayMs, callback),
+    soon: (callback) => clock.soon(callback),
+  };
+  const disk = new SlowDisk();
+  const node = await openEmbeddedNode(directory, { ...deps, clock: lateClock, disk });
+  const client = clientOf(node);
+  const { uptimeMs } = await client.status(directory);
+  client.close();
+  await node.close();
+  expect(lostMs).toBe(recoveryMs);
+  expect(uptimeMs).toBeLessThan(recoveryMs);
 });
 
 test('a process can serve the directory later, and gives it back', async () => {
