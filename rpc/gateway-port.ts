@@ -96,7 +96,7 @@ export type NodeStatus = {
   readonly fsyncP99Us: number;
   readonly diskBytes: number;
   readonly memoryBytes: number;
-  /** Since it had recovered its log and state: from then on peers can hear it. */
+  /** Since it had opened its log and state: from then on peers can hear it. */
   readonly uptimeMs: number;
   readonly cpuUs: number;
   readonly leaseHeld: boolean;

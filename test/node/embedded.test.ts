@@ -100,11 +100,11 @@ test('a directory is open once, and whoever opens it again while it is closed wa
 });
 
 test('the time that recovery takes is no uptime', async () => {
-  const recoveryMs = 3_600_000;
+  const [listingMs, upMs] = [3_600_000, 60_000];
   let lostMs = 0;
   class SlowDisk extends NodeDisk {
     override async list(path: string): Promise<readonly string[]> {
-      if (path === logDirectory(directory)) lostMs = recoveryMs;
+      if (path === logDirectory(directory)) lostMs += listingMs;
       return await super.list(path);
     }
   }
@@ -116,12 +116,14 @@ test('the time that recovery takes is no uptime', async () => {
   };
   const disk = new SlowDisk();
   const node = await openEmbeddedNode(directory, { ...deps, clock: lateClock, disk });
+  expect(lostMs).toBeGreaterThan(0);
+  lostMs += upMs;
   const client = clientOf(node);
   const { uptimeMs } = await client.status(directory);
   client.close();
   await node.close();
-  expect(lostMs).toBe(recoveryMs);
-  expect(uptimeMs).toBeLessThan(recoveryMs);
+  expect(uptimeMs).toBeGreaterThanOrEqual(upMs);
+  expect(uptimeMs).toBeLessThan(listingMs);
 });
 
 test('a process can serve the directory later, and gives it back', async () => {
