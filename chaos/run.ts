@@ -13,6 +13,7 @@ import { checkHealth } from './checks/health.ts';
 import { checkRecovery, recoveryMsMax } from './checks/recovery.ts';
 import type { ChaosNode } from './cluster/chaos-node.ts';
 import { ChaosCluster, WaitedInVain } from './cluster/cluster.ts';
+import { Ending } from './ending.ts';
 import type { FaultKind } from './faults/catalogue.ts';
 import type { Gap } from './gaps.ts';
 import type {
@@ -36,6 +37,8 @@ const token = 'token-of-a-chaos-run';
 export type ChaosOptions = {
   readonly nodes: number;
   readonly durationMs: number;
+  /** The run goes on beyond its time until each of `kinds` has struck. */
+  readonly awaitsEveryKind: boolean;
   readonly seed: number;
   readonly kinds: readonly FaultKind[];
   readonly clients: number;
@@ -186,27 +189,24 @@ class ChaosRun {
   }
 
   async #strike(cluster: ChaosCluster, durationMs: number): Promise<void> {
-    const { kinds, seed } = this.#options;
+    const { kinds, seed, awaitsEveryKind } = this.#options;
     const signal = AbortSignal.any([this.#options.signal, this.#damage.signal]);
-    const end = new AbortController();
-    const onEnd = (): void => end.abort();
-    signal.addEventListener('abort', onEnd);
-    if (signal.aborted) onEnd();
-    const timer = this.#deps.clock.after(Math.max(0, durationMs), onEnd);
+    const awaited = awaitsEveryKind ? kinds : [];
+    const ending = new Ending({ durationMs, awaited, signal }, this.#deps);
     await strike({
       cluster,
       kinds,
       seed,
-      signal: end.signal,
+      signal: ending.signal,
       now: () => this.#now(),
       onFault: (fault) => {
         this.#faults.push(fault);
         const seconds = ((fault.to - fault.from) / 1000).toFixed(1);
         this.#deps.report(`${fault.text}, for ${seconds} s`);
+        ending.onFault(fault.kind);
       },
     });
-    timer.cancel();
-    signal.removeEventListener('abort', onEnd);
+    ending.close();
   }
 
   /** Of each node by itself: one that does not answer must not make the others seem late. */

@@ -19,6 +19,7 @@ import type { RawChaosOptions } from './chaos-options.ts';
 import { UsageError } from './errors.ts';
 
 const seedMax = 2 ** 31;
+const minutesUsual = '3';
 const minutesMin = 0.2;
 const minutesMax = 24 * 60;
 const nodesMin = 3;
@@ -86,7 +87,8 @@ function removeData(nodesPath: string): void {
 /** The command that repeats the run, but for what the machine does. */
 function commandOf(raw: RawChaosOptions, seed: number): string {
   const { minutes, nodes, faults, clients } = raw;
-  return `kvorum chaos --seed ${seed} --minutes ${minutes} --nodes ${nodes} --clients ${clients} --faults ${faults}`;
+  const length = minutes === undefined ? '' : ` --minutes ${minutes}`;
+  return `kvorum chaos --seed ${seed}${length} --nodes ${nodes} --clients ${clients} --faults ${faults}`;
 }
 
 /** Throws one `UsageError` that names every mistake. */
@@ -98,11 +100,10 @@ function readOptions(raw: RawChaosOptions, drawnSeed: number) {
     problems.push(`--${flag}: "${text}" is not a whole number from ${min} to ${max}`);
     return min;
   };
-  const minutes = /^\d{1,4}(?:\.\d+)?$/.test(raw.minutes) ? Number(raw.minutes) : Number.NaN;
+  const length = raw.minutes ?? minutesUsual;
+  const minutes = /^\d{1,4}(?:\.\d+)?$/.test(length) ? Number(length) : Number.NaN;
   if (!(minutes >= minutesMin && minutes <= minutesMax)) {
-    problems.push(
-      `--minutes: "${raw.minutes}" is not a number from ${minutesMin} to ${minutesMax}`,
-    );
+    problems.push(`--minutes: "${length}" is not a number from ${minutesMin} to ${minutesMax}`);
   }
   const seed = raw.seed === undefined ? drawnSeed : count('seed', raw.seed, [0, seedMax]);
   const directory = resolve(raw.dir ?? `kvorum-chaos-${seed}`);
@@ -111,6 +112,7 @@ function readOptions(raw: RawChaosOptions, drawnSeed: number) {
   }
   const options = {
     durationMs: minutes * 60_000,
+    awaitsEveryKind: raw.minutes === undefined,
     seed,
     directory,
     nodes: count('nodes', raw.nodes, [nodesMin, nodesMax]),

@@ -12,7 +12,7 @@ test('a cluster that every kind of fault strikes gives no wrong answer', async (
   const folder = mkdtempSync(join(tmpdir(), 'kvorum-chaos-'));
   const directory = join(folder, 'run');
   const basePort = await freeBasePort();
-  const options = { minutes: 3, seed: 1, dir: directory, 'base-port': basePort };
+  const options = { seed: 1, dir: directory, 'base-port': basePort };
   const words = Object.entries(options).map(([name, value]) => `--${name}=${value}`);
   const run = new TestProcess(['chaos', ...words]);
   const { code } = await run.exited;
@@ -27,4 +27,4 @@ test('a cluster that every kind of fault strikes gives no wrong answer', async (
   expect(run.output).toMatch(/[1-9]\d* snapshots were installed/);
   expect(readdirSync(join(directory, 'history'))).toContain('registers-0.jsonl.gz');
   rmSync(folder, { recursive: true });
-}, 500_000);
+}, 600_000);
