@@ -37,7 +37,7 @@ const token = 'token-of-a-chaos-run';
 export type ChaosOptions = {
   readonly nodes: number;
   readonly durationMs: number;
-  /** The run goes on beyond its time until each of `kinds` has struck. */
+  /** The run goes on beyond its time, for a while, until each of `kinds` has struck. */
   readonly awaitsEveryKind: boolean;
   readonly seed: number;
   readonly kinds: readonly FaultKind[];
@@ -203,10 +203,9 @@ class ChaosRun {
         this.#faults.push(fault);
         const seconds = ((fault.to - fault.from) / 1000).toFixed(1);
         this.#deps.report(`${fault.text}, for ${seconds} s`);
-        ending.onFault(fault.kind);
+        ending.onFault(fault);
       },
-    });
-    ending.close();
+    }).finally(() => ending.close());
   }
 
   /** Of each node by itself: one that does not answer must not make the others seem late. */

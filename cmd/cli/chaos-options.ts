@@ -15,7 +15,10 @@ export type RawChaosOptions = {
 export function declareChaos(command: Command): Command {
   return command
     .description('start a cluster of its own, do all kinds of harm to it under load, and judge it')
-    .option('--minutes <n>', 'how long, such as 0.5 or 60 (3, or until every kind has struck)')
+    .option(
+      '--minutes <n>',
+      'how long, such as 0.5 or 60 (3, and up to 4 more for faults that have not struck)',
+    )
     .option('--nodes <n>', '3 to 7', '3')
     .option('--seed <n>', 'decides the order of the faults (another one each time)')
     .option('--faults <kinds>', 'all, network, none, kill,partition or -kill,-partition', 'all')

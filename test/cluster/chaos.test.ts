@@ -2,7 +2,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { faultKinds } from '../../chaos/index.ts';
 import type { ChaosRecord } from '../../chaos/index.ts';
 import { TestProcess } from '../support/cluster-process.ts';
@@ -15,6 +15,7 @@ test('a cluster that every kind of fault strikes gives no wrong answer', async (
   const options = { seed: 1, dir: directory, 'base-port': basePort };
   const words = Object.entries(options).map(([name, value]) => `--${name}=${value}`);
   const run = new TestProcess(['chaos', ...words]);
+  onTestFinished(async () => await run.kill());
   const { code } = await run.exited;
   expect(run.output).toContain('No violation');
   expect(code).toBe(0);
@@ -27,4 +28,4 @@ test('a cluster that every kind of fault strikes gives no wrong answer', async (
   expect(run.output).toMatch(/[1-9]\d* snapshots were installed/);
   expect(readdirSync(join(directory, 'history'))).toContain('registers-0.jsonl.gz');
   rmSync(folder, { recursive: true });
-}, 600_000);
+}, 900_000);
