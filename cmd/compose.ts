@@ -37,7 +37,9 @@ import { TokenKeeper } from './token-keeper.ts';
 import { readVersion } from './version.ts';
 
 /** How long calls in flight may finish when the node stops. */
-const drainMs = 2000;
+const finishMs = 2000;
+/** When connections are cut: a moment later, in which the answers to those that have not finished can leave. */
+const drainMs = finishMs + 100;
 
 export type ComposeDeps = {
   readonly clock: Clock;
@@ -236,7 +238,10 @@ async function compose(
   );
   let httpServer: HttpServer | undefined;
   opened.add(async () => {
+    // A cut says nothing: Deno would repeat a write that may be committed, and a watch of `@deno/kv` would end its process.
+    const givingUp = clock.after(finishMs, () => gateway.stop());
     await Promise.all([server.stop(), httpServer?.stop(drainMs)]);
+    givingUp.cancel();
   });
   httpServer = await HttpServer.open(
     { address: formatAddress(config.http), tls: config.tls },

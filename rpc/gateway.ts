@@ -57,6 +57,8 @@ export class RequestGateway implements Gateway {
   readonly #leaderWaiters: LeaderWaiters;
   readonly #writes: OpenWrites;
   readonly #sets: GatheredSets;
+  /** Reads that wait for the node, which may be waiting for its disk. */
+  readonly #ticketWaiters = new Set<(ticket?: ReadTicket) => void>();
   #stopping = false;
 
   constructor(owner: WriteOwner, deps: GatewayDeps) {
@@ -116,10 +118,11 @@ export class RequestGateway implements Gateway {
   async readBarrier({ deadline, holdMs = electionHoldMs }: RequestTimes): Promise<ReadPermit> {
     const heldUntil = Math.min(deadline, this.#deps.clock.monotonic() + holdMs);
     for (;;) {
-      if (this.#stopping) throw new StoppingError();
+      this.#demandRunning();
       if (this.isFenced) throw new DivergedError();
       const ticket = await this.#requestTicket(deadline);
       if (ticket !== undefined) return this.#confirmable(ticket);
+      this.#demandRunning();
       if (this.#deps.isRemoved()) throw StoppingError.removed();
       if (this.#deps.clock.monotonic() >= heldUntil) throw new NoLeaderError();
       await new Promise<void>((resolve) => {
@@ -136,7 +139,7 @@ export class RequestGateway implements Gateway {
     index: LogIndex,
     { deadline }: { readonly deadline: MonotonicMs },
   ): Promise<boolean> {
-    if (this.#stopping) throw new StoppingError();
+    this.#demandRunning();
     if (this.state.appliedIndex >= index) return true;
     return await this.#appliedWaiters.wait(index, deadline);
   }
@@ -182,12 +185,13 @@ export class RequestGateway implements Gateway {
     }
   }
 
-  /** Ends every open request: with a proof where there is one, else as unknown. */
+  /** Ends every open request: with a proof where there is one, else as unknown. Safe to call twice. */
   stop(): void {
     this.#stopping = true;
     this.#writes.stop();
     this.#sets.flush();
     this.#appliedWaiters.stop();
+    for (const settle of this.#ticketWaiters) settle();
     this.#leaderWaiters.wake();
   }
 
@@ -206,18 +210,23 @@ export class RequestGateway implements Gateway {
     const { clock } = this.#deps;
     const node = this.#requireNode();
     return await new Promise((resolve) => {
-      const timer = clock.after(Math.max(0, deadline - clock.monotonic()), () => {
-        resolve(undefined);
-      });
-      node.requestRead((ticket) => {
+      const settle = (ticket?: ReadTicket): void => {
         timer.cancel();
+        this.#ticketWaiters.delete(settle);
         resolve(ticket);
-      });
+      };
+      const timer = clock.after(Math.max(0, deadline - clock.monotonic()), settle);
+      this.#ticketWaiters.add(settle);
+      node.requestRead(settle);
     });
   }
 
   #confirmable(ticket: ReadTicket): ReadPermit {
     return { confirm: () => !this.isFenced && this.#requireNode().holds(ticket) };
+  }
+
+  #demandRunning(): void {
+    if (this.#stopping) throw new StoppingError();
   }
 
   #requireNode(): GatewayNode {

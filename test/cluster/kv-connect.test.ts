@@ -23,7 +23,7 @@ import {
   postOver,
 } from '../support/connect-requests.ts';
 import type { Headers, Reply } from '../support/connect-requests.ts';
-import { clusterToken as token, startKvCluster } from '../support/kv-cluster.ts';
+import { clusterToken as token, patient, startKvCluster } from '../support/kv-cluster.ts';
 
 const wrongToken = 'a-token-that-nobody-gave';
 const key = encodeKey(['k']);
@@ -38,6 +38,7 @@ function setOf(text: string): Uint8Array<ArrayBuffer> {
 const readOne = Uint8Array.from(
   encodeRead({ ranges: [{ start: key, end: Buffer.concat([key, Buffer.of(0)]), limit: 1 }] }),
 );
+const watchOne = Uint8Array.from(encodeWatch({ keys: [{ key }] }));
 
 /** The text in an answer, which must be that of a strong read. */
 function textIn({ status, body }: Reply): string | undefined {
@@ -113,7 +114,7 @@ describe('on a cluster that is well', () => {
     const watch = await fetch(`${node.httpUrl}/v2/watch`, {
       method: 'POST',
       headers,
-      body: Uint8Array.from(encodeWatch({ keys: [{ key }] })),
+      body: watchOne,
       signal: leaving.signal,
     });
     expect(watch.headers.get('content-type')).toBe('application/octet-stream');
@@ -187,6 +188,39 @@ test('202, 222: without a quorum metadata are told, and a write is held and then
   });
   expect(performance.now() - began).toBeGreaterThan(heldMs.min);
   expect(performance.now() - began).toBeLessThan(heldMs.max);
+});
+
+test('a node that stops answers what still waits for its leader, and cuts none of it', async () => {
+  await using cluster = await startKvCluster(patient);
+  const node = await cluster.waitForFollower();
+  const headers = await dataHeadersOf(node.httpUrl, token);
+  expect((await post(`${node.httpUrl}/v2/atomic_write`, setOf('a'), headers)).status).toBe(200);
+  for (const other of cluster.nodes) if (other !== node) other.process.signal('SIGSTOP');
+  const session = connect(node.httpUrl);
+  try {
+    const requests = [
+      { path: '/v2/watch', body: watchOne, status: 503 },
+      { path: '/v2/snapshot_read', body: readOne, status: 503 },
+      // It was passed on to the leader.
+      { path: '/v2/atomic_write', body: setOf('b'), status: 409 },
+    ];
+    const replies = Promise.all(
+      requests.flatMap(({ path, body }) => [
+        post(`${node.httpUrl}${path}`, body, headers),
+        postOver(session, path, body, headers),
+      ]),
+    );
+    // These are answered at once, and come behind the others.
+    await Promise.all([
+      postMetadata(node.httpUrl, token),
+      postOver(session, '/none', key, headers),
+    ]);
+    node.process.signal('SIGTERM');
+    expect(await replies).toMatchObject(requests.flatMap(({ status }) => [{ status }, { status }]));
+    expect(await node.process.exited).toEqual({ code: 0, signal: null });
+  } finally {
+    session.destroy();
+  }
 });
 
 test('221: a leader that is cut off never answers with its past', async () => {

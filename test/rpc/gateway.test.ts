@@ -618,6 +618,16 @@ describe('a strong read', () => {
     expect(await failed).toMatchObject({ code: 'NO_LEADER' });
   });
 
+  it('ends at once when the node stops, also while it waits for its index', async () => {
+    const { clock, gateway } = makeGateway();
+    const errors: unknown[] = [];
+    const barrier = gateway.readBarrier({ deadline: asMonotonicMs(clock.monotonic() + 5_000) });
+    barrier.catch((error: unknown) => errors.push(error));
+    gateway.stop();
+    await clock.run();
+    expect(errors).toMatchObject([{ code: 'STOPPING' }]);
+  });
+
   it('fails as unavailable when no leader confirms it before the deadline', async () => {
     const { clock, gateway, readers } = makeGateway();
     const barrier = gateway.readBarrier({ deadline: asMonotonicMs(clock.monotonic() + 50) });
