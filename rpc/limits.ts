@@ -124,7 +124,7 @@ export const catalogAgeMsMax = 1000;
 export const watchGapMs = 20;
 /** A watch that has sent nothing for this long says that it is alive. */
 export const watchKeepAliveMs = 5000;
-/** A watch waits this long for the newest state before it begins with the one that there is. */
+/** A watch over gRPC waits this long for the newest state before it begins with the one that there is. */
 export const watchCatchUpMs = 1000;
 /** A stream ends when the client has taken nothing for this long. */
 export const listStallMs = 30_000;

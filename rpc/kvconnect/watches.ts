@@ -3,8 +3,12 @@
  * frame is a sign of life, so that the headers go at once, and further ones come when nothing else does. Whatever ends a
  * watch on this side ends its stream cleanly: clients come back after that, and some fail after a broken one. Who may not
  * come back, because the token was revoked, is told so then, by a status that is for good.
+ *
+ * No state is told before a read barrier has passed. A client that comes back does not say what it was told elsewhere, and hands
+ * an older state to its program like any other; behind the barrier this node has all that any node can have told.
  */
 import type { Clock } from '../../base/clock.ts';
+import { NoLeaderError } from '../errors.ts';
 import type { Gateway } from '../gateway-port.ts';
 import type { HttpAnswer } from '../http/http-port.ts';
 import { keyBytesMax, watchGapMs } from '../limits.ts';
@@ -14,7 +18,7 @@ import type { Receiver, WatchedState, WatchPort, WatchWish } from '../watch-port
 import { decodeWatch, requireSize } from './datapath-decoder.ts';
 import { encodeWatchFrame, keepAliveFrame } from './datapath-encoder.ts';
 import { explain } from './failures.ts';
-import { unvouchedWatchMsMax } from './limits.ts';
+import { holdMs, unvouchedWatchMsMax } from './limits.ts';
 import { releasing } from './releasing.ts';
 
 const contentType = 'application/octet-stream';
@@ -36,8 +40,11 @@ export async function answerWatch(
   const keys = decodeWatch(body);
   for (const key of keys) requireSize(key, keyBytesMax);
   const options = {
-    open: (receiver: Receiver<WatchedState>) =>
-      watches.watch({ ...wish, keys, gapMs: watchGapMs }, receiver),
+    catchUpMs: holdMs,
+    open: (receiver: Receiver<WatchedState>, { isCaughtUp }: { readonly isCaughtUp: boolean }) => {
+      if (!isCaughtUp) throw new NoLeaderError();
+      return watches.watch({ ...wish, keys, gapMs: watchGapMs }, receiver);
+    },
     encoder: { encode: ({ entries }: WatchedState) => encodeWatchFrame(keys, entries) },
     encodeSignOfLife: () => keepAliveFrame,
   };
@@ -46,7 +53,7 @@ export async function answerWatch(
     signal,
   );
   // What can be refused is refused here, while there is still a status to say it with.
-  const first = await states.next();
+  const first = await states.next().catch(endWithoutLeader);
   const end = (): void => {
     signal.removeEventListener('abort', end);
     void states.return();
@@ -55,6 +62,12 @@ export async function answerWatch(
   if (signal.aborted) end();
   const pieces = frames(first, states, { gateway, clock });
   return { status: 200, contentType, body: releasing(pieces, end) };
+}
+
+/** Not 503: `@deno/kv` repeats that ten times and then ends its process, but comes back after a clean end for ever (deno-kv.md 7.4). */
+function endWithoutLeader(error: unknown): IteratorReturnResult<void> {
+  if (error instanceof NoLeaderError) return { done: true, value: undefined };
+  throw error;
 }
 
 async function* frames(

@@ -13,7 +13,13 @@ import type {
 import { textOfBytes } from '../../storage/kv/keyspace.ts';
 import { encodeRecord } from '../../storage/kv/record.ts';
 import { formatVersionstamp } from '../../storage/kv/versionstamp.ts';
-import type { Gateway, KvReads, NodeStatus, ReadPermit } from '../../rpc/gateway-port.ts';
+import type {
+  Gateway,
+  KvReads,
+  NodeStatus,
+  ReadPermit,
+  RequestTimes,
+} from '../../rpc/gateway-port.ts';
 
 export class FakeGateway implements Gateway {
   readonly entries = new Map<string, StoredEntry & { readonly key: Uint8Array }>();
@@ -31,7 +37,7 @@ export class FakeGateway implements Gateway {
     kind: 'committed',
     versionstamp: stamp(7),
   });
-  onBarrier: (deadline: MonotonicMs) => Promise<void> = async () => undefined;
+  onBarrier: (deadline: MonotonicMs, holdMs?: number) => Promise<void> = async () => undefined;
   appliedIndex = 7;
   age: number | undefined = 0;
   onAge: () => number | undefined = () => this.age;
@@ -52,9 +58,9 @@ export class FakeGateway implements Gateway {
     return this.leads ? this.#permit() : undefined;
   }
 
-  async readBarrier({ deadline }: { readonly deadline: MonotonicMs }): Promise<ReadPermit> {
+  async readBarrier({ deadline, holdMs }: RequestTimes): Promise<ReadPermit> {
     this.barriers++;
-    await this.onBarrier(deadline);
+    await this.onBarrier(deadline, holdMs);
     return this.#permit();
   }
 

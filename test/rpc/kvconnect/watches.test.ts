@@ -8,6 +8,7 @@ import {
 } from '../../../rpc/errors.ts';
 import type { HttpAnswer, HttpHandler } from '../../../rpc/http/http-port.ts';
 import { sourceOf } from '../../../rpc/generator-source.ts';
+import { electionHoldMs } from '../../../rpc/limits.ts';
 import type {
   Receiver,
   Source,
@@ -114,21 +115,43 @@ function frame(piece: Buffer | undefined) {
   return piece.length === 4 ? 'alive' : decodeWatchOutput(piece.subarray(4));
 }
 
-test('149: a watch begins when this node has what was acknowledged anywhere; without a leader, with what it has', async () => {
-  let isBehind = true;
-  gateway.onBarrier = async () => {
-    isBehind = false;
-    await Promise.resolve();
+/** As a node that has caught up with a leader in `ms` from now, and refuses who cannot wait that long. */
+function catchUpIn(ms: number): void {
+  const caughtUpAt = clock.monotonic() + ms;
+  gateway.onBarrier = async (deadline, holdMs = electionHoldMs) => {
+    const nowMs = clock.monotonic();
+    const endsAt = Math.min(caughtUpAt, deadline, nowMs + holdMs);
+    await new Promise<void>((resolve) => void clock.after(endsAt - nowMs, resolve));
+    if (endsAt < caughtUpAt) throw new NoLeaderError();
   };
-  watches.push(entry('1'));
-  await start(watchOf(a));
-  expect(isBehind).toBe(false);
-  gateway.onBarrier = async () => {
-    await Promise.reject(new NoLeaderError());
-  };
-  watches.push(entry('2'));
-  const { answer } = await start(watchOf(a));
-  expect(answer.status).toBe(200);
+}
+
+describe('the beginning', () => {
+  test('149: is when this node has what was acknowledged anywhere, also behind an election', async () => {
+    catchUpIn(4900);
+    watches.push(entry('1'));
+    const started = start(watchOf(a));
+    await clock.advance(4899);
+    expect(watches.asked).toEqual([]);
+    await clock.advance(1);
+    const { pieces, drain } = await started;
+    void drain();
+    await clock.run();
+    expect(pieces.map(frame)).toMatchObject(['alive', { status: 1 }]);
+  });
+
+  test('without a leader for 5 s is a clean end, and no state: the client may have seen a newer one', async () => {
+    catchUpIn(Infinity);
+    watches.push(entry('old'));
+    const started = start(watchOf(a));
+    await clock.advance(5000);
+    const { answer, pieces, ended, drain } = await started;
+    void drain();
+    await clock.run();
+    expect(answer).toMatchObject({ status: 200, contentType: 'application/octet-stream' });
+    expect(pieces.map(frame)).toEqual(['alive']);
+    expect([ended.isEnded, watches.open]).toEqual([true, 0]);
+  });
 });
 
 describe('frames', () => {
