@@ -31,8 +31,8 @@ export type LastingStreamDeps = {
 export type LastingStreamOptions<State> = {
   /** Absent: until somebody ends it. */
   readonly deadline?: MonotonicMs | undefined;
-  /** How long the read barrier is waited for, in ms. Absent: `watchCatchUpMs`. */
-  readonly catchUpMs?: number;
+  /** In place of a read barrier of its own, for a stream that must not begin without one: it ends with what this rejects with. */
+  readonly barrier?: () => Promise<void>;
   /** Begins behind a read barrier, unless there was no leader in time: then the node may lack what others have. May throw. */
   readonly open: (receiver: Receiver<State>, how: { readonly isCaughtUp: boolean }) => Source;
   readonly encoder: Encoder<State>;
@@ -116,7 +116,8 @@ export class LastingStream<State> implements Receiver<State> {
 
   async #open(): Promise<void> {
     try {
-      const isCaughtUp = await catchUp(this.#deps, this.#options);
+      const { barrier, deadline } = this.#options;
+      const isCaughtUp = await (barrier?.().then(() => true) ?? catchUp(this.#deps, deadline));
       if (this.#isOver) return;
       // Silence counts from now: before the first answer of the source there is nothing to say.
       this.#noteTime();
@@ -200,18 +201,15 @@ export class LastingStream<State> implements Receiver<State> {
 
 /**
  * Whoever writes and then watches expects to see what was written, also through a node that is a moment behind. Without a
- * leader in time this is false.
+ * leader the stream begins with what the node has, and this is false.
  */
 async function catchUp(
   { gateway, clock }: LastingStreamDeps,
-  {
-    deadline,
-    catchUpMs = watchCatchUpMs,
-  }: Pick<LastingStreamOptions<unknown>, 'deadline' | 'catchUpMs'>,
+  deadline: MonotonicMs | undefined,
 ): Promise<boolean> {
-  const latest = Math.min(clock.monotonic() + catchUpMs, deadline ?? Infinity);
+  const latest = Math.min(clock.monotonic() + watchCatchUpMs, deadline ?? Infinity);
   try {
-    await gateway.readBarrier({ deadline: asMonotonicMs(latest), holdMs: catchUpMs });
+    await gateway.readBarrier({ deadline: asMonotonicMs(latest) });
     return true;
   } catch (error) {
     if (!(error instanceof NoLeaderError)) throw error;

@@ -26,8 +26,9 @@ import { encodeCommitted, encodeConflict } from './datapath-encoder.ts';
 import { explain } from './failures.ts';
 import * as limits from './limits.ts';
 import { dataPath, encodeMetadata, negotiateVersion } from './metadata.ts';
+import { SharedBarrier } from './shared-barrier.ts';
 import { SnapshotReads } from './snapshot-reads.ts';
-import { answerWatch } from './watches.ts';
+import { answerWatch, type WatchDeps } from './watches.ts';
 
 export type KvConnectDeps = {
   readonly gateway: Gateway;
@@ -47,6 +48,7 @@ export function makeKvConnectHandler(deps: KvConnectDeps): HttpHandler {
 class KvConnect {
   readonly #deps: KvConnectDeps;
   readonly #reads: SnapshotReads;
+  readonly #watchDeps: WatchDeps;
   readonly #routes: ReadonlyMap<string, (request: HttpRequest) => Answer>;
 
   constructor(deps: KvConnectDeps) {
@@ -55,6 +57,7 @@ class KvConnect {
       ...deps,
       demandAccess: (caller) => this.#demandAccess(caller),
     });
+    this.#watchDeps = { ...deps, barrier: new SharedBarrier(deps) };
     this.#routes = new Map([
       ['/', (request) => this.#metadata(request)],
       [`${dataPath}/snapshot_read`, this.#onDataPath(this.#snapshotRead)],
@@ -166,7 +169,7 @@ class KvConnect {
   readonly #watch = (caller: Caller, { body, signal }: HttpRequest): Answer => {
     const { database } = caller.access;
     const demand = (): void => this.#demandAccess(caller);
-    return answerWatch(this.#deps, { database, body, signal, demand });
+    return answerWatch(this.#watchDeps, { database, body, signal, demand });
   };
 }
 

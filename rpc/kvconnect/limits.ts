@@ -35,6 +35,8 @@ export const holdMs = 5000;
 export const outcomeMs = 240_000;
 /** How long a refusal for overload is held back: clients come again 200 ms after it, for ever. */
 export const overloadHoldMs = 300;
+/** How long the head of a watch's answer waits for the first state, in ms. Until it has come, `@deno/kv` cannot close the watch. */
+export const watchHeadMsMax = 1000;
 /** A watch ends when nobody has vouched for the state of this node for this long, in ms, to within the 5 s between signs of life. */
 export const unvouchedWatchMsMax = 10_000;
 /** Bytes of entries that an answer is collected from. Larger ones are read twice: to know their size, and to send them. */

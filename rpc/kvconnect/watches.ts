@@ -1,6 +1,6 @@
 /**
  * Watches as KV Connect has them: a stream of frames, each with the state of all keys (deno-kv.md 7.3 and 7.4). The first
- * frame is a sign of life, so that the headers go at once, and further ones come when nothing else does. Whatever ends a
+ * frame is a sign of life, which takes the headers along, and further ones come when nothing else does. Whatever ends a
  * watch on this side ends its stream cleanly: clients come back after that, and some fail after a broken one. Who may not
  * come back, because the token was revoked, is told so then, by a status that is for good.
  *
@@ -8,7 +8,6 @@
  * an older state to its program like any other; behind the barrier this node has all that any node can have told.
  */
 import type { Clock } from '../../base/clock.ts';
-import { NoLeaderError } from '../errors.ts';
 import type { Gateway } from '../gateway-port.ts';
 import type { HttpAnswer } from '../http/http-port.ts';
 import { keyBytesMax, watchGapMs } from '../limits.ts';
@@ -18,8 +17,9 @@ import type { Receiver, WatchedState, WatchPort, WatchWish } from '../watch-port
 import { decodeWatch, requireSize } from './datapath-decoder.ts';
 import { encodeWatchFrame, keepAliveFrame } from './datapath-encoder.ts';
 import { explain } from './failures.ts';
-import { holdMs, unvouchedWatchMsMax } from './limits.ts';
+import { unvouchedWatchMsMax, watchHeadMsMax } from './limits.ts';
 import { releasing } from './releasing.ts';
+import type { SharedBarrier } from './shared-barrier.ts';
 
 const contentType = 'application/octet-stream';
 
@@ -27,24 +27,23 @@ export type WatchDeps = {
   readonly gateway: Gateway;
   readonly clock: Clock;
   readonly watches: WatchPort;
+  readonly barrier: SharedBarrier;
 };
 
 type Frames = AsyncGenerator<Uint8Array, void, undefined>;
 
 /** Throws, or rejects with, a `KvorumError`: afterwards the stream only ends. */
 export async function answerWatch(
-  { gateway, clock, watches }: WatchDeps,
+  { gateway, clock, watches, barrier }: WatchDeps,
   call: Omit<WatchWish, 'keys'> & { readonly body: Uint8Array; readonly signal: AbortSignal },
 ): Promise<HttpAnswer> {
   const { body, signal, ...wish } = call;
   const keys = decodeWatch(body);
   for (const key of keys) requireSize(key, keyBytesMax);
   const options = {
-    catchUpMs: holdMs,
-    open: (receiver: Receiver<WatchedState>, { isCaughtUp }: { readonly isCaughtUp: boolean }) => {
-      if (!isCaughtUp) throw new NoLeaderError();
-      return watches.watch({ ...wish, keys, gapMs: watchGapMs }, receiver);
-    },
+    barrier: async () => await barrier.pass(signal),
+    open: (receiver: Receiver<WatchedState>) =>
+      watches.watch({ ...wish, keys, gapMs: watchGapMs }, receiver),
     encoder: { encode: ({ entries }: WatchedState) => encodeWatchFrame(keys, entries) },
     encodeSignOfLife: () => keepAliveFrame,
   };
@@ -52,8 +51,10 @@ export async function answerWatch(
     (outlet) => new LastingStream({ gateway, clock }, options, { outlet }),
     signal,
   );
-  // What can be refused is refused here, while there is still a status to say it with.
-  const first = await states.next().catch(endWithoutLeader);
+  const first = states.next();
+  // What can be refused is refused here, while there is still a status to say it with. The lack of a leader comes later, and is a
+  // clean end: `@deno/kv` comes back after that for ever, but ends its process after ten times 503 (deno-kv.md 7.4).
+  await waitAtMost(first, watchHeadMsMax, clock);
   const end = (): void => {
     signal.removeEventListener('abort', end);
     void states.return();
@@ -64,23 +65,26 @@ export async function answerWatch(
   return { status: 200, contentType, body: releasing(pieces, end) };
 }
 
-/** Not 503: `@deno/kv` repeats that ten times and then ends its process, but comes back after a clean end for ever (deno-kv.md 7.4). */
-function endWithoutLeader(error: unknown): IteratorReturnResult<void> {
-  if (error instanceof NoLeaderError) return { done: true, value: undefined };
-  throw error;
+/** Settles as `work` does, or after `ms`. */
+async function waitAtMost(work: Promise<unknown>, ms: number, clock: Clock): Promise<void> {
+  await new Promise<void>((resolve, reject) => {
+    const timer = clock.after(ms, resolve);
+    work.finally(() => timer.cancel()).then(() => resolve(), reject);
+  });
 }
 
 async function* frames(
-  first: IteratorResult<Uint8Array, void>,
+  first: Promise<IteratorResult<Uint8Array, void>>,
   states: Frames,
-  { gateway, clock }: Omit<WatchDeps, 'watches'>,
+  { gateway, clock }: Pick<WatchDeps, 'gateway' | 'clock'>,
 ): Frames {
   yield keepAliveFrame;
-  // A state that was found to be wrong meanwhile is not given out (rule H-2).
-  if (first.done === true || gateway.isFenced) return;
-  yield first.value;
-  let vouchedForMs: number = clock.monotonic();
   try {
+    const { done, value } = await first;
+    // A state that was found to be wrong meanwhile is not given out (rule H-2).
+    if (done === true || gateway.isFenced) return;
+    yield value;
+    let vouchedForMs: number = clock.monotonic();
     for await (const frame of states) {
       const nowMs = clock.monotonic();
       vouchedForMs = Math.max(vouchedForMs, nowMs - (gateway.ageMs() ?? Infinity));

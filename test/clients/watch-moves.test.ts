@@ -9,7 +9,7 @@ import { BalancingProxy } from '../support/balancing-proxy.ts';
 import { waitFor } from '../support/cluster-process.ts';
 import type { TestNode } from '../support/cluster-process.ts';
 import { dataHeadersOf, post } from '../support/connect-requests.ts';
-import { clusterToken, startKvCluster } from '../support/kv-cluster.ts';
+import { clusterToken, patient, startKvCluster } from '../support/kv-cluster.ts';
 import { AskedClient } from './dialogue/asked-client.ts';
 
 const key = 'k';
@@ -27,7 +27,7 @@ async function write(node: TestNode, value: string): Promise<void> {
 
 test('a watch that goes on at a node which is behind and has no leader waits, and takes no step back', async () => {
   // Five, so that the two between which the watch moves are no quorum.
-  await using cluster = await startKvCluster({ count: 5 });
+  await using cluster = await startKvCluster({ ...patient, count: 5 });
   const leader = await cluster.waitForLeader();
   const [ahead, behind, ...others] = cluster.nodes.filter((node) => node !== leader);
   if (ahead === undefined || behind === undefined) throw new Error('followers are missing');

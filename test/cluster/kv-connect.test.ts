@@ -199,7 +199,8 @@ test('a node that stops answers what still waits for its leader, and cuts none o
   const session = connect(node.httpUrl);
   try {
     const requests = [
-      { path: '/v2/watch', body: watchOne, status: 503 },
+      // Its head has left by then, and its body ends cleanly.
+      { path: '/v2/watch', body: watchOne, status: 200 },
       { path: '/v2/snapshot_read', body: readOne, status: 503 },
       // It was passed on to the leader.
       { path: '/v2/atomic_write', body: setOf('b'), status: 409 },
@@ -210,11 +211,13 @@ test('a node that stops answers what still waits for its leader, and cuts none o
         postOver(session, path, body, headers),
       ]),
     );
-    // These are answered at once, and come behind the others.
-    await Promise.all([
-      postMetadata(node.httpUrl, token),
-      postOver(session, '/none', key, headers),
-    ]);
+    // The head of another watch takes a second, in which all of them have arrived.
+    const later = await fetch(`${node.httpUrl}/v2/watch`, {
+      method: 'POST',
+      headers,
+      body: watchOne,
+    });
+    await later.body?.cancel();
     node.process.signal('SIGTERM');
     expect(await replies).toMatchObject(requests.flatMap(({ status }) => [{ status }, { status }]));
     expect(await node.process.exited).toEqual({ code: 0, signal: null });

@@ -152,6 +152,43 @@ describe('the beginning', () => {
     expect(pieces.map(frame)).toEqual(['alive']);
     expect([ended.isEnded, watches.open]).toEqual([true, 0]);
   });
+
+  test('is answered after a second, so that the client has something to cancel', async () => {
+    catchUpIn(3000);
+    const client = new AbortController();
+    const statuses: number[] = [];
+    const drained = start(watchOf(a), client.signal).then(async ({ answer, drain }) => {
+      statuses.push(answer.status);
+      return await drain();
+    });
+    await clock.advance(1000);
+    expect(statuses).toEqual([200]);
+    client.abort();
+    await drained;
+    await clock.advance(5000);
+    expect(watches.asked).toEqual([]);
+  });
+
+  test('of many is behind one barrier, which began after they came', async () => {
+    gateway.onBarrier = async () => await new Promise((resolve) => void clock.after(100, resolve));
+    void start(watchOf(a));
+    await clock.advance(50);
+    for (let count = 0; count < 100; count += 1) void start(watchOf(a));
+    await clock.advance(50);
+    expect(watches.asked).toHaveLength(1);
+    await clock.advance(100);
+    expect([watches.asked.length, gateway.barriers]).toEqual([101, 2]);
+  });
+
+  test('is not asked for again on behalf of who has gone', async () => {
+    catchUpIn(Infinity);
+    const client = new AbortController();
+    for (const key of [a, b]) void start(watchOf(key), client.signal);
+    await clock.run();
+    client.abort();
+    await clock.advance(20_000);
+    expect(gateway.barriers).toBe(1);
+  });
 });
 
 describe('frames', () => {
