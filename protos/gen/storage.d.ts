@@ -71,6 +71,21 @@ export namespace kvorum {
 
                 /** Command raiseClusterVersion */
                 raiseClusterVersion?: (kvorum.storage.v1.IRaiseClusterVersion|null);
+
+                /** Command reclaimRanges */
+                reclaimRanges?: (kvorum.storage.v1.IReclaimRanges|null);
+
+                /** Command beginBlob */
+                beginBlob?: (kvorum.storage.v1.IBeginBlob|null);
+
+                /** Command writeBlob */
+                writeBlob?: (kvorum.storage.v1.IWriteBlob|null);
+
+                /** Command abortBlob */
+                abortBlob?: (kvorum.storage.v1.IAbortBlob|null);
+
+                /** Command removeBlobs */
+                removeBlobs?: (kvorum.storage.v1.IRemoveBlobs|null);
             }
 
             /** Represents a Command. */
@@ -142,8 +157,23 @@ export namespace kvorum {
                 /** Command raiseClusterVersion. */
                 public raiseClusterVersion?: (kvorum.storage.v1.IRaiseClusterVersion|null);
 
+                /** Command reclaimRanges. */
+                public reclaimRanges?: (kvorum.storage.v1.IReclaimRanges|null);
+
+                /** Command beginBlob. */
+                public beginBlob?: (kvorum.storage.v1.IBeginBlob|null);
+
+                /** Command writeBlob. */
+                public writeBlob?: (kvorum.storage.v1.IWriteBlob|null);
+
+                /** Command abortBlob. */
+                public abortBlob?: (kvorum.storage.v1.IAbortBlob|null);
+
+                /** Command removeBlobs. */
+                public removeBlobs?: (kvorum.storage.v1.IRemoveBlobs|null);
+
                 /** Command kind. */
-                public kind?: ("atomic"|"openSession"|"closeSession"|"sweepSessions"|"expireEntries"|"enqueuingAtomic"|"createDatabase"|"dropDatabase"|"clearDatabase"|"createToken"|"revokeToken"|"queueAtomic"|"settleMessages"|"changeDeadLetters"|"rejectMessages"|"endQueueTimers"|"reportingAtomic"|"separateCommits"|"raiseClusterVersion");
+                public kind?: ("atomic"|"openSession"|"closeSession"|"sweepSessions"|"expireEntries"|"enqueuingAtomic"|"createDatabase"|"dropDatabase"|"clearDatabase"|"createToken"|"revokeToken"|"queueAtomic"|"settleMessages"|"changeDeadLetters"|"rejectMessages"|"endQueueTimers"|"reportingAtomic"|"separateCommits"|"raiseClusterVersion"|"reclaimRanges"|"beginBlob"|"writeBlob"|"abortBlob"|"removeBlobs");
 
                 /**
                  * Encodes the specified Command message. Does not implicitly {@link kvorum.storage.v1.Command.verify|verify} messages.
@@ -376,6 +406,341 @@ export namespace kvorum {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.ExpireEntries;
+            }
+
+            /** Properties of a ReclaimRanges. */
+            interface IReclaimRanges {
+
+                /** ReclaimRanges term */
+                term?: (number|null);
+
+                /** ReclaimRanges steps */
+                steps?: (kvorum.storage.v1.IReclaimStep[]|null);
+            }
+
+            /** Represents a ReclaimRanges. */
+            class ReclaimRanges implements IReclaimRanges {
+
+                /**
+                 * Constructs a new ReclaimRanges.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.storage.v1.IReclaimRanges);
+
+                /** ReclaimRanges term. */
+                public term: number;
+
+                /** ReclaimRanges steps. */
+                public steps: kvorum.storage.v1.IReclaimStep[];
+
+                /**
+                 * Encodes the specified ReclaimRanges message. Does not implicitly {@link kvorum.storage.v1.ReclaimRanges.verify|verify} messages.
+                 * @param message ReclaimRanges message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.storage.v1.IReclaimRanges, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ReclaimRanges message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ReclaimRanges
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.ReclaimRanges;
+            }
+
+            /** Properties of a ReclaimStep. */
+            interface IReclaimStep {
+
+                /** ReclaimStep versionstamp */
+                versionstamp?: (Uint8Array|null);
+
+                /** ReclaimStep from */
+                from?: (Uint8Array|null);
+
+                /** ReclaimStep next */
+                next?: (Uint8Array|null);
+
+                /** ReclaimStep keys */
+                keys?: (Uint8Array[]|null);
+            }
+
+            /** Represents a ReclaimStep. */
+            class ReclaimStep implements IReclaimStep {
+
+                /**
+                 * Constructs a new ReclaimStep.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.storage.v1.IReclaimStep);
+
+                /** ReclaimStep versionstamp. */
+                public versionstamp: Uint8Array;
+
+                /** ReclaimStep from. */
+                public from: Uint8Array;
+
+                /** ReclaimStep next. */
+                public next: Uint8Array;
+
+                /** ReclaimStep keys. */
+                public keys: Uint8Array[];
+
+                /**
+                 * Encodes the specified ReclaimStep message. Does not implicitly {@link kvorum.storage.v1.ReclaimStep.verify|verify} messages.
+                 * @param message ReclaimStep message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.storage.v1.IReclaimStep, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ReclaimStep message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ReclaimStep
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.ReclaimStep;
+            }
+
+            /** Properties of a BeginBlob. */
+            interface IBeginBlob {
+
+                /** BeginBlob database */
+                database?: (number|null);
+            }
+
+            /** Represents a BeginBlob. */
+            class BeginBlob implements IBeginBlob {
+
+                /**
+                 * Constructs a new BeginBlob.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.storage.v1.IBeginBlob);
+
+                /** BeginBlob database. */
+                public database: number;
+
+                /**
+                 * Encodes the specified BeginBlob message. Does not implicitly {@link kvorum.storage.v1.BeginBlob.verify|verify} messages.
+                 * @param message BeginBlob message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.storage.v1.IBeginBlob, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a BeginBlob message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns BeginBlob
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.BeginBlob;
+            }
+
+            /** Properties of a WriteBlob. */
+            interface IWriteBlob {
+
+                /** WriteBlob database */
+                database?: (number|null);
+
+                /** WriteBlob blob */
+                blob?: (number|null);
+
+                /** WriteBlob chunk */
+                chunk?: (number|null);
+
+                /** WriteBlob data */
+                data?: (Uint8Array|null);
+            }
+
+            /** Represents a WriteBlob. */
+            class WriteBlob implements IWriteBlob {
+
+                /**
+                 * Constructs a new WriteBlob.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.storage.v1.IWriteBlob);
+
+                /** WriteBlob database. */
+                public database: number;
+
+                /** WriteBlob blob. */
+                public blob: number;
+
+                /** WriteBlob chunk. */
+                public chunk: number;
+
+                /** WriteBlob data. */
+                public data: Uint8Array;
+
+                /**
+                 * Encodes the specified WriteBlob message. Does not implicitly {@link kvorum.storage.v1.WriteBlob.verify|verify} messages.
+                 * @param message WriteBlob message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.storage.v1.IWriteBlob, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a WriteBlob message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns WriteBlob
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.WriteBlob;
+            }
+
+            /** Properties of an AbortBlob. */
+            interface IAbortBlob {
+
+                /** AbortBlob database */
+                database?: (number|null);
+
+                /** AbortBlob blob */
+                blob?: (number|null);
+            }
+
+            /** Represents an AbortBlob. */
+            class AbortBlob implements IAbortBlob {
+
+                /**
+                 * Constructs a new AbortBlob.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.storage.v1.IAbortBlob);
+
+                /** AbortBlob database. */
+                public database: number;
+
+                /** AbortBlob blob. */
+                public blob: number;
+
+                /**
+                 * Encodes the specified AbortBlob message. Does not implicitly {@link kvorum.storage.v1.AbortBlob.verify|verify} messages.
+                 * @param message AbortBlob message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.storage.v1.IAbortBlob, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes an AbortBlob message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns AbortBlob
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.AbortBlob;
+            }
+
+            /** Properties of a RemoveBlobs. */
+            interface IRemoveBlobs {
+
+                /** RemoveBlobs term */
+                term?: (number|null);
+
+                /** RemoveBlobs blobs */
+                blobs?: (number[]|null);
+            }
+
+            /** Represents a RemoveBlobs. */
+            class RemoveBlobs implements IRemoveBlobs {
+
+                /**
+                 * Constructs a new RemoveBlobs.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.storage.v1.IRemoveBlobs);
+
+                /** RemoveBlobs term. */
+                public term: number;
+
+                /** RemoveBlobs blobs. */
+                public blobs: number[];
+
+                /**
+                 * Encodes the specified RemoveBlobs message. Does not implicitly {@link kvorum.storage.v1.RemoveBlobs.verify|verify} messages.
+                 * @param message RemoveBlobs message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.storage.v1.IRemoveBlobs, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a RemoveBlobs message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns RemoveBlobs
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.RemoveBlobs;
+            }
+
+            /** BlobOutcome enum. */
+            enum BlobOutcome {
+                BLOB_OUTCOME_UNSPECIFIED = 0,
+                BLOB_OUTCOME_DONE = 1,
+                BLOB_OUTCOME_NOT_FOUND = 2,
+                BLOB_OUTCOME_TOO_LARGE = 3,
+                BLOB_OUTCOME_CHUNK_DIFFERS = 4
+            }
+
+            /** Properties of a BlobResult. */
+            interface IBlobResult {
+
+                /** BlobResult outcome */
+                outcome?: (kvorum.storage.v1.BlobOutcome|null);
+
+                /** BlobResult blob */
+                blob?: (number|null);
+            }
+
+            /** Represents a BlobResult. */
+            class BlobResult implements IBlobResult {
+
+                /**
+                 * Constructs a new BlobResult.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.storage.v1.IBlobResult);
+
+                /** BlobResult outcome. */
+                public outcome: kvorum.storage.v1.BlobOutcome;
+
+                /** BlobResult blob. */
+                public blob: number;
+
+                /**
+                 * Encodes the specified BlobResult message. Does not implicitly {@link kvorum.storage.v1.BlobResult.verify|verify} messages.
+                 * @param message BlobResult message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.storage.v1.IBlobResult, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a BlobResult message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns BlobResult
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.BlobResult;
             }
 
             /** Properties of an Origin. */
@@ -880,7 +1245,12 @@ export namespace kvorum {
                 MUTATION_KIND_MIN = 5,
                 MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY = 9,
                 MUTATION_KIND_SET_EXPIRING = 20,
-                MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY_EXPIRING = 21
+                MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY_EXPIRING = 21,
+                MUTATION_KIND_DELETE_RANGE = 100,
+                MUTATION_KIND_SET_EXPIRY = 101,
+                MUTATION_KIND_CLEAR_EXPIRY = 102,
+                MUTATION_KIND_SET_BLOB = 103,
+                MUTATION_KIND_SET_BLOB_EXPIRING = 104
             }
 
             /** Properties of a Mutation. */
@@ -912,6 +1282,15 @@ export namespace kvorum {
 
                 /** Mutation expireInMs */
                 expireInMs?: (number|null);
+
+                /** Mutation end */
+                end?: (Uint8Array|null);
+
+                /** Mutation blob */
+                blob?: (number|null);
+
+                /** Mutation blobBytes */
+                blobBytes?: (number|null);
             }
 
             /** Represents a Mutation. */
@@ -949,6 +1328,15 @@ export namespace kvorum {
 
                 /** Mutation expireInMs. */
                 public expireInMs: number;
+
+                /** Mutation end. */
+                public end: Uint8Array;
+
+                /** Mutation blob. */
+                public blob: number;
+
+                /** Mutation blobBytes. */
+                public blobBytes: number;
 
                 /**
                  * Encodes the specified Mutation message. Does not implicitly {@link kvorum.storage.v1.Mutation.verify|verify} messages.
@@ -1007,6 +1395,9 @@ export namespace kvorum {
 
                 /** Result queueTimersEnded */
                 queueTimersEnded?: (kvorum.storage.v1.IQueueTimersEnded|null);
+
+                /** Result blob */
+                blob?: (kvorum.storage.v1.IBlobResult|null);
             }
 
             /** Represents a Result. */
@@ -1054,8 +1445,11 @@ export namespace kvorum {
                 /** Result queueTimersEnded. */
                 public queueTimersEnded?: (kvorum.storage.v1.IQueueTimersEnded|null);
 
+                /** Result blob. */
+                public blob?: (kvorum.storage.v1.IBlobResult|null);
+
                 /** Result kind. */
-                public kind?: ("committed"|"conflict"|"rejected"|"sessionOpened"|"sessionClosed"|"sessionRefused"|"sessionsSwept"|"entriesExpired"|"catalog"|"messagesSettled"|"deadLettersChanged"|"queueTimersEnded");
+                public kind?: ("committed"|"conflict"|"rejected"|"sessionOpened"|"sessionClosed"|"sessionRefused"|"sessionsSwept"|"entriesExpired"|"catalog"|"messagesSettled"|"deadLettersChanged"|"queueTimersEnded"|"blob");
 
                 /**
                  * Encodes the specified Result message. Does not implicitly {@link kvorum.storage.v1.Result.verify|verify} messages.
@@ -1485,6 +1879,9 @@ export namespace kvorum {
 
                 /** Conflict failedAcknowledgements */
                 failedAcknowledgements?: (number[]|null);
+
+                /** Conflict missingEntries */
+                missingEntries?: (number[]|null);
             }
 
             /** Represents a Conflict. */
@@ -1501,6 +1898,9 @@ export namespace kvorum {
 
                 /** Conflict failedAcknowledgements. */
                 public failedAcknowledgements: number[];
+
+                /** Conflict missingEntries. */
+                public missingEntries: number[];
 
                 /**
                  * Encodes the specified Conflict message. Does not implicitly {@link kvorum.storage.v1.Conflict.verify|verify} messages.

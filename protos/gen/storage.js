@@ -64,6 +64,11 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {kvorum.storage.v1.IAtomic|null} [reportingAtomic] Command reportingAtomic
                  * @property {kvorum.storage.v1.IAtomic|null} [separateCommits] Command separateCommits
                  * @property {kvorum.storage.v1.IRaiseClusterVersion|null} [raiseClusterVersion] Command raiseClusterVersion
+                 * @property {kvorum.storage.v1.IReclaimRanges|null} [reclaimRanges] Command reclaimRanges
+                 * @property {kvorum.storage.v1.IBeginBlob|null} [beginBlob] Command beginBlob
+                 * @property {kvorum.storage.v1.IWriteBlob|null} [writeBlob] Command writeBlob
+                 * @property {kvorum.storage.v1.IAbortBlob|null} [abortBlob] Command abortBlob
+                 * @property {kvorum.storage.v1.IRemoveBlobs|null} [removeBlobs] Command removeBlobs
                  */
 
                 /**
@@ -241,17 +246,57 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Command.prototype.raiseClusterVersion = null;
 
+                /**
+                 * Command reclaimRanges.
+                 * @member {kvorum.storage.v1.IReclaimRanges|null|undefined} reclaimRanges
+                 * @memberof kvorum.storage.v1.Command
+                 * @instance
+                 */
+                Command.prototype.reclaimRanges = null;
+
+                /**
+                 * Command beginBlob.
+                 * @member {kvorum.storage.v1.IBeginBlob|null|undefined} beginBlob
+                 * @memberof kvorum.storage.v1.Command
+                 * @instance
+                 */
+                Command.prototype.beginBlob = null;
+
+                /**
+                 * Command writeBlob.
+                 * @member {kvorum.storage.v1.IWriteBlob|null|undefined} writeBlob
+                 * @memberof kvorum.storage.v1.Command
+                 * @instance
+                 */
+                Command.prototype.writeBlob = null;
+
+                /**
+                 * Command abortBlob.
+                 * @member {kvorum.storage.v1.IAbortBlob|null|undefined} abortBlob
+                 * @memberof kvorum.storage.v1.Command
+                 * @instance
+                 */
+                Command.prototype.abortBlob = null;
+
+                /**
+                 * Command removeBlobs.
+                 * @member {kvorum.storage.v1.IRemoveBlobs|null|undefined} removeBlobs
+                 * @memberof kvorum.storage.v1.Command
+                 * @instance
+                 */
+                Command.prototype.removeBlobs = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 /**
                  * Command kind.
-                 * @member {"atomic"|"openSession"|"closeSession"|"sweepSessions"|"expireEntries"|"enqueuingAtomic"|"createDatabase"|"dropDatabase"|"clearDatabase"|"createToken"|"revokeToken"|"queueAtomic"|"settleMessages"|"changeDeadLetters"|"rejectMessages"|"endQueueTimers"|"reportingAtomic"|"separateCommits"|"raiseClusterVersion"|undefined} kind
+                 * @member {"atomic"|"openSession"|"closeSession"|"sweepSessions"|"expireEntries"|"enqueuingAtomic"|"createDatabase"|"dropDatabase"|"clearDatabase"|"createToken"|"revokeToken"|"queueAtomic"|"settleMessages"|"changeDeadLetters"|"rejectMessages"|"endQueueTimers"|"reportingAtomic"|"separateCommits"|"raiseClusterVersion"|"reclaimRanges"|"beginBlob"|"writeBlob"|"abortBlob"|"removeBlobs"|undefined} kind
                  * @memberof kvorum.storage.v1.Command
                  * @instance
                  */
                 Object.defineProperty(Command.prototype, "kind", {
-                    get: $util.oneOfGetter($oneOfFields = ["atomic", "openSession", "closeSession", "sweepSessions", "expireEntries", "enqueuingAtomic", "createDatabase", "dropDatabase", "clearDatabase", "createToken", "revokeToken", "queueAtomic", "settleMessages", "changeDeadLetters", "rejectMessages", "endQueueTimers", "reportingAtomic", "separateCommits", "raiseClusterVersion"]),
+                    get: $util.oneOfGetter($oneOfFields = ["atomic", "openSession", "closeSession", "sweepSessions", "expireEntries", "enqueuingAtomic", "createDatabase", "dropDatabase", "clearDatabase", "createToken", "revokeToken", "queueAtomic", "settleMessages", "changeDeadLetters", "rejectMessages", "endQueueTimers", "reportingAtomic", "separateCommits", "raiseClusterVersion", "reclaimRanges", "beginBlob", "writeBlob", "abortBlob", "removeBlobs"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -311,6 +356,16 @@ export const kvorum = $root.kvorum = (() => {
                         $root.kvorum.storage.v1.Atomic.encode(message.separateCommits, writer.uint32(/* id 81, wireType 2 =*/650).fork(), q + 1).ldelim();
                     if (message.raiseClusterVersion != null && Object.hasOwnProperty.call(message, "raiseClusterVersion"))
                         $root.kvorum.storage.v1.RaiseClusterVersion.encode(message.raiseClusterVersion, writer.uint32(/* id 100, wireType 2 =*/802).fork(), q + 1).ldelim();
+                    if (message.reclaimRanges != null && Object.hasOwnProperty.call(message, "reclaimRanges"))
+                        $root.kvorum.storage.v1.ReclaimRanges.encode(message.reclaimRanges, writer.uint32(/* id 101, wireType 2 =*/810).fork(), q + 1).ldelim();
+                    if (message.beginBlob != null && Object.hasOwnProperty.call(message, "beginBlob"))
+                        $root.kvorum.storage.v1.BeginBlob.encode(message.beginBlob, writer.uint32(/* id 102, wireType 2 =*/818).fork(), q + 1).ldelim();
+                    if (message.writeBlob != null && Object.hasOwnProperty.call(message, "writeBlob"))
+                        $root.kvorum.storage.v1.WriteBlob.encode(message.writeBlob, writer.uint32(/* id 103, wireType 2 =*/826).fork(), q + 1).ldelim();
+                    if (message.abortBlob != null && Object.hasOwnProperty.call(message, "abortBlob"))
+                        $root.kvorum.storage.v1.AbortBlob.encode(message.abortBlob, writer.uint32(/* id 104, wireType 2 =*/834).fork(), q + 1).ldelim();
+                    if (message.removeBlobs != null && Object.hasOwnProperty.call(message, "removeBlobs"))
+                        $root.kvorum.storage.v1.RemoveBlobs.encode(message.removeBlobs, writer.uint32(/* id 105, wireType 2 =*/842).fork(), q + 1).ldelim();
                     return writer;
                 };
 
@@ -426,6 +481,26 @@ export const kvorum = $root.kvorum = (() => {
                             }
                         case 100: {
                                 message.raiseClusterVersion = $root.kvorum.storage.v1.RaiseClusterVersion.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 101: {
+                                message.reclaimRanges = $root.kvorum.storage.v1.ReclaimRanges.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 102: {
+                                message.beginBlob = $root.kvorum.storage.v1.BeginBlob.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 103: {
+                                message.writeBlob = $root.kvorum.storage.v1.WriteBlob.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 104: {
+                                message.abortBlob = $root.kvorum.storage.v1.AbortBlob.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 105: {
+                                message.removeBlobs = $root.kvorum.storage.v1.RemoveBlobs.decode(reader, reader.uint32(), undefined, long + 1);
                                 break;
                             }
                         default:
@@ -1041,6 +1116,951 @@ export const kvorum = $root.kvorum = (() => {
                 };
 
                 return ExpireEntries;
+            })();
+
+            v1.ReclaimRanges = (function() {
+
+                /**
+                 * Properties of a ReclaimRanges.
+                 * @memberof kvorum.storage.v1
+                 * @interface IReclaimRanges
+                 * @property {number|null} [term] ReclaimRanges term
+                 * @property {Array.<kvorum.storage.v1.IReclaimStep>|null} [steps] ReclaimRanges steps
+                 */
+
+                /**
+                 * Constructs a new ReclaimRanges.
+                 * @memberof kvorum.storage.v1
+                 * @classdesc Represents a ReclaimRanges.
+                 * @implements IReclaimRanges
+                 * @constructor
+                 * @param {kvorum.storage.v1.IReclaimRanges=} [properties] Properties to set
+                 */
+                function ReclaimRanges(properties) {
+                    this.steps = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ReclaimRanges term.
+                 * @member {number} term
+                 * @memberof kvorum.storage.v1.ReclaimRanges
+                 * @instance
+                 */
+                ReclaimRanges.prototype.term = 0;
+
+                /**
+                 * ReclaimRanges steps.
+                 * @member {Array.<kvorum.storage.v1.IReclaimStep>} steps
+                 * @memberof kvorum.storage.v1.ReclaimRanges
+                 * @instance
+                 */
+                ReclaimRanges.prototype.steps = $util.emptyArray;
+
+                /**
+                 * Encodes the specified ReclaimRanges message. Does not implicitly {@link kvorum.storage.v1.ReclaimRanges.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.storage.v1.ReclaimRanges
+                 * @static
+                 * @param {kvorum.storage.v1.IReclaimRanges} message ReclaimRanges message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ReclaimRanges.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.term != null && Object.hasOwnProperty.call(message, "term"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.term);
+                    if (message.steps != null && message.steps.length)
+                        for (let i = 0; i < message.steps.length; ++i)
+                            $root.kvorum.storage.v1.ReclaimStep.encode(message.steps[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ReclaimRanges message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.storage.v1.ReclaimRanges
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.storage.v1.ReclaimRanges} ReclaimRanges
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ReclaimRanges.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.storage.v1.ReclaimRanges();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.term = $number(reader.uint64());
+                                break;
+                            }
+                        case 2: {
+                                if (!(message.steps && message.steps.length))
+                                    message.steps = [];
+                                message.steps.push($root.kvorum.storage.v1.ReclaimStep.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ReclaimRanges;
+            })();
+
+            v1.ReclaimStep = (function() {
+
+                /**
+                 * Properties of a ReclaimStep.
+                 * @memberof kvorum.storage.v1
+                 * @interface IReclaimStep
+                 * @property {Uint8Array|null} [versionstamp] ReclaimStep versionstamp
+                 * @property {Uint8Array|null} [from] ReclaimStep from
+                 * @property {Uint8Array|null} [next] ReclaimStep next
+                 * @property {Array.<Uint8Array>|null} [keys] ReclaimStep keys
+                 */
+
+                /**
+                 * Constructs a new ReclaimStep.
+                 * @memberof kvorum.storage.v1
+                 * @classdesc Represents a ReclaimStep.
+                 * @implements IReclaimStep
+                 * @constructor
+                 * @param {kvorum.storage.v1.IReclaimStep=} [properties] Properties to set
+                 */
+                function ReclaimStep(properties) {
+                    this.keys = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ReclaimStep versionstamp.
+                 * @member {Uint8Array} versionstamp
+                 * @memberof kvorum.storage.v1.ReclaimStep
+                 * @instance
+                 */
+                ReclaimStep.prototype.versionstamp = $util.newBuffer([]);
+
+                /**
+                 * ReclaimStep from.
+                 * @member {Uint8Array} from
+                 * @memberof kvorum.storage.v1.ReclaimStep
+                 * @instance
+                 */
+                ReclaimStep.prototype.from = $util.newBuffer([]);
+
+                /**
+                 * ReclaimStep next.
+                 * @member {Uint8Array} next
+                 * @memberof kvorum.storage.v1.ReclaimStep
+                 * @instance
+                 */
+                ReclaimStep.prototype.next = $util.newBuffer([]);
+
+                /**
+                 * ReclaimStep keys.
+                 * @member {Array.<Uint8Array>} keys
+                 * @memberof kvorum.storage.v1.ReclaimStep
+                 * @instance
+                 */
+                ReclaimStep.prototype.keys = $util.emptyArray;
+
+                /**
+                 * Encodes the specified ReclaimStep message. Does not implicitly {@link kvorum.storage.v1.ReclaimStep.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.storage.v1.ReclaimStep
+                 * @static
+                 * @param {kvorum.storage.v1.IReclaimStep} message ReclaimStep message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ReclaimStep.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.versionstamp != null && Object.hasOwnProperty.call(message, "versionstamp"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.versionstamp);
+                    if (message.from != null && Object.hasOwnProperty.call(message, "from"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.from);
+                    if (message.next != null && Object.hasOwnProperty.call(message, "next"))
+                        writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.next);
+                    if (message.keys != null && message.keys.length)
+                        for (let i = 0; i < message.keys.length; ++i)
+                            writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.keys[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ReclaimStep message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.storage.v1.ReclaimStep
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.storage.v1.ReclaimStep} ReclaimStep
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ReclaimStep.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.storage.v1.ReclaimStep();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.versionstamp = reader.bytes();
+                                break;
+                            }
+                        case 2: {
+                                message.from = reader.bytes();
+                                break;
+                            }
+                        case 3: {
+                                message.next = reader.bytes();
+                                break;
+                            }
+                        case 4: {
+                                if (!(message.keys && message.keys.length))
+                                    message.keys = [];
+                                message.keys.push(reader.bytes());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ReclaimStep;
+            })();
+
+            v1.BeginBlob = (function() {
+
+                /**
+                 * Properties of a BeginBlob.
+                 * @memberof kvorum.storage.v1
+                 * @interface IBeginBlob
+                 * @property {number|null} [database] BeginBlob database
+                 */
+
+                /**
+                 * Constructs a new BeginBlob.
+                 * @memberof kvorum.storage.v1
+                 * @classdesc Represents a BeginBlob.
+                 * @implements IBeginBlob
+                 * @constructor
+                 * @param {kvorum.storage.v1.IBeginBlob=} [properties] Properties to set
+                 */
+                function BeginBlob(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * BeginBlob database.
+                 * @member {number} database
+                 * @memberof kvorum.storage.v1.BeginBlob
+                 * @instance
+                 */
+                BeginBlob.prototype.database = 0;
+
+                /**
+                 * Encodes the specified BeginBlob message. Does not implicitly {@link kvorum.storage.v1.BeginBlob.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.storage.v1.BeginBlob
+                 * @static
+                 * @param {kvorum.storage.v1.IBeginBlob} message BeginBlob message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                BeginBlob.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.database != null && Object.hasOwnProperty.call(message, "database"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.database);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a BeginBlob message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.storage.v1.BeginBlob
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.storage.v1.BeginBlob} BeginBlob
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                BeginBlob.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.storage.v1.BeginBlob();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.database = reader.uint32();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return BeginBlob;
+            })();
+
+            v1.WriteBlob = (function() {
+
+                /**
+                 * Properties of a WriteBlob.
+                 * @memberof kvorum.storage.v1
+                 * @interface IWriteBlob
+                 * @property {number|null} [database] WriteBlob database
+                 * @property {number|null} [blob] WriteBlob blob
+                 * @property {number|null} [chunk] WriteBlob chunk
+                 * @property {Uint8Array|null} [data] WriteBlob data
+                 */
+
+                /**
+                 * Constructs a new WriteBlob.
+                 * @memberof kvorum.storage.v1
+                 * @classdesc Represents a WriteBlob.
+                 * @implements IWriteBlob
+                 * @constructor
+                 * @param {kvorum.storage.v1.IWriteBlob=} [properties] Properties to set
+                 */
+                function WriteBlob(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * WriteBlob database.
+                 * @member {number} database
+                 * @memberof kvorum.storage.v1.WriteBlob
+                 * @instance
+                 */
+                WriteBlob.prototype.database = 0;
+
+                /**
+                 * WriteBlob blob.
+                 * @member {number} blob
+                 * @memberof kvorum.storage.v1.WriteBlob
+                 * @instance
+                 */
+                WriteBlob.prototype.blob = 0;
+
+                /**
+                 * WriteBlob chunk.
+                 * @member {number} chunk
+                 * @memberof kvorum.storage.v1.WriteBlob
+                 * @instance
+                 */
+                WriteBlob.prototype.chunk = 0;
+
+                /**
+                 * WriteBlob data.
+                 * @member {Uint8Array} data
+                 * @memberof kvorum.storage.v1.WriteBlob
+                 * @instance
+                 */
+                WriteBlob.prototype.data = $util.newBuffer([]);
+
+                /**
+                 * Encodes the specified WriteBlob message. Does not implicitly {@link kvorum.storage.v1.WriteBlob.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.storage.v1.WriteBlob
+                 * @static
+                 * @param {kvorum.storage.v1.IWriteBlob} message WriteBlob message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                WriteBlob.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.database != null && Object.hasOwnProperty.call(message, "database"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.database);
+                    if (message.blob != null && Object.hasOwnProperty.call(message, "blob"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.blob);
+                    if (message.chunk != null && Object.hasOwnProperty.call(message, "chunk"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.chunk);
+                    if (message.data != null && Object.hasOwnProperty.call(message, "data"))
+                        writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.data);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a WriteBlob message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.storage.v1.WriteBlob
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.storage.v1.WriteBlob} WriteBlob
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                WriteBlob.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.storage.v1.WriteBlob();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.database = reader.uint32();
+                                break;
+                            }
+                        case 2: {
+                                message.blob = $number(reader.uint64());
+                                break;
+                            }
+                        case 3: {
+                                message.chunk = reader.uint32();
+                                break;
+                            }
+                        case 4: {
+                                message.data = reader.bytes();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return WriteBlob;
+            })();
+
+            v1.AbortBlob = (function() {
+
+                /**
+                 * Properties of an AbortBlob.
+                 * @memberof kvorum.storage.v1
+                 * @interface IAbortBlob
+                 * @property {number|null} [database] AbortBlob database
+                 * @property {number|null} [blob] AbortBlob blob
+                 */
+
+                /**
+                 * Constructs a new AbortBlob.
+                 * @memberof kvorum.storage.v1
+                 * @classdesc Represents an AbortBlob.
+                 * @implements IAbortBlob
+                 * @constructor
+                 * @param {kvorum.storage.v1.IAbortBlob=} [properties] Properties to set
+                 */
+                function AbortBlob(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * AbortBlob database.
+                 * @member {number} database
+                 * @memberof kvorum.storage.v1.AbortBlob
+                 * @instance
+                 */
+                AbortBlob.prototype.database = 0;
+
+                /**
+                 * AbortBlob blob.
+                 * @member {number} blob
+                 * @memberof kvorum.storage.v1.AbortBlob
+                 * @instance
+                 */
+                AbortBlob.prototype.blob = 0;
+
+                /**
+                 * Encodes the specified AbortBlob message. Does not implicitly {@link kvorum.storage.v1.AbortBlob.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.storage.v1.AbortBlob
+                 * @static
+                 * @param {kvorum.storage.v1.IAbortBlob} message AbortBlob message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                AbortBlob.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.database != null && Object.hasOwnProperty.call(message, "database"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.database);
+                    if (message.blob != null && Object.hasOwnProperty.call(message, "blob"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.blob);
+                    return writer;
+                };
+
+                /**
+                 * Decodes an AbortBlob message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.storage.v1.AbortBlob
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.storage.v1.AbortBlob} AbortBlob
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                AbortBlob.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.storage.v1.AbortBlob();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.database = reader.uint32();
+                                break;
+                            }
+                        case 2: {
+                                message.blob = $number(reader.uint64());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return AbortBlob;
+            })();
+
+            v1.RemoveBlobs = (function() {
+
+                /**
+                 * Properties of a RemoveBlobs.
+                 * @memberof kvorum.storage.v1
+                 * @interface IRemoveBlobs
+                 * @property {number|null} [term] RemoveBlobs term
+                 * @property {Array.<number>|null} [blobs] RemoveBlobs blobs
+                 */
+
+                /**
+                 * Constructs a new RemoveBlobs.
+                 * @memberof kvorum.storage.v1
+                 * @classdesc Represents a RemoveBlobs.
+                 * @implements IRemoveBlobs
+                 * @constructor
+                 * @param {kvorum.storage.v1.IRemoveBlobs=} [properties] Properties to set
+                 */
+                function RemoveBlobs(properties) {
+                    this.blobs = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * RemoveBlobs term.
+                 * @member {number} term
+                 * @memberof kvorum.storage.v1.RemoveBlobs
+                 * @instance
+                 */
+                RemoveBlobs.prototype.term = 0;
+
+                /**
+                 * RemoveBlobs blobs.
+                 * @member {Array.<number>} blobs
+                 * @memberof kvorum.storage.v1.RemoveBlobs
+                 * @instance
+                 */
+                RemoveBlobs.prototype.blobs = $util.emptyArray;
+
+                /**
+                 * Encodes the specified RemoveBlobs message. Does not implicitly {@link kvorum.storage.v1.RemoveBlobs.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.storage.v1.RemoveBlobs
+                 * @static
+                 * @param {kvorum.storage.v1.IRemoveBlobs} message RemoveBlobs message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                RemoveBlobs.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.term != null && Object.hasOwnProperty.call(message, "term"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.term);
+                    if (message.blobs != null && message.blobs.length) {
+                        writer.uint32(/* id 2, wireType 2 =*/18).fork();
+                        for (let i = 0; i < message.blobs.length; ++i)
+                            writer.uint64(message.blobs[i]);
+                        writer.ldelim();
+                    }
+                    return writer;
+                };
+
+                /**
+                 * Decodes a RemoveBlobs message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.storage.v1.RemoveBlobs
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.storage.v1.RemoveBlobs} RemoveBlobs
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                RemoveBlobs.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.storage.v1.RemoveBlobs();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.term = $number(reader.uint64());
+                                break;
+                            }
+                        case 2: {
+                                if (!(message.blobs && message.blobs.length))
+                                    message.blobs = [];
+                                if ((tag & 7) === 2) {
+                                    let end2 = reader.uint32() + reader.pos;
+                                    if (end2 > reader.len)
+                                        throw RangeError("index out of range");
+                                    reader.len = end2;
+                                    while (reader.pos < end2)
+                                        message.blobs.push($number(reader.uint64()));
+                                    if (reader.pos !== end2)
+                                        throw RangeError("index out of range");
+                                    reader.len = end;
+                                } else
+                                    message.blobs.push($number(reader.uint64()));
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return RemoveBlobs;
+            })();
+
+            /**
+             * BlobOutcome enum.
+             * @name kvorum.storage.v1.BlobOutcome
+             * @enum {number}
+             * @property {number} BLOB_OUTCOME_UNSPECIFIED=0 BLOB_OUTCOME_UNSPECIFIED value
+             * @property {number} BLOB_OUTCOME_DONE=1 BLOB_OUTCOME_DONE value
+             * @property {number} BLOB_OUTCOME_NOT_FOUND=2 BLOB_OUTCOME_NOT_FOUND value
+             * @property {number} BLOB_OUTCOME_TOO_LARGE=3 BLOB_OUTCOME_TOO_LARGE value
+             * @property {number} BLOB_OUTCOME_CHUNK_DIFFERS=4 BLOB_OUTCOME_CHUNK_DIFFERS value
+             */
+            v1.BlobOutcome = (function() {
+                const valuesById = {}, values = Object.create(valuesById);
+                values[valuesById[0] = "BLOB_OUTCOME_UNSPECIFIED"] = 0;
+                values[valuesById[1] = "BLOB_OUTCOME_DONE"] = 1;
+                values[valuesById[2] = "BLOB_OUTCOME_NOT_FOUND"] = 2;
+                values[valuesById[3] = "BLOB_OUTCOME_TOO_LARGE"] = 3;
+                values[valuesById[4] = "BLOB_OUTCOME_CHUNK_DIFFERS"] = 4;
+                return values;
+            })();
+
+            v1.BlobResult = (function() {
+
+                /**
+                 * Properties of a BlobResult.
+                 * @memberof kvorum.storage.v1
+                 * @interface IBlobResult
+                 * @property {kvorum.storage.v1.BlobOutcome|null} [outcome] BlobResult outcome
+                 * @property {number|null} [blob] BlobResult blob
+                 */
+
+                /**
+                 * Constructs a new BlobResult.
+                 * @memberof kvorum.storage.v1
+                 * @classdesc Represents a BlobResult.
+                 * @implements IBlobResult
+                 * @constructor
+                 * @param {kvorum.storage.v1.IBlobResult=} [properties] Properties to set
+                 */
+                function BlobResult(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * BlobResult outcome.
+                 * @member {kvorum.storage.v1.BlobOutcome} outcome
+                 * @memberof kvorum.storage.v1.BlobResult
+                 * @instance
+                 */
+                BlobResult.prototype.outcome = 0;
+
+                /**
+                 * BlobResult blob.
+                 * @member {number} blob
+                 * @memberof kvorum.storage.v1.BlobResult
+                 * @instance
+                 */
+                BlobResult.prototype.blob = 0;
+
+                /**
+                 * Encodes the specified BlobResult message. Does not implicitly {@link kvorum.storage.v1.BlobResult.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.storage.v1.BlobResult
+                 * @static
+                 * @param {kvorum.storage.v1.IBlobResult} message BlobResult message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                BlobResult.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.outcome != null && Object.hasOwnProperty.call(message, "outcome"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).int32(message.outcome);
+                    if (message.blob != null && Object.hasOwnProperty.call(message, "blob"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.blob);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a BlobResult message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.storage.v1.BlobResult
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.storage.v1.BlobResult} BlobResult
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                BlobResult.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.storage.v1.BlobResult();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.outcome = reader.int32();
+                                break;
+                            }
+                        case 2: {
+                                message.blob = $number(reader.uint64());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return BlobResult;
             })();
 
             v1.Origin = (function() {
@@ -2466,6 +3486,11 @@ export const kvorum = $root.kvorum = (() => {
              * @property {number} MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY=9 MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY value
              * @property {number} MUTATION_KIND_SET_EXPIRING=20 MUTATION_KIND_SET_EXPIRING value
              * @property {number} MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY_EXPIRING=21 MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY_EXPIRING value
+             * @property {number} MUTATION_KIND_DELETE_RANGE=100 MUTATION_KIND_DELETE_RANGE value
+             * @property {number} MUTATION_KIND_SET_EXPIRY=101 MUTATION_KIND_SET_EXPIRY value
+             * @property {number} MUTATION_KIND_CLEAR_EXPIRY=102 MUTATION_KIND_CLEAR_EXPIRY value
+             * @property {number} MUTATION_KIND_SET_BLOB=103 MUTATION_KIND_SET_BLOB value
+             * @property {number} MUTATION_KIND_SET_BLOB_EXPIRING=104 MUTATION_KIND_SET_BLOB_EXPIRING value
              */
             v1.MutationKind = (function() {
                 const valuesById = {}, values = Object.create(valuesById);
@@ -2478,6 +3503,11 @@ export const kvorum = $root.kvorum = (() => {
                 values[valuesById[9] = "MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY"] = 9;
                 values[valuesById[20] = "MUTATION_KIND_SET_EXPIRING"] = 20;
                 values[valuesById[21] = "MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY_EXPIRING"] = 21;
+                values[valuesById[100] = "MUTATION_KIND_DELETE_RANGE"] = 100;
+                values[valuesById[101] = "MUTATION_KIND_SET_EXPIRY"] = 101;
+                values[valuesById[102] = "MUTATION_KIND_CLEAR_EXPIRY"] = 102;
+                values[valuesById[103] = "MUTATION_KIND_SET_BLOB"] = 103;
+                values[valuesById[104] = "MUTATION_KIND_SET_BLOB_EXPIRING"] = 104;
                 return values;
             })();
 
@@ -2496,6 +3526,9 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {boolean|null} [sumClamp] Mutation sumClamp
                  * @property {number|null} [expireAtMs] Mutation expireAtMs
                  * @property {number|null} [expireInMs] Mutation expireInMs
+                 * @property {Uint8Array|null} [end] Mutation end
+                 * @property {number|null} [blob] Mutation blob
+                 * @property {number|null} [blobBytes] Mutation blobBytes
                  */
 
                 /**
@@ -2586,6 +3619,30 @@ export const kvorum = $root.kvorum = (() => {
                 Mutation.prototype.expireInMs = 0;
 
                 /**
+                 * Mutation end.
+                 * @member {Uint8Array} end
+                 * @memberof kvorum.storage.v1.Mutation
+                 * @instance
+                 */
+                Mutation.prototype.end = $util.newBuffer([]);
+
+                /**
+                 * Mutation blob.
+                 * @member {number} blob
+                 * @memberof kvorum.storage.v1.Mutation
+                 * @instance
+                 */
+                Mutation.prototype.blob = 0;
+
+                /**
+                 * Mutation blobBytes.
+                 * @member {number} blobBytes
+                 * @memberof kvorum.storage.v1.Mutation
+                 * @instance
+                 */
+                Mutation.prototype.blobBytes = 0;
+
+                /**
                  * Encodes the specified Mutation message. Does not implicitly {@link kvorum.storage.v1.Mutation.verify|verify} messages.
                  * @function encode
                  * @memberof kvorum.storage.v1.Mutation
@@ -2619,6 +3676,12 @@ export const kvorum = $root.kvorum = (() => {
                         writer.uint32(/* id 20, wireType 0 =*/160).uint64(message.expireAtMs);
                     if (message.expireInMs != null && Object.hasOwnProperty.call(message, "expireInMs"))
                         writer.uint32(/* id 21, wireType 0 =*/168).uint64(message.expireInMs);
+                    if (message.end != null && Object.hasOwnProperty.call(message, "end"))
+                        writer.uint32(/* id 100, wireType 2 =*/802).bytes(message.end);
+                    if (message.blob != null && Object.hasOwnProperty.call(message, "blob"))
+                        writer.uint32(/* id 101, wireType 0 =*/808).uint64(message.blob);
+                    if (message.blobBytes != null && Object.hasOwnProperty.call(message, "blobBytes"))
+                        writer.uint32(/* id 102, wireType 0 =*/816).uint64(message.blobBytes);
                     return writer;
                 };
 
@@ -2692,6 +3755,18 @@ export const kvorum = $root.kvorum = (() => {
                                 message.expireInMs = $number(reader.uint64());
                                 break;
                             }
+                        case 100: {
+                                message.end = reader.bytes();
+                                break;
+                            }
+                        case 101: {
+                                message.blob = $number(reader.uint64());
+                                break;
+                            }
+                        case 102: {
+                                message.blobBytes = $number(reader.uint64());
+                                break;
+                            }
                         default:
                             reader.skipType(tag & 7, long);
                             break;
@@ -2726,6 +3801,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {kvorum.storage.v1.IMessagesSettled|null} [messagesSettled] Result messagesSettled
                  * @property {kvorum.storage.v1.IDeadLettersChanged|null} [deadLettersChanged] Result deadLettersChanged
                  * @property {kvorum.storage.v1.IQueueTimersEnded|null} [queueTimersEnded] Result queueTimersEnded
+                 * @property {kvorum.storage.v1.IBlobResult|null} [blob] Result blob
                  */
 
                 /**
@@ -2839,17 +3915,25 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Result.prototype.queueTimersEnded = null;
 
+                /**
+                 * Result blob.
+                 * @member {kvorum.storage.v1.IBlobResult|null|undefined} blob
+                 * @memberof kvorum.storage.v1.Result
+                 * @instance
+                 */
+                Result.prototype.blob = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 /**
                  * Result kind.
-                 * @member {"committed"|"conflict"|"rejected"|"sessionOpened"|"sessionClosed"|"sessionRefused"|"sessionsSwept"|"entriesExpired"|"catalog"|"messagesSettled"|"deadLettersChanged"|"queueTimersEnded"|undefined} kind
+                 * @member {"committed"|"conflict"|"rejected"|"sessionOpened"|"sessionClosed"|"sessionRefused"|"sessionsSwept"|"entriesExpired"|"catalog"|"messagesSettled"|"deadLettersChanged"|"queueTimersEnded"|"blob"|undefined} kind
                  * @memberof kvorum.storage.v1.Result
                  * @instance
                  */
                 Object.defineProperty(Result.prototype, "kind", {
-                    get: $util.oneOfGetter($oneOfFields = ["committed", "conflict", "rejected", "sessionOpened", "sessionClosed", "sessionRefused", "sessionsSwept", "entriesExpired", "catalog", "messagesSettled", "deadLettersChanged", "queueTimersEnded"]),
+                    get: $util.oneOfGetter($oneOfFields = ["committed", "conflict", "rejected", "sessionOpened", "sessionClosed", "sessionRefused", "sessionsSwept", "entriesExpired", "catalog", "messagesSettled", "deadLettersChanged", "queueTimersEnded", "blob"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -2893,6 +3977,8 @@ export const kvorum = $root.kvorum = (() => {
                         $root.kvorum.storage.v1.DeadLettersChanged.encode(message.deadLettersChanged, writer.uint32(/* id 61, wireType 2 =*/490).fork(), q + 1).ldelim();
                     if (message.queueTimersEnded != null && Object.hasOwnProperty.call(message, "queueTimersEnded"))
                         $root.kvorum.storage.v1.QueueTimersEnded.encode(message.queueTimersEnded, writer.uint32(/* id 62, wireType 2 =*/498).fork(), q + 1).ldelim();
+                    if (message.blob != null && Object.hasOwnProperty.call(message, "blob"))
+                        $root.kvorum.storage.v1.BlobResult.encode(message.blob, writer.uint32(/* id 100, wireType 2 =*/802).fork(), q + 1).ldelim();
                     return writer;
                 };
 
@@ -2976,6 +4062,10 @@ export const kvorum = $root.kvorum = (() => {
                             }
                         case 62: {
                                 message.queueTimersEnded = $root.kvorum.storage.v1.QueueTimersEnded.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 100: {
+                                message.blob = $root.kvorum.storage.v1.BlobResult.decode(reader, reader.uint32(), undefined, long + 1);
                                 break;
                             }
                         default:
@@ -4162,6 +5252,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @interface IConflict
                  * @property {Array.<number>|null} [failedChecks] Conflict failedChecks
                  * @property {Array.<number>|null} [failedAcknowledgements] Conflict failedAcknowledgements
+                 * @property {Array.<number>|null} [missingEntries] Conflict missingEntries
                  */
 
                 /**
@@ -4175,6 +5266,7 @@ export const kvorum = $root.kvorum = (() => {
                 function Conflict(properties) {
                     this.failedChecks = [];
                     this.failedAcknowledgements = [];
+                    this.missingEntries = [];
                     if (properties)
                         for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                             if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -4196,6 +5288,14 @@ export const kvorum = $root.kvorum = (() => {
                  * @instance
                  */
                 Conflict.prototype.failedAcknowledgements = $util.emptyArray;
+
+                /**
+                 * Conflict missingEntries.
+                 * @member {Array.<number>} missingEntries
+                 * @memberof kvorum.storage.v1.Conflict
+                 * @instance
+                 */
+                Conflict.prototype.missingEntries = $util.emptyArray;
 
                 /**
                  * Encodes the specified Conflict message. Does not implicitly {@link kvorum.storage.v1.Conflict.verify|verify} messages.
@@ -4223,6 +5323,12 @@ export const kvorum = $root.kvorum = (() => {
                         writer.uint32(/* id 60, wireType 2 =*/482).fork();
                         for (let i = 0; i < message.failedAcknowledgements.length; ++i)
                             writer.uint32(message.failedAcknowledgements[i]);
+                        writer.ldelim();
+                    }
+                    if (message.missingEntries != null && message.missingEntries.length) {
+                        writer.uint32(/* id 100, wireType 2 =*/802).fork();
+                        for (let i = 0; i < message.missingEntries.length; ++i)
+                            writer.uint32(message.missingEntries[i]);
                         writer.ldelim();
                     }
                     return writer;
@@ -4294,6 +5400,23 @@ export const kvorum = $root.kvorum = (() => {
                                     reader.len = end;
                                 } else
                                     message.failedAcknowledgements.push(reader.uint32());
+                                break;
+                            }
+                        case 100: {
+                                if (!(message.missingEntries && message.missingEntries.length))
+                                    message.missingEntries = [];
+                                if ((tag & 7) === 2) {
+                                    let end2 = reader.uint32() + reader.pos;
+                                    if (end2 > reader.len)
+                                        throw RangeError("index out of range");
+                                    reader.len = end2;
+                                    while (reader.pos < end2)
+                                        message.missingEntries.push(reader.uint32());
+                                    if (reader.pos !== end2)
+                                        throw RangeError("index out of range");
+                                    reader.len = end;
+                                } else
+                                    message.missingEntries.push(reader.uint32());
                                 break;
                             }
                         default:

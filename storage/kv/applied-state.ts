@@ -16,10 +16,7 @@ import type { EngineWrite } from '../engine/engine.ts';
 import { TablesCheck } from '../engine/table-check.ts';
 import { CorruptionError } from '../errors.ts';
 import { ApplyJournal } from './memtable/apply-journal.ts';
-import type { AtomicOutcome } from './atomic.ts';
-import { databaseNotFound, executeAtomic } from './atomic.ts';
 import { Catalog } from './catalog/catalog.ts';
-import type { CatalogCommand, ClearDatabaseCommand } from './model/catalog-command.ts';
 import { ChangeLog } from './changes/change-log.ts';
 import type { ChangeLogOptions } from './changes/change-log.ts';
 import { dropChunks } from './changes/change-chunks.ts';
@@ -33,10 +30,20 @@ import type { Effects } from './effects.ts';
 import { noWrites } from './effects.ts';
 import { EncodedWrites } from './memtable/encoded-writes.ts';
 import { EngineEpoch } from './read/engine-epoch.ts';
-import { Expiries, readExpiringCount } from './expiry/expiries.ts';
+import type { ExecutorState } from './executor.ts';
+import { Executor } from './executor.ts';
+import { DeletedRanges } from './ranges/deleted-ranges.ts';
+import { readCount } from './read/engine-scan.ts';
 import { beginMigration, format5ClusterVersion, FormatMigration } from './format-migration.ts';
 import type { KeyText } from './model/keyspace.ts';
-import { bytesOfText, metaAppliedKey, textOfBytes, userDataPrefix } from './model/keyspace.ts';
+import {
+  bytesOfText,
+  metaAppliedKey,
+  metaBlobsKey,
+  metaExpiringKey,
+  textOfBytes,
+  userDataPrefix,
+} from './model/keyspace.ts';
 import type { EncodedList, ListLimit } from './read/list-cache.ts';
 import { ListCache } from './read/list-cache.ts';
 import type { ListEncoding } from './read/list-page.ts';
@@ -45,19 +52,14 @@ import { Memtable } from './memtable/memtable.ts';
 import type { CacheWriter } from './read/caching-scan.ts';
 import { OpenViews } from './read/open-views.ts';
 import type { QueueChanges } from './queue/queue-changes.ts';
-import { withTimers } from './queue/queue-timers.ts';
-import { executeQueueCommand } from './queue/queues.ts';
 import type { EncodedRange, StateView, ViewSource } from './read/reader.ts';
 import { findInMemtables, spanOf } from './read/reader.ts';
 import type { RecordText, StoredEntry } from './model/record.ts';
 import { decodeRecord, isExpired } from './model/record.ts';
 import { RowCache } from './read/row-cache.ts';
-import { commitSeparately } from './separate-commits.ts';
 import { SessionIndex } from './session/session-index.ts';
-import type { ApplyPosition } from './session/sessions.ts';
-import { readSessionIndex, Sessions } from './session/sessions.ts';
+import { readSessionIndex } from './session/sessions.ts';
 import { emptyHash, StateHash } from './state-hash.ts';
-import { versionstampAt } from './model/versionstamp.ts';
 import type { WatchedKeys } from './changes/watched-keys.ts';
 import type { WatchedRanges } from './changes/watched-ranges.ts';
 import type { Span } from './read/range-scan.ts';
@@ -103,26 +105,19 @@ export type Checkpoint = {
 };
 
 /** State loaded from the engine on open. */
-type Stored = {
+type Stored = ExecutorState & {
   readonly engine: CheckedEngine;
   readonly mark: CheckpointMark;
-  readonly version: ClusterVersion;
   readonly journal: ApplyJournal;
-  readonly sessionIndex: SessionIndex;
-  readonly expiringCount: number;
-  readonly catalog: Catalog;
   readonly changeLog: ChangeLog;
 };
 
 export class AppliedState {
   readonly engine: CheckedEngine;
   readonly migration: FormatMigration;
-  readonly expiries: Expiries;
-  readonly catalog: Catalog;
+  readonly executor: Executor;
   readonly changeLog: ChangeLog;
-  readonly sessions: Sessions;
   readonly #deps: AppliedStateDeps;
-  readonly #version: ClusterVersion;
   readonly #journal: ApplyJournal;
   readonly #hash: StateHash;
   readonly #views = new OpenViews();
@@ -132,6 +127,8 @@ export class AppliedState {
   readonly #lists: ListCache[] = [];
   #applied: Position;
   #checkpointed: LogIndex;
+  /** The last entry since the start that deleted a range. */
+  #rangeDeletedAt = asLogIndex(0);
   #memtables: Memtables = [new Memtable()];
   /** The last checkpoint's memtable. Reused unless a view still references it. */
   #written: Memtable | undefined;
@@ -144,12 +141,9 @@ export class AppliedState {
     this.#rows = new RowCache((key) => stored.engine.get(key), options.cacheBytesMax);
     this.#deps = deps;
     this.engine = stored.engine;
-    this.#version = stored.version;
     this.migration = new FormatMigration(stored.engine, () => this.checkTables());
     this.#journal = stored.journal;
-    this.sessions = new Sessions({ find: this.find, index: stored.sessionIndex });
-    this.expiries = new Expiries({ find: this.find, count: stored.expiringCount });
-    this.catalog = stored.catalog;
+    this.executor = new Executor(stored, this.find, this.#writes);
     this.changeLog = stored.changeLog;
     this.#applied = stored.mark;
     this.#checkpointed = stored.mark.index;
@@ -202,7 +196,9 @@ export class AppliedState {
       sessionIndex,
       catalog,
       changeLog,
-      expiringCount: readExpiringCount(engine),
+      deletedRanges: await DeletedRanges.read(engine),
+      expiringCount: readCount(engine, metaExpiringKey, 'entries that expire'),
+      blobCount: readCount(engine, metaBlobsKey, 'blobs'),
     });
   }
 
@@ -211,7 +207,7 @@ export class AppliedState {
   }
 
   get clusterVersion(): number {
-    return this.#version.current;
+    return this.executor.version.current;
   }
 
   /** The last entry whose effects survive a crash without the log. */
@@ -257,18 +253,20 @@ export class AppliedState {
     const writes = this.#writes;
     writes.clear(this.hasFormat5);
     const effects =
-      command === undefined ? noEffects : this.#execute(command, { index, term, now });
-    const { result } = effects;
+      command === undefined ? noEffects : this.executor.execute(command, { index, term, now });
+    const { result, deletedRanges, unreported } = effects;
     for (const [key, record] of effects.writes) writes.add(key, record);
+    watchedKeys.onApplied(writes.keys);
+    watchedRanges.onApplied(writes.keys);
+    const areSeparate = command?.kind === 'atomic' && command.areSeparate === true;
+    this.changeLog.onApplied(index, { result, writes, deletedRanges }, areSeparate);
+    if (deletedRanges !== undefined) this.#onRangesDeleted(deletedRanges, index);
+    if (unreported !== undefined) for (const [key, record] of unreported) writes.add(key, record);
     this.#memtables[0].put(writes, index);
     for (const key of writes.keys) {
       this.#rows.invalidate(key);
       for (const cache of this.#lists) cache.invalidate(key);
     }
-    watchedKeys.onApplied(writes.keys);
-    watchedRanges.onApplied(writes.keys);
-    const areSeparate = command?.kind === 'atomic' && command.areSeparate === true;
-    this.changeLog.onApplied(index, { result, writes }, areSeparate);
     this.#hash.onApplied(entry, { result, writes });
     this.#applied = { index, term, now };
     if (command !== undefined) queueChanges.onApplied(command, effects.writes);
@@ -277,15 +275,21 @@ export class AppliedState {
     return from === undefined ? { result } : { result, origin: from };
   }
 
-  /** Returns the current record under a storage key, even if expired. Blocks for one lookup. */
+  /** Returns the current record under a storage key, even if expired or hidden. Blocks for one lookup. */
   readonly find = (key: KeyText): RecordText | undefined => {
     const found = findInMemtables(this.#memtables, key, this.#applied.index);
     return found === undefined ? this.#rows.get(key) : found.record;
   };
 
+  /** Like `find`, for a large record that is read once and should not fill the row cache. */
+  findUncached(key: KeyText): RecordText | undefined {
+    const found = findInMemtables(this.#memtables, key, this.#applied.index);
+    return found === undefined ? this.engine.get(key) : found.record;
+  }
+
   /** Returns a user key's entry unless it has expired by log time. Blocks for one lookup. */
   get(database: number, key: Uint8Array): StoredEntry | undefined {
-    const record = this.find(userDataPrefix(database) + textOfBytes(key));
+    const record = this.executor.findVisible(userDataPrefix(database) + textOfBytes(key));
     if (record === undefined || isExpired(record, this.#applied.now)) return undefined;
     return decodeRecord(record);
   }
@@ -362,6 +366,7 @@ export class AppliedState {
     return {
       appliedIndex: this.#applied.index,
       now: this.#applied.now,
+      tombstones: this.executor.deletedRanges.tombstones,
       memtables: this.#memtables,
       epoch: this.#epoch,
       cacheWriterFor: this.#cacheWriterFor,
@@ -394,63 +399,18 @@ export class AppliedState {
   /** Returns true only if no entry after `index` wrote in `span`. */
   #isUnchanged(span: Span, index: LogIndex): boolean {
     if (index === this.#applied.index) return true;
-    // The memtables cover only writes after the last checkpoint.
-    if (index < this.#checkpointed) return false;
+    // The memtables cover only writes of single keys after the last checkpoint.
+    if (index < this.#checkpointed || index < this.#rangeDeletedAt) return false;
     return this.#memtables.every((memtable) => memtable.isUnchanged(span, index));
   }
 
-  #execute(command: Command, at: ApplyPosition): Effects {
-    switch (command.kind) {
-      case 'atomic': {
-        const run = (): AtomicOutcome => {
-          if (!this.catalog.isLive(command.database)) return databaseNotFound;
-          const versionstamp = versionstampAt(at.index);
-          if (command.areSeparate === true) {
-            // These writes bypass `Effects` and precede its writes.
-            commitSeparately(command, at.index, this.#writes);
-            const writes = this.expiries.trackNonExpiring(this.#writes.keys);
-            return { result: { kind: 'committed', versionstamp }, writes };
-          }
-          const outcome = executeAtomic(command, { versionstamp, now: at.now }, this.find);
-          return { result: outcome.result, writes: this.expiries.track(outcome.writes) };
-        };
-        const { session } = command;
-        if (session === undefined) return run();
-        return this.sessions.execute({ ...command, session }, at, run);
-      }
-      case 'openSession':
-        return this.sessions.open(command, at);
-      case 'closeSession':
-        return this.sessions.close(command);
-      case 'sweepSessions':
-        return this.sessions.sweep(command.term, at);
-      case 'raiseClusterVersion':
-        return this.#version.raise(command, at);
-      case 'expireEntries':
-        return this.expiries.expire(command, at);
-      case 'settleMessages':
-      case 'rejectMessages':
-      case 'changeDeadLetters':
-      case 'endQueueTimers': {
-        const isLive = (database: number): boolean => this.catalog.isLive(database);
-        const effects = executeQueueCommand(command, at, { find: this.find, isLive });
-        return { result: effects.result, writes: this.expiries.track(effects.writes) };
-      }
-      case 'createDatabase':
-      case 'dropDatabase':
-      case 'clearDatabase':
-      case 'createToken':
-      case 'revokeToken':
-        return this.#executeCatalog(command, at);
-      default:
-        return assertNever(command);
+  #onRangesDeleted(ranges: readonly Span[], index: LogIndex): void {
+    this.#rangeDeletedAt = index;
+    for (const range of ranges) {
+      for (const cache of this.#lists) cache.invalidateRange(range);
+      this.#deps.watchedKeys.onRangeDeleted(range);
+      this.#deps.watchedRanges.onRangeDeleted(range);
     }
-  }
-
-  #executeCatalog(command: CatalogCommand | ClearDatabaseCommand, at: ApplyPosition): Effects {
-    const effects = this.catalog.execute(command, at, this);
-    const writes = withTimers(effects.writes, this.find);
-    return { ...effects, writes: this.expiries.track(writes) };
   }
 
   /**

@@ -2,10 +2,18 @@
  * Encodes commands and results as protos/storage.proto. The node that receives a request encodes it once, and the bytes
  * pass through the log unchanged. An undecodable command is never skipped: it stops the node (N-7).
  */
-import { asNodeId, asTerm, isCount } from '../../base/brand.ts';
+import { asNodeId, asTerm } from '../../base/brand.ts';
 import { assertNever, invariant } from '../../base/invariant.ts';
 import { kvorum } from '../../protos/gen/storage.js';
-import { UnrepairableError } from '../errors.ts';
+import {
+  decodeBlobCommand,
+  decodeBlobResult,
+  encodeBlobCommand,
+  encodeBlobResult,
+} from './blobs/blob-codec.ts';
+import { decodeCount, emptyBytes, encodeCount, unknown } from './codec-fields.ts';
+import { decodeMutation, encodeMutation } from './mutation-codec.ts';
+import { decodeReclaim, encodeReclaim } from './ranges/reclaim-codec.ts';
 import {
   decodeCatalogCommand,
   decodeCatalogResult,
@@ -17,8 +25,6 @@ import type {
   Check,
   Command,
   CommandResult,
-  Expiry,
-  Mutation,
   SessionRefusal,
   SessionRequest,
   Value,
@@ -37,7 +43,6 @@ import { versionstampBytes } from './model/versionstamp.ts';
 import type { Origin } from './model/origin.ts';
 
 const wire = kvorum.storage.v1;
-const wireKind = wire.MutationKind;
 
 /** The caller owns the returned bytes. */
 export function encodeCommand(command: Command): Uint8Array {
@@ -50,11 +55,11 @@ export function encodeCommand(command: Command): Uint8Array {
     }
     case 'openSession':
       return encode(command.origin, {
-        openSession: { ttlMs: count(command.ttlMs), ...ofDatabase(command) },
+        openSession: { ttlMs: encodeCount(command.ttlMs), ...ofDatabase(command) },
       });
     case 'closeSession':
       return encode(command.origin, {
-        closeSession: { session: count(command.session), ...ofDatabase(command) },
+        closeSession: { session: encodeCount(command.session), ...ofDatabase(command) },
       });
     case 'sweepSessions':
       return encode(undefined, { sweepSessions: { term: command.term } });
@@ -71,6 +76,13 @@ export function encodeCommand(command: Command): Uint8Array {
     case 'rejectMessages':
     case 'endQueueTimers':
       return encode(command.origin, encodeQueueCommand(command));
+    case 'reclaimRanges':
+      return encode(undefined, { reclaimRanges: encodeReclaim(command) });
+    case 'beginBlob':
+    case 'writeBlob':
+    case 'abortBlob':
+    case 'removeBlobs':
+      return encode(command.origin, encodeBlobCommand(command));
     case 'createDatabase':
     case 'dropDatabase':
     case 'clearDatabase':
@@ -125,7 +137,11 @@ function encodeAtomic(command: AtomicCommand): kvorum.storage.v1.IAtomic {
     session:
       session === undefined
         ? null
-        : { id: count(session.id), seq: count(session.seq), ackedUpTo: count(session.ackedUpTo) },
+        : {
+            id: encodeCount(session.id),
+            seq: encodeCount(session.seq),
+            ackedUpTo: encodeCount(session.ackedUpTo),
+          },
   };
 }
 
@@ -166,6 +182,10 @@ export function decodeCommand(bytes: Uint8Array): Command {
     const term = asTerm(decodeCount(expireEntries.term));
     return { kind: 'expireEntries', term, indexKeys: expireEntries.indexKeys ?? [] };
   }
+  if (message.reclaimRanges) return decodeReclaim(message.reclaimRanges);
+  const blobCommand = decodeBlobCommand(message);
+  if (blobCommand?.kind === 'removeBlobs') return blobCommand;
+  if (blobCommand !== undefined) return { ...blobCommand, ...origin };
   const catalogCommand = decodeCatalogCommand(message);
   if (catalogCommand?.kind === 'clearDatabase') return catalogCommand;
   if (catalogCommand !== undefined) return { ...catalogCommand, ...origin };
@@ -255,6 +275,8 @@ export function encodeCommandResult(result: CommandResult): Uint8Array {
     case 'deadLettersChanged':
     case 'queueTimersEnded':
       return wire.Result.encode(encodeQueueResult(result)).finish();
+    case 'blob':
+      return wire.Result.encode({ blob: encodeBlobResult(result) }).finish();
     case 'catalog':
       return wire.Result.encode({ catalog: encodeCatalogResult(result) }).finish();
     default:
@@ -284,6 +306,7 @@ export function decodeCommandResult(bytes: Uint8Array): CommandResult {
   if (sessionsSwept) return { kind: 'sessionsSwept', count: decodeCount(sessionsSwept.count) };
   const { entriesExpired } = result;
   if (entriesExpired) return { kind: 'entriesExpired', count: decodeCount(entriesExpired.count) };
+  if (result.blob) return decodeBlobResult(result.blob);
   if (result.catalog) return decodeCatalogResult(result.catalog);
   const queueResult = decodeQueueResult(result);
   if (queueResult === undefined) throw unknown('a result of an unknown kind');
@@ -293,21 +316,24 @@ export function decodeCommandResult(bytes: Uint8Array): CommandResult {
 type ConflictResult = Extract<CommandResult, { readonly kind: 'conflict' }>;
 
 function encodeConflict(result: ConflictResult): kvorum.storage.v1.IConflict {
-  const { failedChecks, failedAcknowledgements = [] } = result;
+  const { failedChecks, failedAcknowledgements = [], missingEntries = [] } = result;
   return {
     failedChecks: [...failedChecks],
     ...(failedAcknowledgements.length > 0 && {
       failedAcknowledgements: [...failedAcknowledgements],
     }),
+    ...(missingEntries.length > 0 && { missingEntries: [...missingEntries] }),
   };
 }
 
 function decodeConflict(conflict: kvorum.storage.v1.IConflict): ConflictResult {
   const failedAcknowledgements = conflict.failedAcknowledgements ?? [];
+  const missingEntries = conflict.missingEntries ?? [];
   return {
     kind: 'conflict',
     failedChecks: conflict.failedChecks ?? [],
     ...(failedAcknowledgements.length > 0 && { failedAcknowledgements }),
+    ...(missingEntries.length > 0 && { missingEntries }),
   };
 }
 
@@ -324,20 +350,6 @@ function decodeCombined({
   const encoding = encodingOf(number ?? 0);
   return encoding === undefined ? undefined : { bytes: value ?? emptyBytes, encoding };
 }
-
-/** Asserts that an outgoing number is a non-negative safe integer. */
-function count(value: number): number {
-  invariant(isCount(value), () => `not a u64: ${value}`);
-  return value;
-}
-
-function decodeCount(value: number | null | undefined): number {
-  const number = value ?? 0;
-  if (!isCount(number)) throw unknown('a number that is not a safe integer');
-  return number;
-}
-
-const emptyBytes = new Uint8Array(0);
 
 function encodeOrigin(origin: Origin): kvorum.storage.v1.IOrigin {
   invariant(
@@ -378,111 +390,10 @@ function decodeCheck(check: kvorum.storage.v1.ICheck): Check {
   };
 }
 
-const setKinds = {
-  set: {
-    plain: wireKind.MUTATION_KIND_SET,
-    expiring: wireKind.MUTATION_KIND_SET_EXPIRING,
-  },
-  setVersionstampedKey: {
-    plain: wireKind.MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY,
-    expiring: wireKind.MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY_EXPIRING,
-  },
-} as const;
-
-function encodeMutation(mutation: Mutation): kvorum.storage.v1.IMutation {
-  switch (mutation.kind) {
-    case 'set':
-    case 'setVersionstampedKey': {
-      const { kind, key, value, expiry } = mutation;
-      const kinds = setKinds[kind];
-      if (expiry === undefined) return withValue(key, kinds.plain, value);
-      const field = expiry.kind === 'at' ? 'expireAtMs' : 'expireInMs';
-      return { ...withValue(key, kinds.expiring, value), [field]: count(expiry.ms) };
-    }
-    case 'delete':
-      return { key: mutation.key, kind: wireKind.MUTATION_KIND_DELETE };
-    case 'sum':
-      return {
-        ...withValue(mutation.key, wireKind.MUTATION_KIND_SUM, mutation.value),
-        sumMin: mutation.min,
-        sumMax: mutation.max,
-        sumClamp: mutation.clamp,
-      };
-    case 'min':
-      return withValue(mutation.key, wireKind.MUTATION_KIND_MIN, mutation.value);
-    case 'max':
-      return withValue(mutation.key, wireKind.MUTATION_KIND_MAX, mutation.value);
-    default:
-      return assertNever(mutation);
-  }
-}
-
-function withValue(
-  key: Uint8Array,
-  kind: kvorum.storage.v1.MutationKind,
-  value: Value,
-): kvorum.storage.v1.IMutation {
-  return { key, kind, value: value.bytes, encoding: encodingNumber(value.encoding) };
-}
-
-function decodeMutation(mutation: kvorum.storage.v1.IMutation): Mutation {
-  const key = mutation.key ?? emptyBytes;
-  switch (mutation.kind) {
-    case wireKind.MUTATION_KIND_SET:
-      return { kind: 'set', key, value: decodeValue(mutation) };
-    case wireKind.MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY:
-      return { kind: 'setVersionstampedKey', key, value: decodeValue(mutation) };
-    case wireKind.MUTATION_KIND_SET_EXPIRING:
-      return { kind: 'set', key, value: decodeValue(mutation), expiry: decodeExpiry(mutation) };
-    case wireKind.MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY_EXPIRING: {
-      const expiry = decodeExpiry(mutation);
-      return { kind: 'setVersionstampedKey', key, value: decodeValue(mutation), expiry };
-    }
-    case wireKind.MUTATION_KIND_DELETE:
-      return { kind: 'delete', key };
-    case wireKind.MUTATION_KIND_SUM:
-      return {
-        kind: 'sum',
-        key,
-        value: decodeValue(mutation),
-        min: mutation.sumMin ?? emptyBytes,
-        max: mutation.sumMax ?? emptyBytes,
-        clamp: mutation.sumClamp ?? false,
-      };
-    case wireKind.MUTATION_KIND_MIN:
-      return { kind: 'min', key, value: decodeValue(mutation) };
-    case wireKind.MUTATION_KIND_MAX:
-      return { kind: 'max', key, value: decodeValue(mutation) };
-    case wireKind.MUTATION_KIND_UNSPECIFIED:
-    case undefined:
-    case null:
-    default:
-      throw unknown(`a mutation of the unknown kind ${String(mutation.kind)}`);
-  }
-}
-
-function decodeExpiry({ expireAtMs, expireInMs }: kvorum.storage.v1.IMutation): Expiry {
-  const at = decodeCount(expireAtMs);
-  return at > 0 ? { kind: 'at', ms: at } : { kind: 'in', ms: decodeCount(expireInMs) };
-}
-
-function decodeValue(mutation: kvorum.storage.v1.IMutation): Value {
-  const encoding = encodingOf(mutation.encoding ?? 0);
-  if (encoding === undefined) throw unknown(`a value of the unknown encoding ${mutation.encoding}`);
-  return { bytes: mutation.value ?? emptyBytes, encoding };
-}
-
 function decoding<Message>(decode: () => Message): Message {
   try {
     return decode();
   } catch (error) {
     throw unknown('bytes that are not protobuf', error);
   }
-}
-
-function unknown(what: string, cause?: unknown): UnrepairableError {
-  return new UnrepairableError(
-    `the log contains ${what}; a newer version of Kvorum may have written it`,
-    { cause },
-  );
 }

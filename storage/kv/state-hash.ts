@@ -40,6 +40,7 @@ const resultNumbers = {
   messagesSettled: 60,
   deadLettersChanged: 61,
   queueTimersEnded: 62,
+  blob: 100,
 } as const satisfies Record<CommandResult['kind'], number>;
 
 /** As of log index 0. */

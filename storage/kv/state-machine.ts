@@ -29,7 +29,10 @@ import type { ClearingStep } from './catalog/database-clearing.ts';
 import { findClearingStep } from './catalog/database-clearing.ts';
 import { wireOfExpiryKey } from './expiry/expiry-key.ts';
 import { findFence, putFence } from './fence-marker.ts';
+import { chunkKey, findBlobRecord, findOwnedBlob } from './blobs/blob-record.ts';
+import { findReclaimSteps } from './ranges/reclaim.ts';
 import type { KeyText } from './model/keyspace.ts';
+import { bytesOfText, textOfBytes, userDataPrefix } from './model/keyspace.ts';
 import type { EncodedList, ListLimit } from './read/list-cache.ts';
 import { repairLookupsIfNeeded } from './lookup-marker.ts';
 import { pinnedBytesMaxDefault } from './memtable/pinned-memtables.ts';
@@ -61,6 +64,14 @@ export type KvStateMachineDeps = {
   readonly random?: Random | undefined;
   /** Called once if a write to the engine fails (D-6). The node must stop. */
   readonly onFatal: (error: unknown) => void;
+};
+
+/** An uploaded blob, and the entry that owns it. */
+export type StoredBlob = {
+  readonly blob: number;
+  readonly bytes: number;
+  readonly chunkCount: number;
+  readonly entry: StoredEntry;
 };
 
 /** 16 MiB is two or three seconds of writes at full speed. Size and interval bound the replay after a restart. */
@@ -177,42 +188,100 @@ export class KvStateMachine implements StateMachine<Applied> {
 
   /** Returns a sweep command if one proposed at `wall` would remove a session (X-4). */
   findSessionSweep(wall: WallMs, term: Term): InternalCommand | undefined {
-    const isDue = this.#state.sessions.isDue(laterOf(wall, this.#state.applied.now));
+    const isDue = this.#state.executor.sessions.isDue(laterOf(wall, this.#state.applied.now));
     return isDue ? { kind: 'sweepSessions', term } : undefined;
   }
 
   /** Returns a command that deletes the next keys expired at `wall` (N-3), if any. Calls must not overlap. */
   async findExpiry(wall: WallMs, term: Term): Promise<InternalCommand | undefined> {
     const now = laterOf(wall, this.#state.applied.now);
-    if (this.#installing !== undefined || !this.#state.expiries.isDue(now)) return undefined;
+    const { expiries } = this.#state.executor;
+    if (!expiries.isDue(now)) return undefined;
+    const due = await this.#search(
+      async (view) => await expiries.findDue(now, (start) => view.scanExpiries(start)),
+    );
+    return due.length === 0
+      ? undefined
+      : { kind: 'expireEntries', term, indexKeys: due.map(wireOfExpiryKey) };
+  }
+
+  /** Returns a command that fires the next queue timers due at `wall`, if any. */
+  async findQueueTimers(wall: WallMs, term: Term): Promise<InternalCommand | undefined> {
+    const due = await this.#search(
+      async (view) => await findDueTimers(laterOf(wall, this.now), view),
+    );
+    return due.length === 0
+      ? undefined
+      : { kind: 'endQueueTimers', term, timers: due.map(wireOfTimerKey) };
+  }
+
+  /** Returns a command that removes the next blobs due at `wall`, if any. */
+  async findBlobRemoval(wall: WallMs, term: Term): Promise<InternalCommand | undefined> {
+    const { blobs } = this.#state.executor;
+    if (blobs.count === 0) return undefined;
+    const due = await this.#search(
+      async (view) => await blobs.findDue(laterOf(wall, this.now), view),
+    );
+    return due.length === 0 ? undefined : { kind: 'removeBlobs', term, blobs: due };
+  }
+
+  /** Returns a command that deletes the next records of deleted ranges, if any. */
+  async findReclaim(term: Term): Promise<InternalCommand | undefined> {
+    const { tombstones } = this.#state.executor.deletedRanges;
+    if (tombstones.length === 0) return undefined;
+    const steps = await this.#search(async (view) => await findReclaimSteps(tombstones, view));
+    return steps.length === 0 ? undefined : { kind: 'reclaimRanges', term, steps };
+  }
+
+  /** Runs a sweeper's search on a view. It finds nothing if the state is replaced or closed; the next sweep retries. */
+  async #search<Found>(
+    search: (view: StateView) => Promise<readonly Found[]>,
+  ): Promise<readonly Found[]> {
+    if (this.#installing !== undefined || this.#closing !== undefined) return [];
     const view = this.#openView();
     try {
-      const due = await this.#state.expiries.findDue(now, (start) => view.scanExpiries(start));
-      if (due.length === 0) return undefined;
-      return { kind: 'expireEntries', term, indexKeys: due.map(wireOfExpiryKey) };
+      return await search(view);
     } catch (error) {
-      // The view ended, for example on a snapshot install. The next sweep retries.
-      if (error instanceof ViewEndedError) return undefined;
+      if (error instanceof ViewEndedError || view.hasEnded) return [];
       throw error;
     } finally {
       view.close();
     }
   }
 
-  /** Returns a command that fires the next queue timers due at `wall`, if any. */
-  async findQueueTimers(wall: WallMs, term: Term): Promise<InternalCommand | undefined> {
-    if (this.#installing !== undefined || this.#closing !== undefined) return undefined;
-    const view = this.#openView();
-    try {
-      const due = await findDueTimers(laterOf(wall, this.#state.applied.now), view);
-      if (due.length === 0) return undefined;
-      return { kind: 'endQueueTimers', term, timers: due.map(wireOfTimerKey) };
-    } catch (error) {
-      if (error instanceof ViewEndedError) return undefined;
-      throw error;
-    } finally {
-      view.close();
-    }
+  /** The number of range tombstones whose records are not yet reclaimed. */
+  get tombstoneCount(): number {
+    return this.#state.executor.deletedRanges.tombstones.length;
+  }
+
+  /** If true, further range deletions should wait. */
+  get isReclaimBehind(): boolean {
+    return this.#state.executor.deletedRanges.isBehind;
+  }
+
+  /** The number of uploaded blobs, including unfinished ones and those that await removal. */
+  get blobCount(): number {
+    return this.#state.executor.blobs.count;
+  }
+
+  /** Returns the uploaded blob under a key; undefined if it holds nothing or anything else. Sees the same state as `get`. */
+  findBlob(database: number, key: Uint8Array): StoredBlob | undefined {
+    const entry = this.get(database, key);
+    const id =
+      entry && findOwnedBlob(userDataPrefix(database) + textOfBytes(key), this.#state.find);
+    const blob = id === undefined ? undefined : findBlobRecord(id, this.#state.find);
+    return (
+      entry && blob && { blob: blob.id, bytes: blob.bytes, chunkCount: blob.chunkCount, entry }
+    );
+  }
+
+  /** Returns a chunk of a blob that a key of `database` owns, or did within the grace period. Blocks for two lookups. */
+  readBlobChunk(database: number, id: number, chunk: number): Uint8Array | undefined {
+    const blob = findBlobRecord(id, this.#state.find);
+    if (blob?.database !== database || blob.state === 'uploading' || chunk >= blob.chunkEnd)
+      return undefined;
+    const text = this.#state.findUncached(chunkKey(id, chunk));
+    return text === undefined ? undefined : bytesOfText(text);
   }
 
   /** Returns true unless the delivery is stale. Blocks for one lookup. */
@@ -236,12 +305,12 @@ export class KvStateMachine implements StateMachine<Applied> {
 
   /** The number of stored records with a deadline, including expired ones. */
   get expiringCount(): number {
-    return this.#state.expiries.count;
+    return this.#state.executor.expiries.count;
   }
 
   /** Do not retain the result: installing a snapshot replaces it. */
   get catalog(): CatalogReads {
-    return this.#state.catalog;
+    return this.#state.executor.catalog;
   }
 
   /** Do not retain the result: installing a snapshot replaces it. */
@@ -251,11 +320,11 @@ export class KvStateMachine implements StateMachine<Applied> {
 
   /** Returns the next keys to delete from a dropped database, if there is one. */
   async findClearingStep(): Promise<ClearingStep | undefined> {
-    const dropped = this.#state.catalog.findDropped();
+    const dropped = this.#state.executor.catalog.findDropped();
     if (dropped === undefined || this.#installing !== undefined) return undefined;
     if (this.#closing !== undefined) return undefined;
     const tokenKeysOf = (countMax: number): readonly KeyText[] =>
-      this.#state.catalog.tokenKeysOf(dropped, countMax);
+      this.#state.executor.catalog.tokenKeysOf(dropped, countMax);
     const view = this.#openView();
     try {
       return await findClearingStep(dropped, { view, tokenKeysOf });

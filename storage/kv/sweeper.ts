@@ -24,7 +24,7 @@ export type SweeperOptions = {
 
 /** Sessions last for seconds at least. */
 export const sessionSweep: SweeperOptions = { intervalMs: 1000 };
-/** Dropping a database does not wait for its keys to be deleted. */
+/** For dropped databases, deleted ranges and blobs: no client waits for their space. */
 export const clearingSweep: SweeperOptions = { intervalMs: 1000 };
 /** Queue timers run for seconds at least, and usually for days. */
 export const queueSweep: SweeperOptions = { intervalMs: 1000 };

@@ -1,4 +1,4 @@
-/** The leader's background cleanup: sessions, expired keys, queue timers and dropped databases. */
+/** The leader's background cleanup: sessions, expired keys, queue timers, dropped databases, deleted ranges and blobs. */
 import type { KvStateMachine } from './state-machine.ts';
 import { clearingSweep, expirySweep, queueSweep, sessionSweep, Sweeper } from './sweeper.ts';
 import type { SweeperDeps } from './sweeper.ts';
@@ -23,6 +23,14 @@ export function startSweepers(
     Sweeper.start(clearingSweep, {
       ...deps,
       findWork: async (_, term) => await stateMachine.findClearing(term),
+    }),
+    Sweeper.start(clearingSweep, {
+      ...deps,
+      findWork: async (_, term) => await stateMachine.findReclaim(term),
+    }),
+    Sweeper.start(clearingSweep, {
+      ...deps,
+      findWork: async (wall, term) => await stateMachine.findBlobRemoval(wall, term),
     }),
   ];
 }

@@ -5,6 +5,8 @@
  *     commit   index (8), number of changes (3), then the changes
  *     change   a write as in memtable/encoded-writes.ts, with more kinds
  *
+ * Deleted ranges come first, each with its start in place of the key and its end in place of the record.
+ *
  * Numbers are big-endian base 128, so everything but keys and raw values is ASCII, which is fast to decode.
  */
 import type { LogIndex } from '../../../base/brand.ts';
@@ -12,10 +14,16 @@ import { asLogIndex } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { CorruptionError } from '../../errors.ts';
 import type { EncodedWrites } from '../memtable/encoded-writes.ts';
-import { writeDigits, writeEndAt, writeKinds } from '../memtable/encoded-writes.ts';
+import {
+  writeDigits,
+  writeEndAt,
+  writeHeaderLength,
+  writeKinds,
+} from '../memtable/encoded-writes.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { isUserDataKey } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
+import type { Span } from '../read/range-scan.ts';
 
 /** The writes of one applied entry. */
 export type LoggedCommit = {
@@ -26,6 +34,7 @@ export type LoggedCommit = {
   readonly areSeparate?: boolean;
   /** May include internal keys, which are not logged. */
   readonly writes: EncodedWrites;
+  readonly deletedRanges?: readonly Span[] | undefined;
 };
 
 /**
@@ -41,16 +50,24 @@ export type OnChange = (
 
 const { set: setKind, deleted: deletedKind } = writeKinds;
 const expiredKind = 0x65;
+const rangeKind = 0x72;
 /** Kinds for separate commits. */
 const separateSetKind = 0x53;
 const separateDeleteKind = 0x44;
 
+const noRanges: readonly Span[] = [];
+
 const commitHeaderLength = 11;
 const halfOfIndex = 2 ** 28;
 
-/** Returns the encoded length of the commit, or 0 if it wrote no user key. */
-export function lengthOfCommit({ keys, bytes }: EncodedWrites): number {
+/** Returns the encoded length of the commit, or 0 if it changed no user key. */
+export function lengthOfCommit(
+  { keys, bytes }: EncodedWrites,
+  deletedRanges: readonly Span[] = noRanges,
+): number {
   let length = 0;
+  for (const range of deletedRanges)
+    length += writeHeaderLength + range.start.length + range.end.length;
   let start = 0;
   for (const key of keys) {
     const end = writeEndAt(bytes, start);
@@ -62,7 +79,7 @@ export function lengthOfCommit({ keys, bytes }: EncodedWrites): number {
 
 /** Encodes the commit into `text` at `start`, which must have `lengthOfCommit` bytes free. */
 export function writeCommit(
-  { index, isExpiry, areSeparate = false, writes }: LoggedCommit,
+  { index, isExpiry, areSeparate = false, writes, deletedRanges = noRanges }: LoggedCommit,
   text: Buffer,
   start: number,
 ): void {
@@ -70,6 +87,8 @@ export function writeCommit(
   const removedKind = isExpiry ? expiredKind : areSeparate ? separateDeleteKind : deletedKind;
   const { keys, bytes } = writes;
   let end = start + commitHeaderLength;
+  for (const range of deletedRanges) end = writeRange(range, text, end);
+  const writesStart = end;
   // Copy each run of adjacent user writes in one call.
   let runStart = 0;
   let runEnd = 0;
@@ -82,8 +101,8 @@ export function writeCommit(
     runEnd = next;
   }
   if (runEnd > runStart) end += bytes.copy(text, end, runStart, runEnd);
-  let count = 0;
-  for (let at = start + commitHeaderLength; at < end; at = writeEndAt(text, at)) {
+  let count = deletedRanges.length;
+  for (let at = writesStart; at < end; at = writeEndAt(text, at)) {
     text[at] = text[at] === deletedKind ? removedKind : putKind;
     count += 1;
   }
@@ -93,11 +112,24 @@ export function writeCommit(
   writeDigits(text, start + 8, 3, count);
 }
 
+/** Returns the end offset. */
+function writeRange({ start, end }: Span, text: Buffer, at: number): number {
+  text[at] = rangeKind;
+  writeDigits(text, at + 1, 3, start.length);
+  writeDigits(text, at + 4, 4, end.length);
+  return at + writeHeaderLength + text.write(start + end, at + writeHeaderLength, 'latin1');
+}
+
 /**
- * Calls `enter` for each commit in `text`. If it returns a callback, that receives the commit's changes in order.
+ * Calls `enter` for each commit in `text`. If it returns a callback, `onRange` receives the commit's deleted ranges and
+ * the callback its changes, in order.
  * Throws `CorruptionError` on malformed input.
  */
-export function walkCommits(text: string, enter: (index: LogIndex) => OnChange | undefined): void {
+export function walkCommits(
+  text: string,
+  enter: (index: LogIndex) => OnChange | undefined,
+  onRange?: (range: Span) => void,
+): void {
   let at = 0;
   const number = (digits: number): number => {
     let value = 0;
@@ -122,11 +154,14 @@ export function walkCommits(text: string, enter: (index: LogIndex) => OnChange |
       const end = keyEnd + recordLength;
       const isSeparate = kind === separateSetKind || kind === separateDeleteKind;
       const isSet = kind === setKind || kind === separateSetKind;
-      if (
-        end > text.length ||
-        !(isSet || isSeparate || kind === deletedKind || kind === expiredKind)
-      ) {
-        throw malformed();
+      const isKnown =
+        isSet || isSeparate || kind === deletedKind || kind === expiredKind || kind === rangeKind;
+      if (end > text.length || !isKnown) throw malformed();
+      if (kind === rangeKind) {
+        if (onChange !== undefined)
+          onRange?.({ start: text.slice(at, keyEnd), end: text.slice(keyEnd, end) });
+        at = end;
+        continue;
       }
       onChange?.(
         text.slice(at, keyEnd),

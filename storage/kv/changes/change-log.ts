@@ -175,13 +175,17 @@ export class ChangeLog implements ChangeReads {
   }
 
   /** Must be called once per entry, in log order. */
-  onApplied(index: LogIndex, { result, writes }: EncodedEffects, areSeparate = false): void {
+  onApplied(
+    index: LogIndex,
+    { result, writes, deletedRanges }: EncodedEffects,
+    areSeparate = false,
+  ): void {
     this.#newest = index;
     if (!this.isEnabled) {
       this.#oldest = index;
       return;
     }
-    const length = lengthOfCommit(writes);
+    const length = lengthOfCommit(writes, deletedRanges);
     if (length === 0) return;
     let chunk = this.#open.at(-1);
     if (chunk === undefined || chunk.isSealed || chunk.length + length > chunkBytesMax) {
@@ -189,7 +193,10 @@ export class ChangeLog implements ChangeReads {
       chunk = new ChunkBuilder(chunk?.isSealed === false ? chunkBytesMax : undefined);
       this.#open.push(chunk);
     }
-    chunk.add({ index, isExpiry: result?.kind === 'entriesExpired', areSeparate, writes }, length);
+    chunk.add(
+      { index, isExpiry: result?.kind === 'entriesExpired', areSeparate, writes, deletedRanges },
+      length,
+    );
   }
 
   /** Starts a checkpoint at log time `now`. `write`, `removeFiles` and `onWritten` must follow, in that order. */
@@ -269,11 +276,15 @@ export class ChangeLog implements ChangeReads {
   }
 
   #readChunk(found: RangeCommits, after: LogIndex, chunk: Chunk): LogIndex {
-    walkCommits(this.#textOf(chunk), (index) => {
-      if (index <= after) return undefined;
-      found.enter(index);
-      return found.onChange;
-    });
+    walkCommits(
+      this.#textOf(chunk),
+      (index) => {
+        if (index <= after) return undefined;
+        found.enter(index);
+        return found.onChange;
+      },
+      found.onRange,
+    );
     return chunk.last;
   }
 
@@ -287,10 +298,14 @@ export class ChangeLog implements ChangeReads {
   #readMemory(found: RangeCommits, after: LogIndex): LogIndex {
     const position = partitionPoint(this.#open, ({ last }) => last > after);
     const chunk = this.#open[position];
-    chunk?.walkAfter(after, (index) => {
-      found.enter(index);
-      return found.onChange;
-    });
+    chunk?.walkAfter(
+      after,
+      (index) => {
+        found.enter(index);
+        return found.onChange;
+      },
+      found.onRange,
+    );
     // Entries after the last logged commit changed no user key.
     return chunk === undefined || chunk === this.#open.at(-1) ? this.#newest : chunk.last;
   }

@@ -4,6 +4,7 @@ import type { OnChange } from './change-codec.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { textOfBytes, userDataPrefix, userDataPrefixBytes } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
+import { intersection } from '../ranges/tombstone.ts';
 
 /** A range of encoded keys in one database. */
 export type ChangeRange = {
@@ -24,12 +25,14 @@ type ChangedEntry = {
   readonly isExpired: boolean;
 };
 
-/** One commit's changes within a range: at least one, sorted by key, each key once. */
+/** One commit's changes within a range, sorted by key, each key once. There are none only beside `deletedRanges`. */
 export type CommittedChanges = {
   readonly index: LogIndex;
   /** As for `versionstampWithin`; absent for the last commit of its entry. */
   readonly order?: number;
   readonly changes: readonly ChangedEntry[];
+  /** Encoded keys as latin1 text, clipped to the range; absent if there are none. They apply before `changes`. */
+  readonly deletedRanges?: readonly KeyTextRange[];
 };
 
 /** The storage keys in [start, end). */
@@ -40,7 +43,10 @@ export function storageRange({ database, start, end }: ChangeRange): KeyTextRang
   return { start: prefix + textOfBytes(start), end: prefix + textOfBytes(end) };
 }
 
-type CollectedCommit = Omit<CommittedChanges, 'changes'> & { readonly changes: ChangedEntry[] };
+type CollectedCommit = Pick<CommittedChanges, 'index' | 'order'> & {
+  readonly changes: ChangedEntry[];
+  deletedRanges?: KeyTextRange[];
+};
 
 /** Collects the commits in one range. Call `enter` for each entry in log order, then `onChange` for its changes. */
 export class RangeCommits {
@@ -68,9 +74,22 @@ export class RangeCommits {
     if (entered === undefined || key < start || key >= end) return;
     const commit: CollectedCommit =
       order === 0 ? entered : { index: entered.index, order, changes: [] };
-    if (commit.changes.length === 0) this.#commits.push(commit);
+    if (this.#commits.at(-1) !== commit) this.#commits.push(commit);
     commit.changes.push({ key: key.slice(userDataPrefixBytes), record, isExpired });
     this.#characters += key.length + (record?.length ?? 0);
+  };
+
+  readonly onRange = (deleted: KeyTextRange): void => {
+    const commit = this.#entered;
+    const part = intersection(deleted, this.#range);
+    if (commit === undefined || part === undefined) return;
+    if (this.#commits.at(-1) !== commit) this.#commits.push(commit);
+    const [start, end] = [
+      part.start.slice(userDataPrefixBytes),
+      part.end.slice(userDataPrefixBytes),
+    ];
+    (commit.deletedRanges ??= []).push({ start, end });
+    this.#characters += part.start.length + part.end.length;
   };
 
   /** Must be called once, at the end. */

@@ -7,6 +7,7 @@ import { invariant } from '../../../base/invariant.ts';
 import { enlarged } from '../memtable/encoded-writes.ts';
 import type { LoggedCommit, OnChange } from './change-codec.ts';
 import { walkCommits, writeCommit } from './change-codec.ts';
+import type { Span } from '../read/range-scan.ts';
 import { partitionPoint } from '../search.ts';
 
 const firstCapacity = 1024;
@@ -72,9 +73,14 @@ export class ChunkBuilder {
   }
 
   /** Runs `walkCommits` on the commits after `after`. */
-  walkAfter(after: LogIndex, enter: (index: LogIndex) => OnChange | undefined): void {
+  walkAfter(
+    after: LogIndex,
+    enter: (index: LogIndex) => OnChange | undefined,
+    onRange?: (range: Span) => void,
+  ): void {
     const start = this.#starts[this.#positionAfter(after)];
-    if (start !== undefined) walkCommits(this.#text.toString('latin1', start, this.#length), enter);
+    if (start !== undefined)
+      walkCommits(this.#text.toString('latin1', start, this.#length), enter, onRange);
   }
 
   #positionAfter(after: LogIndex): number {

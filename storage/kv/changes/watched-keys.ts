@@ -8,6 +8,8 @@
 import { invariant } from '../../../base/invariant.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { textOfBytes, userDataPrefix } from '../model/keyspace.ts';
+import { contains } from '../ranges/tombstone.ts';
+import type { Span } from '../read/range-scan.ts';
 
 export interface KeyWatch {
   /** Safe to call twice. */
@@ -60,6 +62,10 @@ export class WatchedKeys {
       const watched = this.#byKey.get(key);
       if (watched !== undefined) this.#mark(watched);
     }
+  }
+
+  onRangeDeleted(range: Span): void {
+    for (const [key, watched] of this.#byKey) if (contains(range, key)) this.#mark(watched);
   }
 
   /** Marks every key, because a snapshot replaced the state. */

@@ -9,6 +9,7 @@ import type { ChangeRange, KeyTextRange } from './change-range.ts';
 import { storageRange } from './change-range.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { isUserDataKey } from '../model/keyspace.ts';
+import { intersection } from '../ranges/tombstone.ts';
 import { partitionPoint } from '../search.ts';
 
 export interface RangeWatch {
@@ -53,6 +54,11 @@ export class WatchedRanges {
       if (this.#written.length <= writtenMax) this.#written.push(key);
     }
     if (hasUserKey) this.#mark();
+  }
+
+  /** Records one deleted key for each watched range that the deletion touches. */
+  onRangeDeleted(deleted: KeyTextRange): void {
+    this.onApplied([...this.#ranges].flatMap((range) => intersection(range, deleted)?.start ?? []));
   }
 
   /** Marks every range, because a snapshot replaced the state. */

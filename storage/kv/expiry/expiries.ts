@@ -8,10 +8,7 @@
  * That list is only a hint: apply rechecks each key against log time and the stored record.
  */
 import type { Term, WallMs } from '../../../base/brand.ts';
-import { isCount } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
-import type { Engine } from '../../engine/engine.ts';
-import { CorruptionError } from '../../errors.ts';
 import type { Effects, Writes, FindRecord } from '../effects.ts';
 import { noWrites } from '../effects.ts';
 import {
@@ -44,7 +41,6 @@ export class Expiries {
   /** A lower bound on the index keys. Only `findDue` raises it. */
   #floor: KeyText;
 
-  /** `count` comes from `readExpiringCount`. */
   constructor(state: { readonly find: FindRecord; readonly count: number }) {
     this.#find = state.find;
     this.#count = state.count;
@@ -186,15 +182,4 @@ async function walk(
       bytes += key.length;
     }
   }
-}
-
-/** Reads the number of records with a deadline. Throws `CorruptionError` if it is malformed. */
-export function readExpiringCount(engine: Engine): number {
-  const text = engine.get(metaExpiringKey);
-  if (text === undefined) return 0;
-  const count = Number(text);
-  if (!/^[1-9]\d*$/.test(text) || !isCount(count)) {
-    throw new CorruptionError('the number of entries that expire is malformed');
-  }
-  return count;
 }

@@ -3,6 +3,8 @@
  * fixed in the command before it is proposed (N-1).
  */
 import type { Term } from '../../../base/brand.ts';
+import type { BlobCommand, BlobResult, RemoveBlobsCommand } from './blob.ts';
+import type { KeyText } from './keyspace.ts';
 import type { CatalogCommand, CatalogResult, ClearDatabaseCommand } from './catalog-command.ts';
 import type { InternalQueueCommand, QueueCommand, QueueResult } from './queue-command.ts';
 import type { Origin } from './origin.ts';
@@ -39,7 +41,19 @@ export type Mutation =
       readonly max: Uint8Array;
       readonly clamp: boolean;
     }
-  | { readonly kind: 'min' | 'max'; readonly key: Uint8Array; readonly value: Value };
+  | { readonly kind: 'min' | 'max'; readonly key: Uint8Array; readonly value: Value }
+  /** Deletes the keys from `key` up to but excluding `end`. */
+  | { readonly kind: 'deleteRange'; readonly key: Uint8Array; readonly end: Uint8Array }
+  /** Keeps the value, and clears the expiry if none is given. An absent entry causes a conflict. */
+  | { readonly kind: 'setExpiry'; readonly key: Uint8Array; readonly expiry?: Expiry }
+  /** Stores an upload, which must have all of its `bytes`, under `key`. */
+  | {
+      readonly kind: 'setBlob';
+      readonly key: Uint8Array;
+      readonly blob: number;
+      readonly bytes: number;
+      readonly expiry?: Expiry;
+    };
 
 /** A queue message, stored by the commit that carries it. */
 export type Enqueue = {
@@ -111,6 +125,7 @@ export type ClientCommand =
       readonly origin?: Origin;
     }
   | QueueCommand
+  | BlobCommand
   | CatalogCommand;
 
 /** Proposed by the leader of `term`; ignored in an entry of another term (X-7). */
@@ -126,6 +141,8 @@ export type InternalCommand =
       | InternalQueueCommand
     ))
   | ClearDatabaseCommand
+  | ReclaimRangesCommand
+  | RemoveBlobsCommand
   | RaiseClusterVersionCommand;
 
 export type Command = ClientCommand | InternalCommand;
@@ -142,6 +159,8 @@ export type AtomicResult =
       readonly failedChecks: readonly number[];
       /** Positions of stale deliveries; absent if there are none. */
       readonly failedAcknowledgements?: readonly number[];
+      /** Positions of `setExpiry` mutations whose entry is absent; absent if there are none. */
+      readonly missingEntries?: readonly number[];
     }
   /** A deterministic rejection with Deno KV's exact message. Nothing was changed. */
   | { readonly kind: 'rejected'; readonly message: string };
@@ -164,6 +183,7 @@ export type CommandResult =
   | { readonly kind: 'sessionsSwept'; readonly count: number }
   | { readonly kind: 'entriesExpired'; readonly count: number }
   | QueueResult
+  | BlobResult
   | CatalogResult;
 
 /** The outcome of applying one log entry. `result` is absent for entries without a command. */
@@ -176,4 +196,21 @@ export type RaiseClusterVersionCommand = {
   readonly version: number;
   /** Never forwarded. */
   readonly origin?: never;
+};
+
+/** Proposed by the leader of `term`; ignored in an entry of another term (X-7). */
+export type ReclaimRangesCommand = {
+  readonly kind: 'reclaimRanges';
+  readonly term: Term;
+  readonly steps: readonly ReclaimStep[];
+  /** Never forwarded. */
+  readonly origin?: never;
+};
+
+/** `keys` are all the storage keys in [from, next) that the tombstone with this versionstamp (in hex) hides. */
+export type ReclaimStep = {
+  readonly versionstamp: string;
+  readonly from: KeyText;
+  readonly next: KeyText;
+  readonly keys: readonly KeyText[];
 };

@@ -10,9 +10,11 @@ import { CorruptionError } from '../../errors.ts';
 
 /** The first byte of a storage key. A letter is never reassigned. */
 const prefix = {
+  blobs: 'b',
   userData: 'd',
   expiry: 'e',
   queue: 'q',
+  tombstones: 'r',
   queueTimers: 't',
   changeLog: 'w',
   sessions: 's',
@@ -69,6 +71,15 @@ export const metaAppliedKey = `${prefix.meta}applied`;
 /** The number of records with a deadline; absent if 0. */
 export const metaExpiringKey = `${prefix.meta}expiring`;
 
+/** The number of uploaded blobs; absent if 0. */
+export const metaBlobsKey = `${prefix.meta}blobs`;
+
+/** See blobs/blob-record.ts. */
+export const blobsPrefix = prefix.blobs;
+
+/** See ranges/tombstone.ts. */
+export const tombstonesPrefix = prefix.tombstones;
+
 /** The cluster version in decimal; absent for version 1. */
 export const metaVersionKey = `${prefix.meta}version`;
 
@@ -99,7 +110,7 @@ export function idOfTokenKey(key: KeyText): string {
   return Buffer.from(key.slice(tokensPrefix.length), 'latin1').toString('hex');
 }
 
-/** Returns the prefixes of the database's keys, in key order. Its expiry index keys are deleted with their records. */
+/** Returns the prefixes of the database's keys, in key order. Its expiry index keys and blobs go with their records. */
 export function databasePrefixes(database: number): readonly KeyText[] {
   const { userData, queue } = prefix;
   return [userData, queue].map((first) => first + textOfWord(database));
@@ -146,7 +157,7 @@ export function changeChunkKey(first: number): KeyText {
 }
 
 /** Encodes 8 big-endian bytes. */
-function textOfIndex(index: number): string {
+export function textOfIndex(index: number): string {
   return textOfWord(Math.floor(index / 0x1_0000_0000)) + textOfWord(index);
 }
 

@@ -27,7 +27,12 @@ import { versionstampBytes } from './versionstamp.ts';
 export type RecordText = string;
 
 /** A decoded record. It owns its bytes. */
-export type StoredEntry = { readonly value: Value; readonly versionstamp: Uint8Array };
+export type StoredEntry = {
+  readonly value: Value;
+  readonly versionstamp: Uint8Array;
+  /** The deadline in Unix ms; absent if there is none. */
+  readonly expiresAt?: number;
+};
 
 /** Offset of the deadline, or of the value if there is none. */
 const stampEnd = 1 + 2 * versionstampBytes;
@@ -147,11 +152,13 @@ export function decodeRecord(record: RecordText): StoredEntry {
   writeRecordVersionstamp(record, bytes, 0);
   writeRecordValue(record, bytes, versionstampBytes);
   const { buffer, byteOffset, length } = bytes;
-  const value = viewAt(buffer, byteOffset + versionstampBytes, length - versionstampBytes);
-  return {
-    value: { bytes: value, encoding },
-    versionstamp: viewAt(buffer, byteOffset, versionstampBytes),
+  const value = {
+    bytes: viewAt(buffer, byteOffset + versionstampBytes, length - versionstampBytes),
+    encoding,
   };
+  const versionstamp = viewAt(buffer, byteOffset, versionstampBytes);
+  const expiresAt = recordExpiresAt(record);
+  return expiresAt === undefined ? { value, versionstamp } : { value, versionstamp, expiresAt };
 }
 
 /** Also validates the deadline and the length. */

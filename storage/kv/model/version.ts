@@ -2,7 +2,7 @@
  * The cluster versions that this build supports.
  *
  * 1: release 0.1.0.
- * 2: state format 5; revoked tokens are remembered.
+ * 2: state format 5; revoked tokens are remembered; range deletion, `setExpiry` and uploaded blobs.
  */
 
 /** The version of a new cluster, and of one whose state has no version record. */

@@ -1,5 +1,7 @@
-/** Reads a whole range straight from the engine, to load state at startup. */
+/** Reads straight from the engine, to load state at startup. */
+import { isCount } from '../../../base/brand.ts';
 import type { Engine } from '../../engine/engine.ts';
+import { CorruptionError } from '../../errors.ts';
 
 const recordsPerRead = 1000;
 
@@ -22,4 +24,14 @@ export async function forEachRecord(
     await iterator.close();
     snapshot.close();
   }
+}
+
+/** Reads a count, which is absent if 0. Throws `CorruptionError` if it is malformed. */
+export function readCount(engine: Engine, key: string, what: string): number {
+  const text = engine.get(key);
+  if (text === undefined) return 0;
+  const count = Number(text);
+  if (!/^[1-9]\d*$/.test(text) || !isCount(count))
+    throw new CorruptionError(`the number of ${what} is malformed`);
+  return count;
 }

@@ -138,6 +138,13 @@ export class ListCache {
       this.#drop(position, { isLoss: !slot.wasRead });
   }
 
+  /** Must be called for every deleted range. */
+  invalidateRange({ start, end }: Span): void {
+    const first = this.#firstEndingAfter(start);
+    for (const { page } of this.#slots.splice(first, this.#firstFrom(end) - first))
+      this.#bytes -= page.bytes;
+  }
+
   #firstEndingAfter(key: KeyText): number {
     return partitionPoint(this.#slots, ({ page }) => page.end > key);
   }

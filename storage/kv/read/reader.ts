@@ -21,6 +21,9 @@ import type { CacheWriter } from './caching-scan.ts';
 import { cachingScan } from './caching-scan.ts';
 import type { RecordText } from '../model/record.ts';
 import { isExpired } from '../model/record.ts';
+import type { Tombstones } from '../ranges/tombstone.ts';
+import { isHidden, visibleParts } from '../ranges/tombstone.ts';
+import { chainedScan } from './chained-scan.ts';
 import type { RangeScan, ListedEntry, Span } from './range-scan.ts';
 
 /** A range of encoded keys in one database. */
@@ -67,6 +70,8 @@ export interface ReadView {
 export interface StateView extends ReadView {
   /** Scans all keys after `after`, including local ones, except the change log. */
   scanAll(after: KeyText): RangeScan;
+  /** Scans the records in `span`, even expired and hidden ones. */
+  scanStored(span: Span): RangeScan;
   /** Scans the expiry index from `start`. */
   scanExpiries(start: KeyText): RangeScan;
   /** The memtables that it pins; none once it has ended. */
@@ -81,6 +86,7 @@ export type ViewSource = {
   readonly appliedIndex: LogIndex;
   /** Log time at `appliedIndex`. Records that expired by then are hidden (N-3). */
   readonly now: WallMs;
+  readonly tombstones?: Tombstones;
   readonly memtables: readonly Memtable[];
   readonly epoch: EngineEpoch;
   /** Returns the callback, if any, that caches the results of one scan. */
@@ -141,28 +147,26 @@ class OpenView implements StateView {
 
   scan(range: KeyRange): RangeScan {
     const span = spanOf(range);
-    const scan = this.#openScan(({ now }) => ({
-      start: span.start,
-      end: span.end,
-      reverse: span.reverse,
-      prefixLength: userDataPrefixBytes,
-      expiredAt: now,
-    }));
+    const scan = this.#scanVisible(span);
     const cacheWriter =
       range.encoding && this.#source?.cacheWriterFor?.(range.encoding, this.appliedIndex);
     return cacheWriter === undefined ? scan : cachingScan(scan, span, cacheWriter);
   }
 
-  scanQueues({ start, end }: { readonly start: KeyText; readonly end: KeyText }): RangeScan {
-    return this.#openScan(() => ({ ...wholeKeys, start, end }));
+  scanQueues(span: Span): RangeScan {
+    return this.scanStored(span);
+  }
+
+  scanStored({ start, end }: Span): RangeScan {
+    return this.#openScan({ ...wholeKeys, start, end });
   }
 
   scanAll(after: KeyText): RangeScan {
-    return this.#openScan(() => ({ ...wholeKeys, start: `${after}\0`, end: changeLogPrefix }));
+    return this.scanStored({ start: `${after}\0`, end: changeLogPrefix });
   }
 
   scanExpiries(start: KeyText): RangeScan {
-    return this.#openScan(() => ({ ...wholeKeys, start, end: expiryEnd }));
+    return this.scanStored({ start, end: expiryEnd });
   }
 
   end(reason: string): void {
@@ -182,10 +186,29 @@ class OpenView implements StateView {
     this.#onClose();
   }
 
-  #openScan(boundsOf: (source: ViewSource) => ScanRange): RangeScan {
+  #scanVisible(span: Span & { readonly reverse: boolean }): RangeScan {
+    const { now, tombstones = noTombstones } = this.#requireSource();
+    const { reverse } = span;
+    const open = ({ start, end }: Span): RangeScan =>
+      this.#openScan({
+        start,
+        end,
+        reverse,
+        prefixLength: userDataPrefixBytes,
+        expiredAt: now,
+        tombstones,
+      });
+    if (tombstones.length === 0) return open(span);
+    const parts = visibleParts(tombstones, span);
+    return chainedScan(reverse ? parts.toReversed() : parts, (part) => {
+      this.#requireOpenSource();
+      return open(part);
+    });
+  }
+
+  #openScan(bounds: ScanRange): RangeScan {
     const source = this.#requireSource();
     invariant(this.#isOpen, 'scan on a closed view');
-    const bounds = boundsOf(source);
     const scan = new MergedScan(bounds, {
       requireSource: () => this.#requireOpenSource(),
       engine: source.epoch.iterate({
@@ -220,9 +243,17 @@ type ScanRange = {
   readonly prefixLength: number;
   /** Hides records that expired by this time. If undefined, nothing is hidden. */
   readonly expiredAt: WallMs | undefined;
+  readonly tombstones: Tombstones;
 };
 
-const wholeKeys = { reverse: false, prefixLength: 0, expiredAt: undefined };
+const noTombstones: Tombstones = [];
+
+const wholeKeys = {
+  reverse: false,
+  prefixLength: 0,
+  expiredAt: undefined,
+  tombstones: noTombstones,
+};
 
 type Pair = { readonly key: KeyText; readonly record: RecordText | undefined };
 
@@ -243,6 +274,7 @@ class MergedScan implements RangeScan {
   readonly #end: KeyText;
   readonly #prefixLength: number;
   readonly #expiredAt: WallMs | undefined;
+  readonly #tombstones: Tombstones;
   readonly #engine: EngineIterator;
   /** Prefetched engine entries; `#taken` is the next one. */
   #fetched: readonly (readonly [KeyText, RecordText])[] = [];
@@ -263,6 +295,7 @@ class MergedScan implements RangeScan {
     this.#end = bounds.end;
     this.#prefixLength = bounds.prefixLength;
     this.#expiredAt = bounds.expiredAt;
+    this.#tombstones = bounds.tombstones;
     this.#isDone = this.#end <= this.#start;
     this.#engine = engine;
   }
@@ -290,6 +323,7 @@ class MergedScan implements RangeScan {
           break;
         }
         if (pair.record === undefined || this.#isExpired(pair.record)) continue;
+        if (isHidden(this.#tombstones, pair.key, pair.record)) continue;
         this.#fetchCount = 1;
         entries.push({ key: pair.key.slice(this.#prefixLength), record: pair.record });
         bytes += pair.key.length + pair.record.length;

@@ -16,6 +16,9 @@ const mutationNumbers = {
   max: 4,
   min: 5,
   setVersionstampedKey: 9,
+  deleteRange: 100,
+  setExpiry: 101,
+  setBlob: 102,
 } as const satisfies Record<Mutation['kind'], number>;
 const enqueueNumber = 30;
 const deliveredEnqueueNumber = 60;
@@ -71,6 +74,17 @@ function addMutation(digest: Digest, mutation: Mutation): void {
     case 'min':
     case 'max':
       addValue(digest, mutation.value);
+      return;
+    case 'deleteRange':
+      digest.addBytes(mutation.end);
+      return;
+    case 'setBlob':
+      digest.addNumber(mutation.blob);
+      digest.addNumber(mutation.bytes);
+      if (mutation.expiry !== undefined) addExpiry(digest, mutation.expiry);
+      return;
+    case 'setExpiry':
+      if (mutation.expiry !== undefined) addExpiry(digest, mutation.expiry);
       return;
     default:
       assertNever(mutation);

@@ -7,7 +7,7 @@
  *     response:   seq ":" digestHigh ":" digestLow ":" result      (the digest halves are signed)
  *     result:     "c" committed | "x" conflict | "r" message in base64url
  *     committed:  versionstamp in hex [";" comma-separated values, each an encoding digit and base64url]
- *     conflict:   comma-separated failed checks [";" comma-separated failed acknowledgements]
+ *     conflict:   failed checks [";" failed acknowledgements [";" missing entries]], each comma-separated
  *
  * All responses share the session's record, so LevelDB gets one write per checkpoint and no tombstone per request.
  */
@@ -152,26 +152,30 @@ function decodeValue(text: string): Value | undefined {
 
 type Conflict = Extract<AtomicResult, { readonly kind: 'conflict' }>;
 
-function encodeConflict({ failedChecks, failedAcknowledgements = [] }: Conflict): string {
-  const checks = failedChecks.join(',');
-  return failedAcknowledgements.length === 0
-    ? checks
-    : `${checks};${failedAcknowledgements.join(',')}`;
+function encodeConflict({
+  failedChecks,
+  failedAcknowledgements = [],
+  missingEntries = [],
+}: Conflict): string {
+  const lists = [failedChecks, failedAcknowledgements, missingEntries];
+  return lists
+    .slice(0, lists.findLastIndex((list) => list.length > 0) + 1)
+    .map((list) => list.join(','))
+    .join(';');
 }
 
 function decodeConflict(text: string): Conflict {
-  const [checks = '', acknowledgements, ...rest] = text.split(';');
-  if (rest.length > 0) throw malformed();
-  if (acknowledgements === undefined) return { kind: 'conflict', failedChecks: positions(checks) };
+  const lists = text.split(';');
+  if (lists.length > 3 || lists.at(-1) === '') throw malformed();
+  const [failedChecks = [], failedAcknowledgements = [], missingEntries = []] = lists.map((list) =>
+    list === '' ? [] : list.split(',').map(decodeNumber),
+  );
   return {
     kind: 'conflict',
-    failedChecks: checks === '' ? [] : positions(checks),
-    failedAcknowledgements: positions(acknowledgements),
+    failedChecks,
+    ...(failedAcknowledgements.length > 0 && { failedAcknowledgements }),
+    ...(missingEntries.length > 0 && { missingEntries }),
   };
-}
-
-function positions(list: string): readonly number[] {
-  return list.split(',').map(decodeNumber);
 }
 
 function decodeHalf(text: string): number {

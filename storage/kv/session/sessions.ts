@@ -15,7 +15,7 @@ import type {
   SessionRequest,
 } from '../model/command.ts';
 import type { DigestLanes } from '../digest.ts';
-import type { Effects, Writes, FindRecord } from '../effects.ts';
+import type { Effects, FindRecord } from '../effects.ts';
 import { noWrites } from '../effects.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { idOfSessionKey, sessionKey, sessionsPrefix } from '../model/keyspace.ts';
@@ -117,7 +117,7 @@ export class Sessions {
   execute(
     command: AtomicCommand & { readonly session: SessionRequest },
     at: ApplyPosition,
-    run: () => { readonly result: AtomicResult; readonly writes: Writes },
+    run: () => Effects & { readonly result: AtomicResult },
   ): Effects {
     const { id, seq } = command.session;
     const session = this.#findSession(id, command.database);
@@ -130,7 +130,8 @@ export class Sessions {
     const stored = session.responses.find((response) => responseSeq(response) === seq);
     const known = stored === undefined ? undefined : decodeResponse(stored);
     if (known !== undefined && !isSame(known.digest, digest)) return refused('reused');
-    const { result, writes } = known === undefined ? run() : { ...known, writes: noWrites };
+    const { result, writes, deletedRanges } =
+      known === undefined ? run() : { ...known, writes: noWrites, deletedRanges: undefined };
 
     const responses = unacknowledged(session.responses, ackedUpTo);
     const used = {
@@ -146,7 +147,7 @@ export class Sessions {
     const all = new Map<KeyText, RecordText | undefined>();
     for (const [key, record] of writes) all.set(key, record);
     this.#put(id, used, all);
-    return { result, writes: all };
+    return { result, writes: all, deletedRanges };
   }
 
   #put(id: number, session: Session, writes: Map<KeyText, RecordText | undefined>): void {

@@ -1,0 +1,175 @@
+/**
+ * The life of an uploaded blob (model/blob.ts). It is invisible until a commit gives it to a key, and every blob that
+ * no key owns has a timer. So a blob appears whole or not at all, and a dead writer leaves nothing behind.
+ *
+ *     begin --> uploading --- setBlob ---> owned --- its key is written ---> released
+ *                   | abort, or idle                                            | after the grace period
+ *                   +------------------------> removed <------------------------+
+ */
+import type { WallMs } from '../../../base/brand.ts';
+import { invariant } from '../../../base/invariant.ts';
+import type { Effects, FindRecord, Writes } from '../effects.ts';
+import { noWrites } from '../effects.ts';
+import type { BlobCommand, BlobOutcome, RemoveBlobsCommand } from '../model/blob.ts';
+import { uploadedBlob } from '../model/blob.ts';
+import type { KeyText } from '../model/keyspace.ts';
+import { isUserDataKey, metaBlobsKey, textOfBytes } from '../model/keyspace.ts';
+import type { RecordText } from '../model/record.ts';
+import type { StateView } from '../read/reader.ts';
+import type { ApplyPosition } from '../session/sessions.ts';
+import type { BlobRecord } from './blob-record.ts';
+import {
+  blobKey,
+  chunkKey,
+  dueTimers,
+  encodeBlob,
+  findBlobRecord,
+  findOwnedBlob,
+  idOfTimerKey,
+  ownerKey,
+  timerKey,
+} from './blob-record.ts';
+
+/** A removal command ends at this many blobs, or with the blob that takes it to this many chunks. */
+const removedBlobsMax = 100;
+const removedChunksMax = 500;
+
+type Changes = Map<KeyText, RecordText | undefined>;
+
+export class Blobs {
+  readonly #find: FindRecord;
+  #count: number;
+
+  constructor(state: { readonly find: FindRecord; readonly count: number }) {
+    this.#find = state.find;
+    this.#count = state.count;
+  }
+
+  /** The number of blobs in any state. While it is 0, writes need no lookup of what their keys own. */
+  get count(): number {
+    return this.#count;
+  }
+
+  execute(command: BlobCommand, at: ApplyPosition, isDatabaseLive: boolean): Effects {
+    const { database } = command;
+    const id = command.kind === 'beginBlob' ? at.index : command.blob;
+    const writes: Changes = new Map();
+    const done = (outcome: BlobOutcome): Effects => ({
+      result: { kind: 'blob', outcome, blob: id },
+      writes,
+    });
+    if (!isDatabaseLive) return done('notFound');
+    if (command.kind === 'beginBlob') {
+      const removeAt = at.now + uploadedBlob.idleMs;
+      const empty = { bytes: 0, chunkCount: 0, chunkEnd: 0 };
+      this.#store(undefined, { id, state: 'uploading', database, removeAt, ...empty }, writes);
+      return done('done');
+    }
+    const upload = findBlobRecord(id, this.#find);
+    if (upload?.state !== 'uploading' || upload.database !== database) return done('notFound');
+    if (command.kind === 'writeBlob') return done(this.#write(upload, command, at.now, writes));
+    this.#remove(upload, writes);
+    return done('done');
+  }
+
+  /**
+   * Returns the writes that give each key in `owners` its blob, and release every other blob of a written key. The
+   * caller must apply them.
+   */
+  track(keys: Iterable<KeyText>, now: WallMs, owners?: ReadonlyMap<KeyText, number>): Writes {
+    if (this.#count === 0) return noWrites;
+    const writes: Changes = new Map();
+    for (const key of keys) {
+      if (!isUserDataKey(key)) continue;
+      const [before, after] = [findOwnedBlob(key, this.#find), owners?.get(key)];
+      if (before === after) continue;
+      writes.set(ownerKey(key), after?.toString());
+      if (before !== undefined)
+        this.#move(before, { state: 'released', removeAt: now + uploadedBlob.graceMs }, writes);
+      if (after !== undefined) this.#move(after, { state: 'owned', removeAt: 0 }, writes);
+    }
+    return writes;
+  }
+
+  /** Returns the ids of the next blobs that are due for removal at `now`. */
+  async findDue(now: WallMs, view: StateView): Promise<readonly number[]> {
+    const scan = view.scanStored(dueTimers(now));
+    try {
+      const ids: number[] = [];
+      let chunks = 0;
+      for (const { key } of await scan.next({ countMax: removedBlobsMax, bytesMax: Infinity })) {
+        if (chunks >= removedChunksMax) break;
+        const id = idOfTimerKey(key);
+        ids.push(id);
+        chunks += findBlobRecord(id, this.#find)?.chunkEnd ?? 0;
+      }
+      return ids;
+    } finally {
+      await scan.close();
+    }
+  }
+
+  /** Removes the listed blobs that are due by log time. Does nothing in another term (X-7). */
+  removeDue({ term, blobs }: RemoveBlobsCommand, at: ApplyPosition): Effects {
+    const writes: Changes = new Map();
+    for (const id of new Set(term === at.term ? blobs : [])) {
+      const blob = findBlobRecord(id, this.#find);
+      if (blob !== undefined && blob.state !== 'owned' && blob.removeAt <= at.now)
+        this.#remove(blob, writes);
+    }
+    return { result: undefined, writes };
+  }
+
+  #write(
+    upload: BlobRecord,
+    { chunk, data }: { readonly chunk: number; readonly data: Uint8Array },
+    now: WallMs,
+    writes: Changes,
+  ): BlobOutcome {
+    if (chunk >= uploadedBlob.chunksMax || data.length > uploadedBlob.chunkBytesMax)
+      return 'tooLarge';
+    let { bytes, chunkCount, chunkEnd } = upload;
+    if (data.length > 0) {
+      const [key, text] = [chunkKey(upload.id, chunk), textOfBytes(data)];
+      const stored = this.#find(key);
+      if (stored !== undefined && stored !== text) return 'chunkDiffers';
+      if (stored === undefined) {
+        writes.set(key, text);
+        bytes += data.length;
+        chunkCount += 1;
+        chunkEnd = Math.max(chunkEnd, chunk + 1);
+      }
+    }
+    this.#store(
+      upload,
+      { ...upload, bytes, chunkCount, chunkEnd, removeAt: now + uploadedBlob.idleMs },
+      writes,
+    );
+    return 'done';
+  }
+
+  #move(id: number, change: Pick<BlobRecord, 'state' | 'removeAt'>, writes: Changes): void {
+    const blob = findBlobRecord(id, this.#find);
+    invariant(blob !== undefined, () => `blob ${id} is missing`);
+    this.#store(blob, { ...blob, ...change }, writes);
+  }
+
+  #store(before: BlobRecord | undefined, after: BlobRecord, writes: Changes): void {
+    if (before === undefined) this.#addToCount(1, writes);
+    else if (before.state !== 'owned') writes.set(timerKey(before), undefined);
+    if (after.state !== 'owned') writes.set(timerKey(after), '');
+    writes.set(blobKey(after.id), encodeBlob(after));
+  }
+
+  #remove(blob: BlobRecord, writes: Changes): void {
+    for (let chunk = 0; chunk < blob.chunkEnd; chunk += 1)
+      writes.set(chunkKey(blob.id, chunk), undefined);
+    writes.set(blobKey(blob.id), undefined).set(timerKey(blob), undefined);
+    this.#addToCount(-1, writes);
+  }
+
+  #addToCount(change: number, writes: Changes): void {
+    this.#count += change;
+    writes.set(metaBlobsKey, this.#count === 0 ? undefined : String(this.#count));
+  }
+}

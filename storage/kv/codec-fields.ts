@@ -1,0 +1,25 @@
+/** What the codecs of commands and results share. */
+import { isCount } from '../../base/brand.ts';
+import { invariant } from '../../base/invariant.ts';
+import { UnrepairableError } from '../errors.ts';
+
+export const emptyBytes = new Uint8Array(0);
+
+/** Asserts that an outgoing number is a non-negative safe integer. */
+export function encodeCount(value: number): number {
+  invariant(isCount(value), () => `not a u64: ${value}`);
+  return value;
+}
+
+export function decodeCount(value: number | null | undefined): number {
+  const number = value ?? 0;
+  if (!isCount(number)) throw unknown('a number that is not a safe integer');
+  return number;
+}
+
+export function unknown(what: string, cause?: unknown): UnrepairableError {
+  return new UnrepairableError(
+    `the log contains ${what}; a newer version of Kvorum may have written it`,
+    { cause },
+  );
+}

@@ -1,0 +1,88 @@
+/**
+ * Blobs: byte sequences too large for one entry. The blob's key holds a small header, in one of two layouts.
+ *
+ *     inline     key                     { blob: 1, bytes }    written with its chunks in one commit
+ *                key, "kvorum.blob", n   chunk n
+ *     uploaded   key                     { blob: 2, bytes }    chunks are uploaded first, outside the users' keys
+ *
+ * Changing a limit below changes the log format (N-6).
+ */
+import type { Term } from '../../../base/brand.ts';
+import type { Origin } from './origin.ts';
+
+export const inlineBlob = {
+  layout: 1,
+  chunkPart: 'kvorum.blob',
+  chunkBytes: 65_536,
+  chunksMax: 11,
+} as const;
+
+export const uploadedBlob = {
+  layout: 2,
+  chunkBytesMax: 256 * 1024,
+  chunksMax: 1024,
+  /** An upload is removed after this much log time without a write. */
+  idleMs: 30_000,
+  /** Chunks outlive their key by this much log time, so that readers can finish. */
+  graceMs: 60_000,
+} as const;
+
+/** `blob` is the log index of the entry that began the upload. */
+export type BlobCommand = { readonly database: number; readonly origin?: Origin } & (
+  | { readonly kind: 'beginBlob' }
+  /** Idempotent, in any order. Empty `data` only keeps the upload alive. */
+  | {
+      readonly kind: 'writeBlob';
+      readonly blob: number;
+      readonly chunk: number;
+      readonly data: Uint8Array;
+    }
+  /** Removes an upload. Does not affect a blob that a commit has stored. */
+  | { readonly kind: 'abortBlob'; readonly blob: number }
+);
+
+/** Proposed by the leader of `term`; ignored in an entry of another term (X-7). Blobs that are not due stay. */
+export type RemoveBlobsCommand = {
+  readonly kind: 'removeBlobs';
+  readonly term: Term;
+  readonly blobs: readonly number[];
+  /** Never forwarded. */
+  readonly origin?: never;
+};
+
+/**
+ * - `notFound`: the database has no such upload, or was dropped.
+ * - `tooLarge`: the chunk's number or size is over its limit.
+ * - `chunkDiffers`: the chunk was already written with other bytes.
+ */
+export type BlobOutcome = 'done' | 'notFound' | 'tooLarge' | 'chunkDiffers';
+
+export type BlobResult = {
+  readonly kind: 'blob';
+  readonly outcome: BlobOutcome;
+  readonly blob: number;
+};
+
+/** Returns `{ blob: 2, bytes }` in V8's format 15, which every client reads. `bytes` is below 2^30. */
+export function encodeBlobHeader(bytes: number): Uint8Array {
+  const [version, beginObject, endObject] = [[0xff, 15], 0x6f, 0x7b] as const;
+  const fields = [
+    ...v8Text('blob'),
+    ...v8Integer(uploadedBlob.layout),
+    ...v8Text('bytes'),
+    ...v8Integer(bytes),
+  ];
+  return Uint8Array.of(...version, beginObject, ...fields, endObject, 2);
+}
+
+function v8Text(text: string): readonly number[] {
+  return [0x22, text.length, ...Buffer.from(text, 'latin1')];
+}
+
+/** A tag, then the zigzag encoding as a varint. */
+function v8Integer(value: number): readonly number[] {
+  const bytes = [0x49];
+  let rest = value * 2;
+  for (; rest >= 0x80; rest >>>= 7) bytes.push((rest & 0x7f) | 0x80);
+  return [...bytes, rest];
+}

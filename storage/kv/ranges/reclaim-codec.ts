@@ -1,0 +1,37 @@
+/** The protobuf codec for `ReclaimRangesCommand`; see command-codec.ts. */
+import { asTerm } from '../../../base/brand.ts';
+import type { kvorum } from '../../../protos/gen/storage.js';
+import { decodeCount, emptyBytes } from '../codec-fields.ts';
+import type { ReclaimRangesCommand } from '../model/command.ts';
+import { asBuffer, bytesOfText, textOfBytes } from '../model/keyspace.ts';
+
+export function encodeReclaim({
+  term,
+  steps,
+}: ReclaimRangesCommand): kvorum.storage.v1.IReclaimRanges {
+  return {
+    term,
+    steps: steps.map(({ versionstamp, from, next, keys }) => ({
+      versionstamp: Buffer.from(versionstamp, 'hex'),
+      from: bytesOfText(from),
+      next: bytesOfText(next),
+      keys: keys.map((key) => bytesOfText(key)),
+    })),
+  };
+}
+
+export function decodeReclaim({
+  term,
+  steps,
+}: kvorum.storage.v1.IReclaimRanges): ReclaimRangesCommand {
+  return {
+    kind: 'reclaimRanges',
+    term: asTerm(decodeCount(term)),
+    steps: (steps ?? []).map(({ versionstamp, from, next, keys }) => ({
+      versionstamp: asBuffer(versionstamp ?? emptyBytes).toString('hex'),
+      from: textOfBytes(from ?? emptyBytes),
+      next: textOfBytes(next ?? emptyBytes),
+      keys: (keys ?? []).map((key) => textOfBytes(key)),
+    })),
+  };
+}
