@@ -104,3 +104,22 @@ async function connect(target: OpenKvOptions, deps: ConnectDeps): Promise<Kv> {
   calls.closing.addEventListener('abort', () => admin.close());
   return new Kv(calls, new QueueClient(queues, { admin, clock, pin, ...deps }));
 }
+
+/**
+ * Opens the database at a KV Connect URL. Resolves to undefined if no Kvorum node is found there: the caller then leaves
+ * the URL to Deno, which opens it or reports the failure in its own words.
+ */
+export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv | undefined> {
+  const { token, env } = options;
+  const { protocol, hostname, port } = new URL(url);
+  const named = url === env('DENO_KV_DEFAULT_PATH') ? env('KVORUM_ENDPOINT') : undefined;
+  const next = Number(port || (protocol === 'https:' ? 443 : 80)) + 1;
+  const endpoints = named ? named.split(',') : [`${protocol}//${hostname}:${next}`];
+  return await openKv({ endpoints, ...(token !== undefined && { token }) });
+}
+
+type OpenUrlOptions = {
+  readonly token: string | undefined;
+  /** Reads an environment variable. Returns undefined, without a prompt, if that is not permitted. */
+  readonly env: (name: string) => string | undefined;
+};
