@@ -1,0 +1,50 @@
+/** Decodes files and standard input as editors and shells save them: UTF-8 or UTF-16, with or without a byte order mark. */
+import { isUtf8 } from 'node:buffer';
+import type { Parsed } from './parsed.ts';
+
+/**
+ * Decodes exactly, or not at all: a legacy encoding cannot be told from its bytes. Drops the byte order mark and keeps
+ * line ends. A problem never quotes the text.
+ */
+export function decodeText(bytes: Uint8Array): Parsed<string> {
+  const encoding = detectEncoding(bytes);
+  if (encoding === 'utf-32') return { problem: 'is encoded as UTF-32; save it as UTF-8' };
+  try {
+    return { value: new TextDecoder(encoding, { fatal: true }).decode(bytes) };
+  } catch {
+    if (encoding !== 'utf-8') return { problem: 'is not valid UTF-16; save it as UTF-8' };
+    const lines = Buffer.from(bytes)
+      .toString('latin1')
+      .split(/\r\n?|\n/);
+    const line = lines.findIndex((each) => !isUtf8(Buffer.from(each, 'latin1'))) + 1;
+    return { problem: `line ${line} ${notUtf8}` };
+  }
+}
+
+export const notUtf8 = 'is not UTF-8 (it may be encoded as Windows-1252); save it as UTF-8';
+
+/**
+ * For formats with comments, such as YAML and PEM, where a stray byte may be harmless. It becomes U+FFFD, which the
+ * caller must refuse in the parts that it uses. Line ends become LF.
+ */
+export function decodeLeniently(bytes: Uint8Array): Parsed<string> {
+  const decoded = decodeText(bytes);
+  if ('problem' in decoded && detectEncoding(bytes) !== 'utf-8') return decoded;
+  const text = 'value' in decoded ? decoded.value : new TextDecoder().decode(bytes);
+  return { value: text.replaceAll(/\r\n?/g, '\n') };
+}
+
+function detectEncoding(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' | 'utf-32' {
+  const start = Buffer.from(bytes.subarray(0, 4)).toString('hex');
+  if (start === 'fffe0000' || start === '0000feff') return 'utf-32';
+  if (start.startsWith('fffe')) return 'utf-16le';
+  if (start.startsWith('feff')) return 'utf-16be';
+  if (bytes.length < 4 || bytes.length % 2 !== 0 || !bytes.includes(0)) return 'utf-8';
+  // Without a mark, UTF-16 shows in its Latin letters: one of their two bytes is zero, always on the same side.
+  let lead = 0;
+  for (let at = 0; at < bytes.length; at += 2) {
+    lead += Number(bytes[at + 1] === 0) - Number(bytes[at] === 0);
+  }
+  if (Math.abs(lead) <= bytes.length / 4) return 'utf-8';
+  return lead > 0 ? 'utf-16le' : 'utf-16be';
+}
