@@ -19,6 +19,8 @@ export type { KvTarget, OpenKvOptions, OpenPathOptions } from './target.ts';
 export { KvorumCallError } from './core/index.ts';
 export type {
   AtomicCheck,
+  KvBlobSource,
+  KvBlobStreamEntry,
   KvCallOptions,
   KvChange,
   KvChangesEvent,
@@ -28,9 +30,11 @@ export type {
   KvCommitResult,
   KvConsistencyLevel,
   KvCountOptions,
+  KvDeletedRange,
   KvEntry,
   KvEntryMaybe,
   KvEnqueueOptions,
+  KvExpiry,
   KvKey,
   KvKeyEntry,
   KvKeyPart,

@@ -11,9 +11,16 @@ export type KvKey = readonly KvKeyPart[];
 export type KvConsistencyLevel = 'strong' | 'eventual';
 
 /** A stored entry. `versionstamp` identifies the commit that last wrote it, and grows with each commit. */
-export type KvEntry<T> = { key: KvKey; value: T; versionstamp: string };
+export type KvEntry<T> = {
+  key: KvKey;
+  value: T;
+  versionstamp: string;
+  /** Only with `withExpiry`: when the entry expires, in milliseconds since 1970, or `null` for never. */
+  expireAt?: number | null;
+};
 /** An entry, or `null` as value and versionstamp if the key is absent. */
-export type KvEntryMaybe<T> = KvEntry<T> | { key: KvKey; value: null; versionstamp: null };
+export type KvEntryMaybe<T> = KvEntry<T> | KvAbsentEntry;
+type KvAbsentEntry = { key: KvKey; value: null; versionstamp: null; expireAt?: never };
 export type KvEntriesMaybe<T extends readonly unknown[]> = { [K in keyof T]: KvEntryMaybe<T[K]> };
 /** A tuple with one key per value type in `T`. */
 export type KvKeys<T extends readonly unknown[]> = readonly [...{ [K in keyof T]: KvKey }];
@@ -42,6 +49,8 @@ export type KvReadOptions = KvCallOptions & {
   maxStalenessMs?: number;
   /** For eventual reads: sees at least the commit with this versionstamp and all earlier ones. */
   atLeastVersionstamp?: string;
+  /** Adds `expireAt` to each entry that exists. */
+  withExpiry?: boolean;
 };
 
 export type KvListOptions = KvReadOptions & {
@@ -60,7 +69,19 @@ export type KvCountOptions = KvReadOptions & {
 };
 
 /** An entry without its value, as `Kv.listKeys` returns it. */
-export type KvKeyEntry = { key: KvKey; versionstamp: string };
+export type KvKeyEntry = Omit<KvEntry<unknown>, 'value'>;
+
+/** The contents of a blob. An array must not change until the call ends. */
+export type KvBlobSource =
+  | Uint8Array
+  | Blob
+  | ReadableStream<Uint8Array>
+  | AsyncIterable<Uint8Array>;
+
+/** A blob as a stream, which yields exactly `size` bytes or fails. Read it to the end, or cancel it. */
+export type KvBlobStreamEntry =
+  | (KvEntry<ReadableStream<Uint8Array>> & { size: number })
+  | (KvAbsentEntry & { size?: never });
 
 export type KvWatchOptions = {
   /** Accepted for compatibility with Deno and ignored: the watch never emits an unchanged state. */
@@ -74,6 +95,8 @@ export type KvWatchOptions = {
 export type KvChangesOptions = {
   /** Starts after this versionstamp, taken from a commit, an entry or an event. Default: the current state. */
   since?: string;
+  /** Reports range deletions in `deletedRanges`. Without it, each one causes a `resync`. */
+  rangeDeletes?: boolean;
   /** Ends the feed. */
   signal?: AbortSignal;
   /** Fails the feed if no node serves it for this many milliseconds. Default: no limit. */
@@ -85,23 +108,38 @@ export type KvChange<T> =
   | { kind: 'set'; key: KvKey; value: T }
   | { kind: 'deleted' | 'expired'; key: KvKey };
 
+/** The part of a feed's range that a commit deleted. */
+export type KvDeletedRange = {
+  selector: KvListSelector;
+  /** Returns true if `selector` selects the key. */
+  includes: (key: KvKey) => boolean;
+};
+
 /** An event of `Kv.changes`. Pass its `versionstamp` as `since` to resume after it. */
 export type KvChangesEvent<T> = { versionstamp: string } & (
-  | { kind: 'commit'; changes: readonly KvChange<T>[] }
+  | {
+      kind: 'commit';
+      changes: readonly KvChange<T>[];
+      /** Only with `rangeDeletes`, and if there are any. Apply them before `changes`. */
+      deletedRanges?: readonly KvDeletedRange[];
+    }
   /** There are no further changes up to `versionstamp`. Sent every few seconds while the range is idle. */
   | { kind: 'progress' }
   /**
    * Changes up to `versionstamp` may be missing: no node retains them (`windowPassed`), the cluster never reached
-   * `since` (`neverReached`), or a diverged node sent wrong ones (`diverged`). Read the range again, then continue with
-   * the following events.
+   * `since` (`neverReached`), a diverged node sent wrong ones (`diverged`), or a range was deleted (`rangeDeleted`).
+   * Read the range again, then continue with the following events.
    */
-  | { kind: 'resync'; reason: 'windowPassed' | 'neverReached' | 'diverged' }
+  | { kind: 'resync'; reason: 'windowPassed' | 'neverReached' | 'diverged' | 'rangeDeleted' }
 );
 
 export type KvSetOptions = {
   /** The time to live in whole milliseconds. The entry disappears within a second of its expiry. */
   expireIn?: number;
 };
+
+/** A time to live in whole milliseconds, a time (a number counts milliseconds since 1970), or `null` for never. */
+export type KvExpiry = { expireIn: number } | { expireAt: Date | number } | null;
 
 export type KvEnqueueOptions = {
   /** Milliseconds until the first delivery, up to 30 days. Default: 0. */
@@ -152,11 +190,13 @@ export type KvCommitResult = {
   readonly values?: readonly (Operand | number | bigint | undefined)[];
 };
 
-/** A commit that wrote nothing, because a check or a message acknowledgement failed. */
+/** A commit that wrote nothing, because a check, a `setExpiry` or a message acknowledgement failed. */
 export type KvCommitError = {
   ok: false;
   /** The indexes of the failed checks. Not enumerable, so the result still equals `{ ok: false }`. */
   readonly failedChecks?: readonly number[];
+  /** The indexes, among all mutations, of each `setExpiry` whose key is absent. Not enumerable. */
+  readonly missingEntries?: readonly number[];
   /** True if the message to acknowledge was already settled or redelivered. Not enumerable. */
   readonly isMessageOver?: boolean;
 };

@@ -155,6 +155,9 @@ export namespace kvorum {
 
                 /** Entry versionstamp */
                 versionstamp?: (Uint8Array|null);
+
+                /** Entry expireAtMs */
+                expireAtMs?: (number|null);
             }
 
             /** Represents an Entry. */
@@ -174,6 +177,9 @@ export namespace kvorum {
 
                 /** Entry versionstamp. */
                 public versionstamp: Uint8Array;
+
+                /** Entry expireAtMs. */
+                public expireAtMs?: (number|null);
 
                 /**
                  * Encodes the specified Entry message. Does not implicitly {@link kvorum.kv.v1.Entry.verify|verify} messages.
@@ -208,6 +214,9 @@ export namespace kvorum {
 
                 /** GetRequest atLeastVersionstamp */
                 atLeastVersionstamp?: (Uint8Array|null);
+
+                /** GetRequest withExpiry */
+                withExpiry?: (boolean|null);
             }
 
             /** Represents a GetRequest. */
@@ -230,6 +239,9 @@ export namespace kvorum {
 
                 /** GetRequest atLeastVersionstamp. */
                 public atLeastVersionstamp: Uint8Array;
+
+                /** GetRequest withExpiry. */
+                public withExpiry: boolean;
 
                 /**
                  * Encodes the specified GetRequest message. Does not implicitly {@link kvorum.kv.v1.GetRequest.verify|verify} messages.
@@ -332,6 +344,9 @@ export namespace kvorum {
 
                 /** ListRequest atLeastVersionstamp */
                 atLeastVersionstamp?: (Uint8Array|null);
+
+                /** ListRequest withExpiry */
+                withExpiry?: (boolean|null);
             }
 
             /** Represents a ListRequest. */
@@ -372,6 +387,9 @@ export namespace kvorum {
 
                 /** ListRequest atLeastVersionstamp. */
                 public atLeastVersionstamp: Uint8Array;
+
+                /** ListRequest withExpiry. */
+                public withExpiry: boolean;
 
                 /**
                  * Encodes the specified ListRequest message. Does not implicitly {@link kvorum.kv.v1.ListRequest.verify|verify} messages.
@@ -673,6 +691,9 @@ export namespace kvorum {
 
                 /** ChangesRequest since */
                 since?: (Uint8Array|null);
+
+                /** ChangesRequest rangeDeletes */
+                rangeDeletes?: (boolean|null);
             }
 
             /** Represents a ChangesRequest. */
@@ -695,6 +716,9 @@ export namespace kvorum {
 
                 /** ChangesRequest since. */
                 public since: Uint8Array;
+
+                /** ChangesRequest rangeDeletes. */
+                public rangeDeletes: boolean;
 
                 /**
                  * Encodes the specified ChangesRequest message. Does not implicitly {@link kvorum.kv.v1.ChangesRequest.verify|verify} messages.
@@ -910,7 +934,8 @@ export namespace kvorum {
             enum ResyncReason {
                 RESYNC_REASON_UNSPECIFIED = 0,
                 RESYNC_REASON_WINDOW_PASSED = 1,
-                RESYNC_REASON_NEVER_REACHED = 2
+                RESYNC_REASON_NEVER_REACHED = 2,
+                RESYNC_REASON_RANGE_DELETED = 3
             }
 
             /** Properties of a Commit. */
@@ -921,6 +946,9 @@ export namespace kvorum {
 
                 /** Commit changes */
                 changes?: (kvorum.kv.v1.IChange[]|null);
+
+                /** Commit deletedRanges */
+                deletedRanges?: (kvorum.kv.v1.IDeletedRange[]|null);
             }
 
             /** Represents a Commit. */
@@ -937,6 +965,9 @@ export namespace kvorum {
 
                 /** Commit changes. */
                 public changes: kvorum.kv.v1.IChange[];
+
+                /** Commit deletedRanges. */
+                public deletedRanges: kvorum.kv.v1.IDeletedRange[];
 
                 /**
                  * Encodes the specified Commit message. Does not implicitly {@link kvorum.kv.v1.Commit.verify|verify} messages.
@@ -955,6 +986,50 @@ export namespace kvorum {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.kv.v1.Commit;
+            }
+
+            /** Properties of a DeletedRange. */
+            interface IDeletedRange {
+
+                /** DeletedRange start */
+                start?: (Uint8Array|null);
+
+                /** DeletedRange end */
+                end?: (Uint8Array|null);
+            }
+
+            /** Represents a DeletedRange. */
+            class DeletedRange implements IDeletedRange {
+
+                /**
+                 * Constructs a new DeletedRange.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.kv.v1.IDeletedRange);
+
+                /** DeletedRange start. */
+                public start: Uint8Array;
+
+                /** DeletedRange end. */
+                public end: Uint8Array;
+
+                /**
+                 * Encodes the specified DeletedRange message. Does not implicitly {@link kvorum.kv.v1.DeletedRange.verify|verify} messages.
+                 * @param message DeletedRange message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.kv.v1.IDeletedRange, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a DeletedRange message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns DeletedRange
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.kv.v1.DeletedRange;
             }
 
             /** Properties of a Change. */
@@ -1073,7 +1148,10 @@ export namespace kvorum {
                 MUTATION_KIND_SUM = 3,
                 MUTATION_KIND_MAX = 4,
                 MUTATION_KIND_MIN = 5,
-                MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY = 9
+                MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY = 9,
+                MUTATION_KIND_DELETE_RANGE = 10,
+                MUTATION_KIND_SET_EXPIRY = 11,
+                MUTATION_KIND_SET_BLOB = 12
             }
 
             /** Properties of a Mutation. */
@@ -1102,6 +1180,15 @@ export namespace kvorum {
 
                 /** Mutation expireInMs */
                 expireInMs?: (number|null);
+
+                /** Mutation end */
+                end?: (Uint8Array|null);
+
+                /** Mutation blob */
+                blob?: (number|null);
+
+                /** Mutation blobBytes */
+                blobBytes?: (number|null);
             }
 
             /** Represents a Mutation. */
@@ -1136,6 +1223,15 @@ export namespace kvorum {
 
                 /** Mutation expireInMs. */
                 public expireInMs?: (number|null);
+
+                /** Mutation end. */
+                public end: Uint8Array;
+
+                /** Mutation blob. */
+                public blob: number;
+
+                /** Mutation blobBytes. */
+                public blobBytes: number;
 
                 /**
                  * Encodes the specified Mutation message. Does not implicitly {@link kvorum.kv.v1.Mutation.verify|verify} messages.
@@ -1649,6 +1745,9 @@ export namespace kvorum {
 
                 /** Conflict failedAcknowledge */
                 failedAcknowledge?: (number[]|null);
+
+                /** Conflict missingEntries */
+                missingEntries?: (number[]|null);
             }
 
             /** Represents a Conflict. */
@@ -1665,6 +1764,9 @@ export namespace kvorum {
 
                 /** Conflict failedAcknowledge. */
                 public failedAcknowledge: number[];
+
+                /** Conflict missingEntries. */
+                public missingEntries: number[];
 
                 /**
                  * Encodes the specified Conflict message. Does not implicitly {@link kvorum.kv.v1.Conflict.verify|verify} messages.
@@ -1683,6 +1785,446 @@ export namespace kvorum {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.kv.v1.Conflict;
+            }
+
+            /** Properties of a BeginBlobRequest. */
+            interface IBeginBlobRequest {
+            }
+
+            /** Represents a BeginBlobRequest. */
+            class BeginBlobRequest implements IBeginBlobRequest {
+
+                /**
+                 * Constructs a new BeginBlobRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.kv.v1.IBeginBlobRequest);
+
+                /**
+                 * Encodes the specified BeginBlobRequest message. Does not implicitly {@link kvorum.kv.v1.BeginBlobRequest.verify|verify} messages.
+                 * @param message BeginBlobRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.kv.v1.IBeginBlobRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a BeginBlobRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns BeginBlobRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.kv.v1.BeginBlobRequest;
+            }
+
+            /** Properties of a BeginBlobResponse. */
+            interface IBeginBlobResponse {
+
+                /** BeginBlobResponse blob */
+                blob?: (number|null);
+            }
+
+            /** Represents a BeginBlobResponse. */
+            class BeginBlobResponse implements IBeginBlobResponse {
+
+                /**
+                 * Constructs a new BeginBlobResponse.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.kv.v1.IBeginBlobResponse);
+
+                /** BeginBlobResponse blob. */
+                public blob: number;
+
+                /**
+                 * Encodes the specified BeginBlobResponse message. Does not implicitly {@link kvorum.kv.v1.BeginBlobResponse.verify|verify} messages.
+                 * @param message BeginBlobResponse message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.kv.v1.IBeginBlobResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a BeginBlobResponse message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns BeginBlobResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.kv.v1.BeginBlobResponse;
+            }
+
+            /** Properties of a WriteBlobRequest. */
+            interface IWriteBlobRequest {
+
+                /** WriteBlobRequest blob */
+                blob?: (number|null);
+
+                /** WriteBlobRequest chunk */
+                chunk?: (number|null);
+
+                /** WriteBlobRequest data */
+                data?: (Uint8Array|null);
+            }
+
+            /** Represents a WriteBlobRequest. */
+            class WriteBlobRequest implements IWriteBlobRequest {
+
+                /**
+                 * Constructs a new WriteBlobRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.kv.v1.IWriteBlobRequest);
+
+                /** WriteBlobRequest blob. */
+                public blob: number;
+
+                /** WriteBlobRequest chunk. */
+                public chunk: number;
+
+                /** WriteBlobRequest data. */
+                public data: Uint8Array;
+
+                /**
+                 * Encodes the specified WriteBlobRequest message. Does not implicitly {@link kvorum.kv.v1.WriteBlobRequest.verify|verify} messages.
+                 * @param message WriteBlobRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.kv.v1.IWriteBlobRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a WriteBlobRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns WriteBlobRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.kv.v1.WriteBlobRequest;
+            }
+
+            /** Properties of a WriteBlobResponse. */
+            interface IWriteBlobResponse {
+            }
+
+            /** Represents a WriteBlobResponse. */
+            class WriteBlobResponse implements IWriteBlobResponse {
+
+                /**
+                 * Constructs a new WriteBlobResponse.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.kv.v1.IWriteBlobResponse);
+
+                /**
+                 * Encodes the specified WriteBlobResponse message. Does not implicitly {@link kvorum.kv.v1.WriteBlobResponse.verify|verify} messages.
+                 * @param message WriteBlobResponse message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.kv.v1.IWriteBlobResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a WriteBlobResponse message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns WriteBlobResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.kv.v1.WriteBlobResponse;
+            }
+
+            /** Properties of an AbortBlobRequest. */
+            interface IAbortBlobRequest {
+
+                /** AbortBlobRequest blob */
+                blob?: (number|null);
+            }
+
+            /** Represents an AbortBlobRequest. */
+            class AbortBlobRequest implements IAbortBlobRequest {
+
+                /**
+                 * Constructs a new AbortBlobRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.kv.v1.IAbortBlobRequest);
+
+                /** AbortBlobRequest blob. */
+                public blob: number;
+
+                /**
+                 * Encodes the specified AbortBlobRequest message. Does not implicitly {@link kvorum.kv.v1.AbortBlobRequest.verify|verify} messages.
+                 * @param message AbortBlobRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.kv.v1.IAbortBlobRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes an AbortBlobRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns AbortBlobRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.kv.v1.AbortBlobRequest;
+            }
+
+            /** Properties of an AbortBlobResponse. */
+            interface IAbortBlobResponse {
+            }
+
+            /** Represents an AbortBlobResponse. */
+            class AbortBlobResponse implements IAbortBlobResponse {
+
+                /**
+                 * Constructs a new AbortBlobResponse.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.kv.v1.IAbortBlobResponse);
+
+                /**
+                 * Encodes the specified AbortBlobResponse message. Does not implicitly {@link kvorum.kv.v1.AbortBlobResponse.verify|verify} messages.
+                 * @param message AbortBlobResponse message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.kv.v1.IAbortBlobResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes an AbortBlobResponse message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns AbortBlobResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.kv.v1.AbortBlobResponse;
+            }
+
+            /** Properties of a ReadBlobRequest. */
+            interface IReadBlobRequest {
+
+                /** ReadBlobRequest key */
+                key?: (Uint8Array|null);
+
+                /** ReadBlobRequest consistency */
+                consistency?: (kvorum.kv.v1.Consistency|null);
+
+                /** ReadBlobRequest cursor */
+                cursor?: (kvorum.kv.v1.IBlobCursor|null);
+
+                /** ReadBlobRequest maxStalenessMs */
+                maxStalenessMs?: (number|null);
+
+                /** ReadBlobRequest atLeastVersionstamp */
+                atLeastVersionstamp?: (Uint8Array|null);
+            }
+
+            /** Represents a ReadBlobRequest. */
+            class ReadBlobRequest implements IReadBlobRequest {
+
+                /**
+                 * Constructs a new ReadBlobRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.kv.v1.IReadBlobRequest);
+
+                /** ReadBlobRequest key. */
+                public key: Uint8Array;
+
+                /** ReadBlobRequest consistency. */
+                public consistency: kvorum.kv.v1.Consistency;
+
+                /** ReadBlobRequest cursor. */
+                public cursor?: (kvorum.kv.v1.IBlobCursor|null);
+
+                /** ReadBlobRequest maxStalenessMs. */
+                public maxStalenessMs?: (number|null);
+
+                /** ReadBlobRequest atLeastVersionstamp. */
+                public atLeastVersionstamp: Uint8Array;
+
+                /**
+                 * Encodes the specified ReadBlobRequest message. Does not implicitly {@link kvorum.kv.v1.ReadBlobRequest.verify|verify} messages.
+                 * @param message ReadBlobRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.kv.v1.IReadBlobRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ReadBlobRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ReadBlobRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.kv.v1.ReadBlobRequest;
+            }
+
+            /** Properties of a ReadBlobResponse. */
+            interface IReadBlobResponse {
+
+                /** ReadBlobResponse head */
+                head?: (kvorum.kv.v1.IBlobHead|null);
+
+                /** ReadBlobResponse data */
+                data?: (Uint8Array|null);
+
+                /** ReadBlobResponse cursor */
+                cursor?: (kvorum.kv.v1.IBlobCursor|null);
+            }
+
+            /** Represents a ReadBlobResponse. */
+            class ReadBlobResponse implements IReadBlobResponse {
+
+                /**
+                 * Constructs a new ReadBlobResponse.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.kv.v1.IReadBlobResponse);
+
+                /** ReadBlobResponse head. */
+                public head?: (kvorum.kv.v1.IBlobHead|null);
+
+                /** ReadBlobResponse data. */
+                public data: Uint8Array;
+
+                /** ReadBlobResponse cursor. */
+                public cursor?: (kvorum.kv.v1.IBlobCursor|null);
+
+                /**
+                 * Encodes the specified ReadBlobResponse message. Does not implicitly {@link kvorum.kv.v1.ReadBlobResponse.verify|verify} messages.
+                 * @param message ReadBlobResponse message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.kv.v1.IReadBlobResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ReadBlobResponse message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ReadBlobResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.kv.v1.ReadBlobResponse;
+            }
+
+            /** Properties of a BlobHead. */
+            interface IBlobHead {
+
+                /** BlobHead versionstamp */
+                versionstamp?: (Uint8Array|null);
+
+                /** BlobHead bytes */
+                bytes?: (number|null);
+
+                /** BlobHead expireAtMs */
+                expireAtMs?: (number|null);
+            }
+
+            /** Represents a BlobHead. */
+            class BlobHead implements IBlobHead {
+
+                /**
+                 * Constructs a new BlobHead.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.kv.v1.IBlobHead);
+
+                /** BlobHead versionstamp. */
+                public versionstamp: Uint8Array;
+
+                /** BlobHead bytes. */
+                public bytes: number;
+
+                /** BlobHead expireAtMs. */
+                public expireAtMs: number;
+
+                /**
+                 * Encodes the specified BlobHead message. Does not implicitly {@link kvorum.kv.v1.BlobHead.verify|verify} messages.
+                 * @param message BlobHead message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.kv.v1.IBlobHead, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a BlobHead message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns BlobHead
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.kv.v1.BlobHead;
+            }
+
+            /** Properties of a BlobCursor. */
+            interface IBlobCursor {
+
+                /** BlobCursor blob */
+                blob?: (number|null);
+
+                /** BlobCursor chunk */
+                chunk?: (number|null);
+
+                /** BlobCursor remainingBytes */
+                remainingBytes?: (number|null);
+
+                /** BlobCursor versionstamp */
+                versionstamp?: (Uint8Array|null);
+            }
+
+            /** Represents a BlobCursor. */
+            class BlobCursor implements IBlobCursor {
+
+                /**
+                 * Constructs a new BlobCursor.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.kv.v1.IBlobCursor);
+
+                /** BlobCursor blob. */
+                public blob: number;
+
+                /** BlobCursor chunk. */
+                public chunk: number;
+
+                /** BlobCursor remainingBytes. */
+                public remainingBytes: number;
+
+                /** BlobCursor versionstamp. */
+                public versionstamp: Uint8Array;
+
+                /**
+                 * Encodes the specified BlobCursor message. Does not implicitly {@link kvorum.kv.v1.BlobCursor.verify|verify} messages.
+                 * @param message BlobCursor message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.kv.v1.IBlobCursor, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a BlobCursor message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns BlobCursor
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.kv.v1.BlobCursor;
             }
 
             /** Properties of a PipelineRequests. */

@@ -417,6 +417,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {Uint8Array|null} [key] Entry key
                  * @property {kvorum.kv.v1.IValue|null} [value] Entry value
                  * @property {Uint8Array|null} [versionstamp] Entry versionstamp
+                 * @property {number|null} [expireAtMs] Entry expireAtMs
                  */
 
                 /**
@@ -459,6 +460,23 @@ export const kvorum = $root.kvorum = (() => {
                 Entry.prototype.versionstamp = $util.newBuffer([]);
 
                 /**
+                 * Entry expireAtMs.
+                 * @member {number|null|undefined} expireAtMs
+                 * @memberof kvorum.kv.v1.Entry
+                 * @instance
+                 */
+                Entry.prototype.expireAtMs = null;
+
+                // OneOf field names bound to virtual getters and setters
+                let $oneOfFields;
+
+                // Virtual OneOf for proto3 optional field
+                Object.defineProperty(Entry.prototype, "_expireAtMs", {
+                    get: $util.oneOfGetter($oneOfFields = ["expireAtMs"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                /**
                  * Encodes the specified Entry message. Does not implicitly {@link kvorum.kv.v1.Entry.verify|verify} messages.
                  * @function encode
                  * @memberof kvorum.kv.v1.Entry
@@ -480,6 +498,8 @@ export const kvorum = $root.kvorum = (() => {
                         $root.kvorum.kv.v1.Value.encode(message.value, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
                     if (message.versionstamp != null && Object.hasOwnProperty.call(message, "versionstamp"))
                         writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.versionstamp);
+                    if (message.expireAtMs != null && Object.hasOwnProperty.call(message, "expireAtMs"))
+                        writer.uint32(/* id 4, wireType 0 =*/32).int64(message.expireAtMs);
                     return writer;
                 };
 
@@ -529,6 +549,10 @@ export const kvorum = $root.kvorum = (() => {
                                 message.versionstamp = reader.bytes();
                                 break;
                             }
+                        case 4: {
+                                message.expireAtMs = $number(reader.int64());
+                                break;
+                            }
                         default:
                             reader.skipType(tag & 7, long);
                             break;
@@ -555,6 +579,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {kvorum.kv.v1.Consistency|null} [consistency] GetRequest consistency
                  * @property {number|null} [maxStalenessMs] GetRequest maxStalenessMs
                  * @property {Uint8Array|null} [atLeastVersionstamp] GetRequest atLeastVersionstamp
+                 * @property {boolean|null} [withExpiry] GetRequest withExpiry
                  */
 
                 /**
@@ -605,6 +630,14 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 GetRequest.prototype.atLeastVersionstamp = $util.newBuffer([]);
 
+                /**
+                 * GetRequest withExpiry.
+                 * @member {boolean} withExpiry
+                 * @memberof kvorum.kv.v1.GetRequest
+                 * @instance
+                 */
+                GetRequest.prototype.withExpiry = false;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
@@ -639,6 +672,8 @@ export const kvorum = $root.kvorum = (() => {
                         writer.uint32(/* id 20, wireType 0 =*/160).uint32(message.maxStalenessMs);
                     if (message.atLeastVersionstamp != null && Object.hasOwnProperty.call(message, "atLeastVersionstamp"))
                         writer.uint32(/* id 21, wireType 2 =*/170).bytes(message.atLeastVersionstamp);
+                    if (message.withExpiry != null && Object.hasOwnProperty.call(message, "withExpiry"))
+                        writer.uint32(/* id 22, wireType 0 =*/176).bool(message.withExpiry);
                     return writer;
                 };
 
@@ -692,6 +727,10 @@ export const kvorum = $root.kvorum = (() => {
                             }
                         case 21: {
                                 message.atLeastVersionstamp = reader.bytes();
+                                break;
+                            }
+                        case 22: {
+                                message.withExpiry = reader.bool();
                                 break;
                             }
                         default:
@@ -876,6 +915,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {boolean|null} [keysOnly] ListRequest keysOnly
                  * @property {number|null} [maxStalenessMs] ListRequest maxStalenessMs
                  * @property {Uint8Array|null} [atLeastVersionstamp] ListRequest atLeastVersionstamp
+                 * @property {boolean|null} [withExpiry] ListRequest withExpiry
                  */
 
                 /**
@@ -973,6 +1013,14 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ListRequest.prototype.atLeastVersionstamp = $util.newBuffer([]);
 
+                /**
+                 * ListRequest withExpiry.
+                 * @member {boolean} withExpiry
+                 * @memberof kvorum.kv.v1.ListRequest
+                 * @instance
+                 */
+                ListRequest.prototype.withExpiry = false;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
@@ -1036,6 +1084,8 @@ export const kvorum = $root.kvorum = (() => {
                         writer.uint32(/* id 20, wireType 0 =*/160).uint32(message.maxStalenessMs);
                     if (message.atLeastVersionstamp != null && Object.hasOwnProperty.call(message, "atLeastVersionstamp"))
                         writer.uint32(/* id 21, wireType 2 =*/170).bytes(message.atLeastVersionstamp);
+                    if (message.withExpiry != null && Object.hasOwnProperty.call(message, "withExpiry"))
+                        writer.uint32(/* id 22, wireType 0 =*/176).bool(message.withExpiry);
                     return writer;
                 };
 
@@ -1111,6 +1161,10 @@ export const kvorum = $root.kvorum = (() => {
                             }
                         case 21: {
                                 message.atLeastVersionstamp = reader.bytes();
+                                break;
+                            }
+                        case 22: {
+                                message.withExpiry = reader.bool();
                                 break;
                             }
                         default:
@@ -1915,6 +1969,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {Uint8Array|null} [start] ChangesRequest start
                  * @property {Uint8Array|null} [end] ChangesRequest end
                  * @property {Uint8Array|null} [since] ChangesRequest since
+                 * @property {boolean|null} [rangeDeletes] ChangesRequest rangeDeletes
                  */
 
                 /**
@@ -1964,6 +2019,14 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 ChangesRequest.prototype.since = $util.newBuffer([]);
 
+                /**
+                 * ChangesRequest rangeDeletes.
+                 * @member {boolean} rangeDeletes
+                 * @memberof kvorum.kv.v1.ChangesRequest
+                 * @instance
+                 */
+                ChangesRequest.prototype.rangeDeletes = false;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
@@ -2009,6 +2072,8 @@ export const kvorum = $root.kvorum = (() => {
                         writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.end);
                     if (message.since != null && Object.hasOwnProperty.call(message, "since"))
                         writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.since);
+                    if (message.rangeDeletes != null && Object.hasOwnProperty.call(message, "rangeDeletes"))
+                        writer.uint32(/* id 5, wireType 0 =*/40).bool(message.rangeDeletes);
                     return writer;
                 };
 
@@ -2060,6 +2125,10 @@ export const kvorum = $root.kvorum = (() => {
                             }
                         case 4: {
                                 message.since = reader.bytes();
+                                break;
+                            }
+                        case 5: {
+                                message.rangeDeletes = reader.bool();
                                 break;
                             }
                         default:
@@ -2630,12 +2699,14 @@ export const kvorum = $root.kvorum = (() => {
              * @property {number} RESYNC_REASON_UNSPECIFIED=0 RESYNC_REASON_UNSPECIFIED value
              * @property {number} RESYNC_REASON_WINDOW_PASSED=1 RESYNC_REASON_WINDOW_PASSED value
              * @property {number} RESYNC_REASON_NEVER_REACHED=2 RESYNC_REASON_NEVER_REACHED value
+             * @property {number} RESYNC_REASON_RANGE_DELETED=3 RESYNC_REASON_RANGE_DELETED value
              */
             v1.ResyncReason = (function() {
                 const valuesById = {}, values = Object.create(valuesById);
                 values[valuesById[0] = "RESYNC_REASON_UNSPECIFIED"] = 0;
                 values[valuesById[1] = "RESYNC_REASON_WINDOW_PASSED"] = 1;
                 values[valuesById[2] = "RESYNC_REASON_NEVER_REACHED"] = 2;
+                values[valuesById[3] = "RESYNC_REASON_RANGE_DELETED"] = 3;
                 return values;
             })();
 
@@ -2647,6 +2718,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @interface ICommit
                  * @property {Uint8Array|null} [versionstamp] Commit versionstamp
                  * @property {Array.<kvorum.kv.v1.IChange>|null} [changes] Commit changes
+                 * @property {Array.<kvorum.kv.v1.IDeletedRange>|null} [deletedRanges] Commit deletedRanges
                  */
 
                 /**
@@ -2659,6 +2731,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 function Commit(properties) {
                     this.changes = [];
+                    this.deletedRanges = [];
                     if (properties)
                         for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                             if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -2682,6 +2755,14 @@ export const kvorum = $root.kvorum = (() => {
                 Commit.prototype.changes = $util.emptyArray;
 
                 /**
+                 * Commit deletedRanges.
+                 * @member {Array.<kvorum.kv.v1.IDeletedRange>} deletedRanges
+                 * @memberof kvorum.kv.v1.Commit
+                 * @instance
+                 */
+                Commit.prototype.deletedRanges = $util.emptyArray;
+
+                /**
                  * Encodes the specified Commit message. Does not implicitly {@link kvorum.kv.v1.Commit.verify|verify} messages.
                  * @function encode
                  * @memberof kvorum.kv.v1.Commit
@@ -2702,6 +2783,9 @@ export const kvorum = $root.kvorum = (() => {
                     if (message.changes != null && message.changes.length)
                         for (let i = 0; i < message.changes.length; ++i)
                             $root.kvorum.kv.v1.Change.encode(message.changes[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                    if (message.deletedRanges != null && message.deletedRanges.length)
+                        for (let i = 0; i < message.deletedRanges.length; ++i)
+                            $root.kvorum.kv.v1.DeletedRange.encode(message.deletedRanges[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
                     return writer;
                 };
 
@@ -2749,6 +2833,12 @@ export const kvorum = $root.kvorum = (() => {
                                 message.changes.push($root.kvorum.kv.v1.Change.decode(reader, reader.uint32(), undefined, long + 1));
                                 break;
                             }
+                        case 3: {
+                                if (!(message.deletedRanges && message.deletedRanges.length))
+                                    message.deletedRanges = [];
+                                message.deletedRanges.push($root.kvorum.kv.v1.DeletedRange.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
                         default:
                             reader.skipType(tag & 7, long);
                             break;
@@ -2763,6 +2853,128 @@ export const kvorum = $root.kvorum = (() => {
                 };
 
                 return Commit;
+            })();
+
+            v1.DeletedRange = (function() {
+
+                /**
+                 * Properties of a DeletedRange.
+                 * @memberof kvorum.kv.v1
+                 * @interface IDeletedRange
+                 * @property {Uint8Array|null} [start] DeletedRange start
+                 * @property {Uint8Array|null} [end] DeletedRange end
+                 */
+
+                /**
+                 * Constructs a new DeletedRange.
+                 * @memberof kvorum.kv.v1
+                 * @classdesc Represents a DeletedRange.
+                 * @implements IDeletedRange
+                 * @constructor
+                 * @param {kvorum.kv.v1.IDeletedRange=} [properties] Properties to set
+                 */
+                function DeletedRange(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * DeletedRange start.
+                 * @member {Uint8Array} start
+                 * @memberof kvorum.kv.v1.DeletedRange
+                 * @instance
+                 */
+                DeletedRange.prototype.start = $util.newBuffer([]);
+
+                /**
+                 * DeletedRange end.
+                 * @member {Uint8Array} end
+                 * @memberof kvorum.kv.v1.DeletedRange
+                 * @instance
+                 */
+                DeletedRange.prototype.end = $util.newBuffer([]);
+
+                /**
+                 * Encodes the specified DeletedRange message. Does not implicitly {@link kvorum.kv.v1.DeletedRange.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.kv.v1.DeletedRange
+                 * @static
+                 * @param {kvorum.kv.v1.IDeletedRange} message DeletedRange message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                DeletedRange.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.start != null && Object.hasOwnProperty.call(message, "start"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.start);
+                    if (message.end != null && Object.hasOwnProperty.call(message, "end"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.end);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a DeletedRange message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.kv.v1.DeletedRange
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.kv.v1.DeletedRange} DeletedRange
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                DeletedRange.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.kv.v1.DeletedRange();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.start = reader.bytes();
+                                break;
+                            }
+                        case 2: {
+                                message.end = reader.bytes();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return DeletedRange;
             })();
 
             v1.Change = (function() {
@@ -3068,6 +3280,9 @@ export const kvorum = $root.kvorum = (() => {
              * @property {number} MUTATION_KIND_MAX=4 MUTATION_KIND_MAX value
              * @property {number} MUTATION_KIND_MIN=5 MUTATION_KIND_MIN value
              * @property {number} MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY=9 MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY value
+             * @property {number} MUTATION_KIND_DELETE_RANGE=10 MUTATION_KIND_DELETE_RANGE value
+             * @property {number} MUTATION_KIND_SET_EXPIRY=11 MUTATION_KIND_SET_EXPIRY value
+             * @property {number} MUTATION_KIND_SET_BLOB=12 MUTATION_KIND_SET_BLOB value
              */
             v1.MutationKind = (function() {
                 const valuesById = {}, values = Object.create(valuesById);
@@ -3078,6 +3293,9 @@ export const kvorum = $root.kvorum = (() => {
                 values[valuesById[4] = "MUTATION_KIND_MAX"] = 4;
                 values[valuesById[5] = "MUTATION_KIND_MIN"] = 5;
                 values[valuesById[9] = "MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY"] = 9;
+                values[valuesById[10] = "MUTATION_KIND_DELETE_RANGE"] = 10;
+                values[valuesById[11] = "MUTATION_KIND_SET_EXPIRY"] = 11;
+                values[valuesById[12] = "MUTATION_KIND_SET_BLOB"] = 12;
                 return values;
             })();
 
@@ -3095,6 +3313,9 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {boolean|null} [sumClamp] Mutation sumClamp
                  * @property {number|null} [expireAtMs] Mutation expireAtMs
                  * @property {number|null} [expireInMs] Mutation expireInMs
+                 * @property {Uint8Array|null} [end] Mutation end
+                 * @property {number|null} [blob] Mutation blob
+                 * @property {number|null} [blobBytes] Mutation blobBytes
                  */
 
                 /**
@@ -3176,6 +3397,30 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Mutation.prototype.expireInMs = null;
 
+                /**
+                 * Mutation end.
+                 * @member {Uint8Array} end
+                 * @memberof kvorum.kv.v1.Mutation
+                 * @instance
+                 */
+                Mutation.prototype.end = $util.newBuffer([]);
+
+                /**
+                 * Mutation blob.
+                 * @member {number} blob
+                 * @memberof kvorum.kv.v1.Mutation
+                 * @instance
+                 */
+                Mutation.prototype.blob = 0;
+
+                /**
+                 * Mutation blobBytes.
+                 * @member {number} blobBytes
+                 * @memberof kvorum.kv.v1.Mutation
+                 * @instance
+                 */
+                Mutation.prototype.blobBytes = 0;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
@@ -3217,6 +3462,12 @@ export const kvorum = $root.kvorum = (() => {
                         writer.uint32(/* id 7, wireType 0 =*/56).int64(message.expireAtMs);
                     if (message.expireInMs != null && Object.hasOwnProperty.call(message, "expireInMs"))
                         writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.expireInMs);
+                    if (message.end != null && Object.hasOwnProperty.call(message, "end"))
+                        writer.uint32(/* id 9, wireType 2 =*/74).bytes(message.end);
+                    if (message.blob != null && Object.hasOwnProperty.call(message, "blob"))
+                        writer.uint32(/* id 10, wireType 0 =*/80).uint64(message.blob);
+                    if (message.blobBytes != null && Object.hasOwnProperty.call(message, "blobBytes"))
+                        writer.uint32(/* id 11, wireType 0 =*/88).uint64(message.blobBytes);
                     return writer;
                 };
 
@@ -3284,6 +3535,18 @@ export const kvorum = $root.kvorum = (() => {
                             }
                         case 8: {
                                 message.expireInMs = $number(reader.uint64());
+                                break;
+                            }
+                        case 9: {
+                                message.end = reader.bytes();
+                                break;
+                            }
+                        case 10: {
+                                message.blob = $number(reader.uint64());
+                                break;
+                            }
+                        case 11: {
+                                message.blobBytes = $number(reader.uint64());
                                 break;
                             }
                         default:
@@ -4706,6 +4969,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @interface IConflict
                  * @property {Array.<number>|null} [failedChecks] Conflict failedChecks
                  * @property {Array.<number>|null} [failedAcknowledge] Conflict failedAcknowledge
+                 * @property {Array.<number>|null} [missingEntries] Conflict missingEntries
                  */
 
                 /**
@@ -4719,6 +4983,7 @@ export const kvorum = $root.kvorum = (() => {
                 function Conflict(properties) {
                     this.failedChecks = [];
                     this.failedAcknowledge = [];
+                    this.missingEntries = [];
                     if (properties)
                         for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                             if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -4740,6 +5005,14 @@ export const kvorum = $root.kvorum = (() => {
                  * @instance
                  */
                 Conflict.prototype.failedAcknowledge = $util.emptyArray;
+
+                /**
+                 * Conflict missingEntries.
+                 * @member {Array.<number>} missingEntries
+                 * @memberof kvorum.kv.v1.Conflict
+                 * @instance
+                 */
+                Conflict.prototype.missingEntries = $util.emptyArray;
 
                 /**
                  * Encodes the specified Conflict message. Does not implicitly {@link kvorum.kv.v1.Conflict.verify|verify} messages.
@@ -4767,6 +5040,12 @@ export const kvorum = $root.kvorum = (() => {
                         writer.uint32(/* id 30, wireType 2 =*/242).fork();
                         for (let i = 0; i < message.failedAcknowledge.length; ++i)
                             writer.uint32(message.failedAcknowledge[i]);
+                        writer.ldelim();
+                    }
+                    if (message.missingEntries != null && message.missingEntries.length) {
+                        writer.uint32(/* id 31, wireType 2 =*/250).fork();
+                        for (let i = 0; i < message.missingEntries.length; ++i)
+                            writer.uint32(message.missingEntries[i]);
                         writer.ldelim();
                     }
                     return writer;
@@ -4840,6 +5119,23 @@ export const kvorum = $root.kvorum = (() => {
                                     message.failedAcknowledge.push(reader.uint32());
                                 break;
                             }
+                        case 31: {
+                                if (!(message.missingEntries && message.missingEntries.length))
+                                    message.missingEntries = [];
+                                if ((tag & 7) === 2) {
+                                    let end2 = reader.uint32() + reader.pos;
+                                    if (end2 > reader.len)
+                                        throw RangeError("index out of range");
+                                    reader.len = end2;
+                                    while (reader.pos < end2)
+                                        message.missingEntries.push(reader.uint32());
+                                    if (reader.pos !== end2)
+                                        throw RangeError("index out of range");
+                                    reader.len = end;
+                                } else
+                                    message.missingEntries.push(reader.uint32());
+                                break;
+                            }
                         default:
                             reader.skipType(tag & 7, long);
                             break;
@@ -4854,6 +5150,1235 @@ export const kvorum = $root.kvorum = (() => {
                 };
 
                 return Conflict;
+            })();
+
+            v1.BeginBlobRequest = (function() {
+
+                /**
+                 * Properties of a BeginBlobRequest.
+                 * @memberof kvorum.kv.v1
+                 * @interface IBeginBlobRequest
+                 */
+
+                /**
+                 * Constructs a new BeginBlobRequest.
+                 * @memberof kvorum.kv.v1
+                 * @classdesc Represents a BeginBlobRequest.
+                 * @implements IBeginBlobRequest
+                 * @constructor
+                 * @param {kvorum.kv.v1.IBeginBlobRequest=} [properties] Properties to set
+                 */
+                function BeginBlobRequest(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Encodes the specified BeginBlobRequest message. Does not implicitly {@link kvorum.kv.v1.BeginBlobRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.kv.v1.BeginBlobRequest
+                 * @static
+                 * @param {kvorum.kv.v1.IBeginBlobRequest} message BeginBlobRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                BeginBlobRequest.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    return writer;
+                };
+
+                /**
+                 * Decodes a BeginBlobRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.kv.v1.BeginBlobRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.kv.v1.BeginBlobRequest} BeginBlobRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                BeginBlobRequest.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.kv.v1.BeginBlobRequest();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return BeginBlobRequest;
+            })();
+
+            v1.BeginBlobResponse = (function() {
+
+                /**
+                 * Properties of a BeginBlobResponse.
+                 * @memberof kvorum.kv.v1
+                 * @interface IBeginBlobResponse
+                 * @property {number|null} [blob] BeginBlobResponse blob
+                 */
+
+                /**
+                 * Constructs a new BeginBlobResponse.
+                 * @memberof kvorum.kv.v1
+                 * @classdesc Represents a BeginBlobResponse.
+                 * @implements IBeginBlobResponse
+                 * @constructor
+                 * @param {kvorum.kv.v1.IBeginBlobResponse=} [properties] Properties to set
+                 */
+                function BeginBlobResponse(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * BeginBlobResponse blob.
+                 * @member {number} blob
+                 * @memberof kvorum.kv.v1.BeginBlobResponse
+                 * @instance
+                 */
+                BeginBlobResponse.prototype.blob = 0;
+
+                /**
+                 * Encodes the specified BeginBlobResponse message. Does not implicitly {@link kvorum.kv.v1.BeginBlobResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.kv.v1.BeginBlobResponse
+                 * @static
+                 * @param {kvorum.kv.v1.IBeginBlobResponse} message BeginBlobResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                BeginBlobResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.blob != null && Object.hasOwnProperty.call(message, "blob"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.blob);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a BeginBlobResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.kv.v1.BeginBlobResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.kv.v1.BeginBlobResponse} BeginBlobResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                BeginBlobResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.kv.v1.BeginBlobResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.blob = $number(reader.uint64());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return BeginBlobResponse;
+            })();
+
+            v1.WriteBlobRequest = (function() {
+
+                /**
+                 * Properties of a WriteBlobRequest.
+                 * @memberof kvorum.kv.v1
+                 * @interface IWriteBlobRequest
+                 * @property {number|null} [blob] WriteBlobRequest blob
+                 * @property {number|null} [chunk] WriteBlobRequest chunk
+                 * @property {Uint8Array|null} [data] WriteBlobRequest data
+                 */
+
+                /**
+                 * Constructs a new WriteBlobRequest.
+                 * @memberof kvorum.kv.v1
+                 * @classdesc Represents a WriteBlobRequest.
+                 * @implements IWriteBlobRequest
+                 * @constructor
+                 * @param {kvorum.kv.v1.IWriteBlobRequest=} [properties] Properties to set
+                 */
+                function WriteBlobRequest(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * WriteBlobRequest blob.
+                 * @member {number} blob
+                 * @memberof kvorum.kv.v1.WriteBlobRequest
+                 * @instance
+                 */
+                WriteBlobRequest.prototype.blob = 0;
+
+                /**
+                 * WriteBlobRequest chunk.
+                 * @member {number} chunk
+                 * @memberof kvorum.kv.v1.WriteBlobRequest
+                 * @instance
+                 */
+                WriteBlobRequest.prototype.chunk = 0;
+
+                /**
+                 * WriteBlobRequest data.
+                 * @member {Uint8Array} data
+                 * @memberof kvorum.kv.v1.WriteBlobRequest
+                 * @instance
+                 */
+                WriteBlobRequest.prototype.data = $util.newBuffer([]);
+
+                /**
+                 * Encodes the specified WriteBlobRequest message. Does not implicitly {@link kvorum.kv.v1.WriteBlobRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.kv.v1.WriteBlobRequest
+                 * @static
+                 * @param {kvorum.kv.v1.IWriteBlobRequest} message WriteBlobRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                WriteBlobRequest.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.blob != null && Object.hasOwnProperty.call(message, "blob"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.blob);
+                    if (message.chunk != null && Object.hasOwnProperty.call(message, "chunk"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.chunk);
+                    if (message.data != null && Object.hasOwnProperty.call(message, "data"))
+                        writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.data);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a WriteBlobRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.kv.v1.WriteBlobRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.kv.v1.WriteBlobRequest} WriteBlobRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                WriteBlobRequest.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.kv.v1.WriteBlobRequest();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.blob = $number(reader.uint64());
+                                break;
+                            }
+                        case 2: {
+                                message.chunk = reader.uint32();
+                                break;
+                            }
+                        case 3: {
+                                message.data = reader.bytes();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return WriteBlobRequest;
+            })();
+
+            v1.WriteBlobResponse = (function() {
+
+                /**
+                 * Properties of a WriteBlobResponse.
+                 * @memberof kvorum.kv.v1
+                 * @interface IWriteBlobResponse
+                 */
+
+                /**
+                 * Constructs a new WriteBlobResponse.
+                 * @memberof kvorum.kv.v1
+                 * @classdesc Represents a WriteBlobResponse.
+                 * @implements IWriteBlobResponse
+                 * @constructor
+                 * @param {kvorum.kv.v1.IWriteBlobResponse=} [properties] Properties to set
+                 */
+                function WriteBlobResponse(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Encodes the specified WriteBlobResponse message. Does not implicitly {@link kvorum.kv.v1.WriteBlobResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.kv.v1.WriteBlobResponse
+                 * @static
+                 * @param {kvorum.kv.v1.IWriteBlobResponse} message WriteBlobResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                WriteBlobResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    return writer;
+                };
+
+                /**
+                 * Decodes a WriteBlobResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.kv.v1.WriteBlobResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.kv.v1.WriteBlobResponse} WriteBlobResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                WriteBlobResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.kv.v1.WriteBlobResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return WriteBlobResponse;
+            })();
+
+            v1.AbortBlobRequest = (function() {
+
+                /**
+                 * Properties of an AbortBlobRequest.
+                 * @memberof kvorum.kv.v1
+                 * @interface IAbortBlobRequest
+                 * @property {number|null} [blob] AbortBlobRequest blob
+                 */
+
+                /**
+                 * Constructs a new AbortBlobRequest.
+                 * @memberof kvorum.kv.v1
+                 * @classdesc Represents an AbortBlobRequest.
+                 * @implements IAbortBlobRequest
+                 * @constructor
+                 * @param {kvorum.kv.v1.IAbortBlobRequest=} [properties] Properties to set
+                 */
+                function AbortBlobRequest(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * AbortBlobRequest blob.
+                 * @member {number} blob
+                 * @memberof kvorum.kv.v1.AbortBlobRequest
+                 * @instance
+                 */
+                AbortBlobRequest.prototype.blob = 0;
+
+                /**
+                 * Encodes the specified AbortBlobRequest message. Does not implicitly {@link kvorum.kv.v1.AbortBlobRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.kv.v1.AbortBlobRequest
+                 * @static
+                 * @param {kvorum.kv.v1.IAbortBlobRequest} message AbortBlobRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                AbortBlobRequest.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.blob != null && Object.hasOwnProperty.call(message, "blob"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.blob);
+                    return writer;
+                };
+
+                /**
+                 * Decodes an AbortBlobRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.kv.v1.AbortBlobRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.kv.v1.AbortBlobRequest} AbortBlobRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                AbortBlobRequest.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.kv.v1.AbortBlobRequest();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.blob = $number(reader.uint64());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return AbortBlobRequest;
+            })();
+
+            v1.AbortBlobResponse = (function() {
+
+                /**
+                 * Properties of an AbortBlobResponse.
+                 * @memberof kvorum.kv.v1
+                 * @interface IAbortBlobResponse
+                 */
+
+                /**
+                 * Constructs a new AbortBlobResponse.
+                 * @memberof kvorum.kv.v1
+                 * @classdesc Represents an AbortBlobResponse.
+                 * @implements IAbortBlobResponse
+                 * @constructor
+                 * @param {kvorum.kv.v1.IAbortBlobResponse=} [properties] Properties to set
+                 */
+                function AbortBlobResponse(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Encodes the specified AbortBlobResponse message. Does not implicitly {@link kvorum.kv.v1.AbortBlobResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.kv.v1.AbortBlobResponse
+                 * @static
+                 * @param {kvorum.kv.v1.IAbortBlobResponse} message AbortBlobResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                AbortBlobResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    return writer;
+                };
+
+                /**
+                 * Decodes an AbortBlobResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.kv.v1.AbortBlobResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.kv.v1.AbortBlobResponse} AbortBlobResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                AbortBlobResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.kv.v1.AbortBlobResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return AbortBlobResponse;
+            })();
+
+            v1.ReadBlobRequest = (function() {
+
+                /**
+                 * Properties of a ReadBlobRequest.
+                 * @memberof kvorum.kv.v1
+                 * @interface IReadBlobRequest
+                 * @property {Uint8Array|null} [key] ReadBlobRequest key
+                 * @property {kvorum.kv.v1.Consistency|null} [consistency] ReadBlobRequest consistency
+                 * @property {kvorum.kv.v1.IBlobCursor|null} [cursor] ReadBlobRequest cursor
+                 * @property {number|null} [maxStalenessMs] ReadBlobRequest maxStalenessMs
+                 * @property {Uint8Array|null} [atLeastVersionstamp] ReadBlobRequest atLeastVersionstamp
+                 */
+
+                /**
+                 * Constructs a new ReadBlobRequest.
+                 * @memberof kvorum.kv.v1
+                 * @classdesc Represents a ReadBlobRequest.
+                 * @implements IReadBlobRequest
+                 * @constructor
+                 * @param {kvorum.kv.v1.IReadBlobRequest=} [properties] Properties to set
+                 */
+                function ReadBlobRequest(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ReadBlobRequest key.
+                 * @member {Uint8Array} key
+                 * @memberof kvorum.kv.v1.ReadBlobRequest
+                 * @instance
+                 */
+                ReadBlobRequest.prototype.key = $util.newBuffer([]);
+
+                /**
+                 * ReadBlobRequest consistency.
+                 * @member {kvorum.kv.v1.Consistency} consistency
+                 * @memberof kvorum.kv.v1.ReadBlobRequest
+                 * @instance
+                 */
+                ReadBlobRequest.prototype.consistency = 0;
+
+                /**
+                 * ReadBlobRequest cursor.
+                 * @member {kvorum.kv.v1.IBlobCursor|null|undefined} cursor
+                 * @memberof kvorum.kv.v1.ReadBlobRequest
+                 * @instance
+                 */
+                ReadBlobRequest.prototype.cursor = null;
+
+                /**
+                 * ReadBlobRequest maxStalenessMs.
+                 * @member {number|null|undefined} maxStalenessMs
+                 * @memberof kvorum.kv.v1.ReadBlobRequest
+                 * @instance
+                 */
+                ReadBlobRequest.prototype.maxStalenessMs = null;
+
+                /**
+                 * ReadBlobRequest atLeastVersionstamp.
+                 * @member {Uint8Array} atLeastVersionstamp
+                 * @memberof kvorum.kv.v1.ReadBlobRequest
+                 * @instance
+                 */
+                ReadBlobRequest.prototype.atLeastVersionstamp = $util.newBuffer([]);
+
+                // OneOf field names bound to virtual getters and setters
+                let $oneOfFields;
+
+                // Virtual OneOf for proto3 optional field
+                Object.defineProperty(ReadBlobRequest.prototype, "_maxStalenessMs", {
+                    get: $util.oneOfGetter($oneOfFields = ["maxStalenessMs"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                /**
+                 * Encodes the specified ReadBlobRequest message. Does not implicitly {@link kvorum.kv.v1.ReadBlobRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.kv.v1.ReadBlobRequest
+                 * @static
+                 * @param {kvorum.kv.v1.IReadBlobRequest} message ReadBlobRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ReadBlobRequest.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
+                    if (message.consistency != null && Object.hasOwnProperty.call(message, "consistency"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).int32(message.consistency);
+                    if (message.cursor != null && Object.hasOwnProperty.call(message, "cursor"))
+                        $root.kvorum.kv.v1.BlobCursor.encode(message.cursor, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                    if (message.maxStalenessMs != null && Object.hasOwnProperty.call(message, "maxStalenessMs"))
+                        writer.uint32(/* id 20, wireType 0 =*/160).uint32(message.maxStalenessMs);
+                    if (message.atLeastVersionstamp != null && Object.hasOwnProperty.call(message, "atLeastVersionstamp"))
+                        writer.uint32(/* id 21, wireType 2 =*/170).bytes(message.atLeastVersionstamp);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ReadBlobRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.kv.v1.ReadBlobRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.kv.v1.ReadBlobRequest} ReadBlobRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ReadBlobRequest.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.kv.v1.ReadBlobRequest();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.key = reader.bytes();
+                                break;
+                            }
+                        case 2: {
+                                message.consistency = reader.int32();
+                                break;
+                            }
+                        case 3: {
+                                message.cursor = $root.kvorum.kv.v1.BlobCursor.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 20: {
+                                message.maxStalenessMs = reader.uint32();
+                                break;
+                            }
+                        case 21: {
+                                message.atLeastVersionstamp = reader.bytes();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ReadBlobRequest;
+            })();
+
+            v1.ReadBlobResponse = (function() {
+
+                /**
+                 * Properties of a ReadBlobResponse.
+                 * @memberof kvorum.kv.v1
+                 * @interface IReadBlobResponse
+                 * @property {kvorum.kv.v1.IBlobHead|null} [head] ReadBlobResponse head
+                 * @property {Uint8Array|null} [data] ReadBlobResponse data
+                 * @property {kvorum.kv.v1.IBlobCursor|null} [cursor] ReadBlobResponse cursor
+                 */
+
+                /**
+                 * Constructs a new ReadBlobResponse.
+                 * @memberof kvorum.kv.v1
+                 * @classdesc Represents a ReadBlobResponse.
+                 * @implements IReadBlobResponse
+                 * @constructor
+                 * @param {kvorum.kv.v1.IReadBlobResponse=} [properties] Properties to set
+                 */
+                function ReadBlobResponse(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ReadBlobResponse head.
+                 * @member {kvorum.kv.v1.IBlobHead|null|undefined} head
+                 * @memberof kvorum.kv.v1.ReadBlobResponse
+                 * @instance
+                 */
+                ReadBlobResponse.prototype.head = null;
+
+                /**
+                 * ReadBlobResponse data.
+                 * @member {Uint8Array} data
+                 * @memberof kvorum.kv.v1.ReadBlobResponse
+                 * @instance
+                 */
+                ReadBlobResponse.prototype.data = $util.newBuffer([]);
+
+                /**
+                 * ReadBlobResponse cursor.
+                 * @member {kvorum.kv.v1.IBlobCursor|null|undefined} cursor
+                 * @memberof kvorum.kv.v1.ReadBlobResponse
+                 * @instance
+                 */
+                ReadBlobResponse.prototype.cursor = null;
+
+                /**
+                 * Encodes the specified ReadBlobResponse message. Does not implicitly {@link kvorum.kv.v1.ReadBlobResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.kv.v1.ReadBlobResponse
+                 * @static
+                 * @param {kvorum.kv.v1.IReadBlobResponse} message ReadBlobResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ReadBlobResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.head != null && Object.hasOwnProperty.call(message, "head"))
+                        $root.kvorum.kv.v1.BlobHead.encode(message.head, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                    if (message.data != null && Object.hasOwnProperty.call(message, "data"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.data);
+                    if (message.cursor != null && Object.hasOwnProperty.call(message, "cursor"))
+                        $root.kvorum.kv.v1.BlobCursor.encode(message.cursor, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ReadBlobResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.kv.v1.ReadBlobResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.kv.v1.ReadBlobResponse} ReadBlobResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ReadBlobResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.kv.v1.ReadBlobResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.head = $root.kvorum.kv.v1.BlobHead.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 2: {
+                                message.data = reader.bytes();
+                                break;
+                            }
+                        case 3: {
+                                message.cursor = $root.kvorum.kv.v1.BlobCursor.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ReadBlobResponse;
+            })();
+
+            v1.BlobHead = (function() {
+
+                /**
+                 * Properties of a BlobHead.
+                 * @memberof kvorum.kv.v1
+                 * @interface IBlobHead
+                 * @property {Uint8Array|null} [versionstamp] BlobHead versionstamp
+                 * @property {number|null} [bytes] BlobHead bytes
+                 * @property {number|null} [expireAtMs] BlobHead expireAtMs
+                 */
+
+                /**
+                 * Constructs a new BlobHead.
+                 * @memberof kvorum.kv.v1
+                 * @classdesc Represents a BlobHead.
+                 * @implements IBlobHead
+                 * @constructor
+                 * @param {kvorum.kv.v1.IBlobHead=} [properties] Properties to set
+                 */
+                function BlobHead(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * BlobHead versionstamp.
+                 * @member {Uint8Array} versionstamp
+                 * @memberof kvorum.kv.v1.BlobHead
+                 * @instance
+                 */
+                BlobHead.prototype.versionstamp = $util.newBuffer([]);
+
+                /**
+                 * BlobHead bytes.
+                 * @member {number} bytes
+                 * @memberof kvorum.kv.v1.BlobHead
+                 * @instance
+                 */
+                BlobHead.prototype.bytes = 0;
+
+                /**
+                 * BlobHead expireAtMs.
+                 * @member {number} expireAtMs
+                 * @memberof kvorum.kv.v1.BlobHead
+                 * @instance
+                 */
+                BlobHead.prototype.expireAtMs = 0;
+
+                /**
+                 * Encodes the specified BlobHead message. Does not implicitly {@link kvorum.kv.v1.BlobHead.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.kv.v1.BlobHead
+                 * @static
+                 * @param {kvorum.kv.v1.IBlobHead} message BlobHead message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                BlobHead.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.versionstamp != null && Object.hasOwnProperty.call(message, "versionstamp"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.versionstamp);
+                    if (message.bytes != null && Object.hasOwnProperty.call(message, "bytes"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.bytes);
+                    if (message.expireAtMs != null && Object.hasOwnProperty.call(message, "expireAtMs"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).int64(message.expireAtMs);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a BlobHead message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.kv.v1.BlobHead
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.kv.v1.BlobHead} BlobHead
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                BlobHead.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.kv.v1.BlobHead();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.versionstamp = reader.bytes();
+                                break;
+                            }
+                        case 2: {
+                                message.bytes = $number(reader.uint64());
+                                break;
+                            }
+                        case 3: {
+                                message.expireAtMs = $number(reader.int64());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return BlobHead;
+            })();
+
+            v1.BlobCursor = (function() {
+
+                /**
+                 * Properties of a BlobCursor.
+                 * @memberof kvorum.kv.v1
+                 * @interface IBlobCursor
+                 * @property {number|null} [blob] BlobCursor blob
+                 * @property {number|null} [chunk] BlobCursor chunk
+                 * @property {number|null} [remainingBytes] BlobCursor remainingBytes
+                 * @property {Uint8Array|null} [versionstamp] BlobCursor versionstamp
+                 */
+
+                /**
+                 * Constructs a new BlobCursor.
+                 * @memberof kvorum.kv.v1
+                 * @classdesc Represents a BlobCursor.
+                 * @implements IBlobCursor
+                 * @constructor
+                 * @param {kvorum.kv.v1.IBlobCursor=} [properties] Properties to set
+                 */
+                function BlobCursor(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * BlobCursor blob.
+                 * @member {number} blob
+                 * @memberof kvorum.kv.v1.BlobCursor
+                 * @instance
+                 */
+                BlobCursor.prototype.blob = 0;
+
+                /**
+                 * BlobCursor chunk.
+                 * @member {number} chunk
+                 * @memberof kvorum.kv.v1.BlobCursor
+                 * @instance
+                 */
+                BlobCursor.prototype.chunk = 0;
+
+                /**
+                 * BlobCursor remainingBytes.
+                 * @member {number} remainingBytes
+                 * @memberof kvorum.kv.v1.BlobCursor
+                 * @instance
+                 */
+                BlobCursor.prototype.remainingBytes = 0;
+
+                /**
+                 * BlobCursor versionstamp.
+                 * @member {Uint8Array} versionstamp
+                 * @memberof kvorum.kv.v1.BlobCursor
+                 * @instance
+                 */
+                BlobCursor.prototype.versionstamp = $util.newBuffer([]);
+
+                /**
+                 * Encodes the specified BlobCursor message. Does not implicitly {@link kvorum.kv.v1.BlobCursor.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.kv.v1.BlobCursor
+                 * @static
+                 * @param {kvorum.kv.v1.IBlobCursor} message BlobCursor message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                BlobCursor.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.blob != null && Object.hasOwnProperty.call(message, "blob"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.blob);
+                    if (message.chunk != null && Object.hasOwnProperty.call(message, "chunk"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.chunk);
+                    if (message.remainingBytes != null && Object.hasOwnProperty.call(message, "remainingBytes"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.remainingBytes);
+                    if (message.versionstamp != null && Object.hasOwnProperty.call(message, "versionstamp"))
+                        writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.versionstamp);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a BlobCursor message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.kv.v1.BlobCursor
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.kv.v1.BlobCursor} BlobCursor
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                BlobCursor.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.kv.v1.BlobCursor();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.blob = $number(reader.uint64());
+                                break;
+                            }
+                        case 2: {
+                                message.chunk = reader.uint32();
+                                break;
+                            }
+                        case 3: {
+                                message.remainingBytes = $number(reader.uint64());
+                                break;
+                            }
+                        case 4: {
+                                message.versionstamp = reader.bytes();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return BlobCursor;
             })();
 
             v1.PipelineRequests = (function() {
