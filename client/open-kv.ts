@@ -14,7 +14,7 @@ import {
 } from './core/index.ts';
 import { Calls } from './internal/calls.ts';
 import { Kv } from './kv.ts';
-import { resolveTarget } from './target.ts';
+import { memoryPath, resolveTarget } from './target.ts';
 import type { KvTarget, OpenKvOptions, OpenPathOptions } from './target.ts';
 
 const timeoutMsDefault = 10_000;
@@ -40,7 +40,7 @@ type ConnectDeps = {
  *
  * @throws TypeError if `target` is neither a gRPC address nor a directory.
  * @throws KvorumCallError if no node is reachable or the token is rejected.
- * @throws Error with `code` `LOCKED` if the directory is already open. See docs/reference/errors.md for other codes.
+ * @throws Error with `code` `LOCKED` if the directory is open in another process. See docs/reference/errors.md for other codes.
  */
 export async function openKv(target: KvTarget): Promise<Kv> {
   const options = resolveTarget(target);
@@ -55,9 +55,10 @@ async function openDirectory(
   hold: ProcessHold,
 ): Promise<Kv> {
   // Imported lazily, so that a client of a cluster loads no server code.
-  const { openEmbeddedNode } = await import('../node/index.ts');
+  const { openEmbeddedNode, openMemoryNode } = await import('../node/index.ts');
   const clock = new SystemClock({ isBackground: true });
-  const node = await openEmbeddedNode(path, { clock, random: new SystemRandom(), log });
+  const deps = { clock, random: new SystemRandom(), log };
+  const node = await (path === memoryPath ? openMemoryNode(deps) : openEmbeddedNode(path, deps));
   const dial = async (): Promise<ReturnType<typeof node.connect>> =>
     await Promise.resolve(node.connect());
   try {

@@ -1,6 +1,8 @@
 /** Parses and validates the argument of `openKv`. */
 import { findCaProblem, type TlsTrust } from '../net/index.ts';
 
+export const memoryPath = ':memory:';
+
 type CommonOptions = {
   /** The default time limit of a call in milliseconds, retries included. Default: 10,000. */
   readonly timeoutMs?: number;
@@ -20,7 +22,10 @@ export type OpenKvOptions = CommonOptions & {
 
 /** Options for an embedded node, which runs in this process. */
 export type OpenPathOptions = CommonOptions & {
-  /** The data directory, created if missing. Only one process can open it at a time. */
+  /**
+   * The data directory, created if missing.
+   * Only one process can open it at a time. `:memory:` is no directory, but a private database in memory.
+   */
   readonly path: string;
   /** Receives the node's log lines and must not throw. Default: no logging. */
   readonly log?: (
@@ -36,7 +41,9 @@ export type KvTarget = string | readonly string[] | OpenKvOptions | OpenPathOpti
 /** Throws `TypeError` unless `target` names a directory or node addresses. */
 export function resolveTarget(target: KvTarget): OpenKvOptions | OpenPathOptions {
   if (typeof target === 'string') {
-    return isPath(target) ? { path: target } : { endpoints: [parseEndpoint(target)] };
+    return isPath(target) || target === memoryPath
+      ? { path: target }
+      : { endpoints: [parseEndpoint(target)] };
   }
   const given: unknown = target;
   if (typeof given !== 'object' || given === null) throw noTarget();

@@ -12,6 +12,7 @@
 export type { Disk, DiskFile, DiskSpace } from './disk/disk.ts';
 export { replaceFile } from './disk/replace-file.ts';
 export { lockDirectory } from './directory-lock.ts';
+export { MemoryDisk } from './disk/memory-disk.ts';
 export { NodeDisk, realPathOf } from './disk/node-disk.ts';
 export { makePrivate } from './disk/private-directory.ts';
 export { idOfSharedToken } from './kv/catalog/catalog-record.ts';

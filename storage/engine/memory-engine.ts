@@ -1,12 +1,16 @@
 /**
- * An in-memory engine for tests and the simulator. The caller keeps `MemoryEngineContents` across restarts. A write
- * updates it atomically on completion, so dropping the engine earlier acts as a crash that loses the batch in flight.
+ * An in-memory engine for `:memory:`, tests and the simulator. The caller keeps `MemoryEngineContents` across restarts.
+ * A write updates it atomically on completion, so dropping the engine earlier acts as a crash that loses the batch in
+ * flight.
  */
 import { invariant } from '../../base/invariant.ts';
 import type { Engine, EngineIterator, EngineRange, EngineSnapshot, EngineWrite } from './engine.ts';
 
 /** The map is copied on write. */
 export type MemoryEngineContents = { current: ReadonlyMap<string, string> };
+
+/** The keys of each version of a map, sorted on first use, so that a range costs only its own length. */
+const sortedKeys = new WeakMap<ReadonlyMap<string, string>, readonly string[]>();
 
 export class MemoryEngine implements Engine {
   readonly #contents: MemoryEngineContents;
@@ -56,25 +60,43 @@ export class MemoryEngine implements Engine {
 }
 
 class MemoryIterator implements EngineIterator {
-  readonly #pairs: readonly (readonly [string, string])[];
-  #position = 0;
+  readonly #contents: ReadonlyMap<string, string>;
+  readonly #keys: readonly string[];
+  readonly #isReverse: boolean;
+  /** The positions in `#keys` that are still to be returned. */
+  #start: number;
+  #end: number;
 
   constructor(contents: ReadonlyMap<string, string>, range: EngineRange) {
-    const pairs: (readonly [string, string])[] = [];
-    contents.forEach((value, key) => {
-      if (key >= range.start && key < range.end) pairs.push([key, value]);
-    });
-    pairs.sort((a, b) => (a[0] < b[0] ? -1 : 1));
-    this.#pairs = range.reverse ? pairs.toReversed() : pairs;
+    this.#contents = contents;
+    this.#keys = sortedKeys.get(contents) ?? [...contents.keys()].toSorted();
+    sortedKeys.set(contents, this.#keys);
+    this.#isReverse = range.reverse;
+    this.#start = countBelow(this.#keys, range.start);
+    this.#end = countBelow(this.#keys, range.end);
   }
 
   async next(countMax: number): Promise<readonly (readonly [string, string])[]> {
-    const taken = this.#pairs.slice(this.#position, this.#position + countMax);
-    this.#position += taken.length;
-    return await Promise.resolve(taken);
+    const pairs: (readonly [string, string])[] = [];
+    while (pairs.length < countMax && this.#start < this.#end) {
+      const key = this.#keys[this.#isReverse ? --this.#end : this.#start++] ?? '';
+      pairs.push([key, this.#contents.get(key) ?? '']);
+    }
+    return await Promise.resolve(pairs);
   }
 
   async close(): Promise<void> {
     return await Promise.resolve();
   }
+}
+
+function countBelow(sorted: readonly string[], key: string): number {
+  let low = 0;
+  let high = sorted.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((sorted[middle] ?? '') < key) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

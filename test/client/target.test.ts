@@ -14,6 +14,7 @@ describe('a string', () => {
     'C:\\x',
     'c:/x',
     './localhost:4513',
+    ':memory:',
   ])('is a directory: %s', (path) => {
     expect(resolveTarget(path)).toEqual({ path });
   });
@@ -28,7 +29,7 @@ describe('a string', () => {
     expect(resolveTarget(text)).toEqual({ endpoints: [endpoint] });
   });
 
-  test.each(['data', 'data/kv', '.data', ':memory:', 'kv.sqlite3', '', 'https://node1'])(
+  test.each(['data', 'data/kv', '.data', ':memory', 'kv.sqlite3', '', 'https://node1'])(
     'is neither, and the error shows both forms: "%s"',
     (text) => {
       const both = /not the address of a node.*like 127\.0\.0\.1:4513.*a directory like \.\/data/;

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -8,11 +8,11 @@ import { silentLogger } from '../../base/logger.ts';
 import { SystemClock } from '../../base/system.ts';
 import { openNode } from '../../cmd/serve/compose.ts';
 import { openEmbeddedNode } from '../../node/embedded.ts';
-import type { EmbeddedNode } from '../../node/embedded.ts';
+import type { EmbeddedNode } from '../../node/embedded-services.ts';
 import { Channel } from '../../client/core/channel.ts';
 import { KvorumClient } from '../../client/core/client.ts';
 import { NodeDisk } from '../../storage/disk/node-disk.ts';
-import { encodeKey, logDirectory } from '../../storage/index.ts';
+import { encodeKey, lockDirectory, logDirectory } from '../../storage/index.ts';
 import { waitFor } from '../support/cluster/cluster-process.ts';
 import { BreakingDisk } from '../support/wal/faulty-disks.ts';
 import { damageRecord } from '../support/storage/record-damage.ts';
@@ -88,16 +88,41 @@ test('a disk failure stops the node and fails its calls, but not the process', a
   await next.close();
 });
 
-test('a directory can be open only once, and an open waits for a close in progress', async () => {
-  const node = await openEmbeddedNode(directory, deps);
-  const again = openEmbeddedNode(join(directory, 'x', '..'), deps);
-  await expect(again).rejects.toMatchObject({ code: 'LOCKED' });
-  const closed = node.close(
-    // The node still serves.
-    isWritten(node).then((was) => expect(was).toBe(false)),
+test('all spellings of a directory share one node, until the last handle closes', async () => {
+  const data = join(directory, 'data');
+  const [first, second] = await Promise.all([
+    openEmbeddedNode(data, deps),
+    openEmbeddedNode(`${data}/x/../`, deps),
+  ]);
+  symlinkSync(data, join(directory, 'link'));
+  const third = await openEmbeddedNode(join(directory, 'link'), deps);
+  const client = clientOf(first);
+  await client.atomic(write);
+  client.close();
+  await Promise.all([first.close(), first.close(), second.close()]);
+  expect(await isWritten(third)).toBe(true);
+  await expect(lockDirectory(data, new NodeDisk())).rejects.toMatchObject({ code: 'LOCKED' });
+  await third.close();
+  const unlock = await lockDirectory(data, new NodeDisk());
+  // A failed start fails every open that waits for it, and is not remembered.
+  const opens = [1, 2].map(
+    async () => await openEmbeddedNode(data, deps).catch(({ code }) => code),
   );
-  const next = await openEmbeddedNode(directory, deps);
+  expect(await Promise.all(opens)).toEqual(['LOCKED', 'LOCKED']);
+  await unlock();
+  await (await openEmbeddedNode(data, deps)).close();
+});
+
+test('a directory can be opened while it closes', async () => {
+  const node = await openEmbeddedNode(directory, deps);
+  const client = clientOf(node);
+  // The node still serves.
+  const closed = node.close(client.atomic(write).then(() => client.close()));
+  const during = await openEmbeddedNode(directory, deps);
   await closed;
+  void during.close();
+  const next = await openEmbeddedNode(directory, deps);
+  expect(await isWritten(next)).toBe(true);
   await next.close();
 });
 

@@ -57,7 +57,7 @@ test.each([
     copies: true,
   },
 ])(
-  '$name locks out Workers, symlinked paths and other processes until it is killed',
+  '$name shares with a symlinked path, and locks out Workers and other processes until it is killed',
   async ({ command, copies }) => {
     writeFileSync(join(folder, 'holder.mjs'), holder);
     // Makes Deno resolve packages as Node.js does.
@@ -71,7 +71,7 @@ test.each([
       once(createInterface({ input: child.stdout }), 'line'),
       exited,
     ]);
-    expect(first).toEqual(['LOCKED LOCKED']);
+    expect(first).toEqual(['LOCKED opened']);
     await expect(openKv(join(folder, 'data'))).rejects.toMatchObject({ code: 'LOCKED' });
     // Copying releases LevelDB's own lock, the only one that an older build checks.
     expect(copies ? 'LEVEL_LOCKED' : await openAsOlderBuild()).toBe('LEVEL_LOCKED');

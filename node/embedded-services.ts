@@ -1,0 +1,124 @@
+/**
+ * A single-node cluster without listeners, whose services a client in the same process calls directly. A fatal error
+ * stops the node, never the process.
+ */
+import type { WriteOutcome } from '../base/errors.ts';
+import type { LogFields, Logger } from '../base/logger.ts';
+import { ClientServices, InProcessServer, noDialer } from '../rpc/index.ts';
+import { defaultAccess } from '../service/index.ts';
+import { NodeEndedError } from '../api/index.ts';
+import type { ClientConnection } from '../net/index.ts';
+import { isStateDamage, latestClusterVersion } from '../storage/index.ts';
+import { startNode } from './node.ts';
+import type { NodePorts, NodeSettings } from './ports.ts';
+
+/**
+ * The defaults of `kvorum start --name n1`, so that a server can use the directory later. Nothing listens on these
+ * addresses.
+ */
+export const self = { name: 'n1', grpcAddress: '127.0.0.1:4513', peerAddress: '127.0.0.1:4514' };
+
+const settings: NodeSettings = {
+  ...self,
+  version: 'embedded',
+  admission: { kind: 'bootstrap', initialCluster: new Map([[self.name, self.peerAddress]]) },
+  // The timing does not matter to a sole voter: it is elected at once and stays leader.
+  electionTimeoutMs: 500,
+  heartbeatMs: 50,
+  clockSkewMsMax: 10_000,
+  compactAfterEntries: 100_000,
+  changeLogBytesMax: 256 * 1024 * 1024,
+  maxClusterVersion: latestClusterVersion,
+  changeLogAgeMsMax: 24 * 60 * 60 * 1000,
+};
+
+const damageAdvice =
+  '. Close the database and open it again, which rebuilds the state if the log allows it. If this error returns, restore the ' +
+  'directory from a copy, or see "Salvage the last copy" in docs/operations/runbook.md.';
+
+/** Receives each log line of the node. Must not throw. */
+export type EmbeddedLog = (
+  level: 'error' | 'warn' | 'info',
+  message: string,
+  fields: LogFields,
+) => void;
+
+export type EmbeddedNode = {
+  /** Connects to the node's services. After a fatal error every call fails with NODE_ENDED. */
+  readonly connect: () => ClientConnection;
+  /**
+   * Waits for `last`, during which the node still serves; then releases the node. The last user's `close` makes
+   * everything durable and releases the directory. Never rejects; safe to call twice.
+   */
+  readonly close: (last?: Promise<void>) => Promise<void>;
+};
+
+type ServicesDeps = Pick<
+  NodePorts,
+  'dataDir' | 'clock' | 'random' | 'logger' | 'opened' | 'stats'
+> & {
+  /** Called once after a fatal error. It must close `opened`. */
+  readonly end: (cause: unknown) => void;
+};
+
+/** Starts the node. If it rejects, the caller must close `deps.opened`. */
+export async function startServices(
+  overrides: Partial<NodeSettings>,
+  deps: ServicesDeps,
+): Promise<InProcessServer> {
+  const { dataDir, clock, random, logger, opened, stats } = deps;
+  let failure: ((outcome: WriteOutcome) => NodeEndedError) | undefined;
+  let server: InProcessServer | undefined;
+  const onFatal = (cause: unknown): void => {
+    if (failure !== undefined) return;
+    logger.error({ err: cause }, 'fatal error, the node stops');
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    const advice = isStateDamage(cause) ? damageAdvice : '';
+    failure = (outcome) =>
+      new NodeEndedError(
+        `the node in ${dataDir.directory} has ended: ${reason}${advice}`,
+        outcome,
+        {
+          cause,
+        },
+      );
+    server?.end(failure);
+    deps.end(cause);
+  };
+  const ports = { dataDir, clock, random, logger, opened, onFatal };
+  const { gateway, streams } = await startNode(
+    { ...settings, ...overrides },
+    {
+      ...ports,
+      stats,
+      dialer: noDialer,
+    },
+  );
+  const { watches: watch, changes, queues } = streams;
+  // A process that can open the directory has full access, regardless of tokens.
+  const guard = { admit: () => defaultAccess, isAuthenticated: () => true };
+  const services = new ClientServices({
+    gateway,
+    watch,
+    changes,
+    queues,
+    guard,
+    clock,
+    onBug: onFatal,
+  });
+  server = new InProcessServer({ clock, handlers: services.handlers });
+  if (failure !== undefined) throw failure('not-applied');
+  opened.add(() => streams.stop());
+  return server;
+}
+
+export function loggerOf(log: EmbeddedLog, own: LogFields = {}): Logger {
+  return {
+    error: (fields, message) => log('error', message, { ...own, ...fields }),
+    warn: (fields, message) => log('warn', message, { ...own, ...fields }),
+    info: (fields, message) => log('info', message, { ...own, ...fields }),
+    // Debug lines are only of use to Kvorum's developers.
+    debug: () => undefined,
+    child: (fields) => loggerOf(log, { ...own, ...fields }),
+  };
+}

@@ -1,0 +1,48 @@
+/** An embedded node whose log and state are in memory. It is the same node as any other, so it has the whole API. */
+import { silentLogger } from '../base/logger.ts';
+import { MemoryDisk, MemoryEngine } from '../storage/index.ts';
+import { DataDirectory } from './data-directory.ts';
+import { systemStats } from './disk-usage.ts';
+import type { EmbeddedDeps } from './embedded.ts';
+import { loggerOf, self, startServices } from './embedded-services.ts';
+import type { EmbeddedNode } from './embedded-services.ts';
+import { OpenResources } from './open-resources.ts';
+import type { NodeSettings } from './ports.ts';
+
+/** No peer and no restart needs the log, so it is kept short. */
+const settings: Partial<NodeSettings> = {
+  compactAfterEntries: 10_000,
+  changeLogBytesMax: 32 * 1024 * 1024,
+  limits: {
+    wal: { segmentBytes: 256 * 1024 },
+    compaction: { compactAfterBytes: 8 * 1024 * 1024, trailingEntries: 0 },
+  },
+};
+
+/** Opens a new, empty node that nothing else can reach. */
+export async function openMemoryNode(deps: Omit<EmbeddedDeps, 'disk'>): Promise<EmbeddedNode> {
+  const { clock, random, log } = deps;
+  const logger = log === undefined ? silentLogger : loggerOf(log);
+  const opened = new OpenResources();
+  const shared = { clock, random, logger, opened, disk: new MemoryDisk() };
+  let closed: Promise<void> | undefined;
+  const stop = async (last: Promise<void> | undefined): Promise<void> => {
+    await last;
+    await opened.close().catch((error: unknown) => logger.error({ err: error }, 'stopping failed'));
+  };
+  const close = (last?: Promise<void>): Promise<void> => (closed ??= stop(last));
+  try {
+    const dataDir = await DataDirectory.load(
+      { directory: '/memory', name: self.name },
+      { openEngine: () => Promise.resolve(new MemoryEngine()), isSalvaged: false },
+      shared,
+    );
+    const stats = { ...systemStats, directoryBytes: () => Promise.resolve(0) };
+    const end = (): void => void close();
+    const server = await startServices(settings, { ...shared, dataDir, stats, end });
+    return { connect: () => server.connect(), close };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
