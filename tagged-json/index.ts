@@ -1,0 +1,11 @@
+/**
+ * Tagged JSON: stored keys and values as JSON that reads back as the same key or value. `tags.ts` defines the format.
+ * Nothing here does I/O, and invalid input throws a `JsonError` with its line and column.
+ */
+export { JsonError, parseJson } from './json-node.ts';
+export type { JsonNode } from './json-node.ts';
+export { keyFromJson, keyToJson } from './keys.ts';
+export { formatNumber, parseNumber } from './scalars.ts';
+export { deserialize, serialize } from './v8-format.ts';
+export { messageFromJson, valueFromJson } from './value-reader.ts';
+export { valueToJson } from './value-writer.ts';

@@ -1,0 +1,156 @@
+/**
+ * Strict JSON as a tree that remembers its source. Unlike `JSON.parse`, it rounds no integer, drops no duplicate
+ * field, and can point to the line of any value.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { getNodeValue, parseTree, printParseErrorCode } from 'jsonc-parser';
+import type { Node, ParseError } from 'jsonc-parser';
+import { parseNumber } from './scalars.ts';
+
+const quotedCharactersMax = 60;
+
+/** The text is not JSON (`isSyntax`), or a value in it is invalid. The message starts with the line and column. */
+export class JsonError extends Error {
+  override readonly name = 'JsonError';
+  readonly isSyntax: boolean;
+
+  constructor(problem: string, at: { text: string; offset: number; isSyntax: boolean }) {
+    const lines = at.text.slice(0, at.offset).split(/\r\n?|\n/);
+    super(`line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}: ${problem}`);
+    this.isSyntax = at.isSyntax;
+  }
+}
+
+export function parseJson(text: string): JsonNode {
+  const errors: ParseError[] = [];
+  const root = withinStack(text, () => parseTree(text, errors, { disallowComments: true }));
+  const [error] = errors;
+  if (error === undefined && root !== undefined) return new JsonNode(root, text);
+  const offset = error?.offset ?? 0;
+  throw new JsonError(describeSyntax(text, error), { text, offset, isSyntax: true });
+}
+
+export class JsonNode {
+  readonly #node: Node;
+  readonly #text: string;
+
+  constructor(node: Node, text: string) {
+    this.#node = node;
+    this.#text = text;
+  }
+
+  get type(): Node['type'] {
+    return this.#node.type;
+  }
+
+  /** The value as it was written. */
+  get source(): string {
+    return this.#text.slice(this.#node.offset, this.#node.offset + this.#node.length);
+  }
+
+  /** The content of a string, and the source of anything else. */
+  get text(): string {
+    return this.type === 'string' ? String(this.#node.value) : this.source;
+  }
+
+  /** Returns a string, number, boolean or null; undefined for an array or object. */
+  scalar(): string | number | boolean | null | undefined {
+    if (this.type === 'string') return this.text;
+    if (this.type === 'number') return this.parse(parseNumber);
+    if (this.type === 'boolean') return this.source === 'true';
+    return this.type === 'null' ? null : undefined;
+  }
+
+  /** The items of an array. */
+  items(): readonly JsonNode[] {
+    return (this.#node.children ?? []).map((child) => new JsonNode(child, this.#text));
+  }
+
+  /** The fields of an object, in order. Throws if a name occurs twice. */
+  fields(): Map<string, JsonNode> {
+    const fields = new Map<string, JsonNode>();
+    for (const property of this.items()) {
+      const [name, value] = property.items();
+      if (name === undefined || value === undefined) continue;
+      if (fields.has(name.text)) throw name.invalid('is a duplicate field');
+      fields.set(name.text, value);
+    }
+    return fields;
+  }
+
+  /** Returns whether both are the same JSON, whatever their spacing and order of fields. */
+  equals(other: JsonNode): boolean {
+    return isDeepStrictEqual(getNodeValue(this.#node), getNodeValue(other.#node));
+  }
+
+  /** Applies `parser` to `text`, and reports what it throws at this position. */
+  parse<T>(parser: (text: string) => T): T {
+    try {
+      return parser(this.text);
+    } catch (error) {
+      if (!(error instanceof RangeError) || isStackOverflow(error)) throw error;
+      throw this.invalid(error.message);
+    }
+  }
+
+  /** Runs a recursive `reader` of this value. */
+  descend<T>(reader: () => T): T {
+    return withinStack(this.#text, reader);
+  }
+
+  /** Returns an error at this position that quotes the value, followed by `problem`. */
+  invalid(problem: string): JsonError {
+    return this.error(`${quote(this.source)} ${problem}`);
+  }
+
+  /** Returns an error at this position. */
+  error(problem: string): JsonError {
+    return new JsonError(problem, { text: this.#text, offset: this.#node.offset, isSyntax: false });
+  }
+}
+
+function withinStack<T>(text: string, action: () => T): T {
+  try {
+    return action();
+  } catch (error) {
+    if (!isStackOverflow(error)) throw error;
+    throw new JsonError('the value is nested too deeply', { text, offset: 0, isSyntax: false });
+  }
+}
+
+function isStackOverflow(error: unknown): boolean {
+  return error instanceof RangeError && error.message.includes('call stack');
+}
+
+const syntaxProblems: Partial<Record<ReturnType<typeof printParseErrorCode>, string>> = {
+  InvalidCommentToken: 'JSON has no comments',
+  InvalidCharacter: 'a control character in a string must be escaped',
+  InvalidEscapeCharacter: 'a string has an invalid escape; write a backslash as \\\\',
+  UnexpectedEndOfString: 'a string does not end on its line',
+  EndOfFileExpected: 'more text follows the value',
+};
+
+function describeSyntax(text: string, error: ParseError | undefined): string {
+  if (error === undefined || text.trim() === '') return 'there is no value';
+  const found = text.slice(error.offset, error.offset + error.length);
+  if (found === '') return 'the text ends too early';
+  if (/^[\]}]$/.test(found) && text.slice(0, error.offset).trimEnd().endsWith(',')) {
+    return `a comma before ${found} is not allowed`;
+  }
+  const code = printParseErrorCode(error.error);
+  if (code === 'InvalidSymbol') {
+    return `unexpected ${quote(found)}; strings and field names need straight double quotes`;
+  }
+  // The other codes read well as words: CommaExpected, InvalidNumberFormat.
+  const words = code.replaceAll(/\B(?=[A-Z])/g, ' ').toLowerCase();
+  return syntaxProblems[code] ?? `${words} at ${quote(found)}`;
+}
+
+/** Shortens `source` for a message, and escapes what is invisible or what a terminal would interpret. */
+function quote(source: string): string {
+  const printable = source
+    .slice(0, quotedCharactersMax)
+    .replaceAll(/[ \t\r\n]+/g, ' ')
+    .replaceAll(/(?! )[\p{C}\p{Z}]/gu, (each) => `\\u{${each.codePointAt(0)?.toString(16)}}`);
+  return source.length > quotedCharactersMax ? `${printable}…` : printable;
+}

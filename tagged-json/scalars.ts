@@ -1,0 +1,52 @@
+/** Numbers, bigints and bytes as text. Each parser throws a `RangeError` that says what is wrong with the text. */
+
+/** More than the largest bigint that fits in a value. */
+const bigintDigitsMax = 160_000;
+const decimal = /^[+-]?(?=\.?\d)(?<whole>\d*)(?:\.(?<fraction>\d*))?(?<exponent>e[+-]?\d+)?$/i;
+
+/** The inverse of `parseNumber`. Keeps the sign of zero and of NaN, because keys differ by it. */
+export function formatNumber(value: number): string {
+  if (Object.is(value, -0)) return '-0';
+  if (!Number.isNaN(value)) return String(value);
+  const view = new DataView(new ArrayBuffer(8));
+  view.setFloat64(0, value);
+  return view.getInt8(0) < 0 ? '-NaN' : 'NaN';
+}
+
+/** Parses a double. A fraction is rounded as usual, but overflow, underflow and a rounded integer are refused. */
+export function parseNumber(text: string): number {
+  if (text === '-NaN') return Buffer.from('fff8000000000000', 'hex').readDoubleBE(0);
+  const value = Number(text);
+  if (/^(?:[+-]?Infinity|NaN)$/.test(text)) return value;
+  const { whole, fraction = '', exponent } = decimal.exec(text)?.groups ?? {};
+  if (whole === undefined) throw new RangeError('is not a number');
+  if (!Number.isFinite(value)) throw new RangeError('is too large for a number');
+  if (value === 0 && /[1-9]/.test(whole + fraction)) {
+    throw new RangeError('is too close to zero for a number');
+  }
+  const size = Math.abs(value);
+  // JavaScript prints a large double with zeros in place of its last digits, and that text must read back.
+  const isExact = (): boolean => BigInt(whole) === BigInt(size) || whole === String(size);
+  if (exponent === undefined && size > Number.MAX_SAFE_INTEGER && !isExact()) {
+    throw new RangeError('has too many digits for a JSON number; write it as a bigint or a string');
+  }
+  return value;
+}
+
+export function parseBigint(text: string): bigint {
+  if (!/^-?\d+$/.test(text)) throw new RangeError('is not a whole number');
+  if (text.length > bigintDigitsMax) throw new RangeError('has too many digits to be stored');
+  return BigInt(text);
+}
+
+export function formatHex(bytes: Uint8Array): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('hex');
+}
+
+/** The result has a buffer of its own, because V8 serializes a view together with its whole buffer. */
+export function parseHex(text: string): Uint8Array {
+  if (text.length % 2 === 1 || /[^0-9a-f]/i.test(text)) {
+    throw new RangeError('is not pairs of hex digits');
+  }
+  return new Uint8Array(Buffer.from(text, 'hex'));
+}

@@ -1,0 +1,172 @@
+/** Converts stored values to tagged JSON. Values are untrusted, so the depth and size of the result are bounded. */
+import { types } from 'node:util';
+import type { Value } from '../storage/index.ts';
+import { formatHex } from './scalars.ts';
+import { findTag, pointerTo, viewTypes } from './tags.ts';
+import { deserialize } from './v8-format.ts';
+
+/** A deeper value is written as `$v8`. */
+const depthMax = 100;
+/** Bounds the copies of shared objects, which can grow exponentially. Later references are written without a copy. */
+const copiedCharactersMax = 1024 * 1024;
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Converts a value for `JSON.stringify`. Never throws. */
+export function valueToJson({ encoding, bytes }: Value): unknown {
+  if (encoding === 'le64' && bytes.length === 8) {
+    return { $u64: String(Buffer.from(bytes).readBigUInt64LE()) };
+  }
+  if (encoding !== 'v8') return { $bytes: formatHex(bytes) };
+  const decoded = deserialize(bytes);
+  try {
+    if (decoded !== undefined) return new ValueWriter().write(decoded.value, '');
+  } catch {
+    // No tag expresses this value.
+  }
+  return { $v8: formatHex(bytes) };
+}
+
+/** Writes one value. `at` is always the JSON pointer of the result. */
+class ValueWriter {
+  /** `json` is missing while the object is being written. */
+  readonly #seen = new Map<object, { readonly at: string; json?: object }>();
+  #depth = 0;
+  #copiedCharacters = 0;
+
+  write(value: unknown, at: string): unknown {
+    if (!isObject(value)) return writePrimitive(value);
+    const earlier = this.#seen.get(value);
+    if (earlier !== undefined) return { ...this.#copy(earlier.json), $same: earlier.at };
+    if (this.#depth > depthMax) throw new RangeError('the value is nested too deeply');
+    const entry: { readonly at: string; json?: object } = { at };
+    this.#seen.set(value, entry);
+    this.#depth += 1;
+    entry.json = this.#object(value, at);
+    this.#depth -= 1;
+    return entry.json;
+  }
+
+  /** Builds a pointer only for objects, because most values are primitives. */
+  #child(value: unknown, parent: string, name: string | number): unknown {
+    return isObject(value) ? this.write(value, pointerTo(parent, name)) : writePrimitive(value);
+  }
+
+  #copy(json: object | undefined): object | undefined {
+    if (json === undefined || Array.isArray(json)) return undefined;
+    if (this.#copiedCharacters > copiedCharactersMax) return undefined;
+    this.#copiedCharacters += JSON.stringify(json).length;
+    return json;
+  }
+
+  #object(value: object, at: string): object {
+    if (Array.isArray(value)) return this.#array(value, at);
+    if (Object.getPrototypeOf(value) === Object.prototype) return this.#plain(value, at);
+    if (types.isDate(value)) {
+      return { $date: Number.isNaN(value.getTime()) ? 'invalid' : value.toISOString() };
+    }
+    if (value instanceof Map) return { $map: this.#items([...value], `${at}/$map`) };
+    if (value instanceof Set) return { $set: this.#items([...value], `${at}/$set`) };
+    if (value instanceof RegExp) return { $regexp: String(value) };
+    if (value instanceof Error) return this.#error(value, at);
+    if (value instanceof ArrayBuffer) return { $bytes: hexOf(value), $type: 'ArrayBuffer' };
+    if (ArrayBuffer.isView(value)) return this.#view(value, at);
+    if (types.isBoxedPrimitive(value)) return { $boxed: writePrimitive(value.valueOf()) };
+    throw new TypeError('the value has an unknown type');
+  }
+
+  #plain(value: object, at: string): Fields {
+    const names = Object.keys(value);
+    const typeOf = (name: string): string => this.#jsonTypeOf(Reflect.get(value, name));
+    if (!names.includes('$same') && findTag(names, typeOf) === undefined) {
+      return this.#fields(value, names, at);
+    }
+    return { $object: this.#fields(value, names, `${at}/$object`) };
+  }
+
+  /** Returns the JSON type that `write` will give `value`. */
+  #jsonTypeOf(value: unknown): string {
+    if (value === null) return 'null';
+    if (!Array.isArray(value) || this.#seen.has(value)) return typeof writePrimitive(value);
+    const names = Object.keys(value);
+    return countIndexes(value, names) === names.length ? 'array' : 'object';
+  }
+
+  #fields(value: object, names: readonly string[], at: string): Fields {
+    // `fromEntries` defines own properties, so a field named __proto__ is like any other.
+    return Object.fromEntries(
+      names.map((name) => [name, this.#child(Reflect.get(value, name), at, name)]),
+    );
+  }
+
+  #items(items: readonly unknown[], at: string): readonly unknown[] {
+    return items.map((item, position) => this.#child(item, at, position));
+  }
+
+  /** Visits only the items that exist, because a sparse array may have a length of four billion. */
+  #array(array: readonly unknown[], at: string): object {
+    const names = Object.keys(array);
+    const indexCount = countIndexes(array, names);
+    const itemsAt = indexCount === names.length ? at : `${at}/$array`;
+    const items: unknown[] = [];
+    let next = 0;
+    for (const index of names.slice(0, indexCount).map(Number)) {
+      if (index > next) items.push({ $holes: index - next });
+      items.push(this.#child(array[index], itemsAt, items.length));
+      next = index + 1;
+    }
+    if (array.length > next) items.push({ $holes: array.length - next });
+    if (indexCount === names.length) return items;
+    return {
+      $array: items,
+      $fields: this.#fields(array, names.slice(indexCount), `${at}/$fields`),
+    };
+  }
+
+  #error(error: Error, at: string): Fields {
+    return {
+      $error: `${error.name}: ${error.message}`,
+      ...(typeof error.stack === 'string' && { $stack: error.stack }),
+      ...('cause' in error && { $cause: this.#child(error.cause, at, '$cause') }),
+    };
+  }
+
+  #view(view: ArrayBufferView, at: string): Fields {
+    const { buffer, byteOffset, byteLength } = view;
+    const type = viewTypes.find((each) => view instanceof each);
+    if (type === undefined) throw new TypeError('the view has an unknown type');
+    const json = {
+      $bytes: hexOf(buffer, byteOffset, byteLength),
+      ...(type !== Uint8Array && { $type: type.name }),
+    };
+    if (byteLength < buffer.byteLength || this.#seen.has(buffer)) {
+      return { ...json, $buffer: this.#child(buffer, at, '$buffer'), $offset: byteOffset };
+    }
+    this.#seen.set(buffer, { at: `${at}/$buffer` });
+    return json;
+  }
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null;
+}
+
+function writePrimitive(value: unknown): unknown {
+  if (value === undefined) return { $undefined: true };
+  if (typeof value === 'bigint') return { $bigint: String(value) };
+  if (typeof value !== 'number') return value;
+  if (Object.is(value, -0)) return { $number: '-0' };
+  return Number.isFinite(value) ? value : { $number: String(value) };
+}
+
+/** Indexes come first among the keys of an array. */
+function countIndexes(array: readonly unknown[], names: readonly string[]): number {
+  const isIndex = (name: string): boolean =>
+    /^(?:0|[1-9]\d*)$/.test(name) && Number(name) < array.length;
+  return names.findLastIndex(isIndex) + 1;
+}
+
+function hexOf(buffer: ArrayBufferLike, offset = 0, length = buffer.byteLength): string {
+  if (Reflect.get(buffer, 'resizable') === true) throw new TypeError('the buffer is resizable');
+  return formatHex(new Uint8Array(buffer, offset, length));
+}
