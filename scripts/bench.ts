@@ -18,6 +18,10 @@ await runScenario('bench', {
   ],
   install: ['cost to writers of a node that joins', () => import('./bench/scenarios/install.ts')],
   expiry: ['cost to writers of mass expiry', () => import('./bench/scenarios/expiry.ts')],
+  'delete-range': [
+    'latency of deleting a prefix, and its cost to other clients',
+    () => import('./bench/scenarios/delete-range.ts'),
+  ],
   'kv-connect': [
     'server CPU of KV Connect compared with gRPC',
     () => import('./bench/scenarios/kv-connect.ts'),
