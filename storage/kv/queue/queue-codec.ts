@@ -1,15 +1,15 @@
 /** The protobuf codec for model/queue-command.ts; see command-codec.ts. */
-import { asTerm, isCount } from '../../../base/brand.ts';
-import { assertNever, invariant } from '../../../base/invariant.ts';
+import { asTerm } from '../../../base/brand.ts';
+import { assertNever } from '../../../base/invariant.ts';
 import type { kvorum } from '../../../protos/gen/storage.js';
 import { UnrepairableError } from '../../errors.ts';
+import { decodeCount, emptyBytes, encodeCount } from '../codec-fields.ts';
 import type { Enqueue, InternalCommand } from '../model/command.ts';
 import type { QueueCommand, QueueResult } from '../model/queue-command.ts';
 import { isTopic } from './queue-keys.ts';
 import type { AnyQueueCommand } from './queues.ts';
 
 type InternalKind = Extract<InternalCommand, { kind: 'rejectMessages' | 'endQueueTimers' }>;
-const emptyBytes = new Uint8Array(0);
 
 export function encodeQueueCommand(command: AnyQueueCommand): kvorum.storage.v1.ICommand {
   switch (command.kind) {
@@ -149,18 +149,6 @@ function topicOf(text: string | null | undefined): string {
   const topic = text ?? '';
   if (!isTopic(topic)) throw malformed('an invalid queue name');
   return topic;
-}
-
-/** Asserts that an outgoing number is a non-negative safe integer. */
-function encodeCount(value: number): number {
-  invariant(isCount(value), () => `not a u64: ${value}`);
-  return value;
-}
-
-function decodeCount(value: number | null | undefined): number {
-  const number = value ?? 0;
-  if (!isCount(number)) throw malformed('a number that is not a safe integer');
-  return number;
 }
 
 function malformed(what: string): UnrepairableError {

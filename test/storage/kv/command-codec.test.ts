@@ -18,7 +18,21 @@ const WITH_VALUE = ['set', 'setVersionstampedKey', 'min', 'max'] as const;
 const bytes = fc.uint8Array({ maxLength: 20 });
 const encoding = fc.constantFrom('v8' as const, 'le64' as const, 'bytes' as const);
 const value = fc.record({ bytes, encoding });
+const count = fc.nat(Number.MAX_SAFE_INTEGER);
+const expiry = fc.record({
+  kind: fc.constantFrom('at' as const, 'in' as const),
+  ms: fc.integer({ min: 1 }),
+});
 const mutation = fc.oneof(
+  fc.record({ kind: fc.constant('deleteRange' as const), key: bytes, end: bytes }),
+  fc.record(
+    { kind: fc.constant('setExpiry' as const), key: bytes, expiry },
+    { requiredKeys: ['kind', 'key'] },
+  ),
+  fc.record(
+    { kind: fc.constant('setBlob' as const), key: bytes, blob: count, bytes: count, expiry },
+    { requiredKeys: ['kind', 'key', 'blob', 'bytes'] },
+  ),
   fc.record({ kind: fc.constantFrom(...WITH_VALUE), key: bytes, value }),
   fc.record({ kind: fc.constant('delete' as const), key: bytes }),
   fc.record({
@@ -31,7 +45,6 @@ const mutation = fc.oneof(
   }),
 );
 const versionstamp = fc.uint8Array({ minLength: 10, maxLength: 10 });
-const count = fc.nat(Number.MAX_SAFE_INTEGER);
 const someOrigin = fc.record({
   nodeId: fc.constant(asNodeId('0123456789abcdef')),
   requestId: count,

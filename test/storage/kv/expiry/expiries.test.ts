@@ -15,6 +15,8 @@ import type {
 import { expiredMax, Expiries } from '../../../../storage/kv/expiry/expiries.ts';
 import { decodeExpiryKey, expiryKeyOfWire } from '../../../../storage/kv/expiry/expiry-key.ts';
 import { encodeKey } from '../../../../storage/kv/model/key-codec.ts';
+import { metaExpiringKey } from '../../../../storage/kv/model/keyspace.ts';
+import { readCount } from '../../../../storage/kv/read/engine-scan.ts';
 import type { KvStateMachine } from '../../../../storage/kv/state-machine.ts';
 import { versionstampAt } from '../../../../storage/kv/model/versionstamp.ts';
 import { immediateClock } from '../../../support/immediate-clock.ts';
@@ -140,7 +142,9 @@ async function checkIndex(leader: Leader): Promise<void> {
     expect(leader.contents.current.get(dataKey)?.slice(1, 35)).toBe(versionstamp + deadline);
   }
   expect(leader.machine.expiringCount).toBe(index.length);
-  expect(readCount(new MemoryEngine(leader.contents), metaExpiringKey, 'entries that expire')).toBe(index.length);
+  expect(readCount(new MemoryEngine(leader.contents), metaExpiringKey, 'entries that expire')).toBe(
+    index.length,
+  );
 }
 
 describe('an entry with a deadline', () => {
@@ -380,7 +384,9 @@ test('a blind set does no lookup while no key has a deadline', () => {
 test('a malformed count and a malformed index key are rejected', async () => {
   for (const text of ['', '0', '-1', '1.5', 'x', '9007199254740992']) {
     const engine = new MemoryEngine({ current: new Map([['mexpiring', text]]) });
-    expect(() => readCount(engine, metaExpiringKey, 'entries that expire')).toThrow(CorruptionError);
+    expect(() => readCount(engine, metaExpiringKey, 'entries that expire')).toThrow(
+      CorruptionError,
+    );
   }
   const leader = await Leader.open();
   for (const bytes of [new Uint8Array(), new Uint8Array(22), new Uint8Array(23).fill(255)]) {

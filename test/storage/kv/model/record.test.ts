@@ -41,7 +41,7 @@ test.each(ENCODINGS)('a record with encoding %s can have a deadline', (encoding)
   expect(isExpired(stays, asWallMs(Number.MAX_SAFE_INTEGER))).toBe(false);
   for (const expiresAt of [0, 1, 1_700_000_000_000, Number.MAX_SAFE_INTEGER]) {
     const record = encodeRecord({ bytes: allBytes, encoding }, stamp, expiresAt);
-    expect(decodeRecord(record)).toEqual(decodeRecord(stays));
+    expect(decodeRecord(record)).toEqual({ ...decodeRecord(stays), expiresAt });
     expect(recordEncodingNumber(record)).toBe(encodingNumber(encoding));
     expect(recordValueBytes(record)).toBe(allBytes.length);
     expect(recordExpiresAt(record)).toBe(expiresAt);

@@ -1,0 +1,182 @@
+import { deserialize } from 'node:v8';
+import * as fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { encodeBlobHeader, uploadedBlob } from '../../../../storage/kv/model/blob.ts';
+import type { Mutation } from '../../../../storage/kv/model/command.ts';
+import { encodeKey } from '../../../../storage/kv/model/key-codec.ts';
+import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';
+import { atomic, bytesValue, setOf } from '../../../support/storage/kv-fixture.ts';
+
+const key = encodeKey(['file']);
+const chunks = [Uint8Array.from({ length: 3000 }, (_, at) => at), Uint8Array.of(0xff, 0, 0x80)];
+const setBlob = (blob: number, bytes = 3003): Mutation => ({ kind: 'setBlob', key, blob, bytes });
+
+async function withBlob() {
+  const driven = await DrivenMachine.open();
+  const blob = driven.upload(chunks);
+  expect(driven.commit(setBlob(blob))?.kind).toBe('committed');
+  return { driven, blob };
+}
+
+async function afterGrace(driven: DrivenMachine) {
+  await driven.cleanUp();
+  driven.now += uploadedBlob.graceMs;
+  await driven.cleanUp();
+  return await driven.storedKeys('b');
+}
+
+test('the header is a value that V8 reads', () => {
+  fc.assert(
+    fc.property(fc.nat(uploadedBlob.chunksMax * uploadedBlob.chunkBytesMax), (bytes) => {
+      expect(deserialize(encodeBlobHeader(bytes))).toEqual({ blob: 2, bytes });
+    }),
+    { seed: 1 },
+  );
+});
+
+test('a blob is invisible until it is stored, and then survives time and a restart', async () => {
+  const driven = await DrivenMachine.open();
+  const blob = driven.upload(chunks);
+  expect([driven.machine.findBlob(0, key), driven.machine.readBlobChunk(0, blob, 0)]).toEqual([
+    undefined,
+    undefined,
+  ]);
+  driven.commit(setBlob(blob));
+  await afterGrace(driven);
+  await driven.restart();
+  expect(driven.machine.findBlob(0, key)).toMatchObject({ blob, bytes: 3003, chunkCount: 2 });
+  const read = [0, 1, 2].map((chunk) => driven.machine.readBlobChunk(0, blob, chunk));
+  expect(read).toEqual([...chunks.map((chunk) => Buffer.from(chunk)), undefined]);
+  expect(driven.machine.readBlobChunk(1, blob, 0)).toBeUndefined();
+});
+
+test('chunks may come in any order and twice, but not with other bytes or beyond the limits', async () => {
+  const driven = await DrivenMachine.open();
+  const blob = driven.upload([]);
+  const write = (chunk: number, data: Uint8Array) =>
+    driven.apply({ kind: 'writeBlob', database: 0, blob, chunk, data });
+  expect(write(1, chunks[1]!)).toMatchObject({ outcome: 'done' });
+  expect(driven.commit(setBlob(blob, 3))).toMatchObject({
+    message: expect.stringContaining('1 of 2 chunks'),
+  });
+  expect(write(1, Uint8Array.of(1))).toMatchObject({ outcome: 'chunkDiffers' });
+  expect(write(uploadedBlob.chunksMax, Uint8Array.of(1))).toMatchObject({ outcome: 'tooLarge' });
+  expect(write(0, new Uint8Array(uploadedBlob.chunkBytesMax + 1))).toMatchObject({
+    outcome: 'tooLarge',
+  });
+  for (const chunk of [0, 1, 0])
+    expect(write(chunk, chunks[chunk]!)).toMatchObject({ outcome: 'done' });
+  expect(driven.commit(setBlob(blob, 4000))).toMatchObject({
+    message: expect.stringContaining('3003 of 4000 bytes'),
+  });
+  expect(driven.commit(setBlob(blob))?.kind).toBe('committed');
+  expect(write(2, Uint8Array.of(1))).toMatchObject({ outcome: 'notFound' });
+});
+
+test('an upload belongs to one database and goes to one key', async () => {
+  const driven = await DrivenMachine.open();
+  driven.apply({
+    kind: 'createDatabase',
+    id: '01234567-89ab-4cde-8f01-000000000001',
+    name: 'other',
+  });
+  const blob = driven.upload(chunks);
+  expect(driven.apply({ kind: 'abortBlob', database: 1, blob })).toMatchObject({
+    outcome: 'notFound',
+  });
+  expect(driven.apply(atomic({ database: 1, mutations: [setBlob(blob)] }))?.kind).toBe('rejected');
+  expect(driven.commit(setBlob(blob), { ...setBlob(blob), key: encodeKey(['copy']) })?.kind).toBe(
+    'rejected',
+  );
+  expect(driven.commit(setBlob(blob))?.kind).toBe('committed');
+  expect(driven.commit(setBlob(blob))?.kind).toBe('rejected');
+  expect(driven.apply({ kind: 'abortBlob', database: 0, blob })).toMatchObject({
+    outcome: 'notFound',
+  });
+});
+
+test('an upload that is aborted or stays idle leaves nothing, and a write keeps it alive', async () => {
+  const driven = await DrivenMachine.open();
+  driven.apply({ kind: 'abortBlob', database: 0, blob: driven.upload(chunks) });
+  expect(await driven.storedKeys('b')).toEqual([]);
+  const blob = driven.upload(chunks);
+  driven.now += uploadedBlob.idleMs;
+  const [removal] = await driven.findCleanup();
+  driven.apply({ kind: 'writeBlob', database: 0, blob, chunk: 0, data: new Uint8Array() });
+  driven.apply(removal!);
+  expect(driven.machine.blobCount).toBe(1);
+  driven.now += uploadedBlob.idleMs;
+  await driven.cleanUp();
+  expect([await driven.storedKeys('b'), driven.machine.blobCount]).toEqual([[], 0]);
+});
+
+test.each<[string, (driven: DrivenMachine) => unknown]>([
+  ['a set', (driven) => driven.commit(setOf(['file'], bytesValue(1)))],
+  [
+    'a separate commit',
+    (driven) =>
+      driven.apply({ ...atomic({ mutations: [{ kind: 'delete', key }] }), areSeparate: true }),
+  ],
+  [
+    'a range deletion',
+    (driven) => driven.commit({ kind: 'deleteRange', key, end: Uint8Array.of(255) }),
+  ],
+  ['expiry', (driven) => driven.commit({ kind: 'setExpiry', key, expiry: { kind: 'in', ms: 0 } })],
+  [
+    'a later mutation of the same commit',
+    (driven) => driven.commit(setBlob(driven.upload(chunks)), { kind: 'delete', key }),
+  ],
+])('after %s, readers can finish, and then the chunks are removed', async (_, end) => {
+  const { driven, blob } = await withBlob();
+  end(driven);
+  await driven.cleanUp();
+  expect(driven.machine.findBlob(0, key)).toBeUndefined();
+  expect(driven.machine.readBlobChunk(0, blob, 1)).toHaveLength(3);
+  expect(await afterGrace(driven)).toEqual([]);
+});
+
+test('a blob that replaces another frees only the old one', async () => {
+  const { driven, blob } = await withBlob();
+  const next = driven.upload([Uint8Array.of(1)]);
+  driven.commit(setBlob(next, 1));
+  await afterGrace(driven);
+  expect(driven.machine.readBlobChunk(0, blob, 0)).toBeUndefined();
+  expect([driven.machine.findBlob(0, key)?.blob, driven.machine.blobCount]).toEqual([next, 1]);
+});
+
+test('a dropped database frees its blobs', async () => {
+  const driven = await DrivenMachine.open();
+  const id = '01234567-89ab-4cde-8f01-000000000001';
+  driven.apply({ kind: 'createDatabase', id, name: 'other' });
+  driven.apply(atomic({ database: 1, mutations: [setBlob(driven.upload(chunks, 1))] }));
+  driven.upload(chunks, 1);
+  driven.apply({ kind: 'dropDatabase', id });
+  expect(driven.apply({ kind: 'beginBlob', database: 1 })).toMatchObject({ outcome: 'notFound' });
+  expect(await afterGrace(driven)).toEqual([]);
+});
+
+test('a blob stays with its key when the expiry changes, and is never removed while owned', async () => {
+  const { driven, blob } = await withBlob();
+  driven.commit(
+    { kind: 'setExpiry', key, expiry: { kind: 'in', ms: 5 } },
+    { kind: 'setExpiry', key },
+  );
+  await afterGrace(driven);
+  driven.apply({ kind: 'removeBlobs', term, blobs: [blob] });
+  expect(driven.machine.findBlob(0, key)?.blob).toBe(blob);
+  expect(driven.machine.readBlobChunk(0, blob, 1)).toHaveLength(3);
+});
+
+test('an inline blob keeps its chunks in step with its expiry, and loses them to an uploaded blob', async () => {
+  const driven = await DrivenMachine.open();
+  const chunkKey = ['file', 'kvorum.blob', 0];
+  driven.commit(setOf(['file'], bytesValue(1)), setOf(chunkKey, bytesValue(2)));
+  driven.commit({ kind: 'setExpiry', key, expiry: { kind: 'at', ms: 2 ** 45 } });
+  const { versionstamp } = driven.machine.get(0, key)!;
+  expect(driven.machine.get(0, encodeKey(chunkKey))).toMatchObject({
+    versionstamp,
+    expiresAt: 2 ** 45,
+  });
+  driven.commit(setBlob(driven.upload(chunks)));
+  expect(driven.machine.get(0, encodeKey(chunkKey))).toBeUndefined();
+});

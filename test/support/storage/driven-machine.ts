@@ -1,0 +1,95 @@
+/** A state machine that a test drives command by command, with a log time that the test advances. */
+import { asTerm, asWallMs } from '../../../base/brand.ts';
+import type { EngineDirectory } from '../../../storage/engine/engine-directory.ts';
+import type { Command, Mutation } from '../../../storage/kv/model/command.ts';
+import type { KvStateMachine } from '../../../storage/kv/state-machine.ts';
+import { immediateClock } from '../immediate-clock.ts';
+import { atomic, entryOf, openMachine } from './kv-fixture.ts';
+import { MemoryDirectory } from './memory-directory.ts';
+
+export const term = asTerm(1);
+
+export class DrivenMachine {
+  now = 1_000_000;
+  machine: KvStateMachine;
+  directory: EngineDirectory;
+
+  private constructor(machine: KvStateMachine, directory: EngineDirectory) {
+    this.machine = machine;
+    this.directory = directory;
+  }
+
+  /** Opens `directory` at cluster version 2. */
+  static async open(directory: EngineDirectory = new MemoryDirectory()) {
+    const driven = new DrivenMachine(await openMachine(directory, immediateClock), directory);
+    if (driven.machine.lastApplied === 0)
+      driven.apply({ kind: 'raiseClusterVersion', term, version: 2 });
+    return driven;
+  }
+
+  apply(command: Command) {
+    const entry = {
+      ...entryOf(this.machine.lastApplied + 1, command),
+      stampedAt: asWallMs(this.now),
+    };
+    return this.machine.apply([entry])[0]?.result;
+  }
+
+  commit(...mutations: readonly Mutation[]) {
+    return this.apply(atomic({ mutations }));
+  }
+
+  /** Uploads the chunks and returns the blob's id. */
+  upload(chunks: readonly Uint8Array[], database = 0) {
+    this.apply({ kind: 'beginBlob', database });
+    const blob: number = this.machine.lastApplied;
+    for (const [chunk, data] of chunks.entries())
+      this.apply({ kind: 'writeBlob', database, blob, chunk, data });
+    return blob;
+  }
+
+  /** Returns the commands that a leader would propose now. */
+  async findCleanup() {
+    const wall = asWallMs(this.now);
+    const found = [
+      await this.machine.findExpiry(wall, term),
+      await this.machine.findReclaim(term),
+      await this.machine.findBlobRemoval(wall, term),
+      await this.machine.findClearing(term),
+    ];
+    return found.filter((command) => command !== undefined);
+  }
+
+  /** Applies cleanup commands until there are none. */
+  async cleanUp() {
+    for (let found = await this.findCleanup(); found.length > 0; found = await this.findCleanup()) {
+      for (const command of found) this.apply(command);
+    }
+  }
+
+  async restart() {
+    await this.machine.close();
+    if (!(this.directory instanceof MemoryDirectory))
+      throw new Error('only a memory directory reopens');
+    this.directory = this.directory.reopen();
+    this.machine = await openMachine(this.directory, immediateClock);
+  }
+
+  /** Returns the engine's keys in the given key spaces, after a checkpoint. */
+  async storedKeys(spaces: string) {
+    await this.machine.checkpoint();
+    const snapshot = this.directory.engine.snapshot();
+    const iterator = snapshot.iterate({ start: '', end: '\x7f', reverse: false });
+    const keys: string[] = [];
+    for (
+      let pairs = await iterator.next(1000);
+      pairs.length > 0;
+      pairs = await iterator.next(1000)
+    ) {
+      keys.push(...pairs.map(([key]) => key));
+    }
+    await iterator.close();
+    snapshot.close();
+    return keys.filter((key) => spaces.includes(key.charAt(0)));
+  }
+}
