@@ -1,12 +1,12 @@
 /** Generates, validates and hashes access tokens. The cluster stores only the hash. */
 import { createHash } from 'node:crypto';
 import { reasonOf } from './cli/errors.ts';
-import { decodeTextFile } from './config/text-file.ts';
+import { readTextFile } from './input/text.ts';
+import type { FileInput } from './input/text.ts';
 
 /** Length bounds of an operator-chosen token: hard to guess, and short enough for any header. */
 const charactersMin = 12;
 const charactersMax = 512;
-export const tokenFileBytesMax = 4096;
 const generatedTokenBytes = 32;
 
 /** Returns `count` cryptographically secure random bytes. */
@@ -19,6 +19,7 @@ export function generateToken(randomBytes: RandomBytes): string {
 
 /** Returns why `token` is invalid, without quoting it, or undefined if it is valid. */
 export function findTokenProblem(token: string): string | undefined {
+  if (token.includes('\n')) return 'a token must be one line, without comments';
   if (!/^[\x21-\x7e]*$/.test(token)) {
     return 'a token must consist of ASCII characters without spaces';
   }
@@ -27,15 +28,15 @@ export function findTokenProblem(token: string): string | undefined {
     : `a token must have ${charactersMin} to ${charactersMax} characters, but this one has ${token.length}`;
 }
 
-/** Decodes a token file, dropping a byte order mark and surrounding whitespace. */
-export function parseTokenFile(content: Uint8Array): string {
-  return decodeTextFile(content).trim();
+/** Returns the file's content without the white space around it. Throws `UsageError`. */
+export async function readTokenFile(path: string, io: FileInput): Promise<string> {
+  return (await readTextFile(path, io)).trim();
 }
 
 /** Returns the hashes of the tokens in a node's token files, and any problems with those files. */
 export async function readTokenFiles(
   files: { readonly tokenFile: string | undefined; readonly adminTokenFile?: string | undefined },
-  io: { readFile(path: string, bytesMax: number): Promise<Uint8Array> },
+  io: FileInput,
 ): Promise<{
   readonly hashes: { readonly tokenHash?: string; readonly adminTokenHash?: string };
   readonly problems: readonly string[];
@@ -48,7 +49,7 @@ export async function readTokenFiles(
   ] as const) {
     if (path === undefined) continue;
     try {
-      const token = parseTokenFile(await io.readFile(path, tokenFileBytesMax));
+      const token = await readTokenFile(path, io);
       const problem = findTokenProblem(token);
       if (problem === undefined) hashes[field] = hashToken(token);
       else problems.push(`${setting}: ${path}: ${problem}`);

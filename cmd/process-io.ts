@@ -1,10 +1,16 @@
 /** `CommandIo` backed by this process's streams, signals and files. */
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { open } from 'node:fs/promises';
+import { connect } from 'node:net';
 import { askLine } from './ask-line.ts';
 import { BrokenPipeError, CommandError, UsageError } from './cli/errors.ts';
 import type { CommandIo } from './cli/command-io.ts';
 import { exitCodes } from './exit-codes.ts';
+import type { Address } from './input/address.ts';
+import { expandHome } from './input/path.ts';
+
+const connectTimeoutMs = 2000;
 
 export class ProcessIo implements CommandIo {
   // oxlint-disable-next-line node/no-process-env -- the one place that reads the environment
@@ -95,6 +101,18 @@ export class ProcessIo implements CommandIo {
     };
   }
 
+  async canConnect(address: Address): Promise<boolean> {
+    const socket = connect(address);
+    try {
+      await once(socket, 'connect', { signal: AbortSignal.timeout(connectTimeoutMs) });
+      return true;
+    } catch {
+      return false;
+    } finally {
+      socket.destroy();
+    }
+  }
+
   async readFile(path: string, bytesMax: number): Promise<Uint8Array> {
     return await readBoundedFile(path, bytesMax);
   }
@@ -107,7 +125,7 @@ export class ProcessIo implements CommandIo {
 /** Throws `UsageError` if the file cannot be read, and `CommandError` if it is larger than `bytesMax`. */
 export async function readBoundedFile(path: string, bytesMax: number): Promise<Uint8Array> {
   try {
-    await using file = await open(path, 'r');
+    await using file = await open(expandHome(path), 'r');
     const stream = file.createReadStream({ end: bytesMax, autoClose: false });
     return await collect(stream, bytesMax, path);
   } catch (error) {

@@ -11,14 +11,20 @@ import { declareBench } from './cli/bench-options.ts';
 import type { RawBenchOptions } from './cli/bench-options.ts';
 import { databaseCommand, tokenCommand } from './cli/catalog-commands.ts';
 import type { RunWithCatalog } from './cli/catalog-commands.ts';
+import { choiceOption } from './cli/choice-option.ts';
 import type { OpenClient } from './cli/client-port.ts';
 import { findClientToken } from './cli/client-token.ts';
 import { clusterCommand, membersCommand } from './cli/cluster/cluster-commands.ts';
 import type { RunWithCluster } from './cli/cluster/cluster-commands.ts';
 import type { CommandIo } from './cli/command-io.ts';
 import { BrokenPipeError, describeFailure, InterruptedError, UsageError } from './cli/errors.ts';
-import type { Change, Failure } from './cli/errors.ts';
-import { defaultEndpoints, outputFormats, readGlobalOptions } from './cli/global-options.ts';
+import type { Change } from './cli/errors.ts';
+import {
+  defaultEndpoints,
+  outputFormats,
+  readGlobalOptions,
+  requireTextOutput,
+} from './cli/global-options.ts';
 import type { GlobalOptions, RawGlobalOptions } from './cli/global-options.ts';
 import { kvCommand, type RunWithKv } from './cli/kv/kv-commands.ts';
 import type { KvContext } from './cli/kv/kv.ts';
@@ -30,19 +36,16 @@ import type { RawChaosOptions } from './cli/chaos-options.ts';
 import { declareSim } from './cli/sim-options.ts';
 import type { RawSimOptions } from './cli/sim-options.ts';
 import { showStatus } from './cli/cluster/status.ts';
-import { nodeSettings } from './config/config.ts';
+import { formatFailure, describeUsageError, requireKnownCommand } from './cli/usage-errors.ts';
+import { completionCommand, completionRequest } from './completion/command.ts';
+import { listCandidates } from './completion/candidates.ts';
 import type { NodeConfig } from './config/config.ts';
 import { exitCodes } from './exit-codes.ts';
-import {
-  benchHelp,
-  exitCodeHelp,
-  chaosHelp,
-  simHelp,
-  startHelp,
-  statusHelp,
-  upHelp,
-} from './help.ts';
+import { benchHelp, exitCodeHelp, chaosHelp, simHelp, statusHelp, upHelp } from './help.ts';
 import { setupCommands } from './init/commands.ts';
+import { hasGarbledArgument } from './input/arguments.ts';
+import { expandHome } from './input/path.ts';
+import { startCommand } from './serve/start-command.ts';
 import { start } from './serve/start.ts';
 import { readTlsTrust } from './config/tls-files.ts';
 import { defaultBasePort, defaultNodeCount } from './up/plan.ts';
@@ -68,7 +71,11 @@ export async function runProgram(args: readonly string[], deps: ProgramDeps): Pr
   const run = new ProgramRun(deps);
   const program = run.program();
   try {
-    await program.parseAsync([...args], { from: 'user' });
+    if (hasGarbledArgument(args))
+      throw new UsageError('an argument is not UTF-8; set the terminal or script to UTF-8');
+    if (args[0] === completionRequest)
+      await deps.io.writeOut(listCandidates(program, args.slice(1)));
+    else await program.parseAsync([...args], { from: 'user' });
     return run.exitCode;
   } catch (error) {
     if (error instanceof BrokenPipeError) return exitCodes.done;
@@ -77,47 +84,11 @@ export async function runProgram(args: readonly string[], deps: ProgramDeps): Pr
     if (error instanceof CommanderError && error.code === 'commander.help') return exitCodes.usage;
     const failure =
       error instanceof CommanderError
-        ? describeUsageError(error, findCommand(program, args))
+        ? describeUsageError(error, program)
         : describeFailure(error, { writes: run.writes, change: run.change });
-    deps.io.writeError(formatFailure(failure, wantsJson(args)));
+    deps.io.writeError(formatFailure(failure, args));
     return failure.exitCode;
   }
-}
-
-/** Formats a commander error as one line that points to the relevant help. */
-function describeUsageError(error: CommanderError, names: readonly string[]): Failure {
-  const text = error.message
-    .replace(/^error: /, '')
-    .replace(/\n\(Did you mean (.*)\?\)$/, '; did you mean $1?')
-    .replace(/\.$/, '');
-  const message = `${text}${text.endsWith('?') ? ' See' : '; see'} ${names.join(' ')} --help`;
-  return { code: 'USAGE', message, exitCode: exitCodes.usage };
-}
-
-/** Returns the path of the subcommand that `args` select, starting with the program name. */
-function findCommand(program: Command, args: readonly string[]): readonly string[] {
-  const names = [program.name()];
-  let command = program;
-  for (const arg of args) {
-    const next = command.commands.find((child) => child.name() === arg);
-    if (next === undefined) continue;
-    names.push(arg);
-    command = next;
-  }
-  return names;
-}
-
-function formatFailure(failure: Failure, json: boolean): string {
-  return json ? `${JSON.stringify({ error: failure })}\n` : `error: ${failure.message}\n`;
-}
-
-/** Scans the raw arguments, because the format is needed even if parsing failed. */
-function wantsJson(args: readonly string[]): boolean {
-  return args.some(
-    (arg, position) =>
-      /^(?:--output=)?(?:nd)?json$/.test(arg) &&
-      (arg.startsWith('--output=') || args[position - 1] === '--output'),
-  );
 }
 
 /** One invocation of the CLI. Holds the result of the selected action. */
@@ -141,7 +112,7 @@ class ProgramRun {
         '--endpoint <addresses>',
         `gRPC endpoints, [https://]host:port[,…] (env: KVORUM_ENDPOINT, default: ${defaultEndpoints})`,
       )
-      .option('--output <format>', `output format: ${outputFormats.join(', ')} (default: table)`)
+      .addOption(choiceOption('--output <format>', 'output format (default: table)', outputFormats))
       .option(
         '--timeout <duration>',
         'timeout for each request, or each chunk of a list, such as 500ms (default: 5s)',
@@ -172,11 +143,13 @@ class ProgramRun {
       .configureHelp({ showGlobalOptions: true })
       .helpCommand(false)
       .on('beforeAllHelp', requireKnownCommand);
-    const startCommand = this.#startCommand();
+    const startNode = startCommand(async (given) => {
+      this.exitCode = await start(given, this.#deps);
+    });
     for (const command of [
       this.#upCommand(),
       ...setupCommands(this.#deps),
-      startCommand,
+      startNode,
       this.#statusCommand(),
       ...this.#clusterCommands(),
       ...this.#catalogCommands(),
@@ -185,12 +158,13 @@ class ProgramRun {
       this.#benchCommand(),
       this.#simCommand(),
       this.#chaosCommand(),
+      completionCommand(this.#deps.io),
       this.#helpCommand(program),
     ]) {
       program.addCommand(inherit(command, program));
     }
     // `start` reports unknown arguments together with its other errors. This must follow `inherit`, which resets it.
-    startCommand.allowExcessArguments();
+    startNode.allowExcessArguments();
     return program;
   }
 
@@ -240,44 +214,12 @@ class ProgramRun {
           callerToken: callerFile === '' ? undefined : await findClientToken(callerFile, io),
           nodes: options['nodes'],
           basePort: options['basePort'],
-          directory: options['dir'] ?? '',
+          directory: expandHome(options['dir'] ?? ''),
           quiet,
           color,
           verbose,
           chaos: 'chaos' in options,
         });
-      });
-  }
-
-  #startCommand(): Command {
-    const command = new Command('start').description('start one node').allowUnknownOption();
-    for (const { name, argument, description } of nodeSettings) {
-      command.option(`--${name} ${argument}`, description);
-    }
-    return command
-      .option('--config <file>', 'YAML file with these settings (env: KVORUM_CONFIG)')
-      .option('--print-config', 'print each setting and its source, then exit')
-      .addHelpText('after', startHelp)
-      .action(async (own: Readonly<Record<string, unknown>>) => {
-        // The root command has already consumed the global options.
-        const { tokenFile, output } = command.optsWithGlobals<RawGlobalOptions>();
-        const options: Readonly<Record<string, unknown>> = { ...own, tokenFile };
-        const flags = new Map<string, string>();
-        for (const { name } of nodeSettings) {
-          const value = options[toCamelCase(name)];
-          // A boolean flag without a value arrives as `true`.
-          if (typeof value === 'string' || value === true) flags.set(name, String(value));
-        }
-        const { config, printConfig } = options;
-        this.exitCode = await start(
-          {
-            flags,
-            configPath: typeof config === 'string' ? config : undefined,
-            printConfig: printConfig === true && (output === 'json' ? 'json' : 'table'),
-            excess: command.args,
-          },
-          this.#deps,
-        );
       });
   }
 
@@ -427,14 +369,6 @@ class ProgramRun {
   }
 }
 
-/** Fails on an unknown subcommand before `--help`. Commander would print the parent's help and succeed. */
-function requireKnownCommand({ command }: { readonly command: Command }): void {
-  const [word = '-'] = command.args;
-  const isKnown = command.commands.some((child) => child.name() === word);
-  if (command.commands.length === 0 || word.startsWith('-') || isKnown) return;
-  command.error(`error: unknown command '${word}'`);
-}
-
 /** Copies the program's error handling and output settings to `command` and its subcommands. */
 function inherit(command: Command, program: Command): Command {
   command.copyInheritedSettings(program);
@@ -442,21 +376,8 @@ function inherit(command: Command, program: Command): Command {
   return command;
 }
 
-function toCamelCase(name: string): string {
-  return name.replace(/-(?<letter>[a-z])/g, (_, letter: string) => letter.toUpperCase());
-}
-
 function decodeStoredKey(bytes: Uint8Array): readonly KeyPart[] {
   const outcome = decodeKey(bytes);
   if (outcome.kind === 'key') return outcome.parts;
   throw new UsageError(`a stored key is malformed: ${outcome.message}`);
-}
-
-/** Rejects `--output` for text-only commands, so that a script never gets prose where it asked for JSON. */
-function requireTextOutput(command: Command): void {
-  const { output = 'table' } = command.optsWithGlobals<RawGlobalOptions>();
-  if (output === 'table') return;
-  throw new UsageError(
-    `--output: ${command.name()} supports text output only; use its exit code in scripts`,
-  );
 }

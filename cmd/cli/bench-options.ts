@@ -1,6 +1,9 @@
 /** The options of `bench`, in their own file so that other commands do not load the benchmark. */
 import type { Command } from 'commander';
 import { workloadNames } from '../bench/workload.ts';
+import { choiceOption } from './choice-option.ts';
+
+export const benchTargets = ['leader', 'spread'] as const;
 
 export type RawBenchOptions = {
   readonly workload: string;
@@ -16,16 +19,12 @@ export type RawBenchOptions = {
 export function declareBench(command: Command): Command {
   return command
     .description('benchmark a cluster')
-    .option('--workload <name>', workloadNames.join(', '), 'put')
+    .addOption(choiceOption('--workload <name>', 'what to measure', workloadNames).default('put'))
     .option('--concurrency <n>', 'number of concurrent requests', '64')
-    .option('--value-size <bytes>', 'size of each value', '100')
+    .option('--value-size <size>', 'size of each value', '100')
     .option('--keys <n>', 'number of distinct keys', '100000')
     .option('--duration <time>', 'how long to measure', '10s')
     .option('--warmup <time>', 'how long to run before measuring', '2s')
     .option('--connections <n>', 'connections per node', '4')
-    .option(
-      '--target <which>',
-      'where to send requests: leader, or spread (all endpoints)',
-      'leader',
-    );
+    .addOption(choiceOption('--target <which>', 'send requests to the leader, or spread them over all endpoints', benchTargets).default('leader'));
 }

@@ -16,13 +16,18 @@ import {
   type LoadShape,
   type WorkloadName,
 } from '../bench/index.ts';
-import { parseDurationMs } from '../config/duration.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { readTlsTrust } from '../config/tls-files.ts';
+import { parseChoice } from '../input/choice.ts';
+import { dayMs, parseDuration } from '../input/duration.ts';
+import { parseInteger } from '../input/number.ts';
+import { valuesOf } from '../input/parsed.ts';
+import { parseSize } from '../input/size.ts';
+import { benchTargets } from './bench-options.ts';
 import type { RawBenchOptions } from './bench-options.ts';
 import { findClientToken } from './client-token.ts';
 import type { CommandIo } from './command-io.ts';
-import { CommandError, UsageError } from './errors.ts';
+import { CommandError } from './errors.ts';
 import type { GlobalOptions } from './global-options.ts';
 
 type BenchOptions = LoadShape & {
@@ -85,37 +90,17 @@ async function requestHeaders({ io, global }: BenchContext): Promise<readonly Fi
 
 /** Throws one `UsageError` that lists every invalid option. */
 function readBenchOptions(raw: RawBenchOptions): BenchOptions {
-  const problems: string[] = [];
-  const count = (flag: string, text: string, range: { min: number; max: number }): number => {
-    const value = /^\d{1,9}$/.test(text) ? Number(text) : Number.NaN;
-    if (value >= range.min && value <= range.max) return value;
-    problems.push(`--${flag}: "${text}" is not a whole number from ${range.min} to ${range.max}`);
-    return range.min;
-  };
-  const duration = (flag: string, text: string): number => {
-    const value = parseDurationMs(text);
-    const isNone = value === undefined || (value === 0 && flag === 'duration');
-    if (isNone) problems.push(`--${flag}: "${text}" is not a duration such as 10s`);
-    return value ?? 0;
-  };
-  const workload = workloadNames.find((name) => name === raw.workload);
-  if (workload === undefined) {
-    problems.push(`--workload: "${raw.workload}" is not one of ${workloadNames.join(', ')}`);
-  }
-  const { target } = raw;
-  if (target !== 'leader' && target !== 'spread') {
-    problems.push(`--target: "${target}" is not one of leader, spread`);
-  }
-  const options = {
-    concurrency: count('concurrency', raw.concurrency, { min: 1, max: concurrencyMax }),
-    valueBytes: count('value-size', raw.valueSize, { min: 1, max: valueBytesMax }),
-    keys: count('keys', raw.keys, { min: listEntries, max: keysMax }),
-    connections: count('connections', raw.connections, { min: 1, max: connectionsMax }),
-    durationMs: duration('duration', raw.duration),
-    warmupMs: duration('warmup', raw.warmup),
-  };
-  if (problems.length > 0 || workload === undefined) throw new UsageError(problems.join('; '));
-  return { ...options, workload, target: target === 'spread' ? 'spread' : 'leader' };
+  const { 'value-size': valueBytes, duration, warmup, ...others } = valuesOf({
+    workload: parseChoice(raw.workload, workloadNames),
+    target: parseChoice(raw.target, benchTargets),
+    concurrency: parseInteger(raw.concurrency, { min: 1, max: concurrencyMax }),
+    'value-size': parseSize(raw.valueSize, { min: 1, max: valueBytesMax }),
+    keys: parseInteger(raw.keys, { min: listEntries, max: keysMax }),
+    connections: parseInteger(raw.connections, { min: 1, max: connectionsMax }),
+    duration: parseDuration(raw.duration, { min: 1, max: dayMs }),
+    warmup: parseDuration(raw.warmup, { max: dayMs }),
+  });
+  return { ...others, valueBytes, durationMs: duration, warmupMs: warmup };
 }
 
 async function findTargets(

@@ -5,8 +5,7 @@ import {
   generateToken,
   findTokenProblem,
   hashToken,
-  tokenFileBytesMax,
-  parseTokenFile,
+  readTokenFile,
 } from '../access-token.ts';
 import type { RandomBytes } from '../access-token.ts';
 import type { CatalogCalls } from './client-port.ts';
@@ -108,7 +107,7 @@ export async function createToken(
   const given =
     tokenFile === undefined
       ? undefined
-      : parseTokenFile(await io.readFile(tokenFile, tokenFileBytesMax));
+      : await readTokenFile(tokenFile, io);
   const problem = given === undefined ? undefined : findTokenProblem(given);
   if (problem !== undefined) throw new UsageError(`${tokenFile ?? ''}: ${problem}`);
   const token = given ?? generateToken(randomBytes);

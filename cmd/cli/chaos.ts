@@ -4,7 +4,6 @@ import { join, resolve } from 'node:path';
 import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
 import {
-  faultKinds,
   writeArtifacts,
   parseFaultKinds,
   portsOfRun,
@@ -13,6 +12,10 @@ import {
 } from '../../chaos/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
+import { tidyList } from '../input/choice.ts';
+import { parseDecimal, parseInteger } from '../input/number.ts';
+import { attempt, valuesOf } from '../input/parsed.ts';
+import { expandHome } from '../input/path.ts';
 import { describeUsedPorts } from '../up/used-ports.ts';
 import type { CommandIo } from './command-io.ts';
 import type { RawChaosOptions } from './chaos-options.ts';
@@ -91,49 +94,32 @@ function commandOf(raw: RawChaosOptions, seed: number): string {
   const { minutes, nodes, faults, clients, bulkMib } = raw;
   const bulk = bulkMib === undefined ? '' : ` --bulk-mib ${bulkMib}`;
   const length = minutes === undefined ? '' : ` --minutes ${minutes}`;
-  return `kvorum chaos --seed ${seed}${length} --nodes ${nodes} --clients ${clients} --faults ${faults}${bulk}`;
+  return `kvorum chaos --seed ${seed}${length} --nodes ${nodes} --clients ${clients} --faults ${tidyList(faults)}${bulk}`;
 }
 
 /** Throws one `UsageError` that lists every invalid option. */
 function readOptions(raw: RawChaosOptions, randomSeed: number) {
-  const problems: string[] = [];
-  const count = (flag: string, text: string, [min, max]: readonly [number, number]): number => {
-    const value = /^\d{1,10}$/.test(text) ? Number(text) : Number.NaN;
-    if (value >= min && value <= max) return value;
-    problems.push(`--${flag}: "${text}" is not a whole number from ${min} to ${max}`);
-    return min;
-  };
-  const length = raw.minutes ?? minutesDefault;
-  const minutes = /^\d{1,4}(?:\.\d+)?$/.test(length) ? Number(length) : Number.NaN;
-  if (!(minutes >= minutesMin && minutes <= minutesMax)) {
-    problems.push(`--minutes: "${length}" is not a number from ${minutesMin} to ${minutesMax}`);
-  }
-  const seed = raw.seed === undefined ? randomSeed : count('seed', raw.seed, [0, seedMax]);
-  const directory = resolve(raw.dir ?? `kvorum-chaos-${seed}`);
-  if (existsSync(directory)) {
-    problems.push(`--dir: ${directory} already exists; choose a new directory`);
-  }
-  const options = {
-    durationMs: minutes * 60_000,
-    awaitsEveryKind: raw.minutes === undefined,
+  const seed = parseInteger(raw.seed ?? String(randomSeed), { max: seedMax });
+  const directory = resolve(expandHome(raw.dir ?? `kvorum-chaos-${'value' in seed ? seed.value : randomSeed}`));
+  const flags = valuesOf({
+    minutes: parseDecimal(raw.minutes ?? minutesDefault, { min: minutesMin, max: minutesMax }),
     seed,
+    dir: existsSync(directory) ? { problem: `${directory} already exists; choose a new directory` } : { value: directory },
+    nodes: parseInteger(raw.nodes, { min: nodesMin, max: nodesMax }),
+    clients: parseInteger(raw.clients, { min: 1, max: clientsMax }),
+    'bulk-mib': parseInteger(raw.bulkMib ?? bulkMiBDefault, { min: 1, max: bulkMiBMax }),
+    'base-port': parseInteger(raw.basePort, { min: 1024, max: basePortMax }),
+    faults: attempt(() => parseFaultKinds(tidyList(raw.faults))),
+  });
+  return {
+    durationMs: flags.minutes * 60_000,
+    awaitsEveryKind: raw.minutes === undefined,
+    seed: flags.seed,
     directory,
-    nodes: count('nodes', raw.nodes, [nodesMin, nodesMax]),
-    clients: count('clients', raw.clients, [1, clientsMax]),
-    bulkMiB: count('bulk-mib', raw.bulkMib ?? bulkMiBDefault, [1, bulkMiBMax]),
-    basePort: count('base-port', raw.basePort, [1024, basePortMax]),
-    kinds: readKinds(raw.faults, problems),
+    nodes: flags.nodes,
+    clients: flags.clients,
+    bulkMiB: flags['bulk-mib'],
+    basePort: flags['base-port'],
+    kinds: flags.faults,
   };
-  if (problems.length > 0) throw new UsageError(problems.join('\n'));
-  return options;
-}
-
-function readKinds(text: string, problems: string[]): ReturnType<typeof parseFaultKinds> {
-  try {
-    return parseFaultKinds(text);
-  } catch (error) {
-    if (!(error instanceof RangeError)) throw error;
-    problems.push(`--faults: ${error.message}`);
-    return faultKinds;
-  }
 }

@@ -1,5 +1,5 @@
 /** Finds a client command's token in a file or the environment. It is never passed on the command line. */
-import { tokenFileBytesMax, parseTokenFile } from '../access-token.ts';
+import { findTokenProblem, readTokenFile } from '../access-token.ts';
 import type { CommandIo } from './command-io.ts';
 import { UsageError } from './errors.ts';
 
@@ -13,10 +13,9 @@ export async function findClientToken(
 ): Promise<string | undefined> {
   const path = tokenFile ?? io.environment['KVORUM_TOKEN_FILE'];
   if (path !== undefined && path !== '') {
-    const token = parseTokenFile(await io.readFile(path, tokenFileBytesMax));
-    return requireSendable(token, path);
+    return requireSendable(await readTokenFile(path, io), path);
   }
-  const token = io.environment['DENO_KV_ACCESS_TOKEN'];
+  const token = io.environment['DENO_KV_ACCESS_TOKEN']?.trim();
   if (token === undefined || token === '') return undefined;
   return requireSendable(token, 'DENO_KV_ACCESS_TOKEN');
 }
@@ -24,6 +23,6 @@ export async function findClientToken(
 function requireSendable(token: string, source: string): string {
   if (/^[\x21-\x7e]+$/.test(token)) return token;
   throw new UsageError(
-    `${source} does not contain a valid token: expected one line of ASCII characters without spaces`,
+    `${source} does not contain a valid token: ${token === '' ? 'it is empty' : findTokenProblem(token)}`,
   );
 }

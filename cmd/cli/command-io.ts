@@ -1,4 +1,5 @@
 /** A command's streams, terminal and environment. Tests replace them to run commands in-process. */
+import type { Address } from '../input/address.ts';
 import type { ValueInput } from './kv/value-syntax.ts';
 
 export interface CommandIo extends ValueInput {
@@ -23,6 +24,8 @@ export interface CommandIo extends ValueInput {
       readonly environment: Readonly<Record<string, string>>;
     },
   ): Promise<number>;
+  /** True if a TCP connection to `address` opens soon. Sends nothing. */
+  canConnect(address: Address): Promise<boolean>;
   /** Calls `listener` on every Ctrl-C or termination signal. Returns a function that removes the listener. */
   onInterrupt(listener: () => void): () => void;
 }

@@ -1,6 +1,11 @@
 /** Parses and validates the options that all client commands share. */
-import { formatAddress, parseAddress } from '../config/address.ts';
-import { parseDurationMs } from '../config/duration.ts';
+import type { Command } from 'commander';
+import { defaultPorts } from '../config/settings.ts';
+import { formatAddress, parseAddress } from '../input/address.ts';
+import { parseChoice as readChoice } from '../input/choice.ts';
+import { dayMs, parseDuration } from '../input/duration.ts';
+import { parseList, valuesOf } from '../input/parsed.ts';
+import type { Parsed } from '../input/parsed.ts';
 import { consistencies } from './client-port.ts';
 import type { Consistency } from './client-port.ts';
 import { UsageError } from './errors.ts';
@@ -47,50 +52,55 @@ export function readGlobalOptions(
     readonly stdoutIsTerminal: boolean;
   },
 ): GlobalOptions {
-  const problems: string[] = [];
   const { environment } = io;
-  const endpointText = raw.endpoint ?? environment['KVORUM_ENDPOINT'] ?? defaultEndpoints;
-  const endpoints: string[] = [];
-  for (const item of endpointText.split(',')) {
-    const endpoint = parseEndpoint(item);
-    if (endpoint === undefined) {
-      problems.push(`--endpoint: "${item}" is not HOST:PORT or https://HOST:PORT`);
-    } else endpoints.push(endpoint);
-  }
-  const format = outputFormats.find((candidate) => candidate === (raw.output ?? 'table'));
-  if (format === undefined) {
-    problems.push(`--output: "${raw.output}" is not one of ${outputFormats.join(', ')}`);
-  }
-  const timeoutMs = parseDurationMs(raw.timeout ?? '5s');
-  if (timeoutMs === undefined || timeoutMs === 0) {
-    problems.push(`--timeout: "${raw.timeout}" is not a duration such as 500ms or 5s`);
-  }
-  if (raw.db !== undefined && !/^[a-z0-9._-]{1,64}$/.test(raw.db)) {
-    problems.push(`--db: "${raw.db}" is not a valid database name`);
-  }
-  if (problems.length > 0 || format === undefined || timeoutMs === undefined) {
-    throw new UsageError(problems.join('; '));
-  }
+  const { endpoint, output, timeout, db } = valuesOf({
+    endpoint: parseList(
+      raw.endpoint ?? environment['KVORUM_ENDPOINT'] ?? defaultEndpoints,
+      parseEndpoint,
+    ),
+    output: readChoice(raw.output ?? 'table', outputFormats),
+    timeout: parseDuration(raw.timeout ?? '5s', { min: 1, max: dayMs }),
+    db: parseDatabase(raw.db),
+  });
   return {
-    endpoints,
-    format,
-    timeoutMs,
+    endpoints: endpoint,
+    format: output,
+    timeoutMs: timeout,
     quiet: raw.quiet ?? false,
     verbose: raw.verbose ?? false,
     tokenFile: raw.tokenFile,
     // An empty variable counts as unset.
     caFile: raw.tlsCa ?? (environment['KVORUM_TLS_CA'] || undefined),
-    database: raw.db,
+    database: db,
     color: (raw.color ?? true) && io.stdoutIsTerminal && (environment['NO_COLOR'] ?? '') === '',
   };
 }
 
-/** Normalizes an endpoint; `http://host:port` becomes `host:port`. */
-function parseEndpoint(text: string): string | undefined {
-  const [, scheme = '', rest = ''] = /^(https?:\/\/)?(.*?)\/?$/.exec(text.trim()) ?? [];
-  const address = parseAddress(rest);
-  if (address === undefined) return undefined;
-  return `${scheme === 'https://' ? scheme : ''}${formatAddress(address)}`;
+/** Rejects `--output` for text-only commands, so that a script never gets prose where it asked for JSON. */
+export function requireTextOutput(command: Command): void {
+  const { output = 'table' } = command.optsWithGlobals<RawGlobalOptions>();
+  if ('value' in readChoice(output, ['table'])) return;
+  throw new UsageError(
+    `--output: ${command.name()} supports text output only; use its exit code in scripts`,
+  );
+}
+
+/** Normalizes an endpoint to `host:port` or `https://host:port`. A URL without a port has that of its scheme. */
+function parseEndpoint(text: string): Parsed<string> {
+  const [, scheme = '', rest = ''] = /^(https?:\/\/)?(.*?)\/?$/is.exec(text) ?? [];
+  const isTls = scheme.toLowerCase() === 'https://';
+  const port = scheme === '' ? defaultPorts.grpc : isTls ? 443 : 80;
+  if (rest.includes('/')) return { problem: `"${text}" is not HOST:PORT or https://HOST:PORT` };
+  const address = parseAddress(rest, { host: '127.0.0.1', port });
+  if ('problem' in address) return address;
+  return { value: `${isTls ? 'https://' : ''}${formatAddress(address.value)}` };
+}
+
+function parseDatabase(value: string | undefined): Parsed<string | undefined> {
+  if (value === undefined || /^[a-z0-9._-]{1,64}$/.test(value)) return { value };
+  return {
+    problem: `"${value}" is not a valid database name: 1 to 64 of a-z, 0-9, ".", "_" and "-"`,
+  };
 }
 
 export function parseConsistency(text: string): Consistency {

@@ -10,9 +10,11 @@ import {
 import type { RunChoice } from '../../sim/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
+import { tidyList } from '../input/choice.ts';
+import { parseDecimal, parseInteger } from '../input/number.ts';
+import { attempt, valuesOf } from '../input/parsed.ts';
 import { describeBuild } from '../version.ts';
 import type { CommandIo } from './command-io.ts';
-import { UsageError } from './errors.ts';
 import type { RawSimOptions } from './sim-options.ts';
 
 const seedMax = 2 ** 31;
@@ -39,35 +41,11 @@ export async function runSim(
 
 /** Throws one `UsageError` that lists every invalid option. */
 function readSimOptions(raw: RawSimOptions): RunChoice {
-  const problems: string[] = [];
-  const attempt = <T>(flag: string, read: () => T, fallback: T): T => {
-    try {
-      return read();
-    } catch (error) {
-      if (!(error instanceof RangeError)) throw error;
-      problems.push(`--${flag}: ${error.message}`);
-      return fallback;
-    }
-  };
-  const none: ReadonlySet<never> = new Set();
-  const choice = {
-    seed: attempt('seed', () => readNumber(raw.seed, { max: seedMax, isWhole: true }), 0),
-    seconds: attempt('seconds', () => readNumber(raw.seconds, { max: secondsMax }), 0),
-    faults: {
-      without: attempt('faults', () => parseFaults(raw.faults), none),
-      skip: attempt('skip', () => (raw.skip === undefined ? none : parseNumbers(raw.skip)), none),
-    },
-  };
-  if (problems.length > 0) throw new UsageError(problems.join('\n'));
-  return choice;
-}
-
-function readNumber(
-  text: string,
-  range: { readonly max: number; readonly isWhole?: boolean },
-): number {
-  const pattern = range.isWhole === true ? /^\d{1,10}$/ : /^\d{1,4}(?:\.\d+)?$/;
-  const value = pattern.test(text) ? Number(text) : Number.NaN;
-  if (value >= 0 && value <= range.max) return value;
-  throw new RangeError(`"${text}" is not a number from 0 to ${range.max}`);
+  const { seed, seconds, faults, skip } = valuesOf({
+    seed: parseInteger(raw.seed, { max: seedMax }),
+    seconds: parseDecimal(raw.seconds, { max: secondsMax }),
+    faults: attempt(() => parseFaults(tidyList(raw.faults))),
+    skip: attempt(() => raw.skip === undefined ? new Set<number>() : parseNumbers(tidyList(raw.skip))),
+  });
+  return { seed, seconds, faults: { without: faults, skip } };
 }

@@ -6,8 +6,10 @@
  * Unknown KVORUM_* variables are ignored: container platforms set some (KVORUM_PORT, ...), and client commands have
  * their own.
  */
-import { createRequire } from 'node:module';
-import type * as Yaml from 'yaml';
+import type { Parsed } from '../input/parsed.ts';
+import { expandHome } from '../input/path.ts';
+import { parseConfigFile } from './config-file.ts';
+import type { ConfigFile } from './config-file.ts';
 
 export type ConfigSources = {
   /** Flag values by setting name. */
@@ -23,36 +25,44 @@ export type SettingOrigin = {
   readonly source: string;
 };
 
-export type Parsed<T> = { readonly value: T } | { readonly problem: string };
+type Fallback = { readonly text: string; readonly source: string };
+
+/** `place` is the source with its line, for a problem. */
+type Found = { readonly text: Parsed<string>; readonly source: string; readonly place: string };
+
+export function byDefault(text: string): Fallback {
+  return { text, source: 'default' };
+}
 
 /** Reads settings by name, recording their problems and origins. */
 export class SettingReader {
   readonly #sources: ConfigSources;
-  readonly #file: ReadonlyMap<string, string>;
-  readonly #problems: string[] = [];
+  readonly #file: ConfigFile['settings'];
+  readonly #problems: string[];
   readonly #origins: SettingOrigin[] = [];
 
   constructor(sources: ConfigSources, known: readonly string[]) {
+    const { file } = sources;
+    const { settings, problems } =
+      file === undefined ? { settings: new Map(), problems: [] } : parseConfigFile(file.text, known);
     this.#sources = sources;
-    this.#file = sources.file === undefined ? new Map() : this.#readFile(sources.file, known);
+    this.#file = settings;
+    this.#problems = problems.map(({ line, problem }) => `file ${file?.path}, line ${line}: ${problem}`);
   }
 
   /** Returns undefined if the setting is unset, or if it is invalid, in which case a problem is recorded. */
-  read<T>(
-    name: string,
-    parse: (text: string) => Parsed<T>,
-    fallback?: { readonly text: string; readonly source: string },
-  ): T | undefined {
-    const found = this.#find(name) ?? fallback;
-    if (found === undefined) {
-      this.#origins.push({ name, value: '', source: 'not set' });
-      return undefined;
-    }
-    this.#origins.push({ name, value: found.text, source: found.source });
-    const parsed = parse(found.text);
-    if ('value' in parsed) return parsed.value;
-    this.report(`${name} (${found.source}): ${parsed.problem}`);
-    return undefined;
+  read<T>(name: string, parse: (text: string) => Parsed<T>, fallback?: Fallback): T | undefined {
+    return this.#read(name, this.#find(name) ?? (fallback && foundIn(fallback.source, fallback.text)), parse);
+  }
+
+  /** Like `read`, for a file or directory. The origin shows the path with `~` expanded. */
+  readPath(name: string): string | undefined {
+    const found = this.#find(name);
+    const expanded =
+      found !== undefined && 'value' in found.text
+        ? { ...found, text: { value: expandHome(found.text.value) } }
+        : found;
+    return this.#read(name, expanded, (value) => value.trim() === '' ? { problem: 'must not be empty' } : { value });
   }
 
   /** True if any source sets `name`, even to an invalid value. */
@@ -60,8 +70,18 @@ export class SettingReader {
     return this.#find(name) !== undefined;
   }
 
+  /** For settings whose absence is dangerous: a template that failed to fill one in must not go unnoticed. */
+  refuseBlank(names: readonly string[], consequence: string): void {
+    for (const name of names.filter((each) => !this.has(each))) {
+      const [blank] = this.#candidates(name);
+      if (blank === undefined) continue;
+      this.report(`${name} (${blank.place}): is empty, so the node would ${consequence}; set it or remove it`);
+    }
+  }
+
+  /** Records a problem of several settings together, unless an invalid file hides some of them. */
   report(problem: string): void {
-    this.#problems.push(problem);
+    if (this.#file !== undefined) this.#problems.push(problem);
   }
 
   get problems(): readonly string[] {
@@ -72,80 +92,38 @@ export class SettingReader {
     return this.#origins;
   }
 
-  #find(name: string): { readonly text: string; readonly source: string } | undefined {
-    const flag = this.#sources.flags.get(name);
-    if (flag !== undefined) return { text: flag, source: `--${name}` };
-    const variable = environmentName(name);
-    const fromEnvironment = this.#sources.environment[variable];
-    if (fromEnvironment !== undefined) return { text: fromEnvironment, source: variable };
-    const fromFile = this.#file.get(name);
-    const path = this.#sources.file?.path;
-    if (fromFile === undefined || path === undefined) return undefined;
-    return { text: fromFile, source: `file ${path}` };
-  }
-
-  #readFile(
-    file: { readonly path: string; readonly text: string },
-    known: readonly string[],
-  ): ReadonlyMap<string, string> {
-    const values = new Map<string, string>();
-    const document = loadYaml().parseDocument(file.text, { prettyErrors: false });
-    for (const error of document.errors) {
-      this.report(`file ${file.path}: not valid YAML: ${error.message}`);
-    }
-    if (document.errors.length > 0) return values;
-    const content = this.#toPlain(document, file.path);
-    if (content === null || content === undefined) return values;
-    if (!isRecord(content)) {
-      this.report(`file ${file.path}: must be a mapping of settings, such as "name: n1"`);
-      return values;
-    }
-    for (const [name, value] of Object.entries(content)) {
-      const text = toText(value);
-      if (!known.includes(name)) this.report(`file ${file.path}: unknown setting "${name}"`);
-      else if (text === undefined)
-        this.report(`${name} (file ${file.path}): must be a single value`);
-      else values.set(name, text);
-    }
-    return values;
-  }
-
-  #toPlain(document: Yaml.Document, path: string): unknown {
-    try {
-      return document.toJS();
-    } catch (error) {
-      // An alias without its anchor, or too many aliases.
-      this.report(`file ${path}: not valid YAML: ${String(error)}`);
+  #read<T>(name: string, found: Found | undefined, parse: (text: string) => Parsed<T>): T | undefined {
+    if (found === undefined) {
+      this.#origins.push({ name, value: '', source: 'not set' });
       return undefined;
     }
+    const { text, source, place } = found;
+    this.#origins.push({ name, value: 'value' in text ? text.value : '', source });
+    const parsed = 'value' in text ? parse(text.value) : text;
+    if ('value' in parsed) return parsed.value;
+    this.#problems.push(`${name} (${place}): ${parsed.problem}`);
+    return undefined;
+  }
+
+  /** An empty variable or key counts as unset, because templates leave them so. */
+  #find(name: string): Found | undefined {
+    const flag = this.#sources.flags.get(name);
+    if (flag !== undefined) return foundIn(`--${name}`, flag);
+    return this.#candidates(name).find(({ text }) => 'problem' in text || text.value.trim() !== '');
+  }
+
+  #candidates(name: string): readonly Found[] {
+    const variable = `KVORUM_${name.toUpperCase().replaceAll('-', '_')}`;
+    const fromEnvironment = this.#sources.environment[variable];
+    const fromFile = this.#file?.get(name);
+    const source = `file ${this.#sources.file?.path}`;
+    return [
+      ...(fromEnvironment === undefined ? [] : [foundIn(variable, fromEnvironment)]),
+      ...(fromFile === undefined ? [] : [{ text: fromFile.text, source, place: `${source}, line ${fromFile.line}` }]),
+    ];
   }
 }
 
-/** Loaded lazily, because its seventy modules would slow the start of every command. */
-function loadYaml(): typeof Yaml {
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- `require` returns `any`.
-  return createRequire(import.meta.url)('yaml') as typeof Yaml;
-}
-
-/** Maps `initial-cluster` to `KVORUM_INITIAL_CLUSTER`. */
-function environmentName(setting: string): string {
-  return `KVORUM_${setting.toUpperCase().replaceAll('-', '_')}`;
-}
-
-/** Converts a YAML value to text: a flat mapping becomes `a=1,b=2`, and a list `a,b`. */
-function toText(value: unknown): string | undefined {
-  if (typeof value === 'string') return value;
-  if (typeof value === 'number' || typeof value === 'boolean') return String(value);
-  if (Array.isArray(value)) {
-    const texts = value.map((item: unknown) => (typeof item === 'string' ? item : undefined));
-    return texts.includes(undefined) ? undefined : texts.join(',');
-  }
-  if (!isRecord(value)) return undefined;
-  const pairs = Object.entries(value);
-  if (!pairs.every(([, item]) => typeof item === 'string')) return undefined;
-  return pairs.map(([name, item]) => `${name}=${String(item)}`).join(',');
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+function foundIn(source: string, value: string): Found {
+  return { text: { value }, source, place: source };
 }

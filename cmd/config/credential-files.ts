@@ -2,8 +2,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { ValueInput } from '../cli/kv/value-syntax.ts';
-import { decodeTextFile } from './text-file.ts';
+import { readTextFile } from '../input/text.ts';
+import type { FileInput } from '../input/text.ts';
 
 /** Each problem starts with the name of its setting, and never quotes the file's content. */
 export type Loaded<T> = { readonly value: T } | { readonly problems: readonly string[] };
@@ -16,10 +16,8 @@ export type CredentialFiles<T> = {
   readonly parse: (text: (setting: string) => string) => Loaded<T>;
 };
 
-type FileInput = Pick<ValueInput, 'readFile'>;
 type Texts = Loaded<ReadonlyMap<string, string>>;
 
-const fileBytesMax = 1_048_576;
 const pollMs = 1000;
 /** Polls before unusable files are logged, because an operator replaces them one at a time. */
 const gracePolls = 5;
@@ -45,7 +43,7 @@ async function readTexts(
   const problems: string[] = [];
   for (const [setting, path] of Object.entries(paths)) {
     try {
-      texts.set(setting, decodeTextFile(await input.readFile(path, fileBytesMax)));
+      texts.set(setting, await readTextFile(path, input));
     } catch (error) {
       problems.push(`${setting}: ${error instanceof Error ? error.message : String(error)}`);
     }

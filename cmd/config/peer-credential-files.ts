@@ -2,7 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { isPeerCertificate } from '../../rpc/index.ts';
 import type { PeerCredentials } from '../../rpc/index.ts';
-import type { Parsed } from './config-sources.ts';
+import type { Parsed } from '../input/parsed.ts';
 import type { CredentialFiles, Loaded } from './credential-files.ts';
 import { parseTlsIdentity } from './tls-files.ts';
 import { reasonOf } from '../cli/errors.ts';

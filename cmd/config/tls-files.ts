@@ -4,13 +4,11 @@ import { createSecureContext } from 'node:tls';
 import { findCaProblem } from '../../net/index.ts';
 import type { TlsIdentity, TlsTrust } from '../../net/index.ts';
 import { reasonOf, UsageError } from '../cli/errors.ts';
-import type { ValueInput } from '../cli/kv/value-syntax.ts';
+import { readTextFile } from '../input/text.ts';
+import type { FileInput } from '../input/text.ts';
 import type { CredentialFiles, Loaded } from './credential-files.ts';
-import { decodeTextFile } from './text-file.ts';
 
 export type TlsFiles = { readonly certPath: string; readonly keyPath: string };
-
-const fileBytesMax = 1_048_576;
 
 /** The certificate of the HTTP and gRPC listeners. */
 export function tlsIdentityFiles({ certPath, keyPath }: TlsFiles): CredentialFiles<TlsIdentity> {
@@ -30,6 +28,12 @@ export function parseTlsIdentity(
   const unusable = (reason: string): Loaded<TlsIdentity> => ({
     problems: [`${prefix}-cert and ${prefix}-key: cannot be used: ${reason}`],
   });
+  // OpenSSL's own messages for these mistakes do not name the cause.
+  if (!cert.includes('CERTIFICATE-----')) return unusable(`${prefix}-cert has no PEM certificate`);
+  if (!key.includes('PRIVATE KEY-----')) return unusable(`${prefix}-key has no PEM private key`);
+  if (/BEGIN ENCRYPTED|^Proc-Type: 4,ENCRYPTED/m.test(key.toString())) {
+    return unusable('the key has a passphrase; remove it with openssl pkey');
+  }
   try {
     // `createSecureContext` compares the two only if their types match, and treats an empty file as absent.
     if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key))) {
@@ -45,10 +49,10 @@ export function parseTlsIdentity(
 /** Loads the CAs for a client command; without a file, Node.js's default CAs apply. Throws `UsageError`. */
 export async function readTlsTrust(
   caPath: string | undefined,
-  input: Pick<ValueInput, 'readFile'>,
+  input: FileInput,
 ): Promise<TlsTrust> {
   if (caPath === undefined) return {};
-  const ca = Buffer.from(decodeTextFile(await input.readFile(caPath, fileBytesMax)));
+  const ca = Buffer.from(await readTextFile(caPath, input));
   const problem = findCaProblem(ca);
   if (problem !== undefined) throw new UsageError(`--tls-ca: ${caPath} ${problem}`);
   return { ca };

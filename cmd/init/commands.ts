@@ -3,8 +3,11 @@ import { Command } from 'commander';
 import type { Clock } from '../../base/clock.ts';
 import type { RandomBytes } from '../access-token.ts';
 import type { CommandIo } from '../cli/command-io.ts';
-import { UsageError } from '../cli/errors.ts';
+import { requireTextOutput } from '../cli/global-options.ts';
 import type { RawGlobalOptions } from '../cli/global-options.ts';
+import { parseInteger } from '../input/number.ts';
+import { valuesOf } from '../input/parsed.ts';
+import { expandHome } from '../input/path.ts';
 import type * as Setup from './setup.ts';
 
 type Deps = { readonly io: CommandIo; readonly clock: Clock; readonly randomBytes: RandomBytes };
@@ -102,17 +105,16 @@ async function run(
   { io, clock, randomBytes }: Deps,
 ): Promise<void> {
   const raw = command.optsWithGlobals<RawOptions>();
-  const { dir, san, days = String(defaultDays), output = 'table', quiet } = raw;
-  if (output !== 'table')
-    throw new UsageError(`--output: ${command.name()} supports text output only`);
-  if (dir.trim() === '') throw new UsageError('--dir: must not be empty');
-  if (!/^[1-9]\d*$/.test(days) || Number(days) > daysMax) {
-    throw new UsageError(`--days: "${days}" is not a number from 1 to ${daysMax}`);
-  }
+  requireTextOutput(command);
+  const { san, quiet } = raw;
+  const { dir, days } = valuesOf({
+    dir: raw.dir.trim() === '' ? { problem: 'must not be empty' } : { value: expandHome(raw.dir) },
+    days: parseInteger(raw.days ?? String(defaultDays), { min: 1, max: daysMax }),
+  });
   const setup = await import('./setup.ts');
   const hosts = command.args;
   const nowMs = clock.wall();
-  const request = { dir, hosts, san, days: Number(days), nowMs, input: io, randomBytes };
+  const request = { dir, hosts, san, days, nowMs, input: io, randomBytes };
   const nextSteps = await setup[step](request);
   if (quiet !== true) await io.writeOut(nextSteps);
 }

@@ -1,9 +1,9 @@
 /** Parses the hosts and certificate names given to `kvorum init`, and normalizes them as TLS clients do. */
 import { isIP, isIPv6 } from 'node:net';
 import { domainToASCII } from 'node:url';
-import { isWildcardHost } from '../config/address.ts';
+import { isWildcardHost } from '../input/address.ts';
 import { UsageError } from '../cli/errors.ts';
-import type { Parsed } from '../config/config-sources.ts';
+import type { Parsed } from '../input/parsed.ts';
 
 export type NodeHost = { readonly name: string; readonly host: string };
 

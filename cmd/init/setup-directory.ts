@@ -14,8 +14,8 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { reasonOf, UsageError } from '../cli/errors.ts';
-import type { ValueInput } from '../cli/kv/value-syntax.ts';
-import { decodeTextFile } from '../config/text-file.ts';
+import { readTextFile } from '../input/text.ts';
+import type { FileInput } from '../input/text.ts';
 import type { KeyPair } from './certificates.ts';
 import { parseExtraNames, parseNodeHosts } from './hosts.ts';
 import type { NodeHost } from './hosts.ts';
@@ -31,13 +31,12 @@ export type Inventory = {
 export type Files = Readonly<Record<string, string>>;
 
 const inventoryFile = 'hosts.json';
-const fileBytesMax = 1_048_576;
 
 export class SetupDirectory {
   readonly path: string;
-  readonly #input: Pick<ValueInput, 'readFile'>;
+  readonly #input: FileInput;
 
-  constructor(path: string, input: Pick<ValueInput, 'readFile'>) {
+  constructor(path: string, input: FileInput) {
     this.path = path;
     this.#input = input;
   }
@@ -82,7 +81,7 @@ export class SetupDirectory {
   }
 
   async read(name: string): Promise<string> {
-    return decodeTextFile(await this.#input.readFile(join(this.path, name), fileBytesMax));
+    return await readTextFile(join(this.path, name), this.#input);
   }
 
   /** An operator retires a node by deleting its directory. Such nodes are returned in `retired`, not in `nodes`. */

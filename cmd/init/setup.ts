@@ -5,7 +5,7 @@ import { generateToken } from '../access-token.ts';
 import type { RandomBytes } from '../access-token.ts';
 import { UsageError } from '../cli/errors.ts';
 import type { ValueInput } from '../cli/kv/value-syntax.ts';
-import { initialMembersMax } from '../config/config.ts';
+import { initialMembersMax } from '../config/cluster-settings.ts';
 import { createCa, issueCertificate } from './certificates.ts';
 import type { KeyPair } from './certificates.ts';
 import { parseExtraNames, parseNodeHosts } from './hosts.ts';

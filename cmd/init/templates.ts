@@ -2,7 +2,7 @@
 import { isIPv6 } from 'node:net';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { formatAddress } from '../config/address.ts';
+import { formatAddress } from '../input/address.ts';
 import type { NodeHost } from './hosts.ts';
 
 const ports = { http: 4512, grpc: 4513, peer: 4514 };

@@ -28,6 +28,16 @@ export function valuesOf<T extends Readonly<Record<string, Parsed<unknown>>>>(fl
   return values as Values<T>;
 }
 
+/** Adapts a parser that throws `RangeError`. */
+export function attempt<T>(parse: () => T): Parsed<T> {
+  try {
+    return { value: parse() };
+  } catch (error) {
+    if (error instanceof RangeError) return { problem: error.message };
+    throw error;
+  }
+}
+
 /** Checks the bounds of `value`, which was read from `text`. `format` writes a bound as the user would. */
 export function inRange(
   text: string,

@@ -1,6 +1,13 @@
 /** Decodes files and standard input as editors and shells save them: UTF-8 or UTF-16, with or without a byte order mark. */
 import { isUtf8 } from 'node:buffer';
+import { valueOf } from './parsed.ts';
 import type { Parsed } from './parsed.ts';
+
+export const notUtf8 = 'is not UTF-8 (it may be encoded as Windows-1252); save it as UTF-8';
+
+const textFileBytesMax = 1_048_576;
+
+export type FileInput = { readFile(path: string, bytesMax: number): Promise<Uint8Array> };
 
 /**
  * Decodes exactly, or not at all: a legacy encoding cannot be told from its bytes. Drops the byte order mark and keeps
@@ -21,7 +28,10 @@ export function decodeText(bytes: Uint8Array): Parsed<string> {
   }
 }
 
-export const notUtf8 = 'is not UTF-8 (it may be encoded as Windows-1252); save it as UTF-8';
+/** Reads a configuration, token or PEM file as `decodeLeniently` does. Throws `UsageError`. */
+export async function readTextFile(path: string, input: FileInput): Promise<string> {
+  return valueOf(path, decodeLeniently(await input.readFile(path, textFileBytesMax)));
+}
 
 /**
  * For formats with comments, such as YAML and PEM, where a stray byte may be harmless. It becomes U+FFFD, which the
@@ -31,7 +41,8 @@ export function decodeLeniently(bytes: Uint8Array): Parsed<string> {
   const decoded = decodeText(bytes);
   if ('problem' in decoded && detectEncoding(bytes) !== 'utf-8') return decoded;
   const text = 'value' in decoded ? decoded.value : new TextDecoder().decode(bytes);
-  return { value: text.replaceAll(/\r\n?/g, '\n') };
+  // Files that were joined with `cat` have a byte order mark each.
+  return { value: text.replaceAll(/\r\n?/g, '\n').replaceAll(/^\uFEFF/gm, '') };
 }
 
 function detectEncoding(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' | 'utf-32' {

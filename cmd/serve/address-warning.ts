@@ -1,7 +1,7 @@
 /** Warns of changed addresses: the member list keeps those that a node joined with until an operator updates it. */
 import type { Member } from '../../raft/index.ts';
 import type { NodeWarning } from '../../api/index.ts';
-import { formatAddress } from '../config/address.ts';
+import { formatAddress } from '../input/address.ts';
 import type { NodeConfig } from '../config/config.ts';
 
 /** `listed` is this node's entry in the member list, if it has one yet. */

@@ -21,7 +21,7 @@ import {
   PeerServer,
 } from '../../rpc/index.ts';
 import { NodeDisk } from '../../storage/index.ts';
-import { formatAddress } from '../config/address.ts';
+import { formatAddress } from '../input/address.ts';
 import type { NodeConfig } from '../config/config.ts';
 import { startAccess } from './node-access.ts';
 import { renewClientCertificate, startPeerSecurity } from './node-credentials.ts';

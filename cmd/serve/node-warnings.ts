@@ -3,8 +3,8 @@ import { BlockList, isIP } from 'node:net';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { NodeWarning } from '../../api/index.ts';
-import { formatAddress } from '../config/address.ts';
-import type { Address } from '../config/address.ts';
+import { formatAddress } from '../input/address.ts';
+import type { Address } from '../input/address.ts';
 
 const checkIntervalMs = 1000;
 

@@ -9,19 +9,21 @@ import type { SettingOrigin } from '../config/config-sources.ts';
 import { loadCredential } from '../config/credential-files.ts';
 import type { CredentialFiles } from '../config/credential-files.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { decodeTextFile } from '../config/text-file.ts';
+import { nodeSettings } from '../config/settings.ts';
 import { tlsIdentityFiles } from '../config/tls-files.ts';
+import { suggest } from '../input/choice.ts';
+import { readTextFile } from '../input/text.ts';
 
-const configBytesMax = 1_048_576;
-
-export async function start(
-  given: {
+export type StartArguments = {
     readonly flags: ReadonlyMap<string, string>;
     readonly configPath: string | undefined;
     readonly printConfig: false | 'table' | 'json';
     /** Unrecognized command-line arguments. */
     readonly excess: readonly string[];
-  },
+  };
+
+export async function start(
+  given: StartArguments,
   deps: {
     readonly io: CommandIo;
     readonly clock: Clock;
@@ -29,7 +31,7 @@ export async function start(
   },
 ): Promise<number> {
   const { io } = deps;
-  const path = given.configPath ?? io.environment['KVORUM_CONFIG'];
+  const path = given.configPath ?? (io.environment['KVORUM_CONFIG'] || undefined);
   const file = path === undefined ? undefined : await readConfigFile(io, path);
   const resolved = resolveNodeConfig({ flags: given.flags, environment: io.environment, file });
   const { tlsFiles, peerCredentialPaths: paths } = resolved;
@@ -39,7 +41,7 @@ export async function start(
   const peer = await load(paths && peerCredentialFiles(paths, () => deps.clock.wall()), io);
   const tokens = resolved.kind === 'valid' ? await readTokenFiles(resolved.config, io) : undefined;
   const problems = [
-    ...given.excess.map((text) => `${text}: unknown option; see kvorum start --help`),
+    ...given.excess.map((text) => describeExcess(text)),
     ...(resolved.kind === 'invalid' ? resolved.problems : []),
     ...tls.problems,
     ...peer.problems,
@@ -55,6 +57,12 @@ export async function start(
   if (printConfig !== false) return exitCodes.done;
   const config = { ...resolved.config, tls: tls.value, peerCredentials: peer.value };
   return await deps.serve(Object.freeze({ ...config, ...tokens?.hashes }));
+}
+
+function describeExcess(argument: string): string {
+  const flags = nodeSettings.map(({ name }) => `--${name}`);
+  const hint = argument.startsWith('--') ? suggest(argument.replace(/=.*/s, ''), flags) : '';
+  return `${argument}: unknown option${hint || '; see kvorum start --help'}`;
 }
 
 async function load<T>(
@@ -80,8 +88,7 @@ async function readConfigFile(
   path: string,
 ): Promise<{ readonly path: string; readonly text: string }> {
   try {
-    const bytes = await io.readFile(path, configBytesMax);
-    return { path, text: decodeTextFile(bytes) };
+    return { path, text: await readTextFile(path, io) };
   } catch (error) {
     throw new UsageError(`config: ${reasonOf(error)}`, { cause: error });
   }

@@ -5,7 +5,8 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { ClusterShape, NodePlan } from '../../launcher/index.ts';
-import { parseTokenFile } from '../access-token.ts';
+import { valueOf } from '../input/parsed.ts';
+import { decodeLeniently } from '../input/text.ts';
 import { decodeShape, encodeShape, tokenPathIn } from './plan.ts';
 import { rotateLog } from './node-logs.ts';
 import { describeUsedPorts } from './used-ports.ts';
@@ -54,7 +55,7 @@ export class ClusterDirectory {
    */
   loadOrCreateToken(requested: string | undefined, draw: () => string): string {
     const path = tokenPathIn(this.#path);
-    const kept = existsSync(path) ? parseTokenFile(readFileSync(path)) : undefined;
+    const kept = existsSync(path) ? valueOf(path, decodeLeniently(readFileSync(path))).trim() : undefined;
     const token = requested ?? kept ?? draw();
     if (token === kept) return token;
     makeDirectory(this.#path);

@@ -2,7 +2,8 @@
 import { join } from 'node:path';
 import { portsOf } from '../../launcher/index.ts';
 import type { ClusterShape } from '../../launcher/index.ts';
-import { initialMembersMax } from '../config/config.ts';
+import { initialMembersMax } from '../config/cluster-settings.ts';
+import { parseInteger } from '../input/number.ts';
 
 const portMax = 65_535;
 export const defaultNodeCount = 3;
@@ -53,7 +54,8 @@ export function tokenPathIn(directory: string): string {
 
 function decideNumber(text: string | undefined, fallback: number): number {
   if (text === undefined) return fallback;
-  return /^\d{1,6}$/.test(text) ? Number(text) : Number.NaN;
+  const parsed = parseInteger(text);
+  return 'value' in parsed ? parsed.value : Number.NaN;
 }
 
 /** Encodes the content of cluster.json. */

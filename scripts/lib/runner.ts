@@ -4,7 +4,7 @@
  * Exit codes: 0 passed, 2 wrong usage, 10 a check failed (see `fail` in report.ts), 1 any other error.
  */
 import { Command, CommanderError, InvalidArgumentError } from 'commander';
-import { parseDurationMs } from '../../cmd/config/duration.ts';
+import { dayMs, parseDuration } from '../../cmd/input/duration.ts';
 import { print } from './report.ts';
 
 const usageExitCode = 2;
@@ -65,9 +65,9 @@ export function positiveNumber(text: string): number {
 
 /** Parses a duration such as `5s` into milliseconds. */
 export function duration(text: string): number {
-  const ms = parseDurationMs(text);
-  if (ms !== undefined && ms > 0) return ms;
-  throw new InvalidArgumentError('Expected a duration such as 5s.');
+  const ms = parseDuration(text, { min: 1, max: dayMs });
+  if ('value' in ms) return ms.value;
+  throw new InvalidArgumentError(ms.problem);
 }
 
 export function randomSeed(): number {

@@ -3,7 +3,7 @@ import {
   generateToken,
   findTokenProblem,
   hashToken,
-  parseTokenFile,
+  readTokenFile,
 } from '../../cmd/access-token.ts';
 import { idOfSharedToken } from '../../storage/index.ts';
 
@@ -39,10 +39,13 @@ test('a token of 12 to 512 characters is valid', () => {
   ]);
 });
 
-test('a token file may end with a newline or not', () => {
-  expect(['abc', 'abc\n', 'abc\r\n'].map((text) => parseTokenFile(Buffer.from(text)))).toEqual(
-    Array.from({ length: 3 }, () => 'abc'),
-  );
+const read = (content: Uint8Array) =>
+  readTokenFile('f', { readFile: () => Promise.resolve(content) });
+
+test('a token file may end with a newline or not', async () => {
+  expect(
+    await Promise.all(['abc', 'abc\n', 'abc\r\n'].map((text) => read(Buffer.from(text)))),
+  ).toEqual(Array.from({ length: 3 }, () => 'abc'));
 });
 
 test('all nodes derive the same id for a token, and the id is not part of its hash', () => {
@@ -53,10 +56,10 @@ test('all nodes derive the same id for a token, and the id is not part of its ha
   expect(hash).not.toContain(idOfSharedToken(hash));
 });
 
-test('a token file decodes to the same token in any encoding', () => {
+test('a token file decodes to the same token in any encoding', async () => {
   const utf16 = Buffer.from('\uFEFFabc\r\n', 'utf16le');
   const texts = ['\uFEFFabc\n', '\nabc\n\n', 'abc \t\r\n'].map((text) => Buffer.from(text));
-  for (const content of [...texts, utf16, Buffer.from(utf16).swap16()]) {
-    expect(parseTokenFile(content)).toBe('abc');
+  for (const content of [...texts, utf16, utf16.subarray(2), Buffer.from(utf16).swap16()]) {
+    expect(await read(content)).toBe('abc');
   }
 });

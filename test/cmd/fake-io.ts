@@ -66,6 +66,13 @@ export class FakeIo implements CommandIo {
     return await Promise.resolve(this.exitCodes.shift() ?? 0);
   }
 
+  /** Hosts at which nothing listens. */
+  readonly deadHosts = new Set<string>();
+
+  async canConnect({ host }: { readonly host: string }): Promise<boolean> {
+    return await Promise.resolve(!this.deadHosts.has(host));
+  }
+
   onInterrupt(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => {

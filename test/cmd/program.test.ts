@@ -159,7 +159,7 @@ test.each([
 
 test('start reports unknown arguments together with invalid settings', async () => {
   const run = new Run();
-  const args = ['--name', 'no spaces', '--bogus', 'extra', '--grpc', 'nowhere', '--heartbeat', 'x'];
+  const args = ['--name', 'no spaces', '--bogus', 'extra', '--grpc', 'h:x', '--heartbeat', 'x'];
   const code = await run.program('start', ...args);
   expect(code).toBe(exitCodes.usage);
   for (const name of ['--bogus', 'extra', 'name', 'grpc', 'heartbeat', 'data']) {

@@ -7,9 +7,10 @@ import type { LogIndex, NodeId } from '../../../base/brand.ts';
 import { pause } from '../../../base/clock.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { KvorumError } from '../../../base/errors.ts';
-import type { AdminChange, ChangeResult, ChangeRequest } from '../../../api/index.ts';
+import type { AdminChange, ChangeResult, ChangeRequest, ClusterMembers } from '../../../api/index.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import type { ExitCode } from '../../exit-codes.ts';
+import { parseAddress } from '../../input/address.ts';
 import { previewChange, previewTransfer } from './change-preview.ts';
 import type { AdminCalls } from '../client-port.ts';
 import type { CommandIo } from '../command-io.ts';
@@ -23,7 +24,7 @@ const pollMs = 500;
 export type ClusterContext = {
   readonly client: AdminCalls;
   readonly output: Output;
-  readonly io: Pick<CommandIo, 'ask' | 'stdinIsTerminal'>;
+  readonly io: Pick<CommandIo, 'ask' | 'stdinIsTerminal' | 'canConnect'>;
   readonly clock: Clock;
   /** Called before a request that may change the cluster is sent. */
   readonly onSending: () => void;
@@ -47,7 +48,7 @@ export async function changeCluster(
   const { client, output } = context;
   const { dryRun, force } = options;
   if (dryRun) {
-    const preview = previewChange(change, await client.members());
+    const preview = await previewChecked(context, change, await client.members());
     await output.printResult(`would ${preview}`, { dryRun: true, preview });
     return exitCodes.done;
   }
@@ -92,15 +93,25 @@ function isDestructive({ kind }: AdminChange): boolean {
 
 /** Asks for confirmation. Returns the index of the membership shown, so that the change applies only to it (M-7). */
 async function confirmChange(
-  { client, io }: ClusterContext,
+  context: ClusterContext,
   change: AdminChange,
   { yes }: ChangeOptions,
 ): Promise<LogIndex> {
   if (yes) return anyIndex;
-  const view = await client.members();
-  const preview = previewChange(change, view);
-  await requireConfirmation(io, { preview, effect: 'removes or demotes a member' });
+  const view = await context.client.members();
+  const preview = await previewChecked(context, change, view);
+  await requireConfirmation(context.io, { preview, effect: 'removes or demotes a member' });
   return view.membership.index;
+}
+
+/** Warns of a mistyped address. It is no error, because the leader may reach hosts that this machine cannot. */
+async function previewChecked({ io }: ClusterContext, change: AdminChange, view: ClusterMembers): Promise<string> {
+  const preview = previewChange(change, view);
+  if (change.kind !== 'add' && change.kind !== 'replace') return preview;
+  const target = change.kind === 'add' ? change.peerAddress : change.replacement;
+  const address = parseAddress(target);
+  if ('problem' in address || (await io.canConnect(address.value))) return preview;
+  return `${preview}; but this machine cannot reach a node at ${target}: check the address, and that the node is running`;
 }
 
 /** Repeats the request while a learner catches up, and prints its progress. */

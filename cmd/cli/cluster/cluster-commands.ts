@@ -1,8 +1,7 @@
 /** Declares the `members` and `cluster` commands. Their actions are in `members.ts` and `cluster-changes.ts`. */
 import { Command } from 'commander';
 import type { AdminChange } from '../../../api/index.ts';
-import { formatAddress, parseAddress } from '../../config/address.ts';
-import { parseDurationMs } from '../../config/duration.ts';
+import { parsePeer } from '../../config/cluster-settings.ts';
 import {
   addHelp,
   clusterHelp,
@@ -13,6 +12,9 @@ import {
   replaceHelp,
   transferHelp,
 } from '../../help.ts';
+import { formatAddress } from '../../input/address.ts';
+import { dayMs, parseDuration } from '../../input/duration.ts';
+import { valueOf } from '../../input/parsed.ts';
 import { changeCluster, transferLeader } from './cluster-changes.ts';
 import type { ChangeOptions, ClusterContext } from './cluster-changes.ts';
 import { UsageError } from '../errors.ts';
@@ -112,7 +114,8 @@ function replaceCommand(runWithCluster: RunWithCluster): Command {
     )
     .addHelpText('after', replaceHelp)
     .action(async (dead: string, target: string, raw: RawChangeOptions, command: Command) => {
-      const replacement = target.includes(':') ? parsePeerAddress(target) : target;
+      // A name or id has neither a point nor a colon.
+      const replacement = /[.:]/.test(target) ? parsePeerAddress(target) : target;
       await run({ kind: 'replace', dead, replacement }, raw, runWithCluster, command);
     });
 }
@@ -177,16 +180,11 @@ async function run(
 }
 
 function readOptions({ dryRun, yes, force, wait }: RawChangeOptions): ChangeOptions {
-  const waitMs =
-    wait === false ? undefined : parseDurationMs(typeof wait === 'string' ? wait : defaultWait);
-  if (wait !== false && waitMs === undefined) {
-    throw new UsageError(`--wait: "${String(wait)}" is not a duration such as 30s or 10m`);
-  }
+  const text = typeof wait === 'string' ? wait : defaultWait;
+  const waitMs = wait === false ? undefined : valueOf('--wait', parseDuration(text, { max: dayMs }));
   return { dryRun: dryRun ?? false, yes: yes ?? false, force: force ?? false, waitMs };
 }
 
 function parsePeerAddress(text: string): string {
-  const address = parseAddress(text);
-  if (address !== undefined) return formatAddress(address);
-  throw new UsageError(`"${text}" is not a peer address of the form HOST:PORT`);
+  return formatAddress(valueOf('peer address', parsePeer(text)));
 }

@@ -82,9 +82,9 @@ test('all invalid options are reported together, before connecting', async () =>
   expect(io.stderr).toBe(
     'error: --workload: "x" is not one of put, get, get-eventual, mixed, list, atomic; ' +
       '--target: "all" is not one of leader, spread; ' +
-      '--concurrency: "0" is not a whole number from 1 to 10000; ' +
-      '--keys: "5" is not a whole number from 100 to 100000000; ' +
-      '--duration: "long" is not a duration such as 10s\n',
+      '--concurrency: "0" must be at least 1; ' +
+      '--keys: "5" must be at least 100; ' +
+      '--duration: "long" is not a duration such as 500ms, 30s, 1h30m or 7d\n',
   );
 });
 

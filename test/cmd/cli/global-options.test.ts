@@ -1,9 +1,5 @@
 import { expect, test } from 'vitest';
-import {
-  defaultEndpoints,
-  parseConsistency,
-  readGlobalOptions,
-} from '../../../cmd/cli/global-options.ts';
+import { defaultEndpoints, readGlobalOptions } from '../../../cmd/cli/global-options.ts';
 import type { GlobalOptions, RawGlobalOptions } from '../../../cmd/cli/global-options.ts';
 
 function read(
@@ -47,9 +43,23 @@ test('endpoints come from the flag, else from the environment', () => {
 test('an endpoint may have an http or https scheme', () => {
   const endpoint = 'http://a:1/,https://b:2, https://[::1]:3/';
   expect(read({ endpoint }).endpoints).toEqual(['a:1', 'https://b:2', 'https://[::1]:3']);
-  for (const wrong of ['https://a', 'ftp://a:1', 'https://a:1/x']) {
+  for (const wrong of ['ftp://a:1', 'https://a:1/x']) {
     expect(() => read({ endpoint: wrong })).toThrow('is not HOST:PORT or https://HOST:PORT');
   }
+});
+
+test('an endpoint may omit its port or host, and a list may end with a comma', () => {
+  const endpoint = 'localhost, :1 HTTPS://b,';
+  expect(read({ endpoint }).endpoints).toEqual(['localhost:4513', '127.0.0.1:1', 'https://b:443']);
+  // The default cluster would be the wrong one.
+  expect(() => read({}, { KVORUM_ENDPOINT: '' })).toThrow('must not be empty');
+});
+
+test('the format and the timeout are read as people type them', () => {
+  expect(read({ output: 'JSON', timeout: '1m30s' })).toMatchObject({
+    format: 'json',
+    timeoutMs: 90_000,
+  });
 });
 
 test('the CA file comes from the flag, else from the environment', () => {
@@ -67,13 +77,8 @@ test('color is off without a terminal, with --no-color, or with NO_COLOR', () =>
 });
 
 test('all invalid options are reported together', () => {
-  expect(() => read({ endpoint: 'a,b:1', output: 'xml', timeout: '0' })).toThrow(
-    '--endpoint: "a" is not HOST:PORT or https://HOST:PORT; --output: "xml" is not one of table, json, ndjson, raw; ' +
-      '--timeout: "0" is not a duration such as 500ms or 5s',
+  expect(() => read({ endpoint: 'a:x,b:1', output: 'xml', timeout: '0' })).toThrow(
+    '--endpoint: "a:x" is not HOST:PORT; --output: "xml" is not one of table, json, ndjson, raw; ' +
+      '--timeout: "0" must be at least 1ms',
   );
-});
-
-test('a read is strong or eventual', () => {
-  expect(parseConsistency('eventual')).toBe('eventual');
-  expect(() => parseConsistency('weak')).toThrow('must be one of strong, eventual');
 });

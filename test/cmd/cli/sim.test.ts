@@ -21,6 +21,6 @@ test('a trace shows every event before the result', async () => {
 test('all invalid options are reported together', async () => {
   const raw = { seed: 'x', seconds: '-1', faults: 'rain', skip: 'all' };
   await expect(runSim(raw, { io: new FakeIo() })).rejects.toThrow(
-    /--seed: "x".*\n--seconds: "-1".*\n--faults: .*rain.*\n--skip: /,
+    /--seed: "x".*; --seconds: "-1".*; --faults: .*rain.*; --skip: /,
   );
 });

@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { formatAddress } from '../../../cmd/config/address.ts';
-import { initialMembersMax, nodeSettings, resolveNodeConfig } from '../../../cmd/config/config.ts';
+import { formatAddress } from '../../../cmd/input/address.ts';
+import { initialMembersMax } from '../../../cmd/config/cluster-settings.ts';
+import { nodeSettings } from '../../../cmd/config/settings.ts';
+import { resolveNodeConfig } from '../../../cmd/config/config.ts';
 import type { NodeConfig, ResolvedConfig } from '../../../cmd/config/config.ts';
 import { planChange } from '../../../raft/core/membership/membership-change.ts';
 import { idOf, memberOf } from '../../support/raft/core-cluster.ts';
@@ -65,7 +67,7 @@ test('compact-after is a whole number of at least 100', () => {
   expect(resolve({ 'compact-after': '1000' })).toMatchObject({
     config: { compactAfterEntries: 1000 },
   });
-  for (const text of ['99', '1e5', 'many']) {
+  for (const text of ['99', '100.5', 'many']) {
     expect(resolve({ 'compact-after': text })).toMatchObject({ kind: 'invalid' });
   }
 });
@@ -103,7 +105,7 @@ test('all errors are reported together', () => {
   const found = problems({
     name: 'no spaces',
     data: ' ',
-    grpc: 'nowhere',
+    grpc: 'no where',
     heartbeat: 'x',
     'log-level': 'loud',
     'initial-cluster': 'n1=foo,n2',
@@ -127,8 +129,8 @@ describe('members', () => {
     ['n1=a:9', 'lists this node at a:9, but advertise and peer resolve to a:4514'],
     ['n1=a:4514,n1=b:4514', 'n1 is listed twice'],
     ['n1=a:4514,n2=a:4514', 'two members have the address a:4514'],
-    ['n1=0.0.0.0:4514', 'n1 cannot have the wildcard address 0.0.0.0'],
-    ['n1=a:4514,', '"" is not NAME=HOST:PORT'],
+    ['n1=0.0.0.0:4514', 'n1: cannot connect to the wildcard address 0.0.0.0'],
+    ['n1=a:4514,b:4514', '"b:4514" is not NAME=HOST:PORT'],
     [
       Array.from({ length: 8 }, (_, at) => `n${at + 1}=h${at}:4514`).join(','),
       'more than 7 members',
@@ -148,9 +150,9 @@ describe('members', () => {
   });
 
   test.each([
-    ['h:0', 'is not HOST or HOST:PORT'],
-    ['10.0.0.1:65536', 'is not HOST or HOST:PORT'],
-    ['1:2:3', 'is not HOST or HOST:PORT'],
+    ['h:0', 'is not HOST:PORT'],
+    ['10.0.0.1:65536', 'is not HOST:PORT'],
+    ['1:2:3', 'is not HOST:PORT'],
     ['0.0.0.0:4513', 'cannot advertise the wildcard address 0.0.0.0'],
     ['0.0.0.0', 'cannot advertise the wildcard address 0.0.0.0'],
     ['[::]', 'cannot advertise the wildcard address ::'],
@@ -203,8 +205,8 @@ describe('a node that joins', () => {
   });
 
   test.each([
-    [{ join: 'a' }, 'join (--join): "a" is not HOST:PORT'],
-    [{ join: 'a:1,' }, 'join (--join): "" is not HOST:PORT'],
+    [{ join: 'a:b' }, 'join (--join): "a:b" is not HOST:PORT'],
+    [{ join: ',' }, 'join (--join): must not be empty'],
     [{ join: '0.0.0.0:1' }, 'join (--join): cannot connect to the wildcard address 0.0.0.0'],
     [{ join: Array.from({ length: 17 }, () => 'a:1').join(',') }, 'more than 16 addresses'],
     [{ join: 'a:1,127.0.0.1:4514' }, "join: 127.0.0.1:4514 is this node's own address"],
@@ -213,7 +215,7 @@ describe('a node that joins', () => {
       'join and initial-cluster: a node either joins a cluster or bootstraps one',
     ],
     [{ join: 'a:1', learner: 'true', replace: 'n3' }, 'learner and replace: '],
-    [{ join: 'a:1', learner: 'yes' }, 'learner (--learner): "yes" is not true or false'],
+    [{ join: 'a:1', learner: 'maybe' }, 'learner (--learner): "maybe" is not true or false'],
     [{ join: 'a:1', replace: 'n 3' }, 'is not the name or id of a member'],
     [{ learner: 'true' }, 'learner: requires join'],
     [{ replace: 'n3' }, 'replace: requires join'],
@@ -253,13 +255,21 @@ describe('times', () => {
   });
 
   test.each<[Record<string, string>, string]>([
-    [{ heartbeat: '9ms' }, 'heartbeat: must be at least 10ms'],
-    [{ heartbeat: '0' }, 'heartbeat (--heartbeat): "0" is not a duration such as 500ms or 2s'],
-    [{ 'election-timeout': '61s' }, 'election-timeout: must be at most 60000ms'],
-    ...['999ms', '1441m', 'x'].map((text): [Record<string, string>, string] => [
-      { 'max-clock-skew': text },
-      `max-clock-skew (--max-clock-skew): "${text}" is not a duration from 1s to 1440m`,
-    ]),
+    [{ heartbeat: '9ms' }, 'heartbeat (--heartbeat): "9ms" must be at least 10ms'],
+    [{ heartbeat: '0' }, 'heartbeat (--heartbeat): "0" must be at least 10ms'],
+    [
+      { 'election-timeout': '61s' },
+      'election-timeout (--election-timeout): "61s" must be at most 1m',
+    ],
+    [
+      { 'max-clock-skew': '999ms' },
+      'max-clock-skew (--max-clock-skew): "999ms" must be at least 1s',
+    ],
+    [
+      { 'max-clock-skew': '1441m' },
+      'max-clock-skew (--max-clock-skew): "1441m" must be at most 24h',
+    ],
+    [{ 'change-log-age': '48h' }, 'change-log-age (--change-log-age): "48h" must be at most 24h'],
   ])('%j: %s', (flags, problem) => {
     expect(problems(flags)).toEqual([problem]);
   });

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { formatAddress, parseAddress } from '../../../cmd/config/address.ts';
+import { formatAddress, parseAddress } from '../../../cmd/input/address.ts';
+import { valueOf } from '../../../cmd/input/parsed.ts';
 import { UsageError } from '../../../cmd/cli/errors.ts';
 import { parseExtraNames, parseNodeHosts } from '../../../cmd/init/hosts.ts';
 
@@ -63,7 +64,7 @@ test('any text is either rejected or yields valid hosts that round-trip', () => 
         return error instanceof UsageError;
       }
       const isAddress = nodes.every(
-        ({ host }) => parseAddress(formatAddress({ host, port: 1 }))?.host === host,
+        ({ host }) => valueOf('host', parseAddress(formatAddress({ host, port: 1 }))).host === host,
       );
       expect(parseNodeHosts(parse(text))).toEqual(nodes);
       return isAddress;

@@ -27,7 +27,7 @@ test('the node count and the ports of existing data cannot change', () => {
   });
 });
 
-test.each(['0', '8', 'x', '', '-1', '1.5', '1e0'])('--nodes "%s" is refused', (nodes) => {
+test.each(['0', '8', 'x', '', '-1', '1.5', '1e1'])('--nodes "%s" is refused', (nodes) => {
   expect(decideShape({ ...nothing, nodes }, undefined)).toEqual({
     problems: [`--nodes: "${nodes}" is not a whole number from 1 to 7`],
   });

@@ -15,6 +15,7 @@ async function run(...args: readonly string[]) {
 
 async function runWith(client: FakeClient, ...args: readonly string[]) {
   const io = new FakeIo();
+  io.deadHosts.add('typo');
   const code = await runProgram(args, {
     io,
     clock: immediateClock,
@@ -35,6 +36,8 @@ describe('each command requests its change', () => {
     ['add h:4514', { kind: 'add', peerAddress: 'h:4514', staysLearner: false }],
     ['add h:4514 --learner', { staysLearner: true, replaces: undefined }],
     ['add h:4514 --replaces n3', { staysLearner: false, replaces: 'n3' }],
+    ['add h', { peerAddress: 'h:4514' }],
+    ['replace n3 10.0.0.4 --yes', { replacement: '10.0.0.4:4514' }],
     ['remove n3 --yes', { kind: 'remove', member: 'n3' }],
     ['replace n3 n4 --yes', { kind: 'replace', dead: 'n3', replacement: 'n4' }],
     ['replace n3 [::1]:4514 --yes', { replacement: '[::1]:4514' }],
@@ -67,8 +70,8 @@ describe('each command requests its change', () => {
 
 test.each([
   ['remove n3', 'pass --yes'],
-  ['add h', '"h" is not a peer address'],
-  ['replace n3 h:0 --yes', '"h:0" is not a peer address'],
+  ['add 4514', 'peer address: "4514" has no host'],
+  ['replace n3 h:0 --yes', 'peer address: "h:0" is not HOST:PORT'],
   ['add h:1 --learner --replaces n3', '--learner and --replaces'],
   ['promote n3 --wait soon', '--wait: "soon" is not a duration'],
 ])('cluster %s is a usage error', async (line, message) => {
@@ -76,6 +79,29 @@ test.each([
   expect(code).toBe(exitCodes.usage);
   expect(stderr).toContain(message);
   expect(client.memberChanges).toEqual([]);
+});
+
+test.each(['add', 'replace n3'])(
+  'a dry run of %s warns if nothing listens at the address',
+  async (line) => {
+    const dryRun = (address: string) => run('cluster', ...line.split(' '), address, '--dry-run');
+    expect((await dryRun('typo:4514')).stdout).toContain('cannot reach a node at typo:4514');
+    expect((await dryRun('h:4514')).stdout).not.toContain('cannot reach a node');
+  },
+);
+
+test.each([
+  ['members remove n1 --dry-run', 'use kvorum cluster remove'],
+  ['--endpoint h:1 member add n4', 'use kvorum cluster add'],
+  ['member list', 'use kvorum members'],
+  ['endpoint health', 'use kvorum status'],
+  ['move-leader n2', 'use kvorum cluster transfer-leader'],
+  ['put a 1', 'use kvorum kv set'],
+  ['status --write-out=json', 'use --output'],
+])("%s points to Kvorum's spelling", async (line, hint) => {
+  const { code, stderr } = await run(...line.split(' '));
+  expect(code).toBe(exitCodes.usage);
+  expect(stderr).toContain(hint);
 });
 
 test('an unknown member exits with 3', async () => {

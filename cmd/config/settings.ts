@@ -1,0 +1,157 @@
+/** The names and help texts of a node's settings. Each is a flag, a KVORUM_* variable and a YAML key. */
+import { latestClusterVersion } from '../../storage/kv/model/index.ts';
+
+export const defaultPorts = { http: 4512, grpc: 4513, peer: 4514 } as const;
+export const logLevels = ['error', 'warn', 'info', 'debug'] as const;
+export const grpcServers = ['own', 'library'] as const;
+
+/** The settings of `kvorum start`, in the order of its help. */
+export const nodeSettings: readonly {
+  readonly name: string;
+  readonly argument: string;
+  readonly description: string;
+  readonly choices?: readonly string[];
+}[] = [
+  { name: 'name', argument: '<name>', description: 'name of this node, unique in the cluster' },
+  { name: 'data', argument: '<dir>', description: 'data directory of this node' },
+  {
+    name: 'http',
+    argument: '<host:port>',
+    description: 'HTTP listen address (default: 127.0.0.1:4512)',
+  },
+  {
+    name: 'tls-cert',
+    argument: '<file>',
+    description: 'PEM certificate chain for the HTTP and gRPC ports (default: no TLS)',
+  },
+  { name: 'tls-key', argument: '<file>', description: 'PEM private key for --tls-cert' },
+  {
+    name: 'grpc',
+    argument: '<host:port>',
+    description: 'gRPC listen address (default: 127.0.0.1:4513)',
+  },
+  {
+    name: 'grpc-server',
+    argument: '<kind>',
+    description:
+      'gRPC server; library is grpc-js, a slower fallback for incompatible clients (default: own)',
+    choices: grpcServers,
+  },
+  {
+    name: 'peer',
+    argument: '<host:port>',
+    description: 'peer listen address (default: 127.0.0.1:4514)',
+  },
+  {
+    name: 'cluster-secret-file',
+    argument: '<file>',
+    description:
+      'file with the secret that authenticates and encrypts peer connections (default: no TLS)',
+  },
+  {
+    name: 'peer-tls-cert',
+    argument: '<file>',
+    description: 'PEM certificate chain for peer connections, instead of a secret',
+  },
+  { name: 'peer-tls-key', argument: '<file>', description: 'PEM private key for --peer-tls-cert' },
+  {
+    name: 'peer-tls-ca',
+    argument: '<file>',
+    description: 'PEM certificates of the CAs that sign peer certificates',
+  },
+  {
+    name: 'peer-allow-clear-text',
+    argument: '[true|false]',
+    description:
+      'also allow peer connections without TLS, while migrating a cluster (default: false)',
+  },
+  {
+    name: 'advertise',
+    argument: '<host[:port]>',
+    description:
+      'host to advertise, with the gRPC port if it is mapped (default: from --initial-cluster)',
+  },
+  {
+    name: 'advertise-peer',
+    argument: '<host[:port]>',
+    description:
+      'address to advertise to peers (default: the --advertise host and the --peer port)',
+  },
+  {
+    name: 'initial-cluster',
+    argument: '<members>',
+    description:
+      'members that bootstrap the cluster: n1=host:4514,n2=... (default: only this node)',
+  },
+  {
+    name: 'join',
+    argument: '<addresses>',
+    description: 'join an existing cluster through these peer addresses: host:4514,...',
+  },
+  {
+    name: 'learner',
+    argument: '[true|false]',
+    description:
+      'with --join: stay a learner, which replicates data but does not vote (default: false)',
+  },
+  {
+    name: 'replace',
+    argument: '<member>',
+    description: 'with --join: name or id of a dead voter to replace',
+  },
+  {
+    name: 'election-timeout',
+    argument: '<duration>',
+    description: 'time without contact from the leader before an election starts (default: 500ms)',
+  },
+  {
+    name: 'heartbeat',
+    argument: '<duration>',
+    description: "interval between the leader's heartbeats (default: 50ms)",
+  },
+  {
+    name: 'max-clock-skew',
+    argument: '<duration>',
+    description:
+      'a node whose clock differs from the others by more than this cannot be leader (default: 10s)',
+  },
+  {
+    name: 'compact-after',
+    argument: '<entries>',
+    description:
+      'compact the Raft log at this many applied entries, keeping a fifth of them (default: 100000)',
+  },
+  {
+    name: 'change-log-size',
+    argument: '<size>',
+    description:
+      'size of the change history kept for range watches; 0 disables it (default: 256MiB)',
+  },
+  {
+    name: 'change-log-age',
+    argument: '<duration>',
+    description: 'how long to keep the change history, up to 24h; 0 disables it (default: 24h)',
+  },
+  {
+    name: 'max-cluster-version',
+    argument: '<number>',
+    description: `cap the cluster version, so that an upgrade can be rolled back (default: ${latestClusterVersion})`,
+  },
+  {
+    name: 'token-file',
+    argument: '<file>',
+    description: 'file with an access token for the default database',
+  },
+  {
+    name: 'admin-token-file',
+    argument: '<file>',
+    description: 'file with an admin token; the gRPC port then always requires a token',
+  },
+  {
+    name: 'log-level',
+    argument: '<level>',
+    description: 'least severe level to log (default: info)',
+    choices: logLevels,
+  },
+];
+
