@@ -1,4 +1,6 @@
 import type { CommitPlan, PlannedMutation } from './internal/commit.ts';
+import { inheritFromDeno } from './internal/deno-runtime.ts';
+import { describeCommit } from './internal/describe-commit.ts';
 import { planEnqueue } from './internal/enqueue.ts';
 import type { PlannedEnqueue } from './internal/enqueue.ts';
 import { describe } from './internal/keys.ts';
@@ -20,8 +22,14 @@ export type Commit = (
   options: KvCommitOptions,
 ) => Promise<KvCommitResult | KvCommitError>;
 
+type Inspect = (value: unknown, options: object) => string;
+
 /** A builder for one commit: a set of checks and mutations that succeed or fail together. */
 export class AtomicOperation {
+  static {
+    inheritFromDeno(this, 'AtomicOperation');
+  }
+
   readonly #commit: Commit;
   readonly #checks: AtomicCheck[] = [];
   readonly #mutations: PlannedMutation[] = [];
@@ -91,13 +99,7 @@ export class AtomicOperation {
    * @throws KvorumCallError for any other failed request. Nothing was written.
    */
   async commit(options?: KvCommitOptions): Promise<KvCommitResult | KvCommitError> {
-    const plan: CommitPlan = {
-      checks: this.#checks,
-      mutations: this.#mutations,
-      enqueues: this.#enqueues,
-      acknowledge: this.#acknowledge,
-    };
-    return await this.#commit(plan, options ?? {});
+    return await this.#commit(this.#plan(), options ?? {});
   }
 
   /** Always throws, to catch an `await kv.atomic()…` that lacks `commit()`. */
@@ -106,6 +108,23 @@ export class AtomicOperation {
     throw new TypeError(
       "'Deno.AtomicOperation' is not a promise: did you forget to call 'commit()'",
     );
+  }
+
+  [Symbol.for('Deno.privateCustomInspect')](inspect: Inspect, options: object): string {
+    return describeCommit(this.#plan(), (value) => inspect(value, options));
+  }
+
+  [Symbol.for('nodejs.util.inspect.custom')](_: number, options: object, inspect: Inspect): string {
+    return describeCommit(this.#plan(), (value) => inspect(value, options));
+  }
+
+  #plan(): CommitPlan {
+    return {
+      checks: this.#checks,
+      mutations: this.#mutations,
+      enqueues: this.#enqueues,
+      acknowledge: this.#acknowledge,
+    };
   }
 
   #combine(type: 'sum' | 'min' | 'max', key: KvKey, n: bigint): this {

@@ -1,5 +1,6 @@
 /** The client's error classes. Invalid arguments throw `TypeError` with Deno's messages instead. */
 import { KvorumError } from '../base/errors.ts';
+import { deno } from './internal/deno-runtime.ts';
 
 /**
  * The write may or may not have been applied, and may still be: it was sent, but the call timed out, was aborted or
@@ -25,8 +26,10 @@ export class UnreadableChangeError extends TypeError {
   }
 }
 
-/** The database or queue is closed. The name and message match `Deno.errors.BadResource`. */
-export class BadResource extends Error {
+const BadResourceBase: ErrorConstructor = deno?.errors.BadResource ?? Error;
+
+/** The database or queue is closed. Under Deno it is a `Deno.errors.BadResource`. */
+export class BadResource extends BadResourceBase {
   override readonly name = 'BadResource';
 
   constructor() {

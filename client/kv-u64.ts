@@ -1,3 +1,5 @@
+import { deno } from './internal/deno-runtime.ts';
+
 const tag = 'Deno.KvU64';
 const inspection = Symbol.for('nodejs.util.inspect.custom');
 
@@ -44,8 +46,5 @@ export class KvU64 {
 
 /** Under Deno, returns a `Deno.KvU64`, because programs test for that class. */
 export function toKvU64(value: bigint): KvU64 {
-  const { Deno: host } = globalThis as unknown as {
-    readonly Deno?: { readonly KvU64?: typeof KvU64 };
-  };
-  return new (host?.KvU64 ?? KvU64)(value);
+  return new (deno?.KvU64 ?? KvU64)(value);
 }

@@ -7,6 +7,7 @@ import type { Calls } from './internal/calls.ts';
 import { changesOf } from './changes.ts';
 import { encodeCommit, encodeOnlyMutation } from './internal/commit.ts';
 import type { CommitPlan, PlannedMutation } from './internal/commit.ts';
+import { inheritFromDeno } from './internal/deno-runtime.ts';
 import { planEnqueue } from './internal/enqueue.ts';
 import {
   toCombinedValues,
@@ -52,6 +53,10 @@ const emptyPlan: CommitPlan = { checks: [], mutations: [], enqueues: [], acknowl
  * A write that may have been applied fails with `OutcomeUnknownError` instead.
  */
 export class Kv {
+  static {
+    inheritFromDeno(this, 'Kv');
+  }
+
   readonly #calls: Calls;
   readonly #queues: Pick<QueueClient, 'listen'>;
 

@@ -1,6 +1,7 @@
 import type { ClientEntry } from './core/index.ts';
 import { encodeCursor, resolveSelector } from '../storage/kv/model/index.ts';
 import type { Calls, RangeRead } from './internal/calls.ts';
+import { inheritFromDeno } from './internal/deno-runtime.ts';
 import { checkBoundary, describe, encodeParts, kindOf, partsOf } from './internal/keys.ts';
 import type { KvKey, KvListOptions, KvListSelector } from './types.ts';
 
@@ -11,6 +12,10 @@ const batchSizeMax = 1000;
 
 /** The result of `Kv.list` and `Kv.listKeys`. It fetches entries in batches, each from its own snapshot. */
 export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefined> {
+  static {
+    inheritFromDeno(this, 'KvListIterator');
+  }
+
   readonly #calls: Calls;
   readonly #selector: CopiedSelector;
   readonly #options: KvListOptions;
@@ -70,11 +75,24 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
     this.#position += 1;
     this.#count += 1;
     this.#lastKey = entry.key;
-    return { done: false, value: this.#toItem(entry) };
+    return { done: false, value: this.#itemOf(entry) };
   }
 
   [Symbol.asyncIterator](): this {
     return this;
+  }
+
+  /** A value that this runtime cannot read throws only when it is used, so that the list can go past it. */
+  #itemOf(entry: ClientEntry): Item {
+    try {
+      return this.#toItem(entry);
+    } catch (error) {
+      return Object.defineProperty(this.#toItem({ ...entry, value: undefined }), 'value', {
+        get: () => {
+          throw error;
+        },
+      });
+    }
   }
 
   async #readBatch(): Promise<void> {

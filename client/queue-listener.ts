@@ -1,11 +1,13 @@
 /** Implements `Kv.listenQueue`. */
-import type { QueueClient, QueueMessage } from './core/index.ts';
+import type { Timer } from '../base/clock.ts';
+import { SystemClock } from '../base/system.ts';
+import type { MessageOutcome, QueueClient, QueueMessage } from './core/index.ts';
 import type { AtomicOperation } from './atomic-operation.ts';
 import type { KvListenOptions } from './types.ts';
-import { deserializeV8 } from './internal/values.ts';
+import { deserializeV8 } from './internal/v8-reader.ts';
 
 const concurrencyDefault = 100;
-const concurrencyMax = 1000;
+export const concurrencyMax = 1000;
 
 /** The delivery that a queue handler is processing. */
 export type KvMessage = {
@@ -32,6 +34,11 @@ export type BeginCommit = (
   on: { readonly begun: () => void; readonly ended: (isSettled: boolean) => void },
 ) => AtomicOperation;
 
+export type ListenerOptions = KvListenOptions & {
+  /** How long a stopping listener waits for a handler before it releases the message. Default: no limit. */
+  readonly graceMs?: number;
+};
+
 export function concurrencyOf({ concurrency = concurrencyDefault }: KvListenOptions): number {
   if (Number.isInteger(concurrency) && concurrency >= 1 && concurrency <= concurrencyMax) {
     return concurrency;
@@ -39,44 +46,72 @@ export function concurrencyOf({ concurrency = concurrencyDefault }: KvListenOpti
   throw new TypeError(`concurrency must be 1 to ${concurrencyMax}: received ${concurrency}`);
 }
 
-/** Resolves once `signal` has aborted and all handlers have finished. */
+/** Resolves once `signal` has aborted and all handlers have finished or outlasted `graceMs`. */
 export async function listenToQueue<T>(
   queues: Pick<QueueClient, 'listen'>,
   params: {
     readonly handler: KvQueueHandler<T>;
-    readonly options: KvListenOptions;
+    readonly options: ListenerOptions;
     readonly signal: AbortSignal;
   },
   begin: BeginCommit,
 ): Promise<void> {
   const { handler, options, signal } = params;
-  const { topic = '' } = options;
-  await queues.listen({
-    topic,
-    inFlightMax: concurrencyOf(options),
-    signal,
-    handle: async ({ id, attempt, payload }: QueueMessage, delivery) => {
-      const progress = { isSettled: false, hasBegun: false };
-      const atomic = (): AtomicOperation =>
-        begin(delivery, {
-          begun: () => {
-            progress.hasBegun = true;
-          },
-          ended: (isSettled) => {
-            progress.isSettled ||= isSettled;
-          },
-        });
-      try {
-        // The caller asserts the type.
-        await handler(deserializeV8(payload) as T, { id, attempt, atomic });
-      } catch (error) {
-        // oxlint-disable-next-line no-console -- as in Deno; the error would be lost otherwise
-        console.error('Exception in queue handler', error);
-        return progress.isSettled ? 'acknowledged' : 'failed';
-      }
-      if (progress.isSettled) return 'acknowledged';
-      // If the handler's commit failed, the message had no effect and must be redelivered.
-      return progress.hasBegun ? 'failed' : 'done';
-    },
-  });
+  const { topic = '', graceMs } = options;
+  const running = new Set<(outcome: MessageOutcome) => void>();
+  let timer: Timer | undefined;
+  const startGrace = (): void => {
+    if (graceMs === undefined) return;
+    timer = new SystemClock().after(graceMs, () => {
+      for (const settle of running) settle('released');
+    });
+  };
+  signal.addEventListener('abort', startGrace);
+  try {
+    await queues.listen({
+      topic,
+      inFlightMax: concurrencyOf(options),
+      signal,
+      handle: async (message, delivery) =>
+        await new Promise((settle) => {
+          running.add(settle);
+          void runHandler(handler, message, (on) => begin(delivery, on)).then((outcome) => {
+            running.delete(settle);
+            settle(outcome);
+          });
+        }),
+    });
+  } finally {
+    signal.removeEventListener('abort', startGrace);
+    timer?.cancel();
+  }
+}
+
+/** Never rejects. */
+async function runHandler<T>(
+  handler: KvQueueHandler<T>,
+  { id, attempt, payload }: QueueMessage,
+  begin: (on: Parameters<BeginCommit>[1]) => AtomicOperation,
+): Promise<MessageOutcome> {
+  const progress = { isSettled: false, hasBegun: false };
+  const atomic = (): AtomicOperation =>
+    begin({
+      begun: () => {
+        progress.hasBegun = true;
+      },
+      ended: (isSettled) => {
+        progress.isSettled ||= isSettled;
+      },
+    });
+  try {
+    // The caller asserts the type.
+    await handler(deserializeV8(payload) as T, { id, attempt, atomic });
+  } catch (error) {
+    // oxlint-disable-next-line no-console -- as in Deno; the error would be lost otherwise
+    console.error('Exception in queue handler', error);
+    return progress.isSettled ? 'acknowledged' : 'failed';
+  }
+  if (progress.isSettled) return 'acknowledged';
+  // If the handler's commit failed, the message had no effect and must be redelivered.
+  return progress.hasBegun ? 'failed' : 'done';
 }

@@ -3,6 +3,7 @@
  * including unrelated data of the program. So a value that contains Buffers is first copied, with each Buffer as an
  * exact-size `Uint8Array`, which is what deserialization returns anyway.
  */
+import { hostObjectBrand } from './lost-contents.ts';
 
 /** Returns a deep copy without Buffers. Shared references and cycles are preserved. */
 export function withoutPools(value: unknown): unknown {
@@ -31,7 +32,8 @@ function copy(value: unknown, copies: Map<object, unknown>): unknown {
     return target;
   }
   // Dates, errors, other views and the like rarely hold a Buffer, so they are not copied.
-  if (Object.prototype.toString.call(value) !== '[object Object]') return value;
+  const isPlain = Object.prototype.toString.call(value) === '[object Object]';
+  if (!isPlain || hostObjectBrand in value) return value;
   return copyProperties(value, remember(copies, value, {}), copies);
 }
 

@@ -6,7 +6,7 @@ import { AtomicOperation } from '../../client/atomic-operation.ts';
 import { listenToQueue } from '../../client/queue-listener.ts';
 import type { KvQueueHandler } from '../../client/queue-listener.ts';
 import { openKv } from '../../client/open-kv.ts';
-import { serializeV8 } from '../../client/internal/values.ts';
+import { serializeV8 } from '../../client/internal/v8-writer.ts';
 import type { QueueClient } from '../../client/core/queue-client.ts';
 
 const { signal } = new AbortController();
@@ -73,6 +73,21 @@ describe('a message', () => {
   test('is done if the handler starts an atomic operation but never commits it', async () => {
     expect(await settled((_, message) => void message.atomic())).toBe('done');
   });
+});
+
+test('a stopped listener releases the message of a handler that outlasts the grace period', async () => {
+  const stop = new AbortController();
+  let outcome: unknown;
+  const queues: Pick<QueueClient, 'listen'> = {
+    listen: async ({ handle }) => {
+      outcome = await handle({ id: 'ab', attempt: 1, payload: serializeV8(1), dueMs: 0 }, delivery);
+    },
+  };
+  const handler = async () => await new Promise<void>(() => stop.abort());
+  await listenToQueue(queues, { handler, options: { graceMs: 0 }, signal: stop.signal }, () => {
+    throw new Error('not expected');
+  });
+  expect(outcome).toBe('released');
 });
 
 test('a concurrency above 1000 is rejected', async () => {

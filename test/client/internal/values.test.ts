@@ -1,3 +1,5 @@
+import { serialize } from 'node:v8';
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { deserializeValue, serializeValue } from '../../../client/internal/values.ts';
 import { thrownBy } from '../../support/thrown-by.ts';
@@ -25,6 +27,13 @@ describe('a value written by Deno', () => {
     ['a Blob', 'ff105cffffffff0f6f2204747970652204426c6f627b01'],
   ])('is rejected with the reason: %s', (_, hex) => {
     expect(() => stored(hex)).toThrow('only Deno has');
+  });
+
+  test('with a DOMException is read', () => {
+    const record = serialize({ type: 'DOMException', message: 'late', name: 'TimeoutError' });
+    const value = stored(`ff105cffffffff0f${record.subarray(2).toString('hex')}`);
+    expect(value).toBeInstanceOf(DOMException);
+    expect(value).toMatchObject({ message: 'late', name: 'TimeoutError' });
   });
 
   test('in an unknown format version is rejected', () => {
@@ -57,5 +66,64 @@ describe('a value written by Node', () => {
   test('is rejected if it is not serializable', () => {
     const error = thrownBy(() => serializeValue({ port: new MessageChannel().port1 }));
     expect(error).toBeInstanceOf(TypeError);
+  });
+});
+
+describe('a value written by @deno/kv', () => {
+  test('is read with the typed arrays and Buffers in it', () => {
+    const view = fc.oneof(
+      fc.uint8Array().map((bytes) => Buffer.from(bytes)),
+      fc.uint8Array().map(({ buffer }) => new DataView(buffer)),
+      fc.bigInt64Array(),
+    );
+    const values = fc.tuple(fc.anything({ withTypedArray: true, withMap: true }), view);
+    const isRead = fc.property(values, (value) => {
+      const read = deserializeValue({ bytes: serialize(value), encoding: 'v8' });
+      expect(read).toEqual(value);
+    });
+    fc.assert(isRead, { seed: 1 });
+  });
+
+  test('gives each view a buffer of its own', () => {
+    const bytes = serialize({ salt: Buffer.from('abc'), secret: 'beside it' });
+    const { salt } = deserializeValue({ bytes, encoding: 'v8' }) as { salt: Buffer };
+    expect(salt.buffer.byteLength).toBe(3);
+  });
+
+  test.each(['ff0f5c6301ff', 'ff0f5c0105ff', 'ff0f5c0401ff'])(
+    'is rejected if damaged: %s',
+    (hex) => {
+      expect(() => stored(hex)).toThrow('it is damaged');
+    },
+  );
+});
+
+describe('an object that would lose its contents', () => {
+  const places = [
+    (item) => item,
+    (item) => ({ list: [1, { item }], bytes: Buffer.from('a') }),
+    (item) => new Map([[item, 1]]),
+    (item) => new Set([item]),
+    (item) => new Error('failed', { cause: item }),
+  ] satisfies ((item: object) => object)[];
+
+  test.each([
+    [new Blob(['a']), 'A Blob or File cannot be stored'],
+    [new File(['a'], 'a.txt'), 'A Blob or File cannot be stored'],
+    [new DOMException('late'), 'DOMException objects cannot be stored'],
+    [new URL('http://localhost/'), 'URL objects cannot be stored'],
+    [new Headers({ a: 'b' }), 'Headers objects cannot be stored'],
+  ])('is refused wherever it is: %s', (item, message) => {
+    for (const place of places) {
+      const error = thrownBy(() => serializeValue(place(item)));
+      expect(error).toBeInstanceOf(TypeError);
+      expect(String(error)).toContain(message);
+    }
+  });
+
+  test('is not confused with an empty one', () => {
+    const empty = { plain: {}, map: new Map(), bytes: new ArrayBuffer(0), boxed: Object(1n) };
+    const value = Object.assign(empty, { self: empty });
+    expect(deserializeValue(serializeValue(value))).toEqual(value);
   });
 });

@@ -1,0 +1,48 @@
+/** Formats an atomic operation for `console.log`, as Deno does. */
+import type { CommitPlan, PlannedMutation } from './commit.ts';
+import type { PlannedEnqueue } from './enqueue.ts';
+import { deserializeV8 } from './v8-reader.ts';
+import { deserializeValue } from './values.ts';
+
+type Inspect = (value: unknown) => string;
+
+export function describeCommit(
+  { checks, mutations, enqueues }: CommitPlan,
+  inspect: Inspect,
+): string {
+  const lines = [
+    ...checks.map(({ key, versionstamp }) => {
+      const stamp = versionstamp === null ? 'null' : `"${versionstamp}"`;
+      return `check({ key: ${inspect(key)}, versionstamp: ${stamp} })`;
+    }),
+    ...mutations.map((mutation) => describeMutation(mutation, inspect)),
+    ...enqueues.map((enqueue) => describeEnqueue(enqueue, inspect)),
+  ];
+  return lines.length === 0
+    ? 'AtomicOperation (empty)'
+    : ['AtomicOperation', ...lines].join('\n  ');
+}
+
+function describeMutation(mutation: PlannedMutation, inspect: Inspect): string {
+  const args = ['key' in mutation ? inspect(mutation.key) : '…'];
+  if ('value' in mutation) args.push(inspect(deserializeValue(mutation.value)));
+  if ('expireIn' in mutation && mutation.expireIn !== undefined) {
+    args.push(`{ expireIn: ${mutation.expireIn} }`);
+  }
+  return `${mutation.type}(${args.join(', ')})`;
+}
+
+function describeEnqueue({ payload, options }: PlannedEnqueue, inspect: Inspect): string {
+  const { delay, keysIfUndelivered, backoffSchedule, topic, deduplicationKey } = options;
+  const shown = [
+    (delay ?? 0) !== 0 && `delay: ${delay}`,
+    (keysIfUndelivered ?? []).length > 0 && `keysIfUndelivered: ${inspect(keysIfUndelivered)}`,
+    backoffSchedule !== undefined && `backoffSchedule: ${inspect(backoffSchedule)}`,
+    topic !== undefined && `topic: ${inspect(topic)}`,
+    deduplicationKey !== undefined && `deduplicationKey: ${inspect(deduplicationKey)}`,
+  ].filter((option) => option !== false);
+  const message = inspect(deserializeV8(payload));
+  return shown.length === 0
+    ? `enqueue(${message})`
+    : `enqueue(${message}, { ${shown.join(', ')} })`;
+}

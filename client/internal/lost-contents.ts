@@ -1,0 +1,45 @@
+/**
+ * Finds the objects that serialize without their contents. V8 writes a `URL`, `Headers` and most other web objects as
+ * `{}`. For a `Blob` or `File`, Deno writes a reference into the memory of this process, useless to any other.
+ */
+import { denoSerializer } from './deno-runtime.ts';
+
+/** Marks the objects that Deno's serializer writes in a form of their own. */
+export const hostObjectBrand = Symbol.for('Deno.core.hostObject');
+
+/** Walks what V8 serializes of `value`, and throws `TypeError` at an object whose contents would be lost. */
+export function checkContents(value: unknown): { readonly hasBuffers: boolean } {
+  const reached = new Set([value]);
+  let hasBuffers = false;
+  // The iteration includes objects that are added during it.
+  for (const item of reached) {
+    if (typeof item !== 'object' || item === null) continue;
+    hasBuffers ||= Buffer.isBuffer(item);
+    for (const child of childrenOf(item)) if (typeof child === 'object') reached.add(child);
+  }
+  return { hasBuffers };
+}
+
+function childrenOf(object: object): Iterable<unknown> {
+  if (!(Symbol.toStringTag in object)) {
+    return object instanceof Error ? [object.cause] : Object.values(object);
+  }
+  if (object instanceof Map) return [...object.keys(), ...object.values()];
+  if (object instanceof Set) return object;
+  if (ArrayBuffer.isView(object) || object instanceof ArrayBuffer || object instanceof BigInt) {
+    return [];
+  }
+  if (object instanceof Blob) {
+    throw new TypeError(
+      'A Blob or File cannot be stored: store `await blob.arrayBuffer()` instead',
+    );
+  }
+  if (denoSerializer !== undefined && hostObjectBrand in object) return [];
+  const name = String(object[Symbol.toStringTag]);
+  const builtIn: unknown = Reflect.get(globalThis, name);
+  const children = Object.values(object);
+  if (children.length === 0 && typeof builtIn === 'function' && object instanceof builtIn) {
+    throw new TypeError(`${name} objects cannot be stored: convert them to plain data`);
+  }
+  return children;
+}

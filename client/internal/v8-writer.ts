@@ -1,0 +1,85 @@
+/** Serializes a value as Deno KV does, but throws where Deno would acknowledge a value and lose its contents. */
+import { Serializer } from 'node:v8';
+import { denoSerializer } from './deno-runtime.ts';
+import { checkContents } from './lost-contents.ts';
+import { withoutPools } from './pooled-buffers.ts';
+import { toCommonVersion } from './v8-format.ts';
+
+/** How a `URL` and its like come out, and what begins one of Deno's host objects. */
+const emptyObject = Uint8Array.of(0x6f, 0x7b, 0x00);
+const hostObject = Uint8Array.of(0x5c, 0xff, 0xff, 0xff, 0xff, 0x0f);
+
+/** Throws `TypeError` for a value that cannot be stored, such as a function or a `Blob`. */
+export function serializeV8(value: unknown): Uint8Array {
+  const bytes =
+    denoSerializer === undefined ? writeInNode(value) : writeInDeno(value, denoSerializer);
+  // Most values need no second walk.
+  const isSuspect = includes(bytes, emptyObject) || (denoSerializer && includes(bytes, hostObject));
+  if (isSuspect === true) checkContents(value);
+  return toCommonVersion(bytes);
+}
+
+function includes(bytes: Uint8Array, part: Uint8Array): boolean {
+  return Buffer.prototype.includes.call(bytes, part);
+}
+
+function writeInDeno(
+  value: unknown,
+  { serialize }: NonNullable<typeof denoSerializer>,
+): Uint8Array {
+  const bytes = serialize(value, { forStorage: true });
+  const mayHavePool = bytes.length >= Buffer.poolSize && checkContents(value).hasBuffers;
+  return mayHavePool ? serialize(withoutPools(value), { forStorage: true }) : bytes;
+}
+
+function writeInNode(value: unknown): Uint8Array {
+  const firstPass = new PlainSerializer({ skipsViews: true });
+  const bytes = firstPass.serialize(value);
+  if (!firstPass.hasViews) return bytes;
+  // The second pass writes views in V8's own form, as Deno does, which includes their whole backing store.
+  return new PlainSerializer({ skipsViews: false }).serialize(
+    firstPass.hasBuffers ? withoutPools(value) : value,
+  );
+}
+
+/** A method of `Serializer` that its type omits. */
+type ViewsSetting = { _setTreatArrayBufferViewsAsHostObjects(isHost: boolean): void };
+
+/** Throws `TypeError` for the same values as Deno. */
+class PlainSerializer extends Serializer {
+  hasViews = false;
+  hasBuffers = false;
+  /** A field, because in Deno the base class has one, which would hide a method. */
+  readonly _getDataCloneError = dataCloneError;
+
+  constructor({ skipsViews }: { readonly skipsViews: boolean }) {
+    super();
+    const setting = this as unknown as ViewsSetting;
+    setting._setTreatArrayBufferViewsAsHostObjects(skipsViews); // oxlint-disable-line no-underscore-dangle -- Node's name
+  }
+
+  serialize(value: unknown): Uint8Array {
+    this.writeHeader();
+    // In Deno, `writeValue` never returns true, so false means failure only where `null` returns true.
+    if (!this.writeValue(value) && new Serializer().writeValue(null)) {
+      throw new TypeError('Wasm modules cannot be stored');
+    }
+    return this.releaseBuffer();
+  }
+
+  _writeHostObject(object: object): void {
+    if (!ArrayBuffer.isView(object)) {
+      if (object instanceof Blob) checkContents(object);
+      throw new TypeError('Unsupported object type');
+    }
+    if (object.buffer instanceof SharedArrayBuffer) {
+      throw new Error('#<SharedArrayBuffer> could not be cloned.');
+    }
+    this.hasViews = true;
+    this.hasBuffers ||= Buffer.isBuffer(object);
+  }
+}
+
+function dataCloneError(message: string): Error {
+  return message.startsWith('#<SharedArrayBuffer>') ? new Error(message) : new TypeError(message);
+}
