@@ -55,10 +55,11 @@ export async function runDeno(
   args: readonly string[],
   options: {
     readonly environment?: Readonly<Record<string, string>>;
+    readonly flags?: readonly string[];
     readonly msMax?: number;
   } = {},
 ): Promise<Output> {
-  return await run(denoPath, denoArgs(program, args), {
+  return await run(denoPath, denoArgs(program, args).toSpliced(1, 0, ...(options.flags ?? [])), {
     environment: options.environment ?? {},
     msMax: options.msMax ?? clientMsMax,
   });

@@ -118,7 +118,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   launcher: ['child_process', 'fs', 'net', 'path', 'timers'],
   chaos: anything,
   cmd: anything,
-  client: ['events', 'v8'],
+  client: ['buffer', 'events', 'v8'],
   bin: ['fs'],
   examples: [],
   'examples/client': ['fs'],

@@ -1,0 +1,57 @@
+/** What both preloads do: replace `Deno.openKv`, here and in every Worker. */
+import { deno } from '../internal/deno-runtime.ts';
+import type { DenoKvApi, DenoRuntime } from '../internal/deno-runtime.ts';
+import type { Kv } from '../kv.ts';
+import { openUrl } from '../open-kv.ts';
+import { preloadInWorkers } from './workers.ts';
+
+type Preload = {
+  /** The URL of the preload's module. */
+  readonly entry: string;
+  /** Returns what the program gets for an open database. */
+  readonly adapt: (kv: Kv) => object;
+  /** The time limit of a call. Default: as for `openKv`. */
+  readonly timeoutMs?: number;
+};
+
+export function requireDenoKv(name: string): DenoRuntime & DenoKvApi {
+  if (deno !== undefined && hasKv(deno)) return deno;
+  throw new Error(`${name} needs Deno with --unstable-kv; in Node.js, import kvorum instead`);
+}
+
+function hasKv(runtime: DenoRuntime): runtime is DenoRuntime & DenoKvApi {
+  return runtime.openKv !== undefined;
+}
+
+export function install(
+  runtime: DenoRuntime & DenoKvApi,
+  { entry, adapt, ...options }: Preload,
+): void {
+  const openWithDeno = runtime.openKv;
+
+  /** Never prompts: Deno asks for no permission to read its own settings. */
+  const env = (variable: string): string | undefined =>
+    runtime.permissions.querySync({ name: 'env', variable }).state === 'granted'
+      ? runtime.env.get(variable)
+      : undefined;
+
+  async function openKv(path?: unknown): Promise<object> {
+    const url = urlOf(path, env);
+    if (url === undefined) return await openWithDeno(path);
+    const token = runtime.env.get('DENO_KV_ACCESS_TOKEN');
+    const kv = await openUrl(url, { token, env, ...options });
+    return kv === undefined ? await openWithDeno(path) : adapt(kv);
+  }
+
+  // `Deno.openKv` is a getter without a setter.
+  Object.defineProperty(runtime, 'openKv', { value: openKv, configurable: true });
+  preloadInWorkers(runtime, entry);
+}
+
+/** Resolves the argument of `Deno.openKv` as Deno does. Returns undefined for a local database. */
+function urlOf(path: unknown, env: (name: string) => string | undefined): string | undefined {
+  const given = path ?? env('DENO_KV_DEFAULT_PATH');
+  if (typeof given !== 'string' || given === '') return undefined;
+  const target = `${env('DENO_KV_PATH_PREFIX') ?? ''}${given}`;
+  return /^https?:\/\//.test(target) ? target : undefined;
+}

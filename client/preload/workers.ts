@@ -1,0 +1,61 @@
+/** Deno runs a preload in the main thread only, so a Worker is started from a module that imports the preload first. */
+import { resolveObjectURL } from 'node:buffer';
+import type { DenoRuntime } from '../internal/deno-runtime.ts';
+
+type WorkerOptions = {
+  readonly type?: string;
+  readonly deno?: { readonly permissions?: unknown };
+};
+
+declare let Worker: new (specifier: unknown, options?: WorkerOptions) => object;
+declare const location: { readonly href: string } | undefined;
+
+export function preloadInWorkers(runtime: DenoRuntime, entry: string): void {
+  Worker = new Proxy(Worker, {
+    construct(DenoWorker, args: [unknown, WorkerOptions?], newTarget): object {
+      const [specifier, options] = args;
+      // With permissions of its own, a Worker might not be allowed to load the client.
+      const isPlain = options?.type === 'module' && options.deno?.permissions === undefined;
+      const source = isPlain ? mainModuleFor(runtime, entry, specifier) : undefined;
+      if (source === undefined) return Reflect.construct(DenoWorker, args, newTarget);
+      const url = URL.createObjectURL(source);
+      try {
+        return Reflect.construct(DenoWorker, [url, options], newTarget);
+      } finally {
+        URL.revokeObjectURL(url);
+      }
+    },
+  });
+}
+
+/** Returns undefined if the Worker must start as it is, because the preload would break it. */
+function mainModuleFor(runtime: DenoRuntime, entry: string, specifier: unknown): Blob | undefined {
+  const mayRead = (url: URL): boolean =>
+    url.protocol !== 'file:' ||
+    runtime.permissions.querySync({ name: 'read', path: url }).state === 'granted';
+  const base = location?.href;
+  if (!URL.canParse(String(specifier), base) || !mayRead(new URL('../..', entry))) return undefined;
+  const url = new URL(String(specifier), base);
+  const preload = `import ${JSON.stringify(entry)};`;
+  if (url.protocol === 'blob:') {
+    // Inlined, because the program may revoke its URL before the Worker has imported it.
+    const blob = resolveObjectURL(url.href);
+    return blob && new Blob([preload, blob], { type: blob.type });
+  }
+  if (url.protocol === 'file:' && !(mayRead(url) && mayBeImported(runtime, url))) return undefined;
+  const href = JSON.stringify(url.href);
+  // Imports run before the module's own code, so the Worker's `location` is restored by one.
+  const locate = `Object.defineProperty(globalThis, 'location', { value: new URL(${href}) });`;
+  const located = `import "data:text/javascript,${encodeURIComponent(locate)}";`;
+  return new Blob([located, preload, `import ${href};`], { type: 'text/javascript' });
+}
+
+/** An imported module is not the main module, which matters to one that asks. */
+function mayBeImported(runtime: DenoRuntime, file: URL): boolean {
+  try {
+    return !runtime.readTextFileSync(file).includes('import.meta.main');
+  } catch {
+    // Deno reports the missing file.
+    return false;
+  }
+}

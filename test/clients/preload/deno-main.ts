@@ -1,0 +1,46 @@
+/** `deno-main.ts STEP PATH` runs one step of preload.test.ts, and prints its result as JSON. */
+import process from 'node:process';
+import { common, outcomeOf, strict } from './observations.ts';
+import { findUnreadable, writeValues } from './values.ts';
+
+const [step = '', path = ''] = Deno.args;
+
+async function observe(observations: typeof common): Promise<Record<string, string>> {
+  const seen: Record<string, string> = {};
+  for (const [name, observation] of Object.entries(observations)) {
+    const kv = await Deno.openKv(path);
+    seen[name] = await outcomeOf(() => observation(kv, path));
+    kv[Symbol.dispose]();
+  }
+  return seen;
+}
+
+const steps: Record<string, (kv: Deno.Kv) => Promise<unknown>> = {
+  common: async () => await observe(common),
+  strict: async () => await observe({ ...common, ...strict }),
+  topic: async (kv) => {
+    const options = { topic: 'mail', delay: 0 };
+    void kv.listenQueue(() => undefined);
+    await kv.atomic().enqueue('first', options).commit();
+    await kv.enqueue('second', options);
+  },
+  write: async (kv) => {
+    await writeValues(kv, 'deno');
+    const secret = await crypto.subtle.generateKey({ name: 'HMAC', hash: 'SHA-256' }, true, [
+      'sign',
+    ]);
+    const hostObjects = [new Blob(['a']), secret, new DOMException('late')];
+    for (const [index, value] of hostObjects.entries()) await kv.set(['host', index], value);
+  },
+  'write and read': async (kv) => {
+    await writeValues(kv, 'kvorum in Deno');
+    const lossy = [new Blob(['a']), new File(['a'], 'a.txt'), new URL('http://localhost/')];
+    const refusals = lossy.map(async (item) => await outcomeOf(() => kv.set(['lossy'], { item })));
+    return { unreadable: await findUnreadable(kv), refusals: await Promise.all(refusals) };
+  },
+  read: findUnreadable,
+};
+
+const kv = await Deno.openKv(path);
+process.stdout.write(JSON.stringify((await steps[step]?.(kv)) ?? null));
+kv.close();
