@@ -8,12 +8,14 @@ export type ChangesParams = {
   readonly since: LogIndex | undefined;
   /** The node has applied every write acknowledged before the call, so a later `since` was never issued. */
   readonly isCaughtUp: boolean;
+  /** The client understands `deletedRanges`. Otherwise the first commit that has any ends the stream with a resync. */
+  readonly rangeDeletes?: boolean;
   readonly signal: AbortSignal;
   readonly checkAccess?: () => void;
 };
 
-/** Why the stream cannot continue: the changes have expired, or `since` comes from another cluster. */
-export type ResyncReason = 'windowPassed' | 'neverReached';
+/** Why the stream cannot continue: the changes have expired, `since` comes from another cluster, or see `rangeDeletes`. */
+export type ResyncReason = 'windowPassed' | 'neverReached' | 'rangeDeleted';
 
 export type ChangeStreamEvent =
   /** The remaining commits up to `upTo`. An empty list only reports progress. */
@@ -22,7 +24,7 @@ export type ChangeStreamEvent =
       readonly commits: readonly CommittedChanges[];
       readonly upTo: LogIndex;
     }
-  /** The final event. At that moment the change log covered the commits after `oldest`, up to `newest`. */
+  /** The final event. At that moment this node could serve the commits after `oldest`, up to `newest`. */
   | {
       readonly kind: 'resync';
       readonly reason: ResyncReason;

@@ -111,6 +111,36 @@ export class ChangesOffError extends KvorumError {
   }
 }
 
+/** The request needs a higher cluster version (N-6). Repeat it once the upgrade is finished. */
+export class UpgradeRequiredError extends KvorumError {
+  override readonly name = 'UpgradeRequiredError';
+  override readonly code = 'UPGRADE_REQUIRED';
+  override readonly retryable = false;
+  override readonly outcome: WriteOutcome = 'not-applied';
+
+  constructor(needed: number, current: number) {
+    super(
+      `this write needs cluster version ${needed}, and the cluster is at version ${current}; finish the upgrade: every member must be running the new release, without a lower --max-cluster-version`,
+    );
+  }
+}
+
+/** The key holds an ordinary value, or a blob whose chunks were overwritten. */
+export class NotABlobError extends KvorumError {
+  override readonly name = 'NotABlobError';
+  override readonly code = 'NOT_A_BLOB';
+  override readonly retryable = false;
+  override readonly outcome: WriteOutcome = 'not-applied';
+}
+
+/** The chunks of an upload, or of a blob that was being read, have been removed. Start again. */
+export class BlobGoneError extends KvorumError {
+  override readonly name = 'BlobGoneError';
+  override readonly code = 'BLOB_GONE';
+  override readonly retryable = false;
+  override readonly outcome: WriteOutcome = 'not-applied';
+}
+
 /** The node reached a limit and dropped the request unprocessed. Retry after a delay. */
 export class OverloadedError extends KvorumError {
   override readonly name = 'OverloadedError';

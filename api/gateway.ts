@@ -9,6 +9,7 @@ import type {
   EncodedRange,
   ListLimit,
   ReadView,
+  StoredBlob,
   StoredEntry,
 } from '../storage/index.ts';
 
@@ -34,8 +35,15 @@ export interface ReadPermit {
 export interface KvReads {
   /** `get` reflects exactly the entries up to this index. */
   readonly appliedIndex: LogIndex;
+  readonly clusterVersion: number;
+  /** So many deleted ranges are still being reclaimed that further ones should wait. */
+  readonly isReclaimBehind: boolean;
   /** Synchronous, so all gets in one turn of the event loop see the same state. */
   get(database: number, key: Uint8Array): StoredEntry | undefined;
+  /** Returns undefined unless the key holds an uploaded blob. */
+  findBlob(database: number, key: Uint8Array): StoredBlob | undefined;
+  /** Also serves a blob that its key has recently given up. */
+  readBlobChunk(database: number, blob: number, chunk: number): Uint8Array | undefined;
   /** Returns the first entries of a recently listed range from the cache. Undefined means: scan a view. */
   findList(range: EncodedRange, limit: ListLimit): EncodedList | undefined;
   /** Opens a snapshot of the current state, which the caller must close. */

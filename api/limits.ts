@@ -23,6 +23,16 @@ export const getKeysMax = 1000;
 /** Keys in one watch over gRPC. Deno's own client watches at most 10. */
 export const watchKeysMax = 1000;
 
+// Kvorum's extensions. storage/kv/model/blob.ts defines the limits of blobs; a test compares them.
+
+/** Range deletions in one atomic write. */
+export const rangeDeletesMax = 100;
+export const blobChunkBytesMax = 256 * 1024;
+export const blobChunksMax = 1024;
+export const blobBytesMax = blobChunksMax * blobChunkBytesMax;
+/** An upload is removed after this long without a write. */
+export const blobIdleMsMax = 30_000;
+
 /** Idle timeout of a session. A shorter one would expire before a retry; a longer one outlives its client. */
 export const sessionTtlMsMin = 1000;
 export const sessionTtlMsMax = 86_400_000;
@@ -114,6 +124,11 @@ export const deadlineMsMax = 60_000;
  * a partitioned node has time left to try another.
  */
 export const electionHoldMs = 2000;
+/**
+ * How long a write waits for the cluster version that it needs. The leader of a new or just upgraded cluster raises
+ * the version within a second.
+ */
+export const upgradeWaitMs = 1500;
 /** The node times out this much before the caller (at most a tenth of the timeout), so its response arrives in time. */
 export const deadlineMarginMs = 100;
 /** A call fails if its request has not fully arrived within this time. */

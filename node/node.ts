@@ -22,6 +22,7 @@ import {
   ClusterAdmin,
   describeMembers,
   describeMembership,
+  readsOf,
   RequestGateway,
   Roster,
   ScanScheduler,
@@ -195,14 +196,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       clock,
       logger,
       forward: async (leader, command) => await forwardClient.send(leader, command),
-      state: {
-        get appliedIndex() {
-          return stateMachine.lastApplied;
-        },
-        get: (database, key) => stateMachine.get(database, key),
-        findList: (range, limit) => stateMachine.findList(range, limit),
-        view: () => scanScheduler.wrap(stateMachine.openView()),
-      },
+      state: readsOf(stateMachine, (view) => scanScheduler.wrap(view)),
       status,
       grpcAddressOf: (id) => roster.latest.members.get(id)?.grpcAddress,
       nameOf: (id) => roster.latest.members.get(id)?.name ?? id,

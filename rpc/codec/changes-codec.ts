@@ -26,6 +26,7 @@ export type ChangesCall = {
   readonly end: Uint8Array;
   /** Undefined: start now. */
   readonly since: Since | undefined;
+  readonly rangeDeletes: boolean;
 };
 
 /** The client has every commit up to log entry `index`, and the first `order` commits of the next entry. */
@@ -36,13 +37,20 @@ export type Since = {
 };
 
 /** Mirrors protos/kv.proto; a test compares them. */
-export const changesShape: MessageShape = { 1: 'bytes', 2: 'bytes', 3: 'bytes', 4: 'bytes' };
+export const changesShape: MessageShape = {
+  1: 'bytes',
+  2: 'bytes',
+  3: 'bytes',
+  4: 'bytes',
+  5: 'number',
+};
 /** Allows for fields that later versions may add. */
 const fieldsMax = 64;
 
 const numberByReason = {
   windowPassed: reasons.RESYNC_REASON_WINDOW_PASSED,
   neverReached: reasons.RESYNC_REASON_NEVER_REACHED,
+  rangeDeleted: reasons.RESYNC_REASON_RANGE_DELETED,
 } as const satisfies Record<ResyncReason, number>;
 
 /** Throws `InvalidRequestError`. */
@@ -54,7 +62,7 @@ export function decodeChangesRequest(bytes: Uint8Array): ChangesCall {
   });
   const request = decodeMessage(bytes, (source) => ChangesRequest.decode(source));
   const { start, end } = decodeRange(request, { reverse: false, cursor: '' });
-  return { start, end, since: decodeSince(request.since) };
+  return { start, end, since: decodeSince(request.since), rangeDeletes: request.rangeDeletes };
 }
 
 function decodeSince(since: Uint8Array): Since | undefined {
@@ -113,9 +121,14 @@ function isAlreadySeen({ index, order }: CommittedChanges, since: Since | undefi
   return index === since.index + 1 && order <= since.order;
 }
 
-function encodeCommit({ index, order, changes }: CommittedChanges): kvorum.kv.v1.ICommit {
+function encodeCommit(commit: CommittedChanges): kvorum.kv.v1.ICommit {
+  const { index, order, changes, deletedRanges = [] } = commit;
   return {
     versionstamp: order === undefined ? versionstampAt(index) : versionstampWithin(index, order),
+    deletedRanges: deletedRanges.map(({ start, end }) => ({
+      start: Buffer.from(start, 'latin1'),
+      end: Buffer.from(end, 'latin1'),
+    })),
     changes: changes.map(({ key: text, record, isExpired }) => {
       const key = Buffer.from(text, 'latin1');
       if (record === undefined) {

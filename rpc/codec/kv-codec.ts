@@ -4,7 +4,6 @@
  * views of the request's bytes.
  */
 import type { LogIndex, WallMs } from '../../base/brand.ts';
-import { isCount } from '../../base/brand.ts';
 import { fingerprintOf } from '../../base/bytes.ts';
 import { kvorum } from '../../protos/gen/kv.js';
 import type {
@@ -12,28 +11,30 @@ import type {
   AtomicCommand,
   AtomicResult,
   Enqueue,
-  Expiry,
   Mutation,
   Value,
   ValueEncoding,
   StoredEntry,
 } from '../../storage/index.ts';
-import { textOfBytes, validateKey, versionstampAt } from '../../storage/index.ts';
-import {
-  InvalidRequestError,
-  LimitExceededError,
-  backoffIntervalBytes,
-  settledMax,
-  limits,
-} from '../../api/index.ts';
+import { textOfBytes, versionstampAt } from '../../storage/index.ts';
+import { InvalidRequestError, backoffIntervalBytes, settledMax, limits } from '../../api/index.ts';
 import { decodeEnqueue, enqueueShape, requireDeliveries } from './enqueue-codec.ts';
 import { encodeGetMessage } from './entries-message.ts';
+import {
+  decodeMutation,
+  mutationShape,
+  requireKey,
+  requireKeySize,
+  requireValueSize,
+  requireWrittenKey,
+} from './mutation-codec.ts';
 import type { MessageShape } from './wire.ts';
 import {
   countFields,
   decodeMessage,
   fieldBytes,
   requireValid,
+  requireWithin,
   writeBytes,
   writeTagged,
 } from './wire.ts';
@@ -41,24 +42,11 @@ import { decodeReadOptions } from './read-options.ts';
 import { decodeSessionRequest, sessionShape } from './session-codec.ts';
 import type { ReadConsistency } from '../../api/index.ts';
 
-const { AtomicRequest, AtomicResponse, GetRequest, MutationKind } = kvorum.kv.v1;
+const { AtomicRequest, AtomicResponse, GetRequest, GetResponse } = kvorum.kv.v1;
 const wireEncodings = kvorum.kv.v1.ValueEncoding;
 /** Field 1, length-delimited. */
 const firstFieldTag = 0x0a;
 
-// Enum numbers that are missing from these tables are rejected.
-const valuedKinds: Readonly<Record<number, Exclude<Mutation['kind'], 'delete'>>> = {
-  [MutationKind.MUTATION_KIND_SET]: 'set',
-  [MutationKind.MUTATION_KIND_SUM]: 'sum',
-  [MutationKind.MUTATION_KIND_MAX]: 'max',
-  [MutationKind.MUTATION_KIND_MIN]: 'min',
-  [MutationKind.MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY]: 'setVersionstampedKey',
-};
-const encodingByNumber: Readonly<Record<number, ValueEncoding>> = {
-  [wireEncodings.VALUE_ENCODING_V8]: 'v8',
-  [wireEncodings.VALUE_ENCODING_LE64]: 'le64',
-  [wireEncodings.VALUE_ENCODING_BYTES]: 'bytes',
-};
 export const numberByEncoding = {
   v8: wireEncodings.VALUE_ENCODING_V8,
   le64: wireEncodings.VALUE_ENCODING_LE64,
@@ -66,7 +54,13 @@ export const numberByEncoding = {
 } as const satisfies Record<ValueEncoding, number>;
 const emptyBytes = new Uint8Array(0);
 /** The shapes mirror protos/kv.proto; a test compares them. */
-export const getShape: MessageShape = { 1: 'bytes', 2: 'number', 20: 'number', 21: 'bytes' };
+export const getShape: MessageShape = {
+  1: 'bytes',
+  2: 'number',
+  20: 'number',
+  21: 'bytes',
+  22: 'number',
+};
 /** Allows for the fields besides the keys, including future ones. */
 const getOtherFieldsMax = 16;
 const tooManyKeys = `Too many keys in one get: ${limits.getKeysMax} are allowed.`;
@@ -76,17 +70,6 @@ const getFields = {
   message: tooManyKeys,
 };
 const checkShape: MessageShape = { 1: 'bytes', 2: 'bytes' };
-const valueShape: MessageShape = { 1: 'bytes', 2: 'number' };
-const mutationShape: MessageShape = {
-  1: 'bytes',
-  2: 'number',
-  3: valueShape,
-  4: 'bytes',
-  5: 'bytes',
-  6: 'number',
-  7: 'long',
-  8: 'long',
-};
 export const atomicShape: MessageShape = {
   1: checkShape,
   2: mutationShape,
@@ -107,6 +90,7 @@ const atomicFields = {
 export type GetCall = {
   readonly keys: readonly Uint8Array[];
   readonly readOptions: ReadConsistency;
+  readonly withExpiry: boolean;
 };
 
 /** The state that was read, and its staleness; see GetResponse. */
@@ -120,11 +104,11 @@ export function decodeGetRequest(bytes: Uint8Array): GetCall {
   countFields(bytes, getFields);
   const request = decodeMessage(bytes, (source) => GetRequest.decode(source));
   const { keys } = request;
-  limit(keys.length <= limits.getKeysMax, tooManyKeys);
+  requireWithin(keys.length <= limits.getKeysMax, tooManyKeys);
   decodeEach('keys', keys, (key) => {
     requireKeySize(key, limits.keyBytesMax);
   });
-  return { keys, readOptions: decodeReadOptions(request) };
+  return { keys, readOptions: decodeReadOptions(request), withExpiry: request.withExpiry };
 }
 
 /** Encodes one entry per key; `found` holds undefined for a missing key. */
@@ -134,6 +118,16 @@ export function encodeGetResponse(
   readAt: ReadAt,
 ): Uint8Array {
   return encodeGetMessage(keys, found, encodeReadAt(readAt));
+}
+
+/** Like `encodeGetResponse`, with each entry's expiry. */
+export function encodeGetResponseWithExpiry(
+  keys: readonly Uint8Array[],
+  found: readonly (StoredEntry | undefined)[],
+  readAt: ReadAt,
+): Uint8Array {
+  const entries = keys.map((key, position) => encodeEntryWithExpiry(key, found[position]));
+  return GetResponse.encode({ entries, ...encodeReadAt(readAt) }).finish();
 }
 
 /** Returns the wire fields of `ReadAt`. Staleness is rounded up, and omitted if it overflows a uint32. */
@@ -155,6 +149,15 @@ export function encodeEntry(key: Uint8Array, entry: StoredEntry | undefined): kv
     value: { data: value.bytes, encoding: numberByEncoding[value.encoding] },
     versionstamp,
   };
+}
+
+export function encodeEntryWithExpiry(
+  key: Uint8Array,
+  entry: StoredEntry | undefined,
+): kvorum.kv.v1.IEntry {
+  const encoded = encodeEntry(key, entry);
+  if (entry !== undefined) encoded.expireAtMs = entry.expiresAt ?? 0;
+  return encoded;
 }
 
 /**
@@ -245,6 +248,7 @@ export function encodeAtomicResponse(
           conflict: {
             failedChecks: [...result.failedChecks],
             failedAcknowledge: [...(result.failedAcknowledgements ?? [])],
+            missingEntries: [...(result.missingEntries ?? [])],
           },
         };
   return AtomicResponse.encode(outcome).finish();
@@ -268,13 +272,6 @@ function encodeCombined(value: Value | undefined): kvorum.kv.v1.IValue {
   return value === undefined
     ? {}
     : { data: value.bytes, encoding: numberByEncoding[value.encoding] };
-}
-
-export function requireKeySize(key: Uint8Array, bytesMax: number): void {
-  limit(
-    key.length <= bytesMax,
-    () => `A key exceeds the key size limit: it has ${key.length} bytes, ${bytesMax} are allowed.`,
-  );
 }
 
 /** Maps `decode` over the items, and adds the item's position to a validation error if there are several. */
@@ -307,106 +304,29 @@ function decodeCheck(check: kvorum.kv.v1.ICheck): Check {
   return { key, versionstamp: versionstamp.length === 0 ? undefined : versionstamp };
 }
 
-function decodeMutation(wire: kvorum.kv.v1.IMutation): Mutation {
-  const key = wire.key ?? emptyBytes;
-  const kind = wire.kind ?? MutationKind.MUTATION_KIND_UNSPECIFIED;
-  if (kind === MutationKind.MUTATION_KIND_DELETE) {
-    requireWrittenKey(key, limits.keyBytesMax);
-    return { kind: 'delete', key };
-  }
-  const known = valuedKinds[kind];
-  requireValid(
-    known !== undefined,
-    () => `Invalid mutation kind or arguments: the kind ${kind} is unknown.`,
-  );
-  requireValid(!!wire.value, () => `Invalid mutation kind or arguments: ${known} needs a value.`);
-  requireWrittenKey(key, limits.keyBytesMax);
-  const value = decodeValue(wire.value);
-  if (known === 'set' || known === 'setVersionstampedKey') {
-    const expiry = decodeExpiry(wire);
-    return expiry === undefined ? { kind: known, key, value } : { kind: known, key, value, expiry };
-  }
-  if (known !== 'sum') return { kind: known, key, value };
-  const min = wire.sumMin ?? emptyBytes;
-  const max = wire.sumMax ?? emptyBytes;
-  requireValueSize(min);
-  requireValueSize(max);
-  return { kind: 'sum', key, value, min, max, clamp: wire.sumClamp ?? false };
-}
-
-/** 0 and -1 mean no expiry, as in Deno's clients. */
-function decodeExpiry({ expireAtMs, expireInMs }: kvorum.kv.v1.IMutation): Expiry | undefined {
-  const at = expireAtMs ?? 0;
-  requireValid(
-    Number.isSafeInteger(at) && at >= -1,
-    () => `Invalid mutation expire at. ${at} is neither a time in milliseconds nor 0 or -1.`,
-  );
-  if (expireInMs === undefined || expireInMs === null) {
-    return at > 0 ? { kind: 'at', ms: at } : undefined;
-  }
-  requireValid(
-    at <= 0,
-    'Invalid mutation expire at. Give either expire_at_ms or expire_in_ms, not both.',
-  );
-  requireValid(
-    isCount(expireInMs),
-    () => `Invalid mutation expire at. ${expireInMs} milliseconds are too many.`,
-  );
-  return { kind: 'in', ms: expireInMs };
-}
-
-function decodeValue(wire: kvorum.kv.v1.IValue): Value {
-  const data = wire.data ?? emptyBytes;
-  const number = wire.encoding ?? wireEncodings.VALUE_ENCODING_UNSPECIFIED;
-  const encoding = encodingByNumber[number];
-  requireValid(encoding !== undefined, () => `The value encoding ${number} is unknown.`);
-  requireValueSize(data);
-  requireValid(
-    encoding !== 'le64' || data.length === limits.le64Bytes,
-    'A LE64 value must have exactly 8 bytes.',
-  );
-  return { bytes: data, encoding };
-}
-
-/** Rejects a malformed key: once stored, it would fail every Deno read that reaches it. */
-function requireWrittenKey(key: Uint8Array, bytesMax: number): void {
-  requireValid(key.length > 0, 'key cannot be empty');
-  requireKeySize(key, bytesMax);
-  const problem = validateKey(key);
-  if (problem !== undefined) throw new InvalidRequestError(`The ${problem}.`);
-}
-
-function requireKey(key: Uint8Array): void {
-  requireWrittenKey(key, limits.keyBytesMax);
-}
-
-function requireValueSize(bytes: Uint8Array): void {
-  const { length } = bytes;
-  const { valueBytesMax } = limits;
-  limit(
-    length <= valueBytesMax,
-    () =>
-      `A value exceeds the value size limit: it has ${length} bytes, ${valueBytesMax} are allowed.`,
-  );
-}
-
 function requireTotalSize(
   checks: readonly Check[],
   mutations: readonly Mutation[],
   enqueues: readonly Enqueue[],
 ): void {
   let total = 0;
+  let rangeCount = 0;
   for (const { key } of checks) total += key.length;
   for (const mutation of mutations) {
     total += mutation.key.length;
-    if (mutation.kind !== 'delete') total += mutation.value.bytes.length;
+    if ('value' in mutation) total += mutation.value.bytes.length;
+    if (mutation.kind === 'deleteRange') {
+      total += mutation.end.length;
+      rangeCount += 1;
+    }
     if (mutation.kind === 'sum') total += mutation.min.length + mutation.max.length;
   }
+  limitCount('range deletions', rangeCount, limits.rangeDeletesMax);
   for (const { payload, keysIfUndelivered, backoffMs } of enqueues) {
     total += payload.length + backoffIntervalBytes * backoffMs.length;
     for (const key of keysIfUndelivered) total += key.length;
   }
-  limit(
+  requireWithin(
     total <= limits.atomicBytesMax,
     () =>
       'The total size of the atomic write is too large: its keys and values have ' +
@@ -415,13 +335,8 @@ function requireTotalSize(
 }
 
 function limitCount(what: string, count: number, max: number): void {
-  limit(
+  requireWithin(
     count <= max,
     () => `Too many ${what} included in atomic write: ${count}, ${max} are allowed.`,
   );
-}
-
-/** Like `requireValid`, but throws `LimitExceededError`. */
-function limit(holds: boolean, message: string | (() => string)): void {
-  if (!holds) throw new LimitExceededError(typeof message === 'string' ? message : message());
 }

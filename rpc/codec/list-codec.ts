@@ -1,17 +1,19 @@
 /** The messages of `KV.List`. */
+import { invariant } from '../../base/invariant.ts';
 import { kvorum } from '../../protos/gen/kv.js';
-import { encodeCursor, resolveSelector } from '../../storage/index.ts';
+import { decodeRecord, encodeCursor, resolveSelector } from '../../storage/index.ts';
 import type { EncodedList, ListedEntry, SelectorOutcome } from '../../storage/index.ts';
 import { countFields, decodeMessage } from './wire.ts';
 import type { MessageShape } from './wire.ts';
 import { InvalidRequestError, limits } from '../../api/index.ts';
-import { encodeReadAt, requireKeySize } from './kv-codec.ts';
+import { encodeEntryWithExpiry, encodeReadAt } from './kv-codec.ts';
+import { requireKeySize } from './mutation-codec.ts';
 import type { ReadAt } from './kv-codec.ts';
 import { encodeListMessage } from './entries-message.ts';
 import { decodeReadOptions } from './read-options.ts';
 import type { ReadConsistency } from '../../api/index.ts';
 
-const { ListRequest } = kvorum.kv.v1;
+const { ListRequest, ListResponse } = kvorum.kv.v1;
 
 export type ListCall = {
   /** Inclusive. */
@@ -24,6 +26,7 @@ export type ListCall = {
   /** In entries; Infinity if unlimited. */
   readonly limit: number;
   readonly keysOnly: boolean;
+  readonly withExpiry: boolean;
   readonly readOptions: ReadConsistency;
 };
 
@@ -39,6 +42,7 @@ export const listShape: MessageShape = {
   8: 'number',
   20: 'number',
   21: 'bytes',
+  22: 'number',
 };
 /** Allows for fields that later versions may add. */
 const fieldsMax = 64;
@@ -51,7 +55,7 @@ export function decodeListRequest(bytes: Uint8Array): ListCall {
     message: 'The list request has too many fields.',
   });
   const request = decodeMessage(bytes, (source) => ListRequest.decode(source));
-  const { cursor, reverse, limit, keysOnly } = request;
+  const { cursor, reverse, limit, keysOnly, withExpiry } = request;
   const readOptions = decodeReadOptions(request);
   const range = decodeRange(request, { reverse, cursor });
   return {
@@ -61,6 +65,7 @@ export function decodeListRequest(bytes: Uint8Array): ListCall {
     commonPrefix: range.commonPrefix,
     limit: limit === 0 ? Number.POSITIVE_INFINITY : limit,
     keysOnly,
+    withExpiry,
     readOptions,
   };
 }
@@ -91,7 +96,7 @@ export function decodeRange(
   return range;
 }
 
-/** Leaves the cursor empty when the range is exhausted. */
+/** Leaves the cursor empty when the range is exhausted. An `EncodedList` has no expiries. */
 export function encodeListResponse(
   entries: readonly ListedEntry[] | EncodedList,
   {
@@ -106,5 +111,16 @@ export function encodeListResponse(
     exhausted || lastKey === undefined
       ? ''
       : encodeCursor(Buffer.from(lastKey, 'latin1'), commonPrefix);
-  return encodeListMessage(entries, { keysOnly, cursor, ...encodeReadAt(readAt) });
+  if (!call.withExpiry) {
+    return encodeListMessage(entries, { keysOnly, cursor, ...encodeReadAt(readAt) });
+  }
+  invariant(!('slices' in entries), 'a list with expiries is not served from the cache');
+  return ListResponse.encode({
+    entries: entries.map(({ key, record }) => {
+      const entry = encodeEntryWithExpiry(Buffer.from(key, 'latin1'), decodeRecord(record));
+      return keysOnly ? { ...entry, value: null } : entry;
+    }),
+    ...(cursor !== '' && { cursor }),
+    ...encodeReadAt(readAt),
+  }).finish();
 }

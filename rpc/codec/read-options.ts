@@ -36,6 +36,11 @@ export function decodeReadOptions(wire: {
   return { kind };
 }
 
+/** Returns the weakest read that includes this commit. Throws `InvalidRequestError`. */
+export function readingAtLeast(versionstamp: Uint8Array): ReadConsistency {
+  return { kind: 'eventual', maxStalenessMs: undefined, atLeast: decodeAtLeast(versionstamp) };
+}
+
 function decodeAtLeast(bytes: Uint8Array): LogIndex | undefined {
   if (bytes.length === 0) return undefined;
   if (bytes.length !== versionstampBytes) {

@@ -1,8 +1,7 @@
 /** The session messages. Checks that need the session's state are made by the state machine; see `toSessionError`. */
-import { isCount } from '../../base/brand.ts';
 import { kvorum } from '../../protos/gen/kv.js';
 import type { ClientCommand, SessionRefusal, SessionRequest } from '../../storage/index.ts';
-import { countFields, decodeMessage } from './wire.ts';
+import { countFields, decodeMessage, requireCount } from './wire.ts';
 import type { MessageShape } from './wire.ts';
 import {
   InvalidRequestError,
@@ -79,10 +78,4 @@ export function toSessionError(reason: SessionRefusal): Error {
         'the seq is more than 64 above what the client has acknowledged',
       );
   }
-}
-
-function requireCount(field: string, value: number | null | undefined): number {
-  const number = value ?? 0;
-  if (!isCount(number)) throw new InvalidRequestError(`The field ${field} exceeds 2^53 - 1.`);
-  return number;
 }

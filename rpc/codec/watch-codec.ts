@@ -5,7 +5,8 @@ import type { StoredEntry } from '../../storage/index.ts';
 import { countFields, decodeMessage } from './wire.ts';
 import type { MessageShape } from './wire.ts';
 import { LimitExceededError, limits } from '../../api/index.ts';
-import { decodeEach, encodeEntry, encodeReadAt, requireKeySize } from './kv-codec.ts';
+import { decodeEach, encodeEntry, encodeReadAt } from './kv-codec.ts';
+import { requireKeySize } from './mutation-codec.ts';
 import type { WatchedState } from '../../api/index.ts';
 
 const { WatchRequest, WatchResponse } = kvorum.kv.v1;

@@ -2,6 +2,7 @@
  * The protobuf wire format (https://protobuf.dev/programming-guides/encoding/), for paths where the
  * generated code is too slow or too trusting. Malformed input throws `InvalidRequestError`.
  */
+import { isCount } from '../../base/brand.ts';
 import {
   InvalidRequestError,
   LimitExceededError,
@@ -24,6 +25,18 @@ export type MessageShape = { readonly [field: number]: 'number' | 'long' | 'byte
 /** Throws `InvalidRequestError`. Pass a function if the message is costly to build. */
 export function requireValid(holds: boolean, message: string | (() => string)): asserts holds {
   if (!holds) throw new InvalidRequestError(typeof message === 'string' ? message : message());
+}
+
+/** Like `requireValid`, but throws `LimitExceededError`. */
+export function requireWithin(holds: boolean, message: string | (() => string)): void {
+  if (!holds) throw new LimitExceededError(typeof message === 'string' ? message : message());
+}
+
+/** Returns a uint64 field that is a safe integer. Throws `InvalidRequestError`. */
+export function requireCount(field: string, value: number | null | undefined): number {
+  const number = value ?? 0;
+  if (!isCount(number)) throw new InvalidRequestError(`The field ${field} exceeds 2^53 - 1.`);
+  return number;
 }
 
 /** Runs a generated decoder, and turns what it throws into an `InvalidRequestError`. */

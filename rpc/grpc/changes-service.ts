@@ -35,7 +35,7 @@ export class ChangesService {
     outlet: Outlet,
   ): LongLivedStream<ChangeStreamEvent> {
     const { gateway, changes } = this.#deps;
-    const { start, end, since } = decodeChangesRequest(request);
+    const { start, end, since, rangeDeletes } = decodeChangesRequest(request);
     const range = { database, start, end };
     let reader: ChangesReader | undefined;
     const options = {
@@ -47,6 +47,7 @@ export class ChangesService {
           ...how,
           range,
           since: since?.index,
+          rangeDeletes,
           signal: abort.signal,
         });
         return sourceOf(reader.events, receiver, abort);

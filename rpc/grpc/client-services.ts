@@ -8,6 +8,7 @@ import { invariant } from '../../base/invariant.ts';
 import type { CallAccess, CallGuard, RequiredAccess, Outlet } from '../../service/index.ts';
 import type { AdminPort, ChangesPort, Gateway, NodeWarning, WatchPort } from '../../api/index.ts';
 import { AdminService } from './admin-service.ts';
+import { BlobService } from './blob-service.ts';
 import type { CatalogService } from './catalog-service.ts';
 import { ChangesService } from './changes-service.ts';
 import {
@@ -149,6 +150,7 @@ export class ClientServices {
     const { watch, changes } = this.#deps;
     const watchService = watch && new WatchService({ ...this.#deps, watch });
     const changesService = changes && new ChangesService({ ...this.#deps, changes });
+    const blobs = new BlobService(this.#deps);
     return {
       ...(watchService && {
         Watch: this.#longLived((...call) => watchService.watch(...call)),
@@ -161,6 +163,10 @@ export class ClientServices {
       Atomic: this.#unary((...call) => kv.atomic(...call)),
       OpenSession: this.#unary((...call) => kv.openSession(...call)),
       CloseSession: this.#unary((...call) => kv.closeSession(...call)),
+      BeginBlob: this.#unary(async (...call) => await blobs.begin(...call)),
+      WriteBlob: this.#unary(async (...call) => await blobs.write(...call)),
+      AbortBlob: this.#unary(async (...call) => await blobs.abort(...call)),
+      ReadBlob: this.#streaming((...call) => blobs.read(...call)),
     };
   }
 

@@ -29,6 +29,7 @@ import {
   decodeGetRequest,
   encodeAtomicResponse,
   encodeGetResponse,
+  encodeGetResponseWithExpiry,
 } from '../codec/kv-codec.ts';
 import { decodeListRequest, encodeListResponse, type ListCall } from '../codec/list-codec.ts';
 import { listEncoding } from '../codec/entries-message.ts';
@@ -61,7 +62,7 @@ export class KvService {
 
   /** Throws, or rejects with, a `KvorumError`. */
   get(request: Uint8Array, deadline: MonotonicMs, access: CallAccess): UnaryResponse {
-    const { keys, readOptions } = decodeGetRequest(request);
+    const { keys, readOptions, withExpiry } = decodeGetRequest(request);
     const { database } = access;
     let heldBytes = 0;
     const read = (): Found => {
@@ -79,7 +80,7 @@ export class KvService {
     };
     const encode = (dated: WithStaleness<Found>): Uint8Array => {
       discard();
-      return encodeFound(dated);
+      return encodeFound(dated, withExpiry);
     };
     const dated = this.#reads.run(readOptions, deadline, { read, discard });
     return dated instanceof Promise ? dated.then(encode) : encode(dated);
@@ -180,9 +181,9 @@ export class KvService {
   /** Returns the whole list if it is in memory and fits one message. */
   #findList(
     database: number,
-    { start, end, reverse, limit, keysOnly }: ListCall,
+    { start, end, reverse, limit, keysOnly, withExpiry }: ListCall,
   ): { readonly list: EncodedList; readonly appliedIndex: LogIndex } | undefined {
-    if (keysOnly) return undefined;
+    if (keysOnly || withExpiry) return undefined;
     const { state } = this.#gateway;
     const countMax = Math.min(limit, limits.listChunkEntriesMax);
     const list = state.findList(
@@ -227,6 +228,7 @@ function encodeResult(result: CommandResult): Uint8Array {
     case 'messagesSettled':
     case 'deadLettersChanged':
     case 'queueTimersEnded':
+    case 'blob':
     case 'catalog':
       throw new InvariantError('a KV command returned the result of another kind of command');
     default:
@@ -236,9 +238,13 @@ function encodeResult(result: CommandResult): Uint8Array {
 
 type Found = FoundKeys & { readonly keys: readonly Uint8Array[] };
 
-function encodeFound({ result, stalenessMs }: WithStaleness<Found>): Uint8Array {
+function encodeFound(
+  { result, stalenessMs }: WithStaleness<Found>,
+  withExpiry: boolean,
+): Uint8Array {
   const { keys, entries, appliedIndex } = result;
-  return encodeGetResponse(keys, entries, { appliedIndex, stalenessMs });
+  const encode = withExpiry ? encodeGetResponseWithExpiry : encodeGetResponse;
+  return encode(keys, entries, { appliedIndex, stalenessMs });
 }
 
 async function* listChunks(
@@ -252,7 +258,7 @@ async function* listChunks(
   const { database, call, stalenessMs } = listing;
   const readAt = { appliedIndex: view.appliedIndex, stalenessMs };
   const { start, end, reverse } = call;
-  const encoding = call.keysOnly ? undefined : listEncoding;
+  const encoding = call.keysOnly || call.withExpiry ? undefined : listEncoding;
   const scan = view.scan({ database, start, end, reverse, encoding });
   let remaining = call.limit;
   const pull = async (): Promise<readonly ListedEntry[]> => {

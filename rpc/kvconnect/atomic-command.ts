@@ -28,7 +28,9 @@ import { decodeAtomicWrite, requireSize } from './datapath-decoder.ts';
 import * as limits from './limits.ts';
 
 // Enum numbers that are missing from these tables are rejected.
-const kindByType: Readonly<Record<number, Mutation['kind']>> = {
+const kindByType: Readonly<
+  Record<number, 'delete' | Extract<Mutation, { value: unknown }>['kind']>
+> = {
   1: 'set',
   2: 'delete',
   3: 'sum',

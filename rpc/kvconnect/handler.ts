@@ -186,6 +186,7 @@ function toWriteResponse(result: CommandResult): HttpResponse {
     case 'messagesSettled':
     case 'deadLettersChanged':
     case 'queueTimersEnded':
+    case 'blob':
     case 'catalog':
       throw new InvariantError(`an atomic write without a session returned ${result.kind}`);
   }

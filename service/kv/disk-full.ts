@@ -10,15 +10,18 @@ export function storesMore(command: ClientCommand): boolean {
   switch (command.kind) {
     case 'atomic':
       return (
-        command.mutations.some(({ kind }) => kind !== 'delete') ||
+        command.mutations.some(({ kind }) => kind !== 'delete' && kind !== 'deleteRange') ||
         (command.enqueues ?? []).length > 0
       );
+    case 'beginBlob':
+    case 'writeBlob':
     case 'createDatabase':
     case 'createToken':
       return true;
     // Sessions expire automatically, and a client that deletes may need one.
     case 'openSession':
     case 'closeSession':
+    case 'abortBlob':
     case 'settleMessages':
     case 'changeDeadLetters':
     case 'dropDatabase':

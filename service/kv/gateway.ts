@@ -6,6 +6,7 @@ import type { LogIndex, MonotonicMs, NodeId, Term } from '../../base/brand.ts';
 import { KvorumError } from '../../base/errors.ts';
 import type { CoreEvent, Entry, RaftNode, ReadTicket } from '../../raft/index.ts';
 import type { Applied, ClientCommand, CommandResult } from '../../storage/index.ts';
+import { clusterVersionOf } from '../../storage/index.ts';
 import { AppliedWaiters } from './applied-waiters.ts';
 import { storesMore } from './disk-full.ts';
 import {
@@ -30,6 +31,7 @@ import { LeaderWaiters } from './leader-waiters.ts';
 import { PendingWrites } from './pending-writes.ts';
 import type { PendingWritesDeps, WriteOwner } from './pending-writes.ts';
 import { decodeForwarded, toForwardOutcome } from './proposal-outcomes.ts';
+import { awaitClusterVersion } from './version-gate.ts';
 
 /** The part of the Raft node that the gateway uses. */
 export type GatewayNode = Pick<
@@ -76,7 +78,7 @@ export class RequestGateway implements Gateway {
       ...deps,
       node: () => this.#requireNode(),
       isFenced: () => this.isFenced,
-      checkDiskSpace: (command) => this.#checkDiskSpace(command),
+      findRefusal: (command) => this.#findRefusal(command),
       leaderWaiters: this.#leaderWaiters,
       appliedWaiters: this.#appliedWaiters,
     });
@@ -113,7 +115,11 @@ export class RequestGateway implements Gateway {
     if (this.#writes.size + this.#sets.waitingCount >= writesInFlightMax) {
       return Promise.reject(new OverloadedError('too many writes are in flight on this node'));
     }
-    return this.#sets.write(command, times);
+    const needed = clusterVersionOf(command);
+    if (needed <= this.state.clusterVersion) return this.#sets.write(command, times);
+    return awaitClusterVersion(needed, times, { gateway: this, clock: this.#deps.clock }).then(() =>
+      this.write(command, times),
+    );
   }
 
   tryLeaseRead(): ReadPermit | undefined {
@@ -156,8 +162,9 @@ export class RequestGateway implements Gateway {
     if (decoded instanceof KvorumError) {
       return { kind: 'refused', code: 'INVALID_REQUEST', message: decoded.message };
     }
-    const full = this.#checkDiskSpace(decoded);
-    if (full !== undefined) return { kind: 'refused', code: full.code, message: full.message };
+    const refusal = this.#findRefusal(decoded);
+    if (refusal !== undefined)
+      return { kind: 'refused', code: refusal.code, message: refusal.message };
     const node = this.#requireNode();
     return await new Promise((resolve) => {
       node.proposeIn(term, command, (outcome) => {
@@ -208,7 +215,12 @@ export class RequestGateway implements Gateway {
     return this.#writes.size;
   }
 
-  #checkDiskSpace(command: ClientCommand): DiskFullError | undefined {
+  #findRefusal(command: ClientCommand): DiskFullError | OverloadedError | undefined {
+    if (deletesRange(command) && this.state.isReclaimBehind) {
+      return new OverloadedError(
+        'too many deleted ranges are still being reclaimed; try again later',
+      );
+    }
     const { fullDisks } = this.#requireNode();
     if (fullDisks.length === 0 || !storesMore(command)) return undefined;
     return DiskFullError.of(fullDisks.map((id) => this.#deps.nameOf(id)));
@@ -244,4 +256,8 @@ export class RequestGateway implements Gateway {
     if (this.#node === undefined) throw new StoppingError();
     return this.#node;
   }
+}
+
+function deletesRange(command: ClientCommand): boolean {
+  return command.kind === 'atomic' && command.mutations.some(({ kind }) => kind === 'deleteRange');
 }

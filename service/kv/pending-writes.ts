@@ -24,6 +24,7 @@ import {
   InvalidRequestError,
   NoLeaderError,
   OutcomeUnknownError,
+  OverloadedError,
   StoppingError,
   electionHoldMs,
 } from '../../api/index.ts';
@@ -76,8 +77,8 @@ export type PendingWritesDeps = {
   readonly isRemoved: () => boolean;
   readonly node: () => Pick<RaftNode<Applied>, 'propose' | 'leadership'>;
   readonly isFenced: () => boolean;
-  /** On the leader: returns an error if disk space is too low for the command. */
-  readonly checkDiskSpace: (command: ClientCommand) => DiskFullError | undefined;
+  /** On the leader: returns an error if the cluster has no capacity for the command. */
+  readonly findRefusal: (command: ClientCommand) => KvorumError | undefined;
   readonly leaderWaiters: LeaderWaiters;
   /** Must be notified of an applied index after this class is. */
   readonly appliedWaiters: AppliedWaiters;
@@ -187,9 +188,9 @@ export class PendingWrites {
     const node = this.#deps.node();
     const { role, term, leader } = node.leadership();
     if (role === 'leader') {
-      const full = this.#deps.checkDiskSpace(write.command);
-      if (full !== undefined) {
-        this.#reject(write, full);
+      const refusal = this.#deps.findRefusal(write.command);
+      if (refusal !== undefined) {
+        this.#reject(write, refusal);
         return;
       }
       write.state = { kind: 'proposed' };
@@ -285,7 +286,8 @@ export class PendingWrites {
         return;
       }
       case 'refused':
-        if (outcome.code === 'OVERLOADED') this.#reject(write, refusals.overloaded());
+        if (outcome.code === 'OVERLOADED')
+          this.#reject(write, new OverloadedError(outcome.message));
         else if (outcome.code === 'DISK_FULL') {
           this.#reject(write, new DiskFullError(outcome.message));
         } else if (outcome.code === 'INVALID_REQUEST') {

@@ -55,6 +55,8 @@ export function decodeForwarded(bytes: Uint8Array): ClientCommand | KvorumError 
     command.kind === 'rejectMessages' ||
     command.kind === 'endQueueTimers' ||
     command.kind === 'raiseClusterVersion' ||
+    command.kind === 'reclaimRanges' ||
+    command.kind === 'removeBlobs' ||
     command.kind === 'clearDatabase';
   return isInternal
     ? new InvalidRequestError('only the leader may propose internal commands')

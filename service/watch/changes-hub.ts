@@ -6,11 +6,12 @@
  *   inside the range           the reader becomes due, waits for its turn, and reads from its position
  *   the reader is far behind   it reads chunk by chunk at its own pace, and yields to other work in between
  *   its position has expired   it gets a resync event, which ends the stream
+ *   a range is deleted         likewise, after all earlier commits, unless it has asked for range deletions
  *
  * A reader is only a position in the log. It buffers nothing, so a slow one costs no extra memory, and it can neither
  * repeat nor miss a commit.
  */
-import type { LogIndex } from '../../base/brand.ts';
+import { asLogIndex, type LogIndex } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type {
   CatalogReads,
@@ -131,6 +132,13 @@ export class ChangesHub implements ChangesPort {
     signal.addEventListener('abort', close);
     try {
       recheckAccess();
+      // Release 0.1.0's client accepts a resync only if it is the first message of every other node. Progress before
+      // it would make that client go round the nodes forever.
+      const first = findUnwantedAtStart(params, begin);
+      if (first !== undefined) {
+        yield resyncAfter(first, begin);
+        return;
+      }
       if (reader.position >= begin.oldest) {
         yield { kind: 'commits', commits: [], upTo: reader.position };
       }
@@ -147,6 +155,11 @@ export class ChangesHub implements ChangesPort {
           reader.delivered = next.upTo;
           continue;
         }
+        const unwanted = next.kind === 'commits' ? findUnwanted(params, next.commits) : undefined;
+        if (next.kind === 'commits' && unwanted !== undefined) {
+          yield* this.#endBefore(unwanted, next.commits);
+          return;
+        }
         yield next;
         if (next.kind === 'resync') return;
         reader.delivered = next.upTo;
@@ -155,6 +168,16 @@ export class ChangesHub implements ChangesPort {
       signal.removeEventListener('abort', close);
       close();
     }
+  }
+
+  /** Yields the commits before a range deletion, then the resync that replaces it. */
+  *#endBefore(
+    deletion: CommittedChanges,
+    found: readonly CommittedChanges[],
+  ): Generator<ChangeStreamEvent, void, undefined> {
+    const commits = found.slice(0, found.indexOf(deletion));
+    yield { kind: 'commits', commits, upTo: asLogIndex(deletion.index - 1) };
+    yield resyncAfter(deletion, this.#deps.changes());
   }
 
   /** Reads about one message of commits from the reader's position. The reader stays due if more remain. */
@@ -251,4 +274,28 @@ function resyncOf(
   { oldest, newest }: ChangeReads,
 ): Extract<ChangeStreamEvent, { kind: 'resync' }> {
   return { kind: 'resync', reason, oldest, newest };
+}
+
+function resyncAfter({ index }: CommittedChanges, { newest }: ChangeReads): ChangeStreamEvent {
+  return { kind: 'resync', reason: 'rangeDeleted', oldest: index, newest };
+}
+
+/** Returns the first range deletion, if the client would not understand it. */
+function findUnwanted(
+  { rangeDeletes }: ChangesParams,
+  commits: readonly CommittedChanges[],
+): CommittedChanges | undefined {
+  if (rangeDeletes === true) return undefined;
+  return commits.find(({ deletedRanges = [] }) => deletedRanges.length > 0);
+}
+
+/** Like `findUnwanted`, for the commit that follows `since`. */
+function findUnwantedAtStart(
+  params: ChangesParams,
+  changes: ChangeReads,
+): CommittedChanges | undefined {
+  const { range, since, rangeDeletes } = params;
+  if (rangeDeletes === true || since === undefined || since === changes.newest) return undefined;
+  const found = changes.read(range, since);
+  return found.kind === 'compacted' ? undefined : findUnwanted(params, found.commits.slice(0, 1));
 }

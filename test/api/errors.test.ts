@@ -13,6 +13,7 @@ import { KvorumCallError } from '../../client/core/errors.ts';
 import {
   AlreadyExistsError,
   AnswerTooLargeError,
+  BlobGoneError,
   CatalogFullError,
   DatabaseNotFoundError,
   PermissionDeniedError,
@@ -32,6 +33,7 @@ import {
   NodeEndedError,
   NodeUnreachableError,
   NoLeaderError,
+  NotABlobError,
   NotLeaderError,
   OutcomeUnknownError,
   OverloadedError,
@@ -42,6 +44,7 @@ import {
   StoppingError,
   TooStaleError,
   TransferFailedError,
+  UpgradeRequiredError,
   WouldLoseQuorumError,
   WrongClusterError,
 } from '../../api/errors.ts';
@@ -121,6 +124,9 @@ describe('docs/reference/errors.md', () => {
     new NodeEndedError('', 'not-applied'),
     new NodeEndedError('', 'unknown'),
     new ChangesOffError(),
+    new UpgradeRequiredError(2, 1),
+    new NotABlobError(''),
+    new BlobGoneError(''),
     new SessionExpiredError(),
     new SessionStaleError(),
     new SessionMisuseError(''),

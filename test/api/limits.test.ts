@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import * as limits from '../../api/limits.ts';
 import * as queue from '../../api/queue-limits.ts';
+import { uploadedBlob } from '../../storage/index.ts';
 
 const read = (page: string): string =>
   readFileSync(join(import.meta.dirname, '../../docs', page), 'utf8');
@@ -21,6 +22,9 @@ test('docs/reference/limits.md has the limits of the code', () => {
     Value: bytes(limits.valueBytesMax),
     'Checks in a write': count(limits.checksMax),
     'Mutations and messages in a write': count(limits.mutationsMax),
+    'Range deletions in a write': count(limits.rangeDeletesMax),
+    Blob: mib(limits.blobBytesMax),
+    'Chunks of a blob': `${count(limits.blobChunksMax)} of ${limits.blobChunkBytesMax / 1024} KiB`,
     'Total size of a write': bytes(limits.atomicBytesMax),
     'Keys in a get': count(limits.getKeysMax),
     'Keys in a watch': count(limits.watchKeysMax),
@@ -42,6 +46,9 @@ test('docs/reference/limits.md has the limits of the code', () => {
     'Default deadline': seconds(limits.defaultDeadlineMs),
     'Longest deadline': seconds(limits.deadlineMsMax),
     'Wait for a leader': seconds(limits.electionHoldMs),
+    'Wait for a cluster version': seconds(limits.upgradeWaitMs),
+    'Idle upload of a blob': seconds(limits.blobIdleMsMax),
+    'Read of a blob after its removal': seconds(uploadedBlob.graceMs),
     'Arrival of a whole request': seconds(limits.arrivalMsMax),
     'Stream that is not read': seconds(limits.listStallMs),
     'Response that is not read': seconds(limits.unreadMsMax),
@@ -80,4 +87,9 @@ test('the limits are consistent with each other', () => {
   expect(limits.watchesMax).toBeLessThanOrEqual(limits.callsInFlightMax / 2);
   expect(limits.getResponseBytesMax).toBeLessThan(limits.callBytesInFlightMax);
   expect(limits.boundaryBytesMax).toBe(limits.keyBytesMax + 1);
+  expect(uploadedBlob).toMatchObject({
+    chunkBytesMax: limits.blobChunkBytesMax,
+    chunksMax: limits.blobChunksMax,
+    idleMs: limits.blobIdleMsMax,
+  });
 });

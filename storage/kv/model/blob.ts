@@ -7,8 +7,10 @@
  *
  * Changing a limit below changes the log format (N-6).
  */
-import type { Term } from '../../../base/brand.ts';
+import { isCount, type Term } from '../../../base/brand.ts';
+import { encodeKey } from './key-codec.ts';
 import type { Origin } from './origin.ts';
+import { readNumeric } from './value-codec.ts';
 
 export const inlineBlob = {
   layout: 1,
@@ -73,6 +75,23 @@ export function encodeBlobHeader(bytes: number): Uint8Array {
     ...v8Integer(bytes),
   ];
   return Uint8Array.of(...version, beginObject, ...fields, endObject, 2);
+}
+
+/** Returns the encoded keys of all chunks that an inline blob under `key` may have. */
+export function inlineChunkKeys(key: Uint8Array): readonly Uint8Array[] {
+  return Array.from({ length: inlineBlob.chunksMax }, (_, number) =>
+    Buffer.concat([key, encodeKey([inlineBlob.chunkPart, number])]),
+  );
+}
+
+/** Returns the size in a valid `{ blob: 1, bytes }`, in any version of V8's format. */
+export function readInlineBlobSize(bytes: Uint8Array): number | undefined {
+  const start = [0x6f, ...v8Text('blob'), ...v8Integer(inlineBlob.layout), ...v8Text('bytes')];
+  if (start.some((byte, at) => bytes[2 + at] !== byte)) return undefined;
+  const size = readNumeric(Buffer.concat([bytes.subarray(0, 2), bytes.subarray(2 + start.length)]));
+  if (size.kind !== 'numeric' || typeof size.value !== 'number') return undefined;
+  const { chunkBytes, chunksMax } = inlineBlob;
+  return isCount(size.value) && size.value <= chunkBytes * chunksMax ? size.value : undefined;
 }
 
 function v8Text(text: string): readonly number[] {

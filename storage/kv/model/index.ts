@@ -5,7 +5,7 @@
 export type { Expiry, Mutation, Value } from './command.ts';
 export { decodeKey, encodeKey } from './key-codec.ts';
 export type { KeyPart } from './key-codec.ts';
-export { encodeCursor, resolveSelector } from './selector.ts';
+export { encodeCursor, resolveSelector, selectorOfRange } from './selector.ts';
 export { formatVersionstamp, versionstampsUpTo } from './versionstamp.ts';
 export { latestClusterVersion } from './version.ts';
 export { inlineBlob, uploadedBlob } from './blob.ts';

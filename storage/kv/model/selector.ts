@@ -2,6 +2,7 @@
  * Resolves a list selector to a range of encoded keys. The error messages are Deno KV's. Comparisons are bytewise;
  * string parts are terminated, so a prefix always ends between two parts.
  */
+import { decodeKey } from './key-codec.ts';
 import { asBuffer } from './keyspace.ts';
 
 /** `prefix`, or `start` and `end`, or `prefix` with one of them. All are encoded keys. */
@@ -44,6 +45,33 @@ export function resolveSelector(selector: Selector): SelectorOutcome {
   const start = Buffer.concat([last, Uint8Array.of(0x00)]);
   if (selector.start !== undefined && Buffer.compare(start, selector.start) < 0) return outOfBounds;
   return { ...bounds, start };
+}
+
+/** The inverse of `resolveSelector`. Returns undefined if no selector of whole keys has these bounds. */
+export function selectorOfRange({
+  start,
+  end,
+}: {
+  readonly start: Uint8Array;
+  readonly end: Uint8Array;
+}): Pick<Selector, 'prefix' | 'start' | 'end'> | undefined {
+  const first = start.subarray(0, -1);
+  const last = end.subarray(0, -1);
+  const candidates = [
+    { start, end },
+    { prefix: first },
+    { prefix: first, end },
+    { prefix: last, start },
+  ];
+  return candidates.find((selector) => {
+    if (Object.values(selector).some((key) => decodeKey(key).kind === 'invalid')) return false;
+    const range = resolveBounds({ ...selector, reverse: false, cursor: '' });
+    return (
+      range.kind === 'range' &&
+      asBuffer(range.start).equals(start) &&
+      asBuffer(range.end).equals(end)
+    );
+  });
 }
 
 /** Encodes a cursor as Deno does: URL-safe base64 with padding. */

@@ -35,6 +35,7 @@ test('a get request keeps its keys and consistency, and zero keys are allowed', 
   expect(decodeGetRequest(encodeGetRequest(keys, { consistency: 'eventual' }))).toEqual({
     keys: keys.map((bytes) => Buffer.from(bytes)),
     readOptions: { kind: 'eventual', maxStalenessMs: undefined, atLeast: undefined },
+    withExpiry: false,
   });
   expect(decodeGetRequest(new Uint8Array(0))).toEqual({
     keys: [],

@@ -19,6 +19,7 @@ test('a prefix selects all longer keys, and a list is unlimited and strong by de
     limit: Number.POSITIVE_INFINITY,
     reverse: false,
     keysOnly: false,
+    withExpiry: false,
     readOptions: { kind: 'strong' },
   });
 });

@@ -15,6 +15,7 @@ import {
 import type { MessageShape } from '../../../rpc/codec/wire.ts';
 import { InvalidRequestError } from '../../../api/errors.ts';
 import { atomicShape, getShape } from '../../../rpc/codec/kv-codec.ts';
+import { blobShapes } from '../../../rpc/codec/blob-codec.ts';
 import { changesShape } from '../../../rpc/codec/changes-codec.ts';
 import { listShape } from '../../../rpc/codec/list-codec.ts';
 import { queueShapes } from '../../../rpc/codec/queue-codec.ts';
@@ -115,6 +116,7 @@ test.each([
   ['AtomicRequest', atomicShape],
   ['OpenSessionRequest', openSessionShape],
   ['CloseSessionRequest', closeSessionShape],
+  ...Object.entries(blobShapes),
   ...Object.entries(queueShapes),
 ])('the shape of %s matches the proto file', (type, counted) => {
   expect(Object.keys(counted).length).toBeGreaterThan(0);

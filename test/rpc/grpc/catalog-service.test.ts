@@ -34,12 +34,7 @@ beforeEach(() => {
   fixture = new CatalogFixture();
   gateway = new FakeGateway();
   gateway.onWrite = async (command) => {
-    if (command.kind === 'atomic' || command.kind === 'openSession') throw new Error('not this');
-    if (command.kind === 'closeSession' || command.kind === 'settleMessages') {
-      throw new Error('not this');
-    }
-    if (command.kind === 'changeDeadLetters') throw new Error('not this');
-    return await Promise.resolve(fixture.apply(command));
+    return await Promise.resolve(fixture.apply(command as Parameters<typeof fixture.apply>[0]));
   };
   service = new CatalogService({
     gateway,

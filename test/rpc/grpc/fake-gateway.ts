@@ -126,6 +126,8 @@ export class FakeGateway implements Gateway {
 }
 
 class FakeState implements KvReads {
+  readonly clusterVersion = 2;
+  readonly isReclaimBehind = false;
   readonly #gateway: FakeGateway;
 
   constructor(gateway: FakeGateway) {
@@ -138,6 +140,14 @@ class FakeState implements KvReads {
 
   get(_database: number, key: Uint8Array): StoredEntry | undefined {
     return this.#gateway.entries.get(hex(key));
+  }
+
+  findBlob(): undefined {
+    return undefined;
+  }
+
+  readBlobChunk(): undefined {
+    return undefined;
   }
 
   findList(): undefined {

@@ -26,7 +26,7 @@ const emptyScan = {
 function makeGateway() {
   const clock = new ManualClock();
   const proposals: ((outcome: ProposalOutcome<Applied>) => void)[] = [];
-  const state = { applied: 8 };
+  const state = { applied: 8, isReclaimBehind: false };
   const readers: ((ticket: ReadTicket | undefined) => void)[] = [];
   const forwarded: Forwarded[] = [];
   const leadership: { role: 'leader' | 'follower'; term: number; leader: NodeId | undefined } = {
@@ -62,6 +62,12 @@ function makeGateway() {
         get appliedIndex() {
           return asLogIndex(state.applied);
         },
+        clusterVersion: 2,
+        get isReclaimBehind() {
+          return state.isReclaimBehind;
+        },
+        findBlob: () => undefined,
+        readBlobChunk: () => undefined,
         get: () => undefined,
         findList: () => undefined,
         view: () => ({

@@ -56,6 +56,10 @@ beforeEach(() => {
         get appliedIndex() {
           return asLogIndex(applied);
         },
+        clusterVersion: 2,
+        isReclaimBehind: false,
+        findBlob: () => undefined,
+        readBlobChunk: () => undefined,
         get: () => undefined,
         findList: () => undefined,
         view: () => {

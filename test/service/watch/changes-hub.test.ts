@@ -1,6 +1,6 @@
 /** The changes hub over a real state machine. */
 import { describe, expect, test } from 'vitest';
-import { asLogIndex } from '../../../base/brand.ts';
+import { asLogIndex, asTerm } from '../../../base/brand.ts';
 import { ChangesHub } from '../../../service/watch/changes-hub.ts';
 import type { ChangesParams, ChangeStreamEvent } from '../../../api/changes.ts';
 import {
@@ -215,5 +215,48 @@ describe('a reader ends', () => {
     await expect(open().next()).rejects.toThrow(OverloadedError);
     for (const reader of readers) await reader.events.return();
     expect(hub.readerCount).toBe(0);
+  });
+});
+
+describe('a range deletion', () => {
+  /** Entry 2 sets a key, 3 deletes outside the readers' range, 4 inside it, and 5 sets a key. */
+  async function withDeletions() {
+    const { machine, write, open } = await setUp();
+    machine.apply([entryOf(1, { kind: 'raiseClusterVersion', term: asTerm(1), version: 2 })]);
+    const deleteRange = (start: string, end: string): void => {
+      const mutation = {
+        kind: 'deleteRange',
+        key: encodeKey([start]),
+        end: encodeKey([end]),
+      } as const;
+      machine.apply([entryOf(machine.lastApplied + 1, atomic({ mutations: [mutation] }))]);
+    };
+    write('a');
+    deleteRange('m', 'z');
+    deleteRange('c', 'z');
+    write('b');
+    return { open, deleteRange };
+  }
+  const resync = { kind: 'resync', reason: 'rangeDeleted', oldest: 4, newest: 5 };
+
+  test('is a commit for a reader that asked for it, and wakes that reader', async () => {
+    const { open, deleteRange } = await withDeletions();
+    const { next } = open(1, { rangeDeletes: true });
+    expect([await next(), await next()]).toEqual([[1], [5, [2, 1], [4, 0], [5, 1]]]);
+    expect(await next()).toBe('nothing');
+    deleteRange('a', 'b');
+    expect(await next()).toEqual([6, [6, 0]]);
+  });
+
+  test('is a resync for any other reader, after the commits before it', async () => {
+    const { next } = (await withDeletions()).open(1);
+    const events = [await next(), await next(), await next(), await next()];
+    expect(events).toEqual([[1], [3, [2, 1]], resync, 'end']);
+  });
+
+  test('is the first event of a reader that resumes before it', async () => {
+    const { open } = await withDeletions();
+    expect(await open(3).next()).toEqual(resync);
+    expect(await open(4).next()).toEqual([4]);
   });
 });

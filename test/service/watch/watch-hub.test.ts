@@ -8,6 +8,7 @@ import {
   UnauthenticatedError,
 } from '../../../api/errors.ts';
 import { watchedKeyBytesMax, watchedKeysMax, watchesMax } from '../../../api/limits.ts';
+import { readsOf } from '../../../service/kv/state-reads.ts';
 import { WatchHub } from '../../../service/watch/watch-hub.ts';
 import type { WatchedState, WatchParams } from '../../../api/watch.ts';
 import {
@@ -47,14 +48,7 @@ async function setUp() {
   const machine = await openMachine(new MemoryDirectory(), clock);
   const { watchedKeys } = machine;
   const gateway = {
-    state: {
-      get appliedIndex() {
-        return machine.lastApplied;
-      },
-      get: (database: number, key: Uint8Array) => machine.get(database, key),
-      findList: () => undefined,
-      view: () => machine.openView(),
-    },
+    state: readsOf(machine),
     isFenced: false,
     lacksState: false,
   };

@@ -9,6 +9,8 @@ import {
 } from '../../../raft/index.ts';
 import type { Membership } from '../../../raft/index.ts';
 import { RequestGateway } from '../../../service/kv/gateway.ts';
+import { readsOf } from '../../../service/kv/state-reads.ts';
+import { encodeCommand } from '../../../storage/index.ts';
 import type { Applied } from '../../../storage/index.ts';
 import type { KvStateMachine } from '../../../storage/kv/state-machine.ts';
 import { openMachine } from '../storage/kv-fixture.ts';
@@ -46,14 +48,7 @@ export async function startKvNode({ leads = true } = {}): Promise<KvNode> {
     {
       clock,
       logger: silentLogger,
-      state: {
-        get appliedIndex() {
-          return machine.lastApplied;
-        },
-        get: (database, key) => machine.get(database, key),
-        findList: (range, limit) => machine.findList(range, limit),
-        view: () => machine.openView(),
-      },
+      state: readsOf(machine),
       status: () => {
         throw new Error('unexpected call');
       },
@@ -108,4 +103,11 @@ export async function startKvNode({ leads = true } = {}): Promise<KvNode> {
     return await result;
   };
   return { clock, gateway, raft: node, machine, log, directory, fatal, run };
+}
+
+/** Raises the leader's cluster version to 2. */
+export async function raiseVersion({ raft, run }: KvNode): Promise<void> {
+  const { term } = raft.status();
+  const command = encodeCommand({ kind: 'raiseClusterVersion', term, version: 2 });
+  await run(new Promise((resolve) => raft.proposeInternal(term, command, resolve)));
 }

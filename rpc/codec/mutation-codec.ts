@@ -1,0 +1,160 @@
+/** Decodes and validates the mutations of `KV.Atomic`, with their keys and values. Throws `InvalidRequestError`. */
+import { isCount } from '../../base/brand.ts';
+import { kvorum } from '../../protos/gen/kv.js';
+import type { Expiry, Mutation, Value, ValueEncoding } from '../../storage/index.ts';
+import { validateKey } from '../../storage/index.ts';
+import { InvalidRequestError, limits } from '../../api/index.ts';
+import type { MessageShape } from './wire.ts';
+import { requireCount, requireValid, requireWithin } from './wire.ts';
+
+const { MutationKind, ValueEncoding: wireEncodings } = kvorum.kv.v1;
+
+// Enum numbers that are missing from these tables are rejected.
+const valuedKinds: Readonly<Record<number, Extract<Mutation, { value: Value }>['kind']>> = {
+  [MutationKind.MUTATION_KIND_SET]: 'set',
+  [MutationKind.MUTATION_KIND_SUM]: 'sum',
+  [MutationKind.MUTATION_KIND_MAX]: 'max',
+  [MutationKind.MUTATION_KIND_MIN]: 'min',
+  [MutationKind.MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY]: 'setVersionstampedKey',
+};
+const valuelessKinds: Readonly<Record<number, 'deleteRange' | 'setExpiry' | 'setBlob'>> = {
+  [MutationKind.MUTATION_KIND_DELETE_RANGE]: 'deleteRange',
+  [MutationKind.MUTATION_KIND_SET_EXPIRY]: 'setExpiry',
+  [MutationKind.MUTATION_KIND_SET_BLOB]: 'setBlob',
+};
+const encodingByNumber: Readonly<Record<number, ValueEncoding>> = {
+  [wireEncodings.VALUE_ENCODING_V8]: 'v8',
+  [wireEncodings.VALUE_ENCODING_LE64]: 'le64',
+  [wireEncodings.VALUE_ENCODING_BYTES]: 'bytes',
+};
+const emptyBytes = new Uint8Array(0);
+const valueShape: MessageShape = { 1: 'bytes', 2: 'number' };
+/** Mirrors protos/kv.proto; a test compares them. */
+export const mutationShape: MessageShape = {
+  1: 'bytes',
+  2: 'number',
+  3: valueShape,
+  4: 'bytes',
+  5: 'bytes',
+  6: 'number',
+  7: 'long',
+  8: 'long',
+  9: 'bytes',
+  10: 'long',
+  11: 'long',
+};
+
+export function decodeMutation(wire: kvorum.kv.v1.IMutation): Mutation {
+  const key = wire.key ?? emptyBytes;
+  const kind = wire.kind ?? MutationKind.MUTATION_KIND_UNSPECIFIED;
+  if (kind === MutationKind.MUTATION_KIND_DELETE) {
+    requireWrittenKey(key, limits.keyBytesMax);
+    return { kind: 'delete', key };
+  }
+  const known = valuedKinds[kind];
+  if (known === undefined) return decodeValueless(key, wire);
+  requireValid(!!wire.value, () => `Invalid mutation kind or arguments: ${known} needs a value.`);
+  requireWrittenKey(key, limits.keyBytesMax);
+  const value = decodeValue(wire.value);
+  if (known === 'set' || known === 'setVersionstampedKey') {
+    const expiry = decodeExpiry(wire);
+    return expiry === undefined ? { kind: known, key, value } : { kind: known, key, value, expiry };
+  }
+  if (known !== 'sum') return { kind: known, key, value };
+  const min = wire.sumMin ?? emptyBytes;
+  const max = wire.sumMax ?? emptyBytes;
+  requireValueSize(min);
+  requireValueSize(max);
+  return { kind: 'sum', key, value, min, max, clamp: wire.sumClamp ?? false };
+}
+
+/** A value is rejected rather than ignored: its sender expects it to be stored. */
+function decodeValueless(key: Uint8Array, wire: kvorum.kv.v1.IMutation): Mutation {
+  const kind = valuelessKinds[wire.kind ?? 0];
+  requireValid(
+    kind !== undefined,
+    () => `Invalid mutation kind or arguments: the kind ${wire.kind ?? 0} is unknown.`,
+  );
+  requireValid(!wire.value, () => `Invalid mutation kind or arguments: ${kind} takes no value.`);
+  if (kind === 'deleteRange') return decodeDeleteRange(key, wire.end ?? emptyBytes);
+  requireKey(key);
+  const expiry = decodeExpiry(wire);
+  if (kind === 'setExpiry') return { kind, key, ...(expiry && { expiry }) };
+  const blob = requireCount('blob', wire.blob);
+  const bytes = wire.blobBytes ?? 0;
+  requireWithin(
+    bytes <= limits.blobBytesMax,
+    () => `The blob is too large: it has ${bytes} bytes, ${limits.blobBytesMax} are allowed.`,
+  );
+  return { kind, key, blob, bytes, ...(expiry && { expiry }) };
+}
+
+function decodeDeleteRange(key: Uint8Array, end: Uint8Array): Mutation {
+  requireKeySize(key, limits.boundaryBytesMax);
+  requireKeySize(end, limits.boundaryBytesMax);
+  requireValid(Buffer.compare(key, end) <= 0, 'Start key is greater than end key');
+  return { kind: 'deleteRange', key, end };
+}
+
+/** 0 and -1 mean no expiry, as in Deno's clients. */
+function decodeExpiry({ expireAtMs, expireInMs }: kvorum.kv.v1.IMutation): Expiry | undefined {
+  const at = expireAtMs ?? 0;
+  requireValid(
+    Number.isSafeInteger(at) && at >= -1,
+    () => `Invalid mutation expire at. ${at} is neither a time in milliseconds nor 0 or -1.`,
+  );
+  if (expireInMs === undefined || expireInMs === null) {
+    return at > 0 ? { kind: 'at', ms: at } : undefined;
+  }
+  requireValid(
+    at <= 0,
+    'Invalid mutation expire at. Give either expire_at_ms or expire_in_ms, not both.',
+  );
+  requireValid(
+    isCount(expireInMs),
+    () => `Invalid mutation expire at. ${expireInMs} milliseconds are too many.`,
+  );
+  return { kind: 'in', ms: expireInMs };
+}
+
+function decodeValue(wire: kvorum.kv.v1.IValue): Value {
+  const data = wire.data ?? emptyBytes;
+  const number = wire.encoding ?? wireEncodings.VALUE_ENCODING_UNSPECIFIED;
+  const encoding = encodingByNumber[number];
+  requireValid(encoding !== undefined, () => `The value encoding ${number} is unknown.`);
+  requireValueSize(data);
+  requireValid(
+    encoding !== 'le64' || data.length === limits.le64Bytes,
+    'A LE64 value must have exactly 8 bytes.',
+  );
+  return { bytes: data, encoding };
+}
+
+/** Rejects a malformed key: once stored, it would fail every Deno read that reaches it. */
+export function requireWrittenKey(key: Uint8Array, bytesMax: number): void {
+  requireValid(key.length > 0, 'key cannot be empty');
+  requireKeySize(key, bytesMax);
+  const problem = validateKey(key);
+  if (problem !== undefined) throw new InvalidRequestError(`The ${problem}.`);
+}
+
+export function requireKey(key: Uint8Array): void {
+  requireWrittenKey(key, limits.keyBytesMax);
+}
+
+export function requireValueSize(bytes: Uint8Array): void {
+  const { length } = bytes;
+  const { valueBytesMax } = limits;
+  requireWithin(
+    length <= valueBytesMax,
+    () =>
+      `A value exceeds the value size limit: it has ${length} bytes, ${valueBytesMax} are allowed.`,
+  );
+}
+
+export function requireKeySize(key: Uint8Array, bytesMax: number): void {
+  requireWithin(
+    key.length <= bytesMax,
+    () => `A key exceeds the key size limit: it has ${key.length} bytes, ${bytesMax} are allowed.`,
+  );
+}

@@ -1,0 +1,126 @@
+/** The blob calls of the KV service. Like those of kv-service.ts, they throw or reject with a `KvorumError`. */
+import { asMonotonicMs, type MonotonicMs } from '../../base/brand.ts';
+import type { Clock } from '../../base/clock.ts';
+import { invariant } from '../../base/invariant.ts';
+import type { BlobCommand } from '../../storage/index.ts';
+import {
+  BlobGoneError,
+  DatabaseNotFoundError,
+  InvalidRequestError,
+  NotABlobError,
+  limits,
+} from '../../api/index.ts';
+import type { Gateway } from '../../api/index.ts';
+import { LocalReads, openBlob, readBlobPart } from '../../service/index.ts';
+import type { BlobPosition, CallAccess, OpenedBlob } from '../../service/index.ts';
+import {
+  decodeAbortBlob,
+  decodeReadBlob,
+  decodeWriteBlob,
+  encodeBlobBegun,
+  encodeBlobPart,
+  encodeOpenedBlob,
+  type BlobCursor,
+} from '../codec/blob-codec.ts';
+import { readingAtLeast } from '../codec/read-options.ts';
+import { requireWriting } from './kv-service.ts';
+
+const emptyResponse = new Uint8Array(0);
+
+export class BlobService {
+  readonly #gateway: Gateway;
+  readonly #clock: Clock;
+  readonly #reads: LocalReads;
+
+  constructor(deps: { readonly gateway: Gateway; readonly clock: Clock }) {
+    this.#gateway = deps.gateway;
+    this.#clock = deps.clock;
+    this.#reads = new LocalReads(deps);
+  }
+
+  async begin(_: Uint8Array, deadline: MonotonicMs, access: CallAccess): Promise<Uint8Array> {
+    requireWriting(access);
+    const blob = await this.#run({ kind: 'beginBlob', database: access.database }, deadline);
+    if (blob === undefined) throw new DatabaseNotFoundError('the database was dropped');
+    return encodeBlobBegun(blob);
+  }
+
+  async write(request: Uint8Array, deadline: MonotonicMs, access: CallAccess): Promise<Uint8Array> {
+    requireWriting(access);
+    const blob = await this.#run(decodeWriteBlob(request, access.database), deadline);
+    if (blob !== undefined) return emptyResponse;
+    throw new BlobGoneError(
+      `the upload does not exist: it was aborted, already stored, or idle for ${limits.blobIdleMsMax} ms`,
+    );
+  }
+
+  async abort(request: Uint8Array, deadline: MonotonicMs, access: CallAccess): Promise<Uint8Array> {
+    requireWriting(access);
+    await this.#run(decodeAbortBlob(request, access.database), deadline);
+    return emptyResponse;
+  }
+
+  /** Reads each chunk on demand and holds no view, so a stalled client costs one message. */
+  async *read(
+    request: Uint8Array,
+    deadline: MonotonicMs,
+    { database }: CallAccess,
+  ): AsyncGenerator<Uint8Array, void, undefined> {
+    const call = decodeReadBlob(request);
+    if ('cursor' in call) {
+      yield* this.#readFrom(call.cursor, database, deadline);
+      return;
+    }
+    const { result: opened } = await this.#reads.run(call.readOptions, deadline, {
+      read: () => tryOpenBlob(this.#gateway.state, database, call.key),
+    });
+    if (opened instanceof NotABlobError) throw opened;
+    yield encodeOpenedBlob(opened);
+    if (opened?.next === undefined) return;
+    const cursor = { ...opened.next, versionstamp: opened.entry.versionstamp };
+    yield* this.#readFrom(cursor, database, this.#nextDeadline());
+  }
+
+  async *#readFrom(
+    { versionstamp, ...start }: BlobCursor,
+    database: number,
+    firstDeadline: MonotonicMs,
+  ): AsyncGenerator<Uint8Array, void, undefined> {
+    // Chunks never change, so any state that includes the blob's commit will do.
+    const readOptions = readingAtLeast(versionstamp);
+    let deadline = firstDeadline;
+    for (let next: BlobPosition | undefined = start; next !== undefined;) {
+      const position: BlobPosition = next;
+      const { result: part } = await this.#reads.run(readOptions, deadline, {
+        read: () => readBlobPart(this.#gateway.state, database, position),
+      });
+      yield encodeBlobPart(part, versionstamp);
+      ({ next } = part);
+      deadline = this.#nextDeadline();
+    }
+  }
+
+  #nextDeadline(): MonotonicMs {
+    return asMonotonicMs(this.#clock.monotonic() + limits.defaultDeadlineMs);
+  }
+
+  /** Returns the upload's id, or undefined if the database has no such upload. */
+  async #run(command: BlobCommand, deadline: MonotonicMs): Promise<number | undefined> {
+    const result = await this.#gateway.write(command, { deadline });
+    invariant(result.kind === 'blob', 'a blob command returned the result of another kind');
+    const { outcome, blob } = result;
+    invariant(outcome !== 'tooLarge', 'the size of a chunk was checked before it was proposed');
+    if (outcome !== 'chunkDiffers') return outcome === 'done' ? blob : undefined;
+    throw new InvalidRequestError('The chunk was already written with other bytes.');
+  }
+}
+
+/** Returns the error instead of throwing it: like any result, it counts only once the read is confirmed (Q-6). */
+function tryOpenBlob(...args: Parameters<typeof openBlob>): OpenedBlob | NotABlobError | undefined {
+  try {
+    return openBlob(...args);
+  } catch (error) {
+    if (error instanceof NotABlobError) return error;
+    throw error;
+  }
+}

@@ -1,0 +1,63 @@
+/** Reads a blob of either layout (storage/kv/model/blob.ts). Each function reads from one state. */
+import type { StoredEntry } from '../../storage/index.ts';
+import { inlineBlob, inlineChunkKeys, readInlineBlobSize } from '../../storage/index.ts';
+import { BlobGoneError, NotABlobError } from '../../api/index.ts';
+import type { KvReads } from '../../api/index.ts';
+
+/** The unread rest of an uploaded blob. */
+export type BlobPosition = {
+  readonly blob: number;
+  readonly chunk: number;
+  readonly remainingBytes: number;
+};
+
+/** `next` is undefined at the blob's end. */
+export type BlobPart = { readonly data: Uint8Array; readonly next: BlobPosition | undefined };
+
+export type OpenedBlob = BlobPart & { readonly entry: StoredEntry; readonly bytes: number };
+
+/**
+ * Returns undefined if the key is absent, and throws `NotABlobError` for any other value. An inline blob is read whole,
+ * because its chunks do not outlive it.
+ */
+export function openBlob(
+  state: KvReads,
+  database: number,
+  key: Uint8Array,
+): OpenedBlob | undefined {
+  const uploaded = state.findBlob(database, key);
+  if (uploaded !== undefined) {
+    const { blob, bytes, entry } = uploaded;
+    const next = bytes === 0 ? undefined : { blob, chunk: 0, remainingBytes: bytes };
+    return { entry, bytes, data: new Uint8Array(0), next };
+  }
+  const entry = state.get(database, key);
+  if (entry === undefined) return undefined;
+  const bytes = entry.value.encoding === 'v8' ? readInlineBlobSize(entry.value.bytes) : undefined;
+  if (bytes === undefined) throw new NotABlobError('this key holds no blob; read it with get');
+  const { chunkBytes } = inlineBlob;
+  const chunkKeys = inlineChunkKeys(key).slice(0, Math.ceil(bytes / chunkBytes));
+  const chunks = chunkKeys.map((chunkKey, number) => {
+    const chunk = state.get(database, chunkKey);
+    const isIntact =
+      chunk?.value.bytes.length === Math.min(chunkBytes, bytes - number * chunkBytes) &&
+      Buffer.compare(chunk.versionstamp, entry.versionstamp) === 0;
+    if (isIntact) return chunk.value.bytes;
+    throw new NotABlobError(`the blob is damaged: chunk ${number} was changed outside of setBlob`);
+  });
+  return { entry, bytes, data: Buffer.concat(chunks), next: undefined };
+}
+
+/** Throws `BlobGoneError`. The state must include the commit that stored the blob. */
+export function readBlobPart(state: KvReads, database: number, position: BlobPosition): BlobPart {
+  const { blob, chunk } = position;
+  const data = state.readBlobChunk(database, blob, chunk);
+  if (data === undefined) {
+    throw new BlobGoneError('the blob was replaced, deleted or expired while it was being read');
+  }
+  const remainingBytes = position.remainingBytes - data.length;
+  return {
+    data,
+    next: remainingBytes > 0 ? { blob, chunk: chunk + 1, remainingBytes } : undefined,
+  };
+}

@@ -1,0 +1,25 @@
+import type { KvStateMachine, ReadView } from '../../storage/index.ts';
+import type { KvReads } from '../../api/index.ts';
+
+/** Exposes the reads of a state machine. `wrapView` lets the node schedule the scans of its views. */
+export function readsOf(
+  machine: KvStateMachine,
+  wrapView: (view: ReadView) => ReadView = (view) => view,
+): KvReads {
+  return {
+    get appliedIndex() {
+      return machine.lastApplied;
+    },
+    get clusterVersion() {
+      return machine.clusterVersion;
+    },
+    get isReclaimBehind() {
+      return machine.isReclaimBehind;
+    },
+    get: (database, key) => machine.get(database, key),
+    findBlob: (database, key) => machine.findBlob(database, key),
+    readBlobChunk: (database, blob, chunk) => machine.readBlobChunk(database, blob, chunk),
+    findList: (range, limit) => machine.findList(range, limit),
+    view: () => wrapView(machine.openView()),
+  };
+}
