@@ -3,15 +3,19 @@ import { inheritFromDeno } from './internal/deno-runtime.ts';
 import { describeCommit } from './internal/describe-commit.ts';
 import { planEnqueue } from './internal/enqueue.ts';
 import type { PlannedEnqueue } from './internal/enqueue.ts';
+import { planExpiry } from './internal/expiry.ts';
 import { describe } from './internal/keys.ts';
 import { KvU64 } from './kv-u64.ts';
+import { copySelector, resolveRange } from './list-iterator.ts';
 import type {
   AtomicCheck,
   KvCommitError,
   KvCommitOptions,
   KvCommitResult,
   KvEnqueueOptions,
+  KvExpiry,
   KvKey,
+  KvListSelector,
   KvMutation,
   KvSetOptions,
 } from './types.ts';
@@ -84,6 +88,19 @@ export class AtomicOperation {
     return this;
   }
 
+  /** Deletes all entries that `list` would return for `selector`, including those set earlier in this commit. */
+  deleteRange(selector: KvListSelector): this {
+    const { start, end } = resolveRange(copySelector(selector), { cursor: '', reverse: false });
+    this.#mutations.push({ type: 'deleteRange', start, end });
+    return this;
+  }
+
+  /** Changes or clears the expiry of `key`, and keeps its value. The commit fails like a check if the key is absent. */
+  setExpiry(key: KvKey, expiry: KvExpiry): this {
+    this.#mutations.push({ type: 'setExpiry', key, expiry: planExpiry(expiry) });
+    return this;
+  }
+
   /** Enqueues a message if the commit succeeds. */
   enqueue(value: unknown, options?: KvEnqueueOptions): this {
     this.#enqueues.push(planEnqueue(value, options));
@@ -133,7 +150,11 @@ export class AtomicOperation {
   }
 }
 
-export function planSet(key: KvKey, value: unknown, options?: KvSetOptions): PlannedMutation {
+export function planSet(
+  key: KvKey,
+  value: unknown,
+  options?: KvSetOptions,
+): Extract<PlannedMutation, { type: 'set' }> {
   const expireIn: unknown = options?.expireIn;
   checkExpireIn(expireIn);
   return { type: 'set', key, value: serializeValue(value), expireIn };

@@ -1,87 +1,91 @@
 /**
- * Blobs: byte arrays too large for one entry, split into chunks that are written in one commit and read from one
- * snapshot.
- *
- *     key                       { blob: 1, bytes: length }
- *     key, "kvorum.blob", 0     the first 65,536 bytes
- *     key, "kvorum.blob", 1     the next 65,536 bytes ...
- *
- * One commit fits 11 chunks with the longest keys. Every write sets or deletes all 11, so no chunk of an earlier,
- * longer blob remains.
+ * Chooses between the two layouts of a blob. A byte array that fits one commit is stored in entries (blob-entries.ts),
+ * which every release reads and which needs no upload. Anything else is streamed (blob-streams.ts).
  */
 import { planSet } from './atomic-operation.ts';
-import type { PlannedMutation } from './internal/commit.ts';
-import type { KvEntryMaybe, KvKey, KvSetOptions } from './types.ts';
+import { blobKeys, fitsEntries, isStreamed, joinBlob, planSetBlob } from './blob-entries.ts';
+import { downloadBlob, uploadBlob } from './blob-streams.ts';
+import type { Calls } from './internal/calls.ts';
+import { encodeOnlyMutation, type PlannedMutation } from './internal/commit.ts';
+import { toEntriesMaybe } from './internal/entries.ts';
+import { encodeReadKey } from './internal/keys.ts';
+import type {
+  KvBlobSource,
+  KvBlobStreamEntry,
+  KvCallOptions,
+  KvEntryMaybe,
+  KvKey,
+  KvReadOptions,
+  KvSetOptions,
+} from './types.ts';
 
-const chunkBytes = 65_536;
-const chunksMax = 11;
-const bytesMax = chunksMax * chunkBytes;
-const chunkPart = 'kvorum.blob';
-const layout = 1;
-
-function chunkKeys(key: KvKey): readonly KvKey[] {
-  return Array.from({ length: chunksMax }, (_, number) => [...key, chunkPart, number]);
+/** Implements `Kv.setBlob`. */
+export async function setBlob<Result>(
+  calls: Calls,
+  params: {
+    readonly key: KvKey;
+    readonly source: KvBlobSource;
+    readonly options: KvSetOptions & KvCallOptions;
+  },
+  commit: (mutations: readonly PlannedMutation[]) => Promise<Result>,
+): Promise<Result> {
+  const { source, options } = params;
+  if (fitsEntries(source)) return await commit(planSetBlob(params.key, source, options));
+  // Fails now, not after the upload, if the key or the expiry is invalid. Reads and deletes use all these keys.
+  for (const each of blobKeys(params.key)) encodeOnlyMutation(planSet(each, null, options));
+  const key = [...params.key];
+  const { expireIn } = options;
+  return await uploadBlob(calls, params, ({ blob, bytes }) =>
+    commit([{ type: 'setBlob', key, blob, bytes, expireIn }]),
+  );
 }
 
-/** Returns the key of the header entry, then the keys of all possible chunks. */
-export function blobKeys(key: KvKey): readonly KvKey[] {
-  return [key, ...chunkKeys(key)];
-}
-
-/** Throws `TypeError` unless `bytes` is a `Uint8Array` of at most 720,896 bytes. */
-export function planSetBlob(
+/** Implements `Kv.getBlob`. */
+export async function getBlob(
+  calls: Calls,
   key: KvKey,
-  bytes: Uint8Array,
-  options: KvSetOptions,
-): readonly PlannedMutation[] {
-  if (!((bytes as unknown) instanceof Uint8Array))
-    throw new TypeError('a blob must be a Uint8Array');
-  if (bytes.length > bytesMax) {
-    throw new TypeError(`Blob too large: ${bytes.length} bytes (max ${bytesMax} bytes)`);
+  options: KvReadOptions,
+): Promise<KvEntryMaybe<Uint8Array>> {
+  const whole = await readEntries(calls, key, options);
+  if (whole !== undefined) return whole;
+  const streamed = await downloadBlob(calls, key, options);
+  if (streamed.versionstamp === null) return streamed;
+  const { size, ...entry } = streamed;
+  const value = new Uint8Array(size);
+  let at = 0;
+  for await (const data of entry.value) {
+    value.set(data, at);
+    at += data.length;
   }
-  const chunks = chunkKeys(key).map((chunkKey, number): PlannedMutation => {
-    const start = number * chunkBytes;
-    if (start >= bytes.length) return { type: 'delete', key: chunkKey };
-    return planSet(chunkKey, bytes.subarray(start, start + chunkBytes), options);
+  return { ...entry, value };
+}
+
+/** Implements `Kv.getBlobStream`. */
+export async function getBlobStream(
+  calls: Calls,
+  key: KvKey,
+  options: KvReadOptions,
+): Promise<KvBlobStreamEntry> {
+  const whole = await readEntries(calls, key, options);
+  if (whole === undefined) return await downloadBlob(calls, key, options);
+  if (whole.versionstamp === null) return whole;
+  const value = new ReadableStream<Uint8Array>({
+    start: (controller) => {
+      if (whole.value.length > 0) controller.enqueue(whole.value);
+      controller.close();
+    },
   });
-  return [planSet(key, { blob: layout, bytes: bytes.length }, options), ...chunks];
+  return { ...whole, value, size: whole.value.length };
 }
 
-export function planDeleteBlob(key: KvKey): readonly PlannedMutation[] {
-  return blobKeys(key).map((each) => ({ type: 'delete', key: each }));
-}
-
-/**
- * Assembles a blob from the entries of `blobKeys`. Throws `TypeError` if the key holds no blob or a chunk was
- * overwritten.
- */
-export function joinBlob(
+/** Returns undefined if the blob must be streamed. */
+async function readEntries(
+  calls: Calls,
   key: KvKey,
-  [head, ...chunks]: readonly KvEntryMaybe<unknown>[],
-): KvEntryMaybe<Uint8Array> {
-  if (head === undefined || head.versionstamp === null) {
-    return { key, value: null, versionstamp: null };
-  }
-  const length = lengthOf(head.value);
-  const value = new Uint8Array(length);
-  for (const [number, chunk] of chunks.slice(0, Math.ceil(length / chunkBytes)).entries()) {
-    const start = number * chunkBytes;
-    const bytes = chunk.versionstamp === head.versionstamp ? chunk.value : undefined;
-    const expected = Math.min(chunkBytes, length - start);
-    if (!(bytes instanceof Uint8Array) || bytes.length !== expected) {
-      throw new TypeError(`the blob is damaged: chunk ${number} was changed outside of setBlob`);
-    }
-    value.set(bytes, start);
-  }
-  return { key: head.key, value, versionstamp: head.versionstamp };
-}
-
-function lengthOf(head: unknown): number {
-  if (typeof head === 'object' && head !== null && 'blob' in head && 'bytes' in head) {
-    const { blob, bytes } = head;
-    if (blob === layout && Number.isInteger(bytes) && Number(bytes) <= bytesMax) {
-      return Number(bytes);
-    }
-  }
-  throw new TypeError('this key holds no blob; read it with get');
+  options: KvReadOptions,
+): Promise<KvEntryMaybe<Uint8Array> | undefined> {
+  const keys = blobKeys(key);
+  const found = await calls.get(keys.map(encodeReadKey), options);
+  const entries = toEntriesMaybe<unknown[]>(found, keys);
+  return isStreamed(entries[0]?.value) ? undefined : joinBlob(key, entries);
 }

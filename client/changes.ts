@@ -5,19 +5,29 @@ import type { Calls } from './internal/calls.ts';
 import { toEntry } from './internal/entries.ts';
 import { UnreadableChangeError } from './errors.ts';
 import { longLivedStream } from './internal/long-lived-stream.ts';
-import { formatVersionstamp } from '../storage/kv/model/index.ts';
-import { decodeStoredKey } from './internal/keys.ts';
+import { formatVersionstamp, selectorOfRange } from '../storage/kv/model/index.ts';
+import { decodeStoredKey, encodeParts, partsOf } from './internal/keys.ts';
 import { copySelector, resolveRange } from './list-iterator.ts';
-import type { KvChange, KvChangesEvent, KvChangesOptions, KvListSelector } from './types.ts';
+import type {
+  KvChange,
+  KvChangesEvent,
+  KvChangesOptions,
+  KvDeletedRange,
+  KvListSelector,
+} from './types.ts';
 
 /** Starts the feed immediately. Throws `TypeError` for an invalid selector or `since`. */
 export function changesOf<T>(
   calls: Calls,
   selector: KvListSelector,
-  { since, signal, timeoutMs = Infinity }: KvChangesOptions,
+  { since, rangeDeletes = false, signal, timeoutMs = Infinity }: KvChangesOptions,
 ): AsyncIterableIterator<KvChangesEvent<T>, void> {
   const { start, end } = resolveRange(copySelector(selector), { cursor: '', reverse: false });
-  const options = { timeoutMs, ...(since !== undefined && { since: stampBytes(since) }) };
+  const options = {
+    timeoutMs,
+    rangeDeletes,
+    ...(since !== undefined && { since: stampBytes(since) }),
+  };
   return longLivedStream(calls, signal, async function* (abortSignal) {
     const events = calls.transport.changes({ start, end }, { ...options, signal: abortSignal });
     for await (const event of events) yield* toEvents<T>(event);
@@ -26,10 +36,7 @@ export function changesOf<T>(
 
 function* toEvents<T>(event: ChangesEvent): Generator<KvChangesEvent<T>> {
   if (event.kind === 'commits') {
-    for (const { versionstamp, changes } of event.commits) {
-      const text = formatVersionstamp(versionstamp);
-      yield { kind: 'commit', versionstamp: text, changes: toChanges<T>(changes, text) };
-    }
+    for (const commit of event.commits) yield toCommitEvent<T>(commit);
     return;
   }
   const versionstamp = formatVersionstamp(event.versionstamp ?? new Uint8Array(10));
@@ -38,7 +45,35 @@ function* toEvents<T>(event: ChangesEvent): Generator<KvChangesEvent<T>> {
     : { kind: 'resync', reason: event.reason, versionstamp };
 }
 
-type WireChange = Extract<ChangesEvent, { kind: 'commits' }>['commits'][number]['changes'][number];
+type WireCommit = Extract<ChangesEvent, { kind: 'commits' }>['commits'][number];
+type WireChange = WireCommit['changes'][number];
+
+function toCommitEvent<T>(commit: WireCommit): KvChangesEvent<T> {
+  const versionstamp = formatVersionstamp(commit.versionstamp);
+  const changes = toChanges<T>(commit.changes, versionstamp);
+  if (commit.deletedRanges === undefined) return { kind: 'commit', versionstamp, changes };
+  const deletedRanges = commit.deletedRanges.map(toDeletedRange);
+  // Other gRPC clients can delete between bounds that are no keys, which a selector cannot express.
+  return deletedRanges.every((range) => range !== undefined)
+    ? { kind: 'commit', versionstamp, changes, deletedRanges }
+    : { kind: 'resync', reason: 'rangeDeleted', versionstamp };
+}
+
+function toDeletedRange(range: {
+  readonly start: Uint8Array;
+  readonly end: Uint8Array;
+}): KvDeletedRange | undefined {
+  const encoded = selectorOfRange(range);
+  if (encoded === undefined) return undefined;
+  const bounds = Object.entries(encoded).map(([name, key]) => [name, decodeStoredKey(key)]);
+  return {
+    selector: Object.fromEntries(bounds) as KvListSelector,
+    includes: (key) => {
+      const bytes = encodeParts(partsOf(key));
+      return Buffer.compare(range.start, bytes) <= 0 && Buffer.compare(bytes, range.end) < 0;
+    },
+  };
+}
 
 /** Throws `UnreadableChangeError` for a value that this runtime cannot read. */
 function toChanges<T>(

@@ -2,7 +2,8 @@ import type { AtomicWrite, QueueClient } from './core/index.ts';
 import { formatVersionstamp } from '../storage/kv/model/index.ts';
 import { AtomicOperation, planSet } from './atomic-operation.ts';
 import type { Commit } from './atomic-operation.ts';
-import { blobKeys, joinBlob, planDeleteBlob, planSetBlob } from './blobs.ts';
+import { planDeleteBlob } from './blob-entries.ts';
+import { getBlob, getBlobStream, setBlob } from './blobs.ts';
 import type { Calls } from './internal/calls.ts';
 import { changesOf } from './changes.ts';
 import { encodeCommit, encodeOnlyMutation } from './internal/commit.ts';
@@ -22,6 +23,8 @@ import { KvQueue } from './queue.ts';
 import { listenToQueue } from './queue-listener.ts';
 import type { BeginCommit, KvQueueHandler } from './queue-listener.ts';
 import type {
+  KvBlobSource,
+  KvBlobStreamEntry,
   KvCallOptions,
   KvChangesEvent,
   KvChangesOptions,
@@ -33,6 +36,7 @@ import type {
   KvEntriesMaybe,
   KvEntry,
   KvEntryMaybe,
+  KvExpiry,
   KvKey,
   KvKeyEntry,
   KvKeys,
@@ -108,6 +112,23 @@ export class Kv {
     await this.#mutate({ type: 'delete', key }, options);
   }
 
+  /** Deletes all entries that `list` would return for `selector`, in one commit whose cost does not depend on their number. */
+  async deleteRange(selector: KvListSelector, options?: KvCallOptions): Promise<KvCommitResult> {
+    return committed(await this.atomic().deleteRange(selector).commit(options));
+  }
+
+  /**
+   * Changes or clears an entry's expiry. The entry keeps its value and gets a new versionstamp. Returns `{ ok: false }`
+   * if the key is absent.
+   */
+  async setExpiry(
+    key: KvKey,
+    expiry: KvExpiry,
+    options?: KvCallOptions,
+  ): Promise<KvCommitResult | KvCommitError> {
+    return await this.atomic().setExpiry(key, expiry).commit(options);
+  }
+
   /** Iterates over the entries of a range in key order. Each batch of entries comes from its own snapshot. */
   list<T = unknown>(
     selector: KvListSelector,
@@ -145,23 +166,27 @@ export class Kv {
   }
 
   /**
-   * Stores up to 720,896 bytes atomically, split across `key` and entries under `[...key, 'kvorum.blob']`. `expireIn`
-   * applies to all of them. Use `getBlob` and `deleteBlob` on such a key: `delete` leaves the chunks behind.
+   * Stores up to 256 MiB under `key`. The blob appears whole or not at all. `timeoutMs` applies to each chunk. Use
+   * `getBlob` and `deleteBlob` on such a key: `delete` leaves the chunks of a small `Uint8Array` behind.
    */
   async setBlob(
     key: KvKey,
-    bytes: Uint8Array,
+    source: KvBlobSource,
     options: KvSetOptions & KvCallOptions = {},
   ): Promise<KvCommitResult> {
-    const mutations = planSetBlob(key, bytes, options);
-    const result = await this.#commit({ ...emptyPlan, mutations }, options);
-    if (!result.ok) throw new TypeError('Failed to set value');
-    return result;
+    return await setBlob(this.#calls, { key, source, options }, async (mutations) =>
+      committed(await this.#commit({ ...emptyPlan, mutations }, options)),
+    );
   }
 
-  /** Reads a blob from one snapshot. Rejects with `TypeError` if `setBlob` did not write the entry. */
+  /** Reads one version of a blob into memory. Rejects with `TypeError` if `setBlob` did not write the entry. */
   async getBlob(key: KvKey, options?: KvReadOptions): Promise<KvEntryMaybe<Uint8Array>> {
-    return joinBlob(key, await this.getMany<unknown[]>([...blobKeys(key)], options));
+    return await getBlob(this.#calls, key, options ?? {});
+  }
+
+  /** Like `getBlob`, but fetches the bytes as you read them, and resumes on another node if its node fails. */
+  async getBlobStream(key: KvKey, options?: KvReadOptions): Promise<KvBlobStreamEntry> {
+    return await getBlobStream(this.#calls, key, options ?? {});
   }
 
   /** Deletes a blob and all its chunks atomically. */
@@ -307,10 +332,7 @@ export class Kv {
       const { versionstamps, position } = batched;
       return versionstamps.then((all) => ({ ok: true, versionstamp: all[position] ?? '' }));
     }
-    return this.#send({ checks: [], mutations: [mutation] }, options ?? {}).then((result) => {
-      if (!result.ok) throw new TypeError('Failed to set value');
-      return result;
-    });
+    return this.#send({ checks: [], mutations: [mutation] }, options ?? {}).then(committed);
   }
 
   async #send(
@@ -327,13 +349,20 @@ export class Kv {
       if (!returnValues) return { ok: true, versionstamp };
       return { ok: true, versionstamp, values: toCombinedValues(outcome.values ?? []) };
     }
-    const { failedChecks, failedAcknowledgements = [] } = outcome;
+    const { failedChecks, failedAcknowledgements = [], missingEntries = [] } = outcome;
     return Object.defineProperties(
       { ok: false },
       {
         failedChecks: { value: failedChecks },
+        missingEntries: { value: missingEntries },
         isMessageOver: { value: failedAcknowledgements.length > 0 },
       },
     );
   }
+}
+
+/** For a commit without conditions. */
+function committed(result: KvCommitResult | KvCommitError): KvCommitResult {
+  if (!result.ok) throw new TypeError('Failed to set value');
+  return result;
 }

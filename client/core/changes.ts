@@ -10,6 +10,11 @@ import type { ResumableCall, ResumableDeps } from './resumable-stream.ts';
 
 const { ChangeKind, ChangesRequest, ChangesResponse, ResyncReason } = kvorum.kv.v1;
 
+const reasonByNumber: Readonly<Record<number, 'neverReached' | 'rangeDeleted'>> = {
+  [ResyncReason.RESYNC_REASON_NEVER_REACHED]: 'neverReached',
+  [ResyncReason.RESYNC_REASON_RANGE_DELETED]: 'rangeDeleted',
+};
+
 /** Encoded keys: `prefix`, or `start` (inclusive) and `end` (exclusive), or `prefix` with one of them. */
 export type KeyRange = {
   readonly prefix?: Uint8Array;
@@ -27,7 +32,12 @@ type Change = {
 };
 
 /** A commit's changes within the range, in key order, one per key. */
-type Commit = { readonly versionstamp: Uint8Array; readonly changes: readonly Change[] };
+type Commit = {
+  readonly versionstamp: Uint8Array;
+  readonly changes: readonly Change[];
+  /** They apply before `changes`. Absent if there are none. */
+  readonly deletedRanges?: readonly { readonly start: Uint8Array; readonly end: Uint8Array }[];
+};
 
 /** `versionstamp` is the position to resume from; absent if nothing was ever written. */
 export type ChangesEvent =
@@ -44,18 +54,20 @@ export type ChangesEvent =
    */
   | {
       readonly kind: 'resync';
-      readonly reason: 'windowPassed' | 'neverReached' | 'diverged';
+      readonly reason: 'windowPassed' | 'neverReached' | 'diverged' | 'rangeDeleted';
       readonly versionstamp: Uint8Array | undefined;
     };
 
 export type ChangesOptions = Pick<ResumableCall<unknown>, 'timeoutMs' | 'signal'> & {
   readonly range: KeyRange;
   readonly since: Uint8Array | undefined;
+  /** Reports range deletions in commits, instead of as a resync. */
+  readonly rangeDeletes?: boolean | undefined;
 };
 
 /** See `KvorumClient.changes`. */
 export function followChanges(
-  { range, since, timeoutMs, signal }: ChangesOptions,
+  { range, since, rangeDeletes, timeoutMs, signal }: ChangesOptions,
   deps: ResumableDeps,
 ): AsyncGenerator<ChangesEvent, void, undefined> {
   let position = since;
@@ -64,13 +76,19 @@ export function followChanges(
     {
       path: '/kvorum.kv.v1.KV/Changes',
       request: () =>
-        ChangesRequest.encode({ ...range, ...(position && { since: position }) }).finish(),
+        ChangesRequest.encode({
+          ...range,
+          ...(position && { since: position }),
+          ...(rangeDeletes === true && { rangeDeletes }),
+        }).finish(),
       timeoutMs,
       signal,
       read: (message, node) => {
         const { event, stalenessMs } = decodeChangesResponse(message);
         if (event.kind === 'progress') requireFresh(stalenessMs, node);
-        if (event.kind === 'resync' && node.failoverCount < node.endpointCount - 1) {
+        // A range deletion is the same on every node.
+        const isLocal = event.kind === 'resync' && event.reason !== 'rangeDeleted';
+        if (isLocal && node.failoverCount < node.endpointCount - 1) {
           throw failureAt(node.channel, 'no longer has the requested changes');
         }
         position = event.versionstamp ?? position;
@@ -93,8 +111,7 @@ function decodeChangesResponse(bytes: Uint8Array): {
 } {
   const { commits, progress, resync } = ChangesResponse.decode(bytes);
   if (resync) {
-    const isPassed = resync.reason !== ResyncReason.RESYNC_REASON_NEVER_REACHED;
-    const reason = isPassed ? 'windowPassed' : 'neverReached';
+    const reason = reasonByNumber[resync.reason ?? 0] ?? 'windowPassed';
     return { event: { kind: 'resync', reason, versionstamp: nonEmpty(resync.readVersionstamp) } };
   }
   if (commits) {
@@ -108,7 +125,11 @@ function decodeChangesResponse(bytes: Uint8Array): {
   };
 }
 
-function decodeCommit({ versionstamp, changes }: kvorum.kv.v1.ICommit): Commit {
+function decodeCommit({ versionstamp, changes, deletedRanges }: kvorum.kv.v1.ICommit): Commit {
+  const ranges = (deletedRanges ?? []).map(({ start, end }) => ({
+    start: Uint8Array.from(start ?? []),
+    end: Uint8Array.from(end ?? []),
+  }));
   return {
     versionstamp: versionstamp ?? new Uint8Array(0),
     changes: (changes ?? []).map(({ key, kind, value, expireAtMs }) => ({
@@ -122,6 +143,7 @@ function decodeCommit({ versionstamp, changes }: kvorum.kv.v1.ICommit): Commit {
       value: decodeEntry({ value: value ?? null }).value,
       expireAtMs: expireAtMs === 0 || expireAtMs === null ? undefined : expireAtMs,
     })),
+    ...(ranges.length > 0 && { deletedRanges: ranges }),
   };
 }
 

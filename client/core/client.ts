@@ -19,6 +19,7 @@ import {
   LastFailure,
   leaderlessAttemptMsMin,
 } from './attempt.ts';
+import { BlobClient } from './blob-client.ts';
 import { Channel, type CallTiming, type ChannelOptions, type ClientChannel } from './channel.ts';
 import { ClusterPin } from './cluster-pin.ts';
 import {
@@ -42,6 +43,7 @@ import {
 } from './codec/kv-codec.ts';
 import { KvorumCallError } from './errors.ts';
 import { LeaderRoute } from './leader-route.ts';
+import { explainUnknownMutation, requireExpiries } from './older-nodes.ts';
 import { ClientSession, SessionAttempts } from './session.ts';
 import { decodeStatusResponse, encodeStatusRequest } from './codec/status-codec.ts';
 import { failureAt, type ResumableDeps } from './resumable-stream.ts';
@@ -91,6 +93,7 @@ type RetryPolicy = {
 type Attempt<Value> = (channel: ClientChannel, timing: CallTiming) => Promise<Value>;
 
 export class KvorumClient {
+  readonly blobs: BlobClient;
   readonly #channels: readonly ClientChannel[];
   readonly #timeoutMs: number;
   readonly #clock: Clock;
@@ -106,6 +109,12 @@ export class KvorumClient {
     this.#timeoutMs = options.timeoutMs;
     this.#clock = clock;
     this.#route = new LeaderRoute({ clock, endpoints: this.#channels, openChannel });
+    this.blobs = new BlobClient({
+      call: (...call) => this.#callIdempotent(...call, (response) => response),
+      streamDeps: () => this.#streamDeps(),
+      clock,
+      timeoutMs: options.timeoutMs,
+    });
   }
 
   /** Returns one entry per key, from one snapshot. Like all calls, rejects with `KvorumCallError`. */
@@ -135,7 +144,7 @@ export class KvorumClient {
         return channel.unary('/kvorum.kv.v1.KV/Get', request, { ...timing, deadline });
       },
     );
-    return decodeGetResponse(response);
+    return requireExpiries(decodeGetResponse(response), options);
   }
 
   /** Yields the pages of a list from one snapshot. Fails over only until the first page has arrived. */
@@ -158,8 +167,9 @@ export class KvorumClient {
     });
     try {
       if (first.done === true) return;
-      yield decodeListResponse(first.value);
-      for await (const message of rest) yield decodeListResponse(message);
+      yield requireExpiries(decodeListResponse(first.value), selector);
+      for await (const message of rest)
+        yield requireExpiries(decodeListResponse(message), selector);
     } finally {
       await rest.return();
     }
@@ -229,10 +239,10 @@ export class KvorumClient {
    */
   changes(
     range: KeyRange,
-    options: CallOptions & { readonly since?: Uint8Array } = {},
+    options: CallOptions & { readonly since?: Uint8Array; readonly rangeDeletes?: boolean } = {},
   ): AsyncGenerator<ChangesEvent, void, undefined> {
-    const { timeoutMs = this.#timeoutMs, signal, since } = options;
-    return followChanges({ range, since, timeoutMs, signal }, this.#streamDeps());
+    const { timeoutMs = this.#timeoutMs, signal, since, rangeDeletes } = options;
+    return followChanges({ range, since, rangeDeletes, timeoutMs, signal }, this.#streamDeps());
   }
 
   /**
@@ -356,7 +366,7 @@ export class KvorumClient {
         return await this.#attempt(channel, deadline, options, attempt);
       } catch (error) {
         if (!(error instanceof KvorumCallError)) throw error;
-        failure = error;
+        failure = explainUnknownMutation(error);
       } finally {
         this.#route.learn(channel);
       }

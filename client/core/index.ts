@@ -8,6 +8,7 @@
  */
 export { AdminClient } from './admin-client.ts';
 export { backoffMsMax, firstBackoffMs } from './attempt.ts';
+export type { BlobPart } from './blob-client.ts';
 export { isNonGrpcServer } from './call-failures.ts';
 export { CatalogClient } from './catalog-client.ts';
 export type { DatabaseEntry, TokenEntry } from './catalog-client.ts';

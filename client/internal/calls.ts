@@ -23,7 +23,7 @@ import { Writer } from './writer.ts';
 
 export type Transport = Pick<
   KvorumClient,
-  'get' | 'list' | 'watch' | 'changes' | 'openSession' | 'close'
+  'get' | 'list' | 'watch' | 'changes' | 'blobs' | 'openSession' | 'close'
 >;
 
 /** The server's limit. */
@@ -141,7 +141,7 @@ export class Calls {
   /** Returns one entry per key. Up to 1000 keys with up to 8 MiB of values come from one snapshot. */
   async get(keys: readonly Uint8Array[], options: KvReadOptions): Promise<readonly ClientEntry[]> {
     this.checkOpen();
-    const readOptions = this.#readOptionsOf(options);
+    const readOptions = this.readOptionsOf(options);
     const deadline = this.clock.monotonic() + readOptions.timeoutMs;
     const entries: ClientEntry[] = [];
     for (let from = 0; from < keys.length; from += keysPerReadMax) {
@@ -181,7 +181,7 @@ export class Calls {
     options: KvReadOptions,
     begin: () => (entries: readonly ClientEntry[]) => void,
   ): Promise<void> {
-    const readOptions = this.#readOptionsOf(options);
+    const readOptions = this.readOptionsOf(options);
     const deadline = this.clock.monotonic() + readOptions.timeoutMs;
     const leftMs = (): number => deadline - this.clock.monotonic();
     await this.#run(async () => {
@@ -268,13 +268,14 @@ export class Calls {
     );
   }
 
-  #readOptionsOf(options: KvReadOptions): ReadOptions & { readonly timeoutMs: number } {
+  readOptionsOf(options: KvReadOptions): ReadOptions & { readonly timeoutMs: number } {
     const { consistency, maxStalenessMs, atLeastVersionstamp, signal } = options;
     const timeoutMs = this.#timeoutOf(options);
     return {
       consistency: checkConsistency(consistency),
       timeoutMs,
       ...(signal !== undefined && { signal }),
+      ...(options.withExpiry === true && { withExpiry: true }),
       ...(maxStalenessMs !== undefined && { maxStalenessMs }),
       ...(atLeastVersionstamp !== undefined && {
         atLeastVersionstamp: stampBytes(atLeastVersionstamp),

@@ -17,11 +17,13 @@ import { checkValueSize } from './values.ts';
 
 const checksMax = 100;
 const mutationsMax = 1000;
+const rangeDeletesMax = 100;
 /** Deno's limits on a commit's total size, and on the size of the keys that it writes values to. */
 const totalBytesMax = 819_200;
 const valuedKeyBytesMax = 81_920;
 /** The largest date in Deno, less the years since 1970. */
 const expireInMsMax = 8.2e15;
+const invalidMutation = 'Invalid mutation: ';
 const u64Max = 2n ** 64n - 1n;
 
 /** A mutation whose value is already serialized. */
@@ -32,6 +34,15 @@ export type PlannedMutation =
       readonly type: 'set';
       readonly key: KvKey;
       readonly value: Value;
+      readonly expireIn: number | undefined;
+    }
+  | { readonly type: 'deleteRange'; readonly start: Uint8Array; readonly end: Uint8Array }
+  | { readonly type: 'setExpiry'; readonly key: KvKey; readonly expiry: Expiry | undefined }
+  | {
+      readonly type: 'setBlob';
+      readonly key: KvKey;
+      readonly blob: number;
+      readonly bytes: number;
       readonly expireIn: number | undefined;
     };
 
@@ -65,7 +76,7 @@ export function encodeCommit(plan: CommitPlan): AtomicWrite {
   const write: AtomicWrite = {
     checks: checks.map((check, position) => encodeCheck(check, checkParts[position] ?? [])),
     mutations: mutations.map((mutation, position) =>
-      encodeMutation(mutation, targets[position] ?? { parts: [], isVersionstamped: false }),
+      encodeMutation(mutation, targets[position] ?? noTarget),
     ),
     ...(enqueues.length > 0 && {
       enqueues: enqueues.map((enqueue, position) =>
@@ -82,13 +93,17 @@ export function encodeCommit(plan: CommitPlan): AtomicWrite {
 export function encodeOnlyMutation(planned: PlannedMutation): Mutation {
   const mutation = encodeMutation(planned, targetOf(planned));
   checkWrittenKey(mutation.key);
-  if (mutation.kind !== 'delete') checkValueSize(mutation.value);
+  if ('value' in mutation) checkValueSize(mutation.value);
   return mutation;
 }
 
 type Target = { readonly parts: readonly KeyPart[]; readonly isVersionstamped: boolean };
 
-function targetOf({ type, key }: PlannedMutation): Target {
+const noTarget: Target = { parts: [], isVersionstamped: false };
+
+function targetOf(mutation: PlannedMutation): Target {
+  if (mutation.type === 'deleteRange') return noTarget;
+  const { type, key } = mutation;
   const isVersionstamped = type === 'set' && key[key.length - 1] === commitVersionstampPart;
   return { parts: partsOf(isVersionstamped ? key.slice(0, -1) : key), isVersionstamped };
 }
@@ -114,9 +129,20 @@ function encodeCheck(
 }
 
 function encodeMutation(mutation: PlannedMutation, { parts, isVersionstamped }: Target): Mutation {
-  const prefix = 'Invalid mutation: ';
-  const key = encodeParts(parts, prefix);
+  if (mutation.type === 'deleteRange') {
+    return { kind: 'deleteRange', key: mutation.start, end: mutation.end };
+  }
+  const key = encodeParts(parts, invalidMutation);
   if (mutation.type === 'delete') return { kind: 'delete', key };
+  if (mutation.type === 'setExpiry') {
+    const { expiry } = mutation;
+    return { kind: 'setExpiry', key, ...(expiry && { expiry }) };
+  }
+  if (mutation.type === 'setBlob') {
+    const { blob, bytes, expireIn } = mutation;
+    const expiring = expireIn !== undefined && { expiry: expiryIn(expireIn) };
+    return { kind: 'setBlob', key, blob, bytes, ...expiring };
+  }
   const { bytes, encoding } = mutation.value;
   // Copied, because the caller may modify its array before the request is sent.
   const value: Value = { bytes: copyOf(bytes), encoding };
@@ -127,12 +153,15 @@ function encodeMutation(mutation: PlannedMutation, { parts, isVersionstamped }: 
   const kind = isVersionstamped ? 'setVersionstampedKey' : 'set';
   const { expireIn } = mutation;
   if (expireIn === undefined) return { kind, key, value };
+  return { kind, key, value, expiry: expiryIn(expireIn) };
+}
+
+function expiryIn(expireIn: number): Expiry {
   if (expireIn > expireInMsMax) {
     const shown = expireIn < 2 ** 64 ? BigInt(expireIn) : u64Max;
-    throw new TypeError(`${prefix}expireIn is too large: ${shown}`);
+    throw new TypeError(`${invalidMutation}expireIn is too large: ${shown}`);
   }
-  const expiry: Expiry = { kind: 'in', ms: expireIn };
-  return { kind, key, value, expiry };
+  return { kind: 'in', ms: expireIn };
 }
 
 const noBytes = new Uint8Array(0);
@@ -140,12 +169,19 @@ const noBytes = new Uint8Array(0);
 function checkSizes({ checks, mutations, enqueues = [] }: AtomicWrite): void {
   let totalBytes = enqueuedBytes(enqueues);
   let valuedKeyBytes = 0;
-  for (const { key } of [...checks, ...mutations]) {
-    checkWrittenKey(key);
-    totalBytes += key.length;
+  let rangeCount = 0;
+  for (const item of [...checks, ...mutations]) {
+    totalBytes += item.key.length;
+    if ('end' in item) {
+      totalBytes += item.end.length;
+      rangeCount += 1;
+    } else checkWrittenKey(item.key);
+  }
+  if (rangeCount > rangeDeletesMax) {
+    throw new TypeError(`Too many range deletions (max ${rangeDeletesMax})`);
   }
   for (const mutation of mutations) {
-    if (mutation.kind === 'delete') continue;
+    if (!('value' in mutation)) continue;
     checkValueSize(mutation.value);
     valuedKeyBytes += mutation.key.length;
     // Deno counts these keys twice.

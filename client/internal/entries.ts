@@ -6,12 +6,14 @@ import { decodeStoredKey } from './keys.ts';
 import type { KvEntriesMaybe, KvEntry, KvEntryMaybe, KvKey, KvKeyEntry } from '../types.ts';
 import { deserializeValue } from './values.ts';
 
-export function toEntry<T>({ key, value, versionstamp }: ClientEntry): KvEntry<T> {
-  return {
+export function toEntry<T>({ key, value, versionstamp, expireAtMs }: ClientEntry): KvEntry<T> {
+  const entry: KvEntry<T> = {
     key: decodeStoredKey(key),
     value: (value === undefined ? undefined : deserializeValue(value)) as T,
     versionstamp: formatVersionstamp(versionstamp ?? noBytes),
   };
+  if (expireAtMs !== undefined) entry.expireAt = expireAtMs;
+  return entry;
 }
 
 /** An absent entry carries the key that the caller passed. */
@@ -28,8 +30,13 @@ export function toEntriesMaybe<T extends readonly unknown[]>(
   return keys.map((key, position) => toEntryMaybe(entries[position], key)) as KvEntriesMaybe<T>;
 }
 
-export function toKeyEntry({ key, versionstamp }: ClientEntry): KvKeyEntry {
-  return { key: decodeStoredKey(key), versionstamp: formatVersionstamp(versionstamp ?? noBytes) };
+export function toKeyEntry({ key, versionstamp, expireAtMs }: ClientEntry): KvKeyEntry {
+  const entry: KvKeyEntry = {
+    key: decodeStoredKey(key),
+    versionstamp: formatVersionstamp(versionstamp ?? noBytes),
+  };
+  if (expireAtMs !== undefined) entry.expireAt = expireAtMs;
+  return entry;
 }
 
 /** Decodes the results of `sum`, `min` and `max`. */

@@ -2,6 +2,7 @@
 import { kvorum } from '../../../protos/gen/kv.js';
 import type {
   AtomicResult,
+  Expiry,
   Mutation,
   SessionRequest,
   Value,
@@ -21,7 +22,11 @@ const numberByKind = {
   sum: MutationKind.MUTATION_KIND_SUM,
   min: MutationKind.MUTATION_KIND_MIN,
   max: MutationKind.MUTATION_KIND_MAX,
-} as const satisfies Record<Exclude<Mutation['kind'], 'delete'>, number>;
+  delete: MutationKind.MUTATION_KIND_DELETE,
+  deleteRange: MutationKind.MUTATION_KIND_DELETE_RANGE,
+  setExpiry: MutationKind.MUTATION_KIND_SET_EXPIRY,
+  setBlob: MutationKind.MUTATION_KIND_SET_BLOB,
+} as const satisfies Record<Mutation['kind'], number>;
 const numberByEncoding = {
   v8: wireEncodings.VALUE_ENCODING_V8,
   le64: wireEncodings.VALUE_ENCODING_LE64,
@@ -39,6 +44,8 @@ export type ClientEntry = {
   readonly key: Uint8Array;
   readonly value: Value | undefined;
   readonly versionstamp: Uint8Array | undefined;
+  /** Only with `withExpiry`, if the entry exists: a Unix time, or null for never. */
+  readonly expireAtMs?: number | null;
 };
 
 type ClientConsistency = 'strong' | 'eventual';
@@ -49,6 +56,8 @@ export type ReadConsistency = {
   readonly consistency?: ClientConsistency;
   readonly maxStalenessMs?: number;
   readonly atLeastVersionstamp?: Uint8Array;
+  /** Requests each entry's `expireAtMs`. */
+  readonly withExpiry?: boolean;
 };
 
 /** The snapshot that a read used; see GetResponse. */
@@ -132,7 +141,11 @@ export function encodeGetRequest(
   keys: readonly Uint8Array[],
   options: ReadConsistency,
 ): Uint8Array {
-  return GetRequest.encode({ keys: [...keys], ...encodeConsistency(options) }).finish();
+  return GetRequest.encode({
+    keys: [...keys],
+    ...encodeConsistency(options),
+    ...(options.withExpiry === true && { withExpiry: true }),
+  }).finish();
 }
 
 export function decodeGetResponse(bytes: Uint8Array): GetResult {
@@ -211,10 +224,12 @@ export function decodeAtomicResponse(bytes: Uint8Array): AtomicOutcome {
   }
   if (conflict) {
     const failedAcknowledgements = conflict.failedAcknowledge ?? [];
+    const missingEntries = conflict.missingEntries ?? [];
     return {
       kind: 'conflict',
       failedChecks: conflict.failedChecks ?? [],
       ...(failedAcknowledgements.length > 0 && { failedAcknowledgements }),
+      ...(missingEntries.length > 0 && { missingEntries }),
     };
   }
   throw new Error('the write response has no outcome');
@@ -243,22 +258,33 @@ function encodeEnqueue({ backoffMs, ...enqueue }: EnqueueRequest): kvorum.kv.v1.
 
 function encodeMutation(mutation: Mutation): kvorum.kv.v1.IMutation {
   const { key } = mutation;
-  if (mutation.kind === 'delete') return { key, kind: MutationKind.MUTATION_KIND_DELETE };
+  const kind = numberByKind[mutation.kind];
+  if (mutation.kind === 'delete') return { key, kind };
+  if (mutation.kind === 'deleteRange') return { key, kind, end: mutation.end };
+  if (mutation.kind === 'setExpiry') return addExpiry({ key, kind }, mutation.expiry);
+  if (mutation.kind === 'setBlob') {
+    const { blob, bytes: blobBytes, expiry } = mutation;
+    return addExpiry({ key, kind, blob, blobBytes }, expiry);
+  }
   const { bytes: data, encoding } = mutation.value;
   const value = { data, encoding: numberByEncoding[encoding] };
-  const kind = numberByKind[mutation.kind];
   if (mutation.kind === 'set' || mutation.kind === 'setVersionstampedKey') {
-    const { expiry } = mutation;
-    if (expiry === undefined) return { key, kind, value };
-    const field = expiry.kind === 'at' ? 'expireAtMs' : 'expireInMs';
-    return { key, kind, value, [field]: expiry.ms };
+    return addExpiry({ key, kind, value }, mutation.expiry);
   }
   if (mutation.kind !== 'sum') return { key, kind, value };
   const { min: sumMin, max: sumMax, clamp: sumClamp } = mutation;
   return { key, kind, value, sumMin, sumMax, sumClamp };
 }
 
-function encodeConsistency(options: ReadConsistency): {
+function addExpiry(
+  wire: kvorum.kv.v1.IMutation,
+  expiry: Expiry | undefined,
+): kvorum.kv.v1.IMutation {
+  if (expiry !== undefined) wire[expiry.kind === 'at' ? 'expireAtMs' : 'expireInMs'] = expiry.ms;
+  return wire;
+}
+
+export function encodeConsistency(options: ReadConsistency): {
   readonly consistency: kvorum.kv.v1.Consistency;
   readonly maxStalenessMs?: number;
   readonly atLeastVersionstamp?: Uint8Array;
@@ -285,12 +311,15 @@ function decodeReadAt(response: {
   };
 }
 
-export function decodeEntry({ key, value, versionstamp }: kvorum.kv.v1.IEntry): ClientEntry {
-  return {
+export function decodeEntry(wire: kvorum.kv.v1.IEntry): ClientEntry {
+  const { key, value, versionstamp, expireAtMs } = wire;
+  const entry = {
     key: key ?? emptyBytes,
     value: value ? decodeValue(value) : undefined,
     versionstamp: versionstamp?.length ? versionstamp : undefined,
   };
+  if (typeof expireAtMs !== 'number') return entry;
+  return Object.assign(entry, { expireAtMs: expireAtMs === 0 ? null : expireAtMs });
 }
 
 function decodeValue(wire: kvorum.kv.v1.IValue): Value {

@@ -25,7 +25,7 @@ function open(respond = separately) {
   return { writes, sent, commit, lengths: () => sent.map(({ mutations }) => mutations.length) };
 }
 
-function set(key: number, bytes = 1): Extract<Mutation, { readonly expiry?: unknown }> {
+function set(key: number, bytes = 1): Extract<Mutation, { kind: 'set' | 'setVersionstampedKey' }> {
   return {
     kind: 'set',
     key: encodeKey([key]),

@@ -1,5 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { blobKeys, joinBlob, planDeleteBlob, planSetBlob } from '../../client/blobs.ts';
+import {
+  blobKeys,
+  fitsEntries,
+  joinBlob,
+  planDeleteBlob,
+  planSetBlob,
+} from '../../client/blob-entries.ts';
 import type { KvEntryMaybe, KvKey } from '../../client/types.ts';
 import { deserializeValue } from '../../client/internal/values.ts';
 
@@ -23,8 +29,9 @@ describe('a blob', () => {
     expect(joinBlob(key, entries)).toEqual({ key, value: bytes, versionstamp: stamp });
   });
 
-  test('that is too large is rejected', () => {
-    expect(() => planSetBlob(key, new Uint8Array(720_897), {})).toThrow('max 720896 bytes');
+  test('that is too large for one commit is not stored in entries', () => {
+    expect(fitsEntries(new Uint8Array(720_896))).toBe(true);
+    expect(fitsEntries(new Uint8Array(720_897))).toBe(false);
   });
 
   test('that does not exist reads as absent', () => {

@@ -1,0 +1,92 @@
+/**
+ * Small blobs: split into entries that are written in one commit and read from one snapshot.
+ *
+ *     key                       { blob: 1, bytes: length }
+ *     key, "kvorum.blob", 0     the first 65,536 bytes
+ *     key, "kvorum.blob", 1     the next 65,536 bytes ...
+ *
+ * One commit fits 11 chunks with the longest keys. Every write sets or deletes all 11, so no chunk of an earlier,
+ * longer blob remains.
+ */
+import { inlineBlob, uploadedBlob } from '../storage/kv/model/index.ts';
+import { planSet } from './atomic-operation.ts';
+import type { PlannedMutation } from './internal/commit.ts';
+import type { KvEntryMaybe, KvKey, KvSetOptions } from './types.ts';
+
+const { layout, chunkPart, chunkBytes, chunksMax } = inlineBlob;
+const bytesMax = chunksMax * chunkBytes;
+
+type EntryMutation = Extract<PlannedMutation, { readonly key: KvKey }>;
+
+function chunkKeys(key: KvKey): readonly KvKey[] {
+  return Array.from({ length: chunksMax }, (_, number) => [...key, chunkPart, number]);
+}
+
+/** Returns the key of the header entry, then the keys of all possible chunks. */
+export function blobKeys(key: KvKey): readonly KvKey[] {
+  return [key, ...chunkKeys(key)];
+}
+
+export function fitsEntries(source: unknown): source is Uint8Array {
+  return source instanceof Uint8Array && source.length <= bytesMax;
+}
+
+/** Returns true for the value of a key whose blob was uploaded instead. */
+export function isStreamed(head: unknown): boolean {
+  return (
+    typeof head === 'object' && head !== null && 'blob' in head && head.blob === uploadedBlob.layout
+  );
+}
+
+/** `bytes` must pass `fitsEntries`. */
+export function planSetBlob(
+  key: KvKey,
+  bytes: Uint8Array,
+  options: KvSetOptions,
+): readonly EntryMutation[] {
+  const chunks = chunkKeys(key).map((chunkKey, number): EntryMutation => {
+    const start = number * chunkBytes;
+    if (start >= bytes.length) return { type: 'delete', key: chunkKey };
+    return planSet(chunkKey, bytes.subarray(start, start + chunkBytes), options);
+  });
+  return [planSet(key, { blob: layout, bytes: bytes.length }, options), ...chunks];
+}
+
+export function planDeleteBlob(key: KvKey): readonly EntryMutation[] {
+  return blobKeys(key).map((each) => ({ type: 'delete', key: each }));
+}
+
+/**
+ * Assembles a blob from the entries of `blobKeys`. Throws `TypeError` if the key holds no blob or a chunk was
+ * overwritten.
+ */
+export function joinBlob(
+  key: KvKey,
+  [head, ...chunks]: readonly KvEntryMaybe<unknown>[],
+): KvEntryMaybe<Uint8Array> {
+  if (head === undefined || head.versionstamp === null) {
+    return { key, value: null, versionstamp: null };
+  }
+  const length = lengthOf(head.value);
+  const value = new Uint8Array(length);
+  for (const [number, chunk] of chunks.slice(0, Math.ceil(length / chunkBytes)).entries()) {
+    const start = number * chunkBytes;
+    const bytes = chunk.versionstamp === head.versionstamp ? chunk.value : undefined;
+    const expected = Math.min(chunkBytes, length - start);
+    if (!(bytes instanceof Uint8Array) || bytes.length !== expected) {
+      throw new TypeError(`the blob is damaged: chunk ${number} was changed outside of setBlob`);
+    }
+    value.set(bytes, start);
+  }
+  return { ...head, value };
+}
+
+function lengthOf(head: unknown): number {
+  if (typeof head === 'object' && head !== null && 'blob' in head && 'bytes' in head) {
+    const { blob, bytes } = head;
+    if (blob === layout && Number.isInteger(bytes) && Number(bytes) <= bytesMax) {
+      return Number(bytes);
+    }
+  }
+  throw new TypeError('this key holds no blob; read it with get');
+}

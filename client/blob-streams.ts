@@ -1,0 +1,172 @@
+/** Blobs of any size: uploaded in chunks that lie outside the user's keys, then committed in one mutation. */
+import { setMaxListeners } from 'node:events';
+import { formatVersionstamp, uploadedBlob } from '../storage/kv/model/index.ts';
+import { KvorumCallError, type BlobPart } from './core/index.ts';
+import { BadResource } from './errors.ts';
+import type { Calls } from './internal/calls.ts';
+import { decodeStoredKey, describe, encodeReadKey } from './internal/keys.ts';
+import type {
+  KvBlobSource,
+  KvBlobStreamEntry,
+  KvCallOptions,
+  KvKey,
+  KvReadOptions,
+} from './types.ts';
+
+const blobBytesMax = uploadedBlob.chunksMax * uploadedBlob.chunkBytesMax;
+
+type Uploaded = { readonly blob: number; readonly bytes: number };
+
+/** Uploads `source` and passes it to `commit`. Throws `TypeError` for a source that is invalid or too large. */
+export async function uploadBlob<Result>(
+  calls: Calls,
+  { source, options }: { readonly source: KvBlobSource; readonly options: KvCallOptions },
+  commit: (uploaded: Uploaded) => Promise<Result>,
+): Promise<Result> {
+  const { timeoutMs } = calls.readOptionsOf(options);
+  calls.checkOpen();
+  options.signal?.throwIfAborted();
+  const { pieces, cancel } = openSource(source);
+  const end = linkedSignal(calls, options.signal);
+  let isCommitting = false;
+  const commitUploaded = async (uploaded: Uploaded): Promise<Result> => {
+    isCommitting = true;
+    return await commit(uploaded);
+  };
+  try {
+    const { signal } = end;
+    const uploading = calls.transport.blobs.upload(pieces, commitUploaded, { timeoutMs, signal });
+    return await calls.holdProcess(uploading);
+  } catch (error) {
+    // Only the commit knows its outcome.
+    if (isCommitting) throw error;
+    const explained = explain(error, end.signal);
+    cancel?.(explained);
+    throw explained;
+  } finally {
+    end.release();
+  }
+}
+
+/** Resolves when the blob's size is known. Its chunks are then fetched as the stream is read. */
+export async function downloadBlob(
+  calls: Calls,
+  key: KvKey,
+  options: KvReadOptions,
+): Promise<KvBlobStreamEntry> {
+  const encoded = encodeReadKey(key);
+  const readOptions = calls.readOptionsOf(options);
+  const end = linkedSignal(calls, options.signal);
+  const parts = calls.transport.blobs.read(encoded, { ...readOptions, signal: end.signal });
+  const next = async (): Promise<BlobPart | undefined> => {
+    try {
+      end.signal.throwIfAborted();
+      const { done, value } = await calls.holdProcess(parts.next());
+      if (done === true) end.release();
+      return done === true ? undefined : value;
+    } catch (error) {
+      const explained = explain(error, end.signal);
+      end.release();
+      throw explained;
+    }
+  };
+  const first = await next();
+  if (first?.head === undefined) return { key, value: null, versionstamp: null };
+  const { versionstamp, bytes: size, expireAtMs } = first.head;
+  const value = new ReadableStream<Uint8Array>(
+    {
+      start: (controller) => {
+        if (first.data.length > 0) controller.enqueue(plainBytes(first.data));
+      },
+      pull: async (controller) => {
+        const part = await next();
+        if (part === undefined) controller.close();
+        else controller.enqueue(plainBytes(part.data));
+      },
+      cancel: async () => {
+        end.release();
+        await calls.holdProcess(parts.return());
+      },
+    },
+    { highWaterMark: 0 },
+  );
+  return {
+    key: decodeStoredKey(encoded),
+    value,
+    versionstamp: formatVersionstamp(versionstamp),
+    size,
+    ...(options.withExpiry === true && { expireAt: expireAtMs }),
+  };
+}
+
+/** A copy: a small `Buffer` shares its memory with unrelated data. */
+function plainBytes(data: Uint8Array): Uint8Array {
+  return new Uint8Array(data);
+}
+
+/** `cancel` ends a web stream even while it is being read. */
+function openSource(source: KvBlobSource): {
+  readonly pieces: Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
+  readonly cancel?: (reason: unknown) => void;
+} {
+  if (source instanceof Uint8Array) {
+    checkSize(source.length);
+    return { pieces: [source] };
+  }
+  if (source instanceof Blob) {
+    checkSize(source.size);
+    return openSource(source.stream());
+  }
+  if (source instanceof ReadableStream) {
+    const reader = source.getReader();
+    const values = { [Symbol.asyncIterator]: () => ({ next: async () => await reader.read() }) };
+    const cancel = (reason: unknown): void => {
+      reader.cancel(reason).catch(() => undefined);
+    };
+    return { pieces: checkPieces(values), cancel };
+  }
+  if (Symbol.asyncIterator in Object(source)) return { pieces: checkPieces(source) };
+  throw new TypeError('a blob must be a Uint8Array, a Blob, a ReadableStream or an async iterable');
+}
+
+async function* checkPieces(pieces: AsyncIterable<unknown>): AsyncGenerator<Uint8Array> {
+  let size = 0;
+  for await (const piece of pieces) {
+    if (!(piece instanceof Uint8Array)) {
+      const received = typeof piece === 'string' ? 'a string' : describe(piece);
+      throw new TypeError(`the source of a blob must yield Uint8Arrays: received ${received}`);
+    }
+    size += piece.length;
+    checkSize(size);
+    yield piece;
+  }
+}
+
+function checkSize(size: number): void {
+  if (size > blobBytesMax) {
+    throw new TypeError(`Blob too large: ${size} bytes (max ${blobBytesMax} bytes)`);
+  }
+}
+
+/** The signal aborts with the reason of `given`, with `BadResource` when the database closes, or on `release`. */
+function linkedSignal(
+  { closing }: Calls,
+  given: AbortSignal | undefined,
+): { readonly signal: AbortSignal; readonly release: () => void } {
+  const end = new AbortController();
+  const { signal } = end;
+  const onClose = (): void => end.abort(new BadResource());
+  const onAbort = (): void => end.abort(given?.reason);
+  if (given !== undefined) setMaxListeners(0, given);
+  closing.addEventListener('abort', onClose, { signal });
+  given?.addEventListener('abort', onAbort, { signal });
+  if (closing.aborted) onClose();
+  if (given?.aborted === true) onAbort();
+  return { signal, release: () => end.abort() };
+}
+
+function explain(error: unknown, signal: AbortSignal): unknown {
+  if (signal.aborted) return signal.reason;
+  const isNoBlob = error instanceof KvorumCallError && error.code === 'NOT_A_BLOB';
+  return isNoBlob ? new TypeError(error.message, { cause: error }) : error;
+}

@@ -1,0 +1,132 @@
+/** Uploads and reads blobs. Every call is idempotent or resumable, so a transfer survives the loss of a node. */
+import { kvorum } from '../../protos/gen/kv.js';
+import { grpcCodes } from '../../rpc/codec/index.ts';
+import { uploadBlob, type BlobChunk, type BlobPieces, type UploadedBlob } from './blob-upload.ts';
+import { cancelledError } from './call-failures.ts';
+import { encodeConsistency, type ReadConsistency } from './codec/kv-codec.ts';
+import { KvorumCallError } from './errors.ts';
+import { explainOlderNode } from './older-nodes.ts';
+import { resumableStream, type ResumableDeps } from './resumable-stream.ts';
+import type { Clock } from '../../base/clock.ts';
+
+const { AbortBlobRequest, BeginBlobRequest, BeginBlobResponse, WriteBlobRequest } = kvorum.kv.v1;
+const { ReadBlobRequest, ReadBlobResponse } = kvorum.kv.v1;
+
+/** `timeoutMs` applies to each chunk, not to the whole blob. */
+type BlobOptions = { readonly timeoutMs?: number; readonly signal?: AbortSignal | undefined };
+
+export type BlobPart = {
+  /** Only in the first part. */
+  readonly head?: {
+    readonly versionstamp: Uint8Array;
+    readonly bytes: number;
+    /** Unix time; null for never. */
+    readonly expireAtMs: number | null;
+  };
+  /** May be empty. */
+  readonly data: Uint8Array;
+};
+
+export type BlobClientDeps = {
+  /** Calls the leader, and retries even after an unknown outcome. */
+  readonly call: (path: string, request: Uint8Array, options: BlobOptions) => Promise<Uint8Array>;
+  readonly streamDeps: () => ResumableDeps;
+  readonly clock: Clock;
+  readonly timeoutMs: number;
+};
+
+export class BlobClient {
+  readonly #deps: BlobClientDeps;
+
+  constructor(deps: BlobClientDeps) {
+    this.#deps = deps;
+  }
+
+  /**
+   * Uploads `source`, then calls `commit`, which sends the `setBlob` mutation. Rejects with what either throws, with the
+   * signal's reason, or with `KvorumCallError`, and removes the upload then.
+   */
+  async upload<Result>(
+    source: BlobPieces,
+    commit: (uploaded: UploadedBlob) => Promise<Result>,
+    options: BlobOptions = {},
+  ): Promise<Result> {
+    return await uploadBlob({ source, commit }, options, { calls: this, clock: this.#deps.clock });
+  }
+
+  /** Returns the upload's id. An upload whose response was lost expires on its own. */
+  async begin(options: BlobOptions = {}): Promise<number> {
+    const request = BeginBlobRequest.encode({}).finish();
+    return BeginBlobResponse.decode(await this.#call('BeginBlob', request, options)).blob;
+  }
+
+  async write(chunk: BlobChunk, options: BlobOptions = {}): Promise<void> {
+    await this.#call('WriteBlob', WriteBlobRequest.encode(chunk).finish(), options);
+  }
+
+  async abort(blob: number, options: BlobOptions = {}): Promise<void> {
+    await this.#call('AbortBlob', AbortBlobRequest.encode({ blob }).finish(), options);
+  }
+
+  /**
+   * Yields the blob at `key` as the caller consumes it, or nothing if the key is absent. Fails over between nodes.
+   * Never ends early: rejects with `KvorumCallError` instead, also when `signal` aborts.
+   */
+  async *read(
+    key: Uint8Array,
+    options: BlobOptions & ReadConsistency = {},
+  ): AsyncGenerator<BlobPart, void, undefined> {
+    const { timeoutMs = this.#deps.timeoutMs, signal } = options;
+    const start = { key, ...encodeConsistency(options) };
+    let cursor: kvorum.kv.v1.IBlobCursor | undefined;
+    const responses = resumableStream(
+      {
+        path: '/kvorum.kv.v1.KV/ReadBlob',
+        request: () => ReadBlobRequest.encode(cursor === undefined ? start : { cursor }).finish(),
+        read: (message) => ReadBlobResponse.decode(message),
+        timeoutMs,
+        signal,
+      },
+      this.#deps.streamDeps(),
+    );
+    try {
+      for await (const { head, data, cursor: next } of responses) {
+        if (!head && cursor === undefined) return;
+        // A missing field decodes as an empty array, not as bytes.
+        const bytes = data.length > 0 ? data : noBytes;
+        yield head ? { head: decodeHead(head), data: bytes } : { data: bytes };
+        if (!next) return;
+        cursor = next;
+      }
+    } catch (error) {
+      throw explainBlobFailure(error);
+    }
+    throw cancelledError('', false);
+  }
+
+  async #call(method: string, request: Uint8Array, options: BlobOptions): Promise<Uint8Array> {
+    try {
+      return await this.#deps.call(`/kvorum.kv.v1.KV/${method}`, request, options);
+    } catch (error) {
+      throw explainBlobFailure(error);
+    }
+  }
+}
+
+const noBytes = new Uint8Array(0);
+
+/** None of these calls changes an entry, whatever became of it. */
+function explainBlobFailure(error: unknown): unknown {
+  if (!(error instanceof KvorumCallError)) return error;
+  if (error.grpcCode === grpcCodes.UNIMPLEMENTED) return explainOlderNode(error, 'stream blobs');
+  return error.outcome === 'not-applied' ? error : error.withOutcome('not-applied');
+}
+
+function decodeHead(head: kvorum.kv.v1.IBlobHead): NonNullable<BlobPart['head']> {
+  const expireAtMs = head.expireAtMs ?? 0;
+  return {
+    versionstamp: head.versionstamp ?? noBytes,
+    bytes: head.bytes ?? 0,
+    expireAtMs: expireAtMs === 0 ? null : expireAtMs,
+  };
+}

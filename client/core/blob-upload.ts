@@ -1,0 +1,125 @@
+/** One upload: cuts a source into chunks and sends a few at a time, so that memory does not grow with the blob. */
+import { limits } from '../../api/index.ts';
+import type { Clock } from '../../base/clock.ts';
+import { grpcCodes } from '../../rpc/codec/index.ts';
+import { KvorumCallError } from './errors.ts';
+
+const chunksInFlightMax = 4;
+const keepAliveMs = limits.blobIdleMsMax / 3;
+/** An upload that cannot be removed in this time expires on its own. */
+const abortTimeoutMs = 1000;
+
+/** A blob's bytes, in pieces of any size. A piece may be reused once the next is requested. */
+export type BlobPieces = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+export type BlobChunk = {
+  readonly blob: number;
+  readonly chunk: number;
+  readonly data: Uint8Array;
+};
+export type UploadedBlob = { readonly blob: number; readonly bytes: number };
+
+type Options = { readonly timeoutMs?: number; readonly signal?: AbortSignal | undefined };
+
+type UploadDeps = {
+  readonly calls: {
+    begin(options: Options): Promise<number>;
+    write(chunk: BlobChunk, options: Options): Promise<void>;
+    abort(blob: number, options: Options): Promise<void>;
+  };
+  readonly clock: Clock;
+};
+
+/** See `BlobClient.upload`. */
+export async function uploadBlob<Result>(
+  upload: {
+    readonly source: BlobPieces;
+    readonly commit: (uploaded: UploadedBlob) => Promise<Result>;
+  },
+  options: Options,
+  { calls, clock }: UploadDeps,
+): Promise<Result> {
+  const { signal } = options;
+  const blob = await calls.begin(options);
+  /** Aborts with the first failure, which cancels the other chunks. */
+  const end = new AbortController();
+  const write = async (chunk: number, data: Uint8Array): Promise<void> => {
+    await calls.write({ blob, chunk, data }, { ...options, signal: end.signal });
+  };
+  const keepAlive = (): void => {
+    // If the upload is lost, the next chunk or the commit says so.
+    write(0, new Uint8Array(0)).catch(() => undefined);
+    timer = clock.after(keepAliveMs, keepAlive);
+  };
+  let timer = clock.after(keepAliveMs, keepAlive);
+  const onAbort = (): void => end.abort(signal?.reason);
+  signal?.addEventListener('abort', onAbort);
+  try {
+    signal?.throwIfAborted();
+    // Fails without waiting for the source, which may be stalled.
+    const bytes = await new Promise<number>((resolve, reject) => {
+      end.signal.addEventListener('abort', () => reject(end.signal.reason));
+      sendChunks(upload.source, write, end).then(resolve, reject);
+    });
+    return await upload.commit({ blob, bytes });
+  } catch (error) {
+    end.abort(error);
+    await calls.abort(blob, { timeoutMs: abortTimeoutMs }).catch(() => undefined);
+    throw error;
+  } finally {
+    timer.cancel();
+    signal?.removeEventListener('abort', onAbort);
+  }
+}
+
+/** Returns the blob's size. */
+async function sendChunks(
+  source: BlobPieces,
+  write: (chunk: number, data: Uint8Array) => Promise<void>,
+  end: AbortController,
+): Promise<number> {
+  const inFlight: Promise<void>[] = [];
+  let count = 0;
+  let bytes = 0;
+  for await (const data of chunksOf(source, end.signal)) {
+    bytes += data.length;
+    if (bytes > limits.blobBytesMax) throw tooLarge();
+    inFlight.push(write(count++, data).catch((error: unknown) => end.abort(error)));
+    if (inFlight.length === chunksInFlightMax) await inFlight.shift();
+  }
+  await Promise.all(inFlight);
+  return bytes;
+}
+
+/** Yields copies, all but the last of the full size. */
+async function* chunksOf(
+  source: BlobPieces,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array, void, undefined> {
+  let chunk = new Uint8Array(limits.blobChunkBytesMax);
+  let filled = 0;
+  for await (const piece of source) {
+    for (let at = 0; at < piece.length;) {
+      signal.throwIfAborted();
+      const part = piece.subarray(at, at + chunk.length - filled);
+      chunk.set(part, filled);
+      at += part.length;
+      filled += part.length;
+      if (filled < chunk.length) break;
+      yield chunk;
+      chunk = new Uint8Array(chunk.length);
+      filled = 0;
+    }
+    signal.throwIfAborted();
+  }
+  if (filled > 0) yield chunk.subarray(0, filled);
+}
+
+function tooLarge(): KvorumCallError {
+  return new KvorumCallError(`Blob too large (max ${limits.blobBytesMax} bytes)`, {
+    code: 'TOO_LARGE',
+    retryable: false,
+    outcome: 'not-applied',
+    grpcCode: grpcCodes.RESOURCE_EXHAUSTED,
+    endpoint: '',
+  });
+}

@@ -1,0 +1,47 @@
+/** Recognizes the responses of a node of release 0.1.0 to requests that it does not know. */
+import { grpcCodes } from '../../rpc/codec/index.ts';
+import type { ClientEntry } from './codec/kv-codec.ts';
+import { KvorumCallError } from './errors.ts';
+
+/** Its whole response to a newer mutation. This client sends no other unknown kind. */
+const unknownKind = /^Invalid mutation kind or arguments: the kind \d+ is unknown\./;
+
+export function explainOlderNode(
+  cause: KvorumCallError | undefined,
+  what: string,
+): KvorumCallError {
+  const endpoint = cause?.endpoint ?? '';
+  return new KvorumCallError(
+    `${endpoint || 'the node'} runs an older release, which cannot ${what}; finish the upgrade of the cluster`,
+    {
+      code: 'UPGRADE_REQUIRED',
+      retryable: false,
+      outcome: 'not-applied',
+      grpcCode: grpcCodes.FAILED_PRECONDITION,
+      endpoint,
+      cause,
+    },
+  );
+}
+
+/** Returns any other error unchanged. */
+export function explainUnknownMutation(error: KvorumCallError): KvorumCallError {
+  const isUnknown = error.code === 'INVALID_REQUEST' && unknownKind.test(error.message);
+  return isUnknown
+    ? explainOlderNode(error, 'delete a range, change an expiry or set a large blob')
+    : error;
+}
+
+/** Throws if the node ignored `withExpiry`: its entries would seem never to expire. */
+export function requireExpiries<Read extends { readonly entries: readonly ClientEntry[] }>(
+  read: Read,
+  { withExpiry }: { readonly withExpiry?: boolean },
+): Read {
+  const isIgnored =
+    withExpiry === true &&
+    read.entries.some(
+      (entry) => entry.versionstamp !== undefined && entry.expireAtMs === undefined,
+    );
+  if (isIgnored) throw explainOlderNode(undefined, 'report expiries');
+  return read;
+}

@@ -1,0 +1,36 @@
+/** Validates the expiry given to `setExpiry`. */
+import type { Expiry } from '../../storage/kv/model/index.ts';
+import type { KvExpiry } from '../types.ts';
+import { describe } from './keys.ts';
+
+/** March 1973. A smaller time is almost surely in seconds, and would delete the entry at once. */
+const expireAtMsMin = 1e11;
+/** The largest `Date`. */
+const expiryMsMax = 8.64e15;
+
+/** Returns undefined for never. Throws `TypeError`: a forgotten or misspelled expiry must not clear the stored one. */
+export function planExpiry(expiry: KvExpiry): Expiry | undefined {
+  if (expiry === null) return undefined;
+  const { expireIn, expireAt }: { expireIn?: unknown; expireAt?: unknown } = Object(expiry);
+  if ((expireIn === undefined) === (expireAt === undefined)) {
+    throw new TypeError('an expiry must be { expireIn }, { expireAt }, or null for never');
+  }
+  if (expireIn !== undefined) return { kind: 'in', ms: checkMs('expireIn', expireIn) };
+  if (expireAt instanceof Date) {
+    // On the wire, 0 means never.
+    return { kind: 'at', ms: checkMs('expireAt', Math.max(1, expireAt.getTime())) };
+  }
+  const ms = checkMs('expireAt', expireAt);
+  if (ms < expireAtMsMin) {
+    throw new TypeError(`expireAt counts milliseconds since 1970, not seconds: received ${ms}`);
+  }
+  return { kind: 'at', ms };
+}
+
+function checkMs(name: string, ms: unknown): number {
+  if (typeof ms !== 'number' || !Number.isInteger(ms) || ms < 0) {
+    throw new TypeError(`${name} must be a non-negative integer: received ${describe(ms)}`);
+  }
+  if (ms > expiryMsMax) throw new TypeError(`${name} is too large: ${ms}`);
+  return ms;
+}
