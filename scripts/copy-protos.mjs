@@ -1,5 +1,5 @@
 // Copies the proto files and generated codecs into dist/, which tsc does not do.
-import { chmodSync, cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 const root = join(import.meta.dirname, '..');
@@ -15,3 +15,6 @@ for (const name of readdirSync(generated)) {
 }
 // An npx cache may still link to this file instead of bin/kvorum.js.
 chmodSync(join(root, 'dist', 'cmd', 'kvorum.js'), 0o755);
+// Scripts for 0.1.0 import the low-level clients by this path.
+mkdirSync(join(root, 'dist', 'rpc', 'client'), { recursive: true });
+writeFileSync(join(root, 'dist', 'rpc', 'client', 'index.js'), "export * from '../../client/core/index.js';\n");
