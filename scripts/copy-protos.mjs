@@ -17,4 +17,7 @@ for (const name of readdirSync(generated)) {
 chmodSync(join(root, 'dist', 'cmd', 'kvorum.js'), 0o755);
 // Scripts for 0.1.0 import the low-level clients by this path.
 mkdirSync(join(root, 'dist', 'rpc', 'client'), { recursive: true });
-writeFileSync(join(root, 'dist', 'rpc', 'client', 'index.js'), "export * from '../../client/core/index.js';\n");
+writeFileSync(
+  join(root, 'dist', 'rpc', 'client', 'index.js'),
+  "export * from '../../client/core/index.js';\n",
+);

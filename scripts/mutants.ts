@@ -1,9 +1,23 @@
-/** `npm run mutants -- sim|chaos [options]`: shows that the checkers catch known bugs. */
+/** `npm run mutants -- core|sim|chaos [options]`: shows that the checkers catch known bugs. */
+import { spawnSync } from 'node:child_process';
+import { fail } from './lib/report.ts';
 import { delegateTo, runScenario } from './lib/runner.ts';
 
+const core = delegateTo(() => {
+  const env = { ...process.env, ALL_MUTANTS: '1' };
+  const { status } = spawnSync('npx', ['vitest', 'run', 'test/raft/mutants.slow.test.ts'], {
+    env,
+    stdio: 'inherit',
+  });
+  if (status !== 0) fail('a mutant of the Raft core was not caught');
+});
 const sim = delegateTo(() => import('./sim-mutants.ts'));
 
 await runScenario('mutants', {
+  core: [
+    'check each mutant of the Raft core with its script or the random walk',
+    () => Promise.resolve(core),
+  ],
   sim: ['search for each mutant with the simulator', () => Promise.resolve(sim)],
   chaos: ['search for three mutants on real clusters', () => import('./chaos-mutants.ts')],
 });

@@ -56,12 +56,17 @@ export function highestCosts([first, ...others]: readonly [Baseline, ...Baseline
 
 export type CheckResult = { readonly passed: boolean; readonly why: string };
 
+/** Returns why the baseline does not hold on `machine`, if so. */
+export function findMismatch(baseline: Baseline, machine: Machine): string | undefined {
+  const [before, here] = [baseline.machine, machine].map(describeMachine);
+  return before === here
+    ? undefined
+    : `nothing was compared: the baseline is for ${before}, and this is ${here}`;
+}
+
 export function checkBaseline(baseline: Baseline, now: Baseline): CheckResult {
-  const [before, here] = [baseline.machine, now.machine].map(describeMachine);
-  if (before !== here) {
-    const why = `nothing was compared: the baseline is for ${before}, and this is ${here}`;
-    return { passed: true, why };
-  }
+  const mismatch = findMismatch(baseline, now.machine);
+  if (mismatch !== undefined) return { passed: true, why: mismatch };
   const regressions = [...findRegressions(baseline, now)];
   const bound = `more than ${percent(allowedIncrease(now))}, while others took ${percent(now.othersRatio)} of the CPU time`;
   if (regressions.length === 0) return { passed: true, why: `nothing got slower by ${bound}` };

@@ -1,5 +1,6 @@
 /**
  * Each mutant must fail the random walk or change its script's transcript. A survivor means that a rule is untested.
+ * The full tier runs a sample, and `npm run mutants -- core` all of them.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,6 +23,10 @@ beforeAll(() => {
   folder = mkdtempSync(join(temporary, 'mutants-'));
 });
 afterAll(() => rmSync(folder, { recursive: true }));
+
+function chosen<Mutant>(mutants: readonly Mutant[]): readonly Mutant[] {
+  return process.env['ALL_MUTANTS'] === '1' ? mutants : mutants.filter((_, at) => at % 5 === 0);
+}
 
 /** Returns the error of the first failing seed up to `seedsMax`. */
 function firstFailure(coreClass: CoreClass, seedsMax: number): string | undefined {
@@ -46,14 +51,14 @@ function transcriptOf(text: string, coreClass?: CoreClass): string | undefined {
 }
 
 describe('the walk catches', () => {
-  it.each([...walkMutants, ...membershipWalkMutants])('$rule', async (mutant) => {
+  it.each(chosen([...walkMutants, ...membershipWalkMutants]))('$rule', async (mutant) => {
     const coreClass = await loadMutant(mutant, folder);
     expect(firstFailure(coreClass, mutant.seedsMax)).toMatch(mutant.caughtBy);
   });
 });
 
 describe('a script catches', () => {
-  it.each([...scriptMutants, ...membershipScriptMutants])('$rule', async (mutant) => {
+  it.each(chosen([...scriptMutants, ...membershipScriptMutants]))('$rule', async (mutant) => {
     const path = join(import.meta.dirname, 'scripts', `${mutant.script}.txt`);
     const text = readFileSync(path, 'utf8');
     expect(transcriptOf(text)).toBe(text);

@@ -15,6 +15,7 @@ import { integer } from '../../lib/runner.ts';
 import {
   costOf,
   highestCosts,
+  findMismatch,
   findRegressions,
   formatCosts,
   checkBaseline,
@@ -62,6 +63,11 @@ async function main({ write, rounds, confirm }: Options): Promise<void> {
     return;
   }
   const baseline = parseBaseline(readFileSync(baselinePath, 'utf8'));
+  const mismatch = findMismatch(baseline, thisMachine());
+  if (mismatch !== undefined) {
+    print(mismatch);
+    return;
+  }
   const now = await measure();
   const { passed, why } = checkBaseline(baseline, now);
   print(`${formatCosts(baseline, now)}\n${why}`);
