@@ -120,7 +120,13 @@ export { WatchedRanges } from './kv/changes/watched-ranges.ts';
 export type { Origin } from './kv/model/origin.ts';
 export { firstClusterVersion, latestClusterVersion } from './kv/model/version.ts';
 export type { ListedEntry, RangeScan } from './kv/read/range-scan.ts';
-export { inlineBlob, inlineChunkKeys, readInlineBlobSize, uploadedBlob } from './kv/model/blob.ts';
+export {
+  encodeBlobHeader,
+  inlineBlob,
+  inlineChunkKeys,
+  readInlineBlobSize,
+  uploadedBlob,
+} from './kv/model/blob.ts';
 export type { BlobCommand, BlobOutcome } from './kv/model/blob.ts';
 export { clusterVersionOf } from './kv/model/command-version.ts';
 export type { StoredBlob } from './kv/state-machine.ts';

@@ -8,6 +8,7 @@
  */
 export { AdminClient } from './admin-client.ts';
 export { backoffMsMax, firstBackoffMs } from './attempt.ts';
+export { BlobClient } from './blob-client.ts';
 export type { BlobPart } from './blob-client.ts';
 export { isNonGrpcServer } from './call-failures.ts';
 export { CatalogClient } from './catalog-client.ts';

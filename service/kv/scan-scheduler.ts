@@ -15,7 +15,7 @@ export class ScanScheduler {
     return {
       appliedIndex: view.appliedIndex,
       scan: (range) => this.#wrapScan(view.scan(range)),
-      scanQueues: (range) => this.#wrapScan(view.scanQueues(range)),
+      scanStored: (range) => this.#wrapScan(view.scanStored(range)),
       close: () => view.close(),
     };
   }

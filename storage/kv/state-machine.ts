@@ -30,7 +30,7 @@ import { findClearingStep } from './catalog/database-clearing.ts';
 import { wireOfExpiryKey } from './expiry/expiry-key.ts';
 import { findFence, putFence } from './fence-marker.ts';
 import { chunkKey, findBlobRecord, findOwnedBlob } from './blobs/blob-record.ts';
-import { findReclaimSteps } from './ranges/reclaim.ts';
+import { findReclaimSteps, reclaimKeysMaxDefault } from './ranges/reclaim.ts';
 import type { KeyText } from './model/keyspace.ts';
 import { bytesOfText, textOfBytes, userDataPrefix } from './model/keyspace.ts';
 import type { EncodedList, ListLimit } from './read/list-cache.ts';
@@ -53,6 +53,8 @@ export type KvStateMachineOptions = AppliedStateOptions &
   CheckpointBounds & {
     /** Limit on the memory that open views pin, enforced after each checkpoint. */
     readonly pinnedBytesMax: number;
+    /** Limit on the records that one command reclaims from deleted ranges. */
+    readonly reclaimKeysMax: number;
   };
 
 export type KvStateMachineDeps = {
@@ -79,6 +81,7 @@ export const stateMachineDefaults: KvStateMachineOptions = {
   checkpointBytesMax: 16 * 1024 * 1024,
   checkpointIntervalMs: 1000,
   pinnedBytesMax: pinnedBytesMaxDefault,
+  reclaimKeysMax: reclaimKeysMaxDefault,
   cacheBytesMax: 32 * 1024 * 1024,
   changeLogBytesMax: 256 * 1024 * 1024,
   changeLogAgeMsMax: 24 * 60 * 60 * 1000,
@@ -229,7 +232,9 @@ export class KvStateMachine implements StateMachine<Applied> {
   async findReclaim(term: Term): Promise<InternalCommand | undefined> {
     const { tombstones } = this.#state.executor.deletedRanges;
     if (tombstones.length === 0) return undefined;
-    const steps = await this.#search(async (view) => await findReclaimSteps(tombstones, view));
+    const steps = await this.#search(
+      async (view) => await findReclaimSteps(tombstones, view, this.#options.reclaimKeysMax),
+    );
     return steps.length === 0 ? undefined : { kind: 'reclaimRanges', term, steps };
   }
 

@@ -74,7 +74,7 @@ async function read(
   range: { readonly start: KeyText; readonly end: KeyText },
   page: Page,
 ): Promise<PageOf<StoredMessage>> {
-  const scan = view.scanQueues(range);
+  const scan = view.scanStored(range);
   try {
     const items = await scan.next(page);
     let bytes = 0;

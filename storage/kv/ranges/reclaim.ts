@@ -5,7 +5,7 @@ import type { Tombstone, Tombstones } from './tombstone.ts';
 import { isHidden } from './tombstone.ts';
 
 /** Limits of one command, which keep it to about a millisecond of apply. */
-const keysMax = 256;
+export const reclaimKeysMaxDefault = 256;
 const tombstonesMax = 64;
 /** Counts keys and records. */
 const scannedBytesMax = 512 * 1024;
@@ -16,6 +16,7 @@ type Budget = { countMax: number; bytesMax: number };
 export async function findReclaimSteps(
   tombstones: Tombstones,
   view: StateView,
+  keysMax: number,
 ): Promise<readonly ReclaimStep[]> {
   const budget = { countMax: keysMax, bytesMax: scannedBytesMax };
   const steps: ReclaimStep[] = [];

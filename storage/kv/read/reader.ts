@@ -60,8 +60,8 @@ export interface ReadView {
   readonly appliedIndex: LogIndex;
   /** Every scan must be closed before its view. */
   scan(range: KeyRange): RangeScan;
-  /** Scans the queue keys in [start, end), returning full storage keys. */
-  scanQueues(range: { readonly start: KeyText; readonly end: KeyText }): RangeScan;
+  /** Scans the records in `span`, even expired and hidden ones, returning full storage keys. */
+  scanStored(span: Span): RangeScan;
   /** Safe to call twice. */
   close(): void;
 }
@@ -70,8 +70,6 @@ export interface ReadView {
 export interface StateView extends ReadView {
   /** Scans all keys after `after`, including local ones, except the change log. */
   scanAll(after: KeyText): RangeScan;
-  /** Scans the records in `span`, even expired and hidden ones. */
-  scanStored(span: Span): RangeScan;
   /** Scans the expiry index from `start`. */
   scanExpiries(start: KeyText): RangeScan;
   /** The memtables that it pins; none once it has ended. */
@@ -151,10 +149,6 @@ class OpenView implements StateView {
     const cacheWriter =
       range.encoding && this.#source?.cacheWriterFor?.(range.encoding, this.appliedIndex);
     return cacheWriter === undefined ? scan : cachingScan(scan, span, cacheWriter);
-  }
-
-  scanQueues(span: Span): RangeScan {
-    return this.scanStored(span);
   }
 
   scanStored({ start, end }: Span): RangeScan {

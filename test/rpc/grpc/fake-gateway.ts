@@ -96,7 +96,7 @@ export class FakeGateway implements Gateway {
         );
         return this.#scan(reverse ? listed.toReversed() : listed);
       },
-      scanQueues: () => this.#scan([]),
+      scanStored: () => this.#scan([]),
       close: () => {
         if (isOpen) this.openViews--;
         isOpen = false;

@@ -74,7 +74,7 @@ function makeGateway() {
           appliedIndex: asLogIndex(0),
           get: () => undefined,
           scan: () => emptyScan,
-          scanQueues: () => emptyScan,
+          scanStored: () => emptyScan,
           close: () => undefined,
         }),
       },

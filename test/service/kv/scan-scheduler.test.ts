@@ -28,7 +28,7 @@ function viewOf(reading: Reading[]): ReadView {
   return {
     appliedIndex: asLogIndex(7),
     scan: open,
-    scanQueues: open,
+    scanStored: open,
     close: () => undefined,
   };
 }

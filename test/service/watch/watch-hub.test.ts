@@ -11,12 +11,8 @@ import { watchedKeyBytesMax, watchedKeysMax, watchesMax } from '../../../api/lim
 import { readsOf } from '../../../service/kv/state-reads.ts';
 import { WatchHub } from '../../../service/watch/watch-hub.ts';
 import type { WatchedState, WatchParams } from '../../../api/watch.ts';
-import {
-  indexOfVersionstamp,
-  KvModel,
-  modelValue,
-  textOf,
-} from '../../../sim/oracle/model/kv-model.ts';
+import { KvModel } from '../../../sim/oracle/model/kv-model.ts';
+import { indexOfVersionstamp, modelValue, textOf } from '../../../sim/oracle/model/model-key.ts';
 import { WatchChecker } from '../../../sim/oracle/watch-checker.ts';
 import { Findings } from '../../../sim/world/findings.ts';
 import type { Mutation } from '../../../storage/index.ts';
