@@ -359,6 +359,12 @@ export class Cluster {
     );
   }
 
+  /** Moves every wall clock forward. Long timeouts run on log time, so this stands in for a costly wait. */
+  skipWallTime(ms: number): void {
+    this.trace(undefined, () => `all wall clocks skip ${ms} ms`);
+    for (const host of this.allHosts) host.wallOffsetMs += ms;
+  }
+
   /** From now on the node is allowed to refuse to start. */
   noteDamage(host: Host): void {
     this.#damaged.add(host.number);

@@ -1,18 +1,21 @@
 /**
  * Liveness checks after the faults end, each with a time limit: a leader is elected, the membership stabilizes, every
- * member serves writes and strong reads, all reach the same state (I-24), and no request is left pending (I-22).
+ * member serves writes and strong reads, all reach the same state (I-24), no request is left pending (I-22), and cleanup
+ * leaves nothing behind.
  *
  * Some runs first check a harder case: only a majority is healthy, and the other nodes are down, partitioned in one or
  * both directions, or have a stalled disk. The majority must make progress alone.
  */
 import { defaultCoreConfig } from '../raft/index.ts';
+import { uploadedBlob } from '../storage/index.ts';
+import type { KvStateMachine } from '../storage/index.ts';
 import type { Cluster } from './cluster.ts';
 import type { ClientOracle } from './oracle/client-oracle.ts';
-import { modelValue, textOf } from './oracle/model/kv-model.ts';
-import { splitModelKey } from './oracle/model/model-key.ts';
+import { findLeftovers } from './oracle/leftovers.ts';
+import { modelValue, splitModelKey, textOf } from './oracle/model/model-key.ts';
 import { between, chance, streamOf } from './seeded-random.ts';
 import type { ChangeReader } from './workload/change-reader.ts';
-import type { Client } from './workload/client.ts';
+import type { Client, User } from './workload/client.ts';
 import type { DatabaseOwner } from './workload/database-owner.ts';
 import type { TokenAdmin } from './workload/token-admin.ts';
 import { expireInMsMax } from './workload/expiry-script.ts';
@@ -29,7 +32,7 @@ const serviceMs = 15_000;
 const membershipMs = 30_000;
 /** How late an expired entry may be removed: the promised second, plus one for clock drift. */
 const lateMs = 2000;
-/** Time limit for clearing the last dropped database, which takes a few steps a second apart. */
+/** Time limit for clearing a dropped database, deleted ranges or blobs. Each takes a few steps a second apart. */
 const clearedMs = 10_000;
 /**
  * Time limit for the next queue message: a silent consumer is detected after 15 s, and each claim lasts another second.
@@ -115,7 +118,7 @@ export class Recovery {
       tokenAdmin,
       queueUsers,
     }: {
-      readonly clients: readonly Client[];
+      readonly clients: readonly User[];
       readonly watchers: readonly Watcher[];
       readonly changeReaders: readonly ChangeReader[];
       readonly owner: DatabaseOwner;
@@ -148,21 +151,7 @@ export class Recovery {
     );
     findings.require(isQuiet, 'liveness', () => 'clients never get a response');
     await this.#drain(queueUsers, healthy);
-    // Writes have stopped: an idle cluster must still remove expired entries.
-    const isExpired = await this.#until(
-      this.#expiryMs(cluster.hosts.filter(({ isAlive }) => isAlive)),
-      () => oracle.model.expiries.storedCount === 0,
-    );
-    findings.require(
-      isExpired,
-      'liveness',
-      () => `${oracle.model.expiries.storedCount} expired entries are not removed`,
-    );
-    const isCleared = await this.#until(clearedMs, () => oracle.catalog.droppedCount === 0);
-    findings.require(isCleared, 'liveness', () => 'a dropped database is not cleared');
-    const isEqual = await this.#until(catchUpMs, () => this.#areEqual(healthy));
-    findings.require(isEqual, 'I-24', () => `the members do not converge: ${this.#positions()}`);
-    if (!isEqual) return;
+    if (!(await this.#cleanUp(healthy))) return;
     for (const host of healthy) this.#checkState(host);
     oracle.checkEnd();
     oracle.queues.checkEnd();
@@ -176,6 +165,69 @@ export class Recovery {
       areReadersCurrent,
       'changes',
       () => 'a change reader never receives the last changes',
+    );
+  }
+
+  /** Writes have stopped: an idle cluster must still clean up, and converge. Returns false after a violation. */
+  async #cleanUp(healthy: readonly Host[]): Promise<boolean> {
+    const { findings, oracle } = this.#deps;
+    for (;;) {
+      const { commitCount } = oracle.model;
+      await this.#awaitSweeps(healthy);
+      const isEqual = await this.#until(catchUpMs, () => this.#areEqual(healthy));
+      findings.require(isEqual, 'I-24', () => `the members do not converge: ${this.#positions()}`);
+      if (findings.first !== undefined) return false;
+      const leftovers = await this.#findLeftovers(healthy);
+      // A write that is sent again late starts new timers.
+      if (oracle.model.commitCount !== commitCount) continue;
+      findings.require(leftovers.length === 0, 'leftovers', () => leftovers.join('; '));
+      return leftovers.length === 0;
+    }
+  }
+
+  async #awaitSweeps(healthy: readonly Host[]): Promise<void> {
+    const { cluster, findings, oracle } = this.#deps;
+    const { expiries, blobs } = oracle.model;
+    const alive = (): readonly Host[] => cluster.hosts.filter(({ isAlive }) => isAlive);
+    const isExpired = await this.#until(this.#expiryMs(alive()), () => expiries.storedCount === 0);
+    findings.require(
+      isExpired,
+      'liveness',
+      () => `${expiries.storedCount} expired entries are not removed`,
+    );
+    const isCleared = await this.#until(clearedMs, () => oracle.catalog.droppedCount === 0);
+    findings.require(isCleared, 'liveness', () => 'a dropped database is not cleared');
+    // If one of these waits fails, the count of the leftovers says why.
+    const onAll = (holds: (machine: KvStateMachine) => boolean) => (): boolean =>
+      this.#areEqual(healthy) && this.#machinesOn(healthy).every((machine) => holds(machine));
+    await this.#until(
+      clearedMs,
+      onAll(({ tombstoneCount }) => tombstoneCount === 0),
+    );
+    const areBlobsRemoved = onAll(({ blobCount }) => blobCount === blobs.owned.length);
+    if (areBlobsRemoved()) return;
+    cluster.skipWallTime(uploadedBlob.graceMs + this.#lagMs(alive()));
+    await this.#until(clearedMs, areBlobsRemoved);
+  }
+
+  #machinesOn(hosts: readonly Host[]): readonly KvStateMachine[] {
+    return hosts.flatMap(({ number }) => this.#deps.cluster.processOn(number)?.stateMachine ?? []);
+  }
+
+  async #findLeftovers(hosts: readonly Host[]): Promise<readonly string[]> {
+    const found = new Map<Host, readonly string[]>();
+    for (const host of hosts) {
+      const [machine] = this.#machinesOn([host]);
+      if (machine === undefined) continue;
+      host.enter(0, () => {
+        void findLeftovers(machine, this.#deps.oracle.model).then((each) => found.set(host, each));
+      });
+    }
+    await this.#until(serviceMs, () => found.size === hosts.length);
+    return hosts.flatMap((host) =>
+      (found.get(host) ?? ['a state that cannot be read']).map(
+        (what) => `${host.name} has ${what}`,
+      ),
     );
   }
 
@@ -223,10 +275,14 @@ export class Recovery {
    * node may lead, even with a damaged disk.
    */
   #expiryMs(hosts: readonly Host[]): number {
-    const { now } = this.#deps.oracle.model;
-    const behind = hosts.map(({ clock }) => now - clock.wall());
     const slowest = 1 - defaultCoreConfig.clockDriftMax;
-    return (expireInMsMax + Math.max(0, ...behind)) / slowest + lateMs;
+    return (expireInMsMax + this.#lagMs(hosts)) / slowest + lateMs;
+  }
+
+  /** Returns how far the earliest wall clock is behind log time. */
+  #lagMs(hosts: readonly Host[]): number {
+    const { now } = this.#deps.oracle.model;
+    return Math.max(0, ...hosts.map(({ clock }) => now - clock.wall()));
   }
 
   /** Requires a write and a read of all keys to succeed through each of `hosts`. */

@@ -26,6 +26,7 @@ export function describeStats(stats: RunStats): string {
     `${stats.committed} entries committed, ${stats.entriesExpired} entries expired`,
     `${stats.sessionRetries} session retries, ${stats.sessionRepeats} duplicates detected`,
     `${stats.sessionsExpired} rejected after expiry, ${stats.databases} databases`,
+    `${stats.rangesDeleted} ranges deleted, ${stats.blobsRead} blobs read`,
     `${stats.messagesDelivered} messages delivered, ${stats.commitsStreamed} commits streamed`,
     `${stats.statesWatched} watched states, ${stats.viewsRead} views and ${stats.checked} operations checked`,
   ].join(', ');
@@ -53,6 +54,8 @@ export function statsFrom(valueOf: (name: keyof RunStats) => number): RunStats {
     databases: valueOf('databases'),
     messagesDelivered: valueOf('messagesDelivered'),
     commitsStreamed: valueOf('commitsStreamed'),
+    rangesDeleted: valueOf('rangesDeleted'),
+    blobsRead: valueOf('blobsRead'),
   };
 }
 

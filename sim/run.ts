@@ -25,12 +25,14 @@ import { Recovery } from './recovery.ts';
 import { chance, streamOf, isWorkloadEnabled } from './seeded-random.ts';
 import { drawChangeReaders } from './workload/change-reader.ts';
 import { Client } from './workload/client.ts';
+import type { User } from './workload/client.ts';
 import { DatabaseOwner } from './workload/database-owner.ts';
 import { TokenAdmin } from './workload/token-admin.ts';
 import { ExpiryScript, expiryClients } from './workload/expiry-script.ts';
 import { SlowReader } from './workload/slow-reader.ts';
 import { MixedScript } from './workload/mixed-script.ts';
 import { QueueUsers } from './workload/queue-users.ts';
+import { drawRangeUsers } from './workload/range-users.ts';
 import { SessionWriter } from './workload/session-writer.ts';
 import { drawWatchers } from './workload/watcher.ts';
 import { withoutEntropy } from './world/entropy-guard.ts';
@@ -87,6 +89,9 @@ export type RunStats = {
   readonly messagesDelivered: number;
   /** Commits that change readers received. */
   readonly commitsStreamed: number;
+  readonly rangesDeleted: number;
+  /** Blobs that a client read to the end. */
+  readonly blobsRead: number;
 };
 
 export type RunResult = {
@@ -171,7 +176,7 @@ class Run implements NodeProbe {
     for (const host of cluster.hosts) cluster.start(host);
     const script = new MixedScript(streamOf(seed, 'workload'), { keyCount, valueBytes });
     const writers = this.#writers();
-    const clients = Array.from({ length: clientCount }, (_, position) =>
+    const clients: User[] = Array.from({ length: clientCount }, (_, position) =>
       this.#client(position + 1, script, writers.get(this.#plan.sessionOfClient[position])),
     );
     const expiryScript = new ExpiryScript(streamOf(seed, 'expiry'));
@@ -179,28 +184,21 @@ class Run implements NodeProbe {
     for (let number = 1; number <= expiryCount; number += 1) {
       clients.push(this.#expiryClient(clientCount + number, expiryScript));
     }
-    for (const client of clients) client.start();
-    const watchers = drawWatchers(seed, script.watchable, {
-      cluster,
-      model: this.#oracle.model,
-      findings: this.#findings,
-    });
-    for (const watcher of watchers) watcher.start();
-    const { model, catalog } = this.#oracle;
-    const changeReaders = drawChangeReaders(seed, { cluster, model, findings: this.#findings });
-    for (const changeReader of changeReaders) changeReader.start();
+    const oracle = this.#oracle;
+    const { model, catalog } = oracle;
+    const deps = { cluster, oracle, model, catalog, findings: this.#findings };
+    const ranges = drawRangeUsers({ seed, session: this.#plan.session }, deps);
+    clients.push(...ranges.clients);
+    const watchers = [...drawWatchers(seed, script.watchable, deps), ...ranges.watchers];
+    const changeReaders = [...drawChangeReaders(seed, deps), ...ranges.changeReaders];
+    for (const each of [...clients, ...watchers, ...changeReaders]) each.start();
     const owner = new DatabaseOwner(seed, { cluster, catalog });
     owner.start();
     const tokenAdmin = new TokenAdmin(seed, cluster);
     tokenAdmin.start();
     const queueUsers = new QueueUsers(seed, { cluster, checker: this.#oracle.queues });
     queueUsers.start();
-    const reader = new SlowReader(seed, {
-      cluster,
-      model,
-      catalog,
-      findings: this.#findings,
-    });
+    const reader = new SlowReader(seed, deps);
     reader.start();
     const faults = new FaultSchedule(seed, this.#options.faults, cluster);
     faults.start();
@@ -241,6 +239,8 @@ class Run implements NodeProbe {
         databases: owner.count,
         messagesDelivered: this.#oracle.queues.deliveredCount,
         commitsStreamed: changeReaders.reduce((sum, { count }) => sum + count, 0),
+        rangesDeleted: model.deletedRangeCount,
+        blobsRead: ranges.blobReader?.count ?? 0,
       },
       lastLines: this.#trace.last(),
     };

@@ -16,6 +16,7 @@ import type {
 } from '../../raft/index.ts';
 import type { PeerService, QueueService, WatchServiceDeps } from '../../rpc/index.ts';
 import {
+  BlobService,
   CatalogService,
   ChangesService,
   KvService,
@@ -39,6 +40,8 @@ import type { StreamHandlers } from './streams.ts';
 const memoryLimits = { pinnedBytesMax: 4 * 1024, cacheBytesMax: 2 * 1024 };
 /** Small enough that change readers fall behind the start of the change log. */
 const changeLogLimits = { changeLogBytesMax: 64 * 1024, changeLogAgeMsMax: 60_000 };
+/** Small enough that a deleted range is reclaimed in several steps. */
+const reclaimKeysMax = 3;
 
 const noStats = {
   directoryBytes: async () => await Promise.resolve(0),
@@ -86,6 +89,7 @@ export class NodeProcess {
   readonly nodeId: NodeId;
   readonly incarnation: number;
   readonly service: KvService;
+  readonly blobs: BlobService;
   readonly watches: WatchService;
   readonly changes: ChangesService;
   readonly queues: QueueService;
@@ -163,6 +167,7 @@ export class NodeProcess {
     this.#deps = deps;
     const catalog = (): KvStateMachine['catalog'] => this.stateMachine.catalog;
     this.service = new KvService({ gateway, clock });
+    this.blobs = new BlobService({ gateway, clock });
     this.watches = new WatchService({
       watch: streams.watches,
       gateway: withoutReadBarrier(gateway),
@@ -250,7 +255,12 @@ export class NodeProcess {
 
 function settingsOf(options: NodeProcessOptions, deps: NodeProcessDeps): NodeSettings {
   const { core, compaction, segmentBytes, checkpointBytesMax, checkpointIntervalMs } = options;
-  const stateMachine = { ...memoryLimits, checkpointBytesMax, checkpointIntervalMs };
+  const stateMachine = {
+    ...memoryLimits,
+    checkpointBytesMax,
+    checkpointIntervalMs,
+    reclaimKeysMax,
+  };
   return {
     name: deps.host.name,
     version: 'simulated',

@@ -4,16 +4,18 @@
  */
 import type { Findings } from '../world/findings.ts';
 import type { ChangeModel, ModelCommit } from './model/change-model.ts';
+import type { ModelRange } from './model/model-key.ts';
 
-export type CheckedRange = {
+export type CheckedReader = {
   /** The reader's name in violation messages. */
   readonly name: string;
-  /** True if a model key is in the range. */
-  readonly isIn: (key: string) => boolean;
+  readonly range: ModelRange;
+  /** If false, the reader gets a resync in place of a range deletion. */
+  readonly rangeDeletes: boolean;
 };
 
 export class ChangesChecker {
-  readonly #range: CheckedRange;
+  readonly #reader: CheckedReader;
   readonly #deps: { readonly changes: ChangeModel; readonly findings: Findings };
   /** The index up to which all commits were delivered. Undefined if the node chooses the start. */
   #position: number | undefined;
@@ -21,10 +23,10 @@ export class ChangesChecker {
   count = 0;
 
   constructor(
-    range: CheckedRange,
+    reader: CheckedReader,
     deps: { readonly changes: ChangeModel; readonly findings: Findings },
   ) {
-    this.#range = range;
+    this.#reader = reader;
     this.#deps = deps;
   }
 
@@ -42,14 +44,19 @@ export class ChangesChecker {
     const after = this.#position ?? upTo;
     this.#position = upTo;
     this.count += commits.length;
-    const { name, isIn } = this.#range;
+    const { name, range, rangeDeletes } = this.#reader;
     const { findings, changes } = this.#deps;
     findings.require(
       upTo >= after,
       'changes',
       () => `${name} moves backwards from index ${after} to ${upTo}`,
     );
-    const expected = changes.between({ after, upTo }, isIn).map(describe).join('; ');
+    findings.require(
+      rangeDeletes || commits.every(({ ranges }) => ranges.length === 0),
+      'changes',
+      () => `${name} receives a range deletion that it has not requested`,
+    );
+    const expected = changes.between({ after, upTo }, range).map(describe).join('; ');
     const received = commits.map(describe).join('; ');
     findings.require(
       received === expected,
@@ -60,12 +67,21 @@ export class ChangesChecker {
 
   /** The reader is notified that it may have missed commits, and continues after `upTo`. */
   onResync(reason: string, upTo: number): void {
-    const { name } = this.#range;
-    this.#deps.findings.require(
+    const { name, range, rangeDeletes } = this.#reader;
+    const { findings, changes } = this.#deps;
+    findings.require(
       reason !== 'neverReached',
       'changes',
       () => `${name} is notified that the log never reached index ${this.#position}`,
     );
+    if (reason === 'rangeDeleted') {
+      const [next] = changes.between({ after: this.#position ?? upTo, upTo }, range);
+      findings.require(
+        !rangeDeletes && next !== undefined && next.ranges.length > 0,
+        'changes',
+        () => `${name} gets a needless resync for a range deletion after index ${this.#position}`,
+      );
+    }
     this.#position = upTo;
   }
 
@@ -75,15 +91,19 @@ export class ChangesChecker {
     const after = this.#position;
     return (
       after !== undefined &&
-      changes.between({ after, upTo: Infinity }, this.#range.isIn).length === 0
+      changes.between({ after, upTo: Infinity }, this.#reader.range).length === 0
     );
   }
 }
 
 /** Formats a commit, keeping the key order so that it is compared too. */
-function describe({ index, changes }: ModelCommit): string {
-  const texts = [...changes].map(
-    ([key, { kind, value }]) => `${key.replaceAll(/[^ -~]/g, '')} ${kind} ${value ?? ''}`,
-  );
+function describe({ index, ranges, changes }: ModelCommit): string {
+  const texts = [
+    ...ranges.map(({ start, end }) => `${encodeURI(start)} to ${encodeURI(end)} deleted`),
+    ...[...changes].map(([key, { kind, value = '', expiresAt }]) => {
+      const expiry = expiresAt === undefined ? '' : ` until ${expiresAt}`;
+      return `${encodeURI(key)} ${kind} ${encodeURI(String(value))}${expiry}`;
+    }),
+  ];
   return `${index}: ${texts.join(', ')}`;
 }

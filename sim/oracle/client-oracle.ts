@@ -15,14 +15,18 @@ import { defaultCoreConfig } from '../../raft/index.ts';
 import type { Entry } from '../../raft/index.ts';
 import { decodeCommand, encodeKey, userDataPrefix } from '../../storage/index.ts';
 import type { Applied, AtomicCommand, Command } from '../../storage/index.ts';
-import type { OperationResult, Call, Found, Operation } from '../workload/operation.ts';
+import type { OperationResult, Call, Operation, Read } from '../workload/operation.ts';
 import type { Findings } from '../world/findings.ts';
 import { CatalogModel } from './model/catalog-model.ts';
-import { modelKey } from './model/model-key.ts';
-import { KvModel, modelValue, textOf } from './model/kv-model.ts';
-import { describeSettled, QueueChecker } from './queue-checker.ts';
+import { KvModel } from './model/kv-model.ts';
+import { modelKey, modelValue, textOf } from './model/model-key.ts';
+import type { CommitOutcome } from './model/commit-model.ts';
+import { QueueChecker } from './queue-checker.ts';
+import { describeFound, isWellFormed, positionOf, withAbsentKeys } from './read-position.ts';
+import { describeConflict, describeExpired, formatResult } from './result-text.ts';
 import { SessionModel } from './model/session-model.ts';
 import { TokenModel } from './model/token-model.ts';
+import { VersionGate } from './version-gate.ts';
 
 const clockGrainMs = 1;
 
@@ -34,8 +38,7 @@ type ExpireEntries = Extract<Command, { readonly kind: 'expireEntries' }>;
 type WriteRecord = {
   /** The index of the write's entry, once any node has applied it. */
   index: number | undefined;
-  effect: 'committed' | 'conflict' | 'rejected' | undefined;
-  failedChecks: readonly number[];
+  outcome: CommitOutcome | undefined;
   response: OperationResult | undefined;
 };
 
@@ -45,6 +48,7 @@ export class ClientOracle {
   readonly catalog = new CatalogModel();
   readonly #tokens = new TokenModel();
   readonly queues: QueueChecker;
+  readonly #gate: VersionGate;
   readonly #findings: Findings;
   readonly #writes = new Map<number, WriteRecord>();
   /** Each entry's result on the first node that applied it, by index minus one. */
@@ -60,6 +64,7 @@ export class ClientOracle {
   constructor(findings: Findings, now: () => number) {
     this.#findings = findings;
     this.queues = new QueueChecker(findings);
+    this.#gate = new VersionGate(findings);
     this.#now = now;
   }
 
@@ -88,7 +93,7 @@ export class ClientOracle {
   /** Returns the index at which write `id` committed, if it did. */
   indexOf(id: number): number | undefined {
     const record = this.#writes.get(id);
-    return record?.effect === 'committed' ? record.index : undefined;
+    return record?.outcome?.kind === 'committed' ? record.index : undefined;
   }
 
   /** Called for every entry on every node that applies it. */
@@ -109,7 +114,9 @@ export class ClientOracle {
     }
     this.#results[entry.index - 1] = result;
     const command = findCommand(entry);
+    if (command !== undefined) this.#gate.onApplied(entry, command);
     this.model.advance(entry);
+    const at = { index: entry.index, term: entry.term, now: this.model.now };
     if (command?.kind === 'expireEntries') this.#checkExpired(where, entry, { command, result });
     const verdict = this.sessions.apply(entry, command);
     if (verdict.kind === 'handled') {
@@ -121,11 +128,17 @@ export class ClientOracle {
           (verdict.isRepeat ? ' (the result of the original request)' : ''),
       );
     }
-    const token = this.#tokens.apply(command, entry.term);
+    const token = this.#tokens.apply(command, this.#gate.version);
     this.#findings.require(
       token === undefined || result === `catalog ${token}`,
       'tokens',
       () => `entry ${entry.index} returns ${result} on ${where}, but catalog ${token} in the model`,
+    );
+    const blob = this.model.blobs.apply(command, at, (database) => this.catalog.isLive(database));
+    this.#findings.require(
+      blob === undefined || result === `blob ${blob}`,
+      'blobs',
+      () => `entry ${entry.index} returns ${result} on ${where}, but blob ${blob} in the model`,
     );
     const cleared = this.catalog.apply(command, entry.term);
     if (cleared !== undefined) this.model.clear(entry.index, clearedKeys(cleared));
@@ -140,7 +153,6 @@ export class ClientOracle {
       );
       return;
     }
-    const at = { index: entry.index, term: entry.term, now: this.model.now };
     const seen = { where, result: applied.result };
     if (executed === undefined) {
       this.model.apply(entry.index, this.queues.onSettled(command, at, seen));
@@ -149,16 +161,16 @@ export class ClientOracle {
     const failedChecks = this.model.failedChecks(executed);
     const hasStaleAck = this.queues.hasStaleAcknowledgement(executed, at, seen);
     const tried = this.model.apply(entry.index, hasStaleAck ? undefined : executed);
-    const effect = hasStaleAck ? 'conflict' : tried;
-    if (effect === 'nothing') return;
-    if (effect === 'committed') this.queues.model.commit(executed, at);
+    const outcome: CommitOutcome = tried ?? { kind: 'conflict', failedChecks, missingEntries: [] };
+    if (outcome.kind === 'committed') this.queues.model.commit(executed, at);
+    const expected = describeOutcome(outcome);
     this.#findings.require(
-      applied.result?.kind === effect,
+      outcome.kind === 'conflict' ? result === expected : applied.result?.kind === expected,
       'I-5',
-      () => `entry ${entry.index} returns ${result} on ${where}, but ${effect} in the model`,
+      () => `entry ${entry.index} returns ${result} on ${where}, but ${expected} in the model`,
     );
     this.sessions.cacheResult(executed, result);
-    this.#noteExecution(entry.index, executed, effect, failedChecks);
+    this.#noteExecution(entry.index, executed, outcome);
   }
 
   /** Checks that the leader's command removes exactly the entries that are due by log time (N-3, X-7). */
@@ -167,13 +179,17 @@ export class ClientOracle {
     { index, term }: Entry,
     { command, result }: { readonly command: ExpireEntries; readonly result: string },
   ): void {
-    const expired = this.model.expiries.expire(command, { term, now: this.model.now });
-    for (const key of expired) {
-      this.model.changes.note(index, key, { kind: 'expired', value: undefined });
-    }
+    const { expiries, changes, now } = this.model;
+    const expired = expiries.expire(command, { term, now });
+    const change = { kind: 'expired' } as const;
+    changes.add({ index, ranges: [], changes: new Map(expired.map((key) => [key, change])) });
     const count = expired.length;
+    const hiddenCount = expiries.expireHidden(command, { term, now });
+    const allowed = Array.from({ length: hiddenCount + 1 }, (_, more) =>
+      describeExpired(count + more),
+    );
     this.#findings.require(
-      result === describeExpired(count),
+      allowed.includes(result),
       'I-5',
       () =>
         `entry ${index} returns ${result} on ${where}, but ${describeExpired(count)} in the model`,
@@ -201,18 +217,13 @@ export class ClientOracle {
   #recordOf(id: number): WriteRecord {
     let record = this.#writes.get(id);
     if (record === undefined) {
-      record = { index: undefined, effect: undefined, failedChecks: [], response: undefined };
+      record = { index: undefined, outcome: undefined, response: undefined };
       this.#writes.set(id, record);
     }
     return record;
   }
 
-  #noteExecution(
-    index: number,
-    command: AtomicCommand,
-    effect: 'committed' | 'conflict' | 'rejected',
-    failedChecks: readonly number[],
-  ): void {
+  #noteExecution(index: number, command: AtomicCommand, outcome: CommitOutcome): void {
     const [mark] = command.mutations;
     if (mark?.kind !== 'set' || !textOf(mark.key).startsWith(markPrefix)) return;
     const id = Number(modelValue(mark.value));
@@ -223,8 +234,7 @@ export class ClientOracle {
       () => `write ${id} is executed twice, at ${record.index} and at ${index}`,
     );
     record.index = index;
-    record.effect = effect;
-    record.failedChecks = failedChecks;
+    record.outcome = outcome;
     this.#checkNotApplied(id, record);
   }
 
@@ -233,8 +243,8 @@ export class ClientOracle {
     record.response = response;
     this.#checkNotApplied(id, record);
     if (response.kind !== 'committed' && response.kind !== 'conflict') return;
-    const { index } = record;
-    if (index === undefined || record.effect !== response.kind) {
+    const { index, outcome } = record;
+    if (index === undefined || outcome?.kind !== response.kind) {
       const reported = response.kind === 'committed' ? 'acknowledged' : 'reported as a conflict';
       this.#findings.report(
         'I-14',
@@ -250,10 +260,10 @@ export class ClientOracle {
       );
     } else {
       this.#findings.require(
-        response.failedChecks.join() === record.failedChecks.join(),
+        describeConflict(response) === describeOutcome(outcome),
         'I-14',
         () =>
-          `write ${id} reports failed checks ${response.failedChecks.join()}, but ${record.failedChecks.join()} in the model`,
+          `write ${id} reports ${describeConflict(response)}, but ${describeOutcome(outcome)} in the model`,
       );
     }
     this.#findings.require(
@@ -265,9 +275,9 @@ export class ClientOracle {
     this.#raiseFloor(index);
   }
 
-  #checkNotApplied(id: number, { response, effect, index }: WriteRecord): void {
+  #checkNotApplied(id: number, { response, outcome, index }: WriteRecord): void {
     this.#findings.require(
-      response?.kind !== 'notApplied' || effect !== 'committed',
+      response?.kind !== 'notApplied' || outcome?.kind !== 'committed',
       'I-23',
       () => `write ${id} was reported as not applied, but committed at index ${index}`,
     );
@@ -275,25 +285,30 @@ export class ClientOracle {
 
   #checkRead(
     call: Call,
-    operation: Exclude<Operation, { readonly kind: 'atomic' }>,
+    operation: Read,
     { entries, readAt }: Extract<OperationResult, { readonly kind: 'read' }>,
   ): void {
     const isStrong = operation.consistency === 'strong';
-    const seen = this.#withAbsentKeys(operation, entries);
+    const seen = withAbsentKeys(this.model, operation, entries);
+    const where = `client ${call.client} reads${call.node === undefined ? '' : ` from n${call.node}`}`;
     this.#findings.require(
-      readAt === undefined || this.#positionOf(seen, readAt) === readAt,
+      isWellFormed(operation, entries),
+      'I-14',
+      () => `${where} entries out of order or without their expiry: ${describeFound(entries)}`,
+    );
+    this.#findings.require(
+      readAt === undefined || positionOf(this.model, seen, readAt) === readAt,
       'I-14',
       () =>
         `n${call.node} reports a read at index ${readAt}, but that state does not match ${describeFound(seen)}`,
     );
     const { floor } = call;
-    const position = this.#positionOf(seen, floor);
+    const position = positionOf(this.model, seen, floor);
     if (position !== undefined) {
       if (isStrong) this.#raiseFloor(position);
       return;
     }
-    const stale = this.#positionOf(seen, 0);
-    const where = `client ${call.client} reads from n${call.node}`;
+    const stale = positionOf(this.model, seen, 0);
     const what = describeFound(seen);
     if (stale === undefined)
       this.#findings.report('I-14', `${where} a state that never existed: ${what}`);
@@ -304,38 +319,10 @@ export class ClientOracle {
       );
     }
   }
+}
 
-  /** Returns the lowest position from `floor` on whose state matches `seen`. */
-  #positionOf(seen: readonly Found[], floor: number): number | undefined {
-    let position = floor;
-    for (;;) {
-      let next = position;
-      for (const { key, value, index } of seen) {
-        const { version, next: following } = this.model.at(key, next);
-        const matches = version.value === value && (value === undefined || version.index === index);
-        if (!matches) next = following;
-        if (next > this.model.lastIndex) return undefined;
-      }
-      if (next === position) return position;
-      position = next;
-    }
-  }
-
-  /** Returns a read's entries, plus an absent one for each other key that a list covers. */
-  #withAbsentKeys(
-    operation: Exclude<Operation, { readonly kind: 'atomic' }>,
-    entries: readonly Found[],
-  ): readonly Found[] {
-    if (operation.kind === 'get') return entries;
-    const { prefix, limit, reverse } = operation;
-    const last = limit > 0 && entries.length === limit ? entries.at(-1)?.key : undefined;
-    const isCovered = (key: string): boolean =>
-      key.startsWith(prefix) && (last === undefined || (reverse ? key >= last : key <= last));
-    const covered = this.model.keys.filter(isCovered);
-    const byKey = new Map(entries.map((entry) => [entry.key, entry]));
-    const missing = covered.filter((key) => !byKey.has(key));
-    return [...entries, ...missing.map((key) => ({ key, value: undefined, index: undefined }))];
-  }
+function describeOutcome(outcome: CommitOutcome): string {
+  return outcome.kind === 'conflict' ? describeConflict(outcome) : outcome.kind;
 }
 
 function findCommand({ kind, command }: Entry): Command | undefined {
@@ -354,47 +341,4 @@ function clearedKeys({
   return keys
     .filter((key) => key.startsWith(prefix))
     .map((key) => modelKey(database, key.slice(prefix.length)));
-}
-
-function formatResult({ result }: Applied): string {
-  switch (result?.kind) {
-    case undefined:
-      return 'nothing';
-    case 'committed':
-      return `committed ${Buffer.from(result.versionstamp).toString('hex')}`;
-    case 'conflict':
-      return `conflict ${result.failedChecks.join()}`;
-    case 'messagesSettled':
-      return describeSettled(result);
-    case 'rejected':
-      return `rejected ${result.message}`;
-    case 'sessionOpened':
-      return `session ${result.session} opened`;
-    case 'sessionRefused':
-      return `refused by the session: ${result.reason}`;
-    case 'sessionClosed':
-    case 'deadLettersChanged':
-    case 'queueTimersEnded':
-      return result.kind;
-    case 'sessionsSwept':
-      return `${result.count} sessions swept`;
-    case 'entriesExpired':
-      return describeExpired(result.count);
-    case 'catalog':
-      return `catalog ${result.outcome} ${result.id}`;
-  }
-}
-
-function describeExpired(count: number): string {
-  return `${count} entries expired`;
-}
-
-function describeFound(seen: readonly Found[]): string {
-  return seen
-    .map(({ key, value, index }) => `${printable(key)}=${value ?? 'absent'}@${index ?? '-'}`)
-    .join(' ');
-}
-
-function printable(key: string): string {
-  return key.replaceAll(/[^ -~]/g, '');
 }

@@ -14,7 +14,7 @@ import { checkHistory } from '../linearizability/checker.ts';
 import { reportVerdict } from '../linearizability/report.ts';
 import type { OperationResult, Call, Found } from '../workload/operation.ts';
 import type { Findings } from '../world/findings.ts';
-import { modelValue, textOf } from './model/kv-model.ts';
+import { modelValue, textOf } from './model/model-key.ts';
 
 type Recorded = { readonly operation: Operation; readonly write: number | undefined };
 
@@ -122,6 +122,9 @@ function historyMutation(mutation: StoreMutation): Mutation {
     case 'max':
       return { kind: mutation.kind, key, operand: Number(modelValue(mutation.value)) };
     case 'setVersionstampedKey':
+    case 'deleteRange':
+    case 'setExpiry':
+    case 'setBlob':
       throw new Error(`the history recorder does not support ${mutation.kind}`);
   }
 }

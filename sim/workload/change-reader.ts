@@ -8,12 +8,13 @@ import { encodeKey } from '../../storage/index.ts';
 import type { Cluster } from '../cluster.ts';
 import type { ModelChange } from '../oracle/model/change-model.ts';
 import { ChangesChecker } from '../oracle/changes-checker.ts';
+import type { CheckedReader } from '../oracle/changes-checker.ts';
 import {
   indexOfVersionstamp,
   modelValue,
   textOf,
   versionstampAt,
-} from '../oracle/model/kv-model.ts';
+} from '../oracle/model/model-key.ts';
 import type { KvModel } from '../oracle/model/kv-model.ts';
 import {
   between,
@@ -25,6 +26,7 @@ import {
 } from '../seeded-random.ts';
 import type { Findings } from '../world/findings.ts';
 import { clientClock } from './client-channel.ts';
+import { bytesOf } from './client.ts';
 import { nodesInTurn } from './watch-channel.ts';
 
 /** Mean duration of a read, and the longest pause after it. */
@@ -52,32 +54,27 @@ export function drawChangeReaders(seed: number, deps: ChangeReaderDeps): readonl
     ].toSorted();
     const name = `change reader ${position + 1}`;
     // The same letter twice means all keys.
-    const range = start === end ? ['', '~'] : [start, end];
-    return new ChangeReader({ name, range }, { ...deps, random: streamOf(seed, name) });
+    const range = start === end ? rangeOf('', '~') : rangeOf(start, end);
+    const reader = { name, range, rangeDeletes: position % 2 === 1 };
+    return new ChangeReader(reader, { ...deps, random: streamOf(seed, name) });
   });
 }
 
+function rangeOf(start: string, end: string): CheckedReader['range'] {
+  return { start: textOf(encodeKey([start])), end: textOf(encodeKey([end])) };
+}
+
 export class ChangeReader {
-  readonly #name: string;
+  readonly #reader: CheckedReader;
   readonly #deps: ChangeReaderDeps & { readonly random: Random };
-  readonly #range: { readonly start: Uint8Array; readonly end: Uint8Array };
   readonly #checker: ChangesChecker;
   #isStopped = false;
 
-  constructor(
-    { name, range }: { readonly name: string; readonly range: readonly string[] },
-    deps: ChangeReaderDeps & { readonly random: Random },
-  ) {
-    const [start = '', end = ''] = range;
-    this.#name = name;
-    this.#deps = deps;
-    this.#range = { start: encodeKey([start]), end: encodeKey([end]) };
-    const [first, last] = [textOf(this.#range.start), textOf(this.#range.end)];
+  constructor(reader: CheckedReader, deps: ChangeReaderDeps & { readonly random: Random }) {
     const { findings, model } = deps;
-    this.#checker = new ChangesChecker(
-      { name, isIn: (key) => !key.startsWith('@') && key >= first && key < last },
-      { findings, changes: model.changes },
-    );
+    this.#reader = reader;
+    this.#deps = deps;
+    this.#checker = new ChangesChecker(reader, { findings, changes: model.changes });
   }
 
   /** Commits received. */
@@ -93,7 +90,7 @@ export class ChangeReader {
   /** Reads until the run ends. */
   start(): void {
     this.#run().catch((error: unknown) => {
-      this.#deps.findings.report('changes', `${this.#name} failed: ${String(error)}`);
+      this.#deps.findings.report('changes', `${this.#reader.name} failed: ${String(error)}`);
     });
   }
 
@@ -122,8 +119,10 @@ export class ChangeReader {
   async #read(since: number | undefined, signal: AbortSignal): Promise<void> {
     const { cluster, random } = this.#deps;
     const restMs = pick(random, [0, 100, 1000]);
+    const { range, rangeDeletes } = this.#reader;
     const options = {
-      range: this.#range,
+      range: { start: bytesOf(range.start), end: bytesOf(range.end) },
+      rangeDeletes,
       since: since === undefined ? undefined : versionstampAt(since),
       timeoutMs: Infinity,
       signal,
@@ -140,21 +139,23 @@ export class ChangeReader {
 
   #checkEvent(event: Event): void {
     const upTo = event.versionstamp === undefined ? 0 : indexOfVersionstamp(event.versionstamp);
-    this.#deps.cluster.trace(undefined, () => `${this.#name} receives ${event.kind} up to ${upTo}`);
+    this.#deps.cluster.trace(
+      undefined,
+      () => `${this.#reader.name} receives ${event.kind} up to ${upTo}`,
+    );
     if (event.kind === 'resync') {
       this.#checker.onResync(event.reason, upTo);
       return;
     }
     const commits = event.kind === 'commits' ? event.commits : [];
     this.#checker.onCommits(
-      commits.map(({ versionstamp, changes }) => ({
+      commits.map(({ versionstamp, changes, deletedRanges = [] }) => ({
         index: indexOfVersionstamp(versionstamp),
+        ranges: deletedRanges.map(({ start, end }) => ({ start: textOf(start), end: textOf(end) })),
         changes: new Map(
-          changes.map(({ key, kind, value }): [string, ModelChange] => [
+          changes.map(({ key, kind, value, expireAtMs }): [string, ModelChange] => [
             textOf(key),
-            kind === 'set'
-              ? { kind, value: value === undefined ? '' : modelValue(value) }
-              : { kind, value: undefined },
+            { kind, value: value && modelValue(value), expiresAt: expireAtMs },
           ]),
         ),
       })),

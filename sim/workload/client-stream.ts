@@ -12,7 +12,12 @@ import { between, chance } from '../seeded-random.ts';
 import type { Host } from '../world/host.ts';
 import { asCallError, failure, isListening } from './client-channel.ts';
 
-export type ClientStreamDeps = { readonly cluster: Cluster; readonly random: Random };
+export type ClientStreamDeps = {
+  readonly cluster: Cluster;
+  readonly random: Random;
+  /** Further probability that the connection breaks at a message, with an error. */
+  readonly cutShare?: number;
+};
 
 /** The node's side of the call. */
 export type ServedStream = {
@@ -148,9 +153,10 @@ export class ClientStream {
   }
 
   #send(message: Uint8Array): void {
-    const { random } = this.#deps;
+    const { random, cutShare } = this.#deps;
     if (this.#isEnded) return;
-    if (!chance(random, brokenShare)) this.#later(() => this.#arrive(message));
+    if (cutShare !== undefined && chance(random, cutShare)) this.#end(this.#lost());
+    else if (!chance(random, brokenShare)) this.#later(() => this.#arrive(message));
     else if (chance(random, 0.5)) this.#end(this.#lost());
     else {
       this.#isEnded = true;

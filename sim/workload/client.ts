@@ -24,11 +24,13 @@ import {
   modelValue,
   textOf,
   versionstampAt,
-} from '../oracle/model/kv-model.ts';
+} from '../oracle/model/model-key.ts';
 import type { ClientOracle } from '../oracle/client-oracle.ts';
+import { describeFound } from '../oracle/read-position.ts';
+import { describeConflict } from '../oracle/result-text.ts';
 import { between, chance, exponential } from '../seeded-random.ts';
 import type { Host } from '../world/host.ts';
-import type { OperationResult, Call, Found, Operation } from './operation.ts';
+import type { OperationResult, Call, Found, Operation, Read } from './operation.ts';
 import type { SessionWriter } from './session-writer.ts';
 
 /** Chooses a client's next operation. It sees the responses, so that writes can carry checks of what was read. */
@@ -36,6 +38,9 @@ export interface Script {
   next(client: number): Operation;
   onResult(client: number, operation: Operation, response: OperationResult): void;
 }
+
+/** A part of the workload that recovery stops and waits for. */
+export type User = Pick<Client, 'start' | 'stop' | 'isIdle'>;
 
 export type ClientOptions = {
   readonly number: number;
@@ -222,14 +227,16 @@ async function callService(
   }
 }
 
-function readOptionsOf({ consistency, bounds }: Exclude<Operation, { readonly kind: 'atomic' }>): {
+function readOptionsOf({ consistency, bounds, withExpiry }: Read): {
   readonly consistency: 'strong' | 'eventual';
   readonly maxStalenessMs?: number;
   readonly atLeastVersionstamp?: Uint8Array;
+  readonly withExpiry?: boolean;
 } {
   const { maxStalenessMs, atLeast } = bounds ?? {};
   return {
     consistency,
+    ...(withExpiry === true && { withExpiry }),
     ...(maxStalenessMs !== undefined && { maxStalenessMs }),
     ...(atLeast !== undefined && { atLeastVersionstamp: versionstampAt(atLeast) }),
   };
@@ -239,11 +246,12 @@ function stateOf({ versionstamp }: ListPage['readAt']): number | undefined {
   return versionstamp === undefined ? undefined : indexOfVersionstamp(versionstamp);
 }
 
-function foundIn({ key, value, versionstamp }: ClientEntry): Found {
+function foundIn({ key, value, versionstamp, expireAtMs }: ClientEntry): Found {
   return {
     key: textOf(key),
     value: value === undefined ? undefined : modelValue(value),
     index: versionstamp === undefined ? undefined : indexOfVersionstamp(versionstamp),
+    expiresAt: expireAtMs,
   };
 }
 
@@ -268,13 +276,11 @@ function describe(operation: Operation): string {
 function describeResult(response: OperationResult): string {
   switch (response.kind) {
     case 'read':
-      return response.entries
-        .map(({ key, value, index }) => `${printable(key)}=${value ?? 'absent'}@${index ?? '-'}`)
-        .join(' ');
+      return describeFound(response.entries);
     case 'committed':
       return `committed at ${response.index}`;
     case 'conflict':
-      return `conflict, checks ${response.failedChecks.join()}`;
+      return describeConflict(response);
     case 'notApplied':
       return 'not applied';
     case 'unknown':

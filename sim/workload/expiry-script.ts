@@ -7,11 +7,11 @@ import type { Random } from '../../base/random.ts';
 import type { AtomicWrite } from '../../client/core/index.ts';
 import { encodeKey } from '../../storage/index.ts';
 import type { Expiry, Mutation } from '../../storage/index.ts';
-import { markPrefix } from '../oracle/client-oracle.ts';
-import { textOf, versionstampAt } from '../oracle/model/kv-model.ts';
+import { textOf, versionstampAt } from '../oracle/model/model-key.ts';
 import { chance, pick } from '../seeded-random.ts';
 import { bytesOf } from './client.ts';
 import type { Script } from './client.ts';
+import { increment, markedWrite, remove, setCounter } from './mutations.ts';
 import type { OperationResult, Found, Operation } from './operation.ts';
 
 /** Number of clients that run this script. */
@@ -57,8 +57,8 @@ export class ExpiryScript implements Script {
       const versionstamp = index === undefined ? undefined : versionstampAt(index);
       return this.#write(client, [{ key: bytesOf(key), versionstamp }], [this.#set(key)]);
     }
-    if (draw < 0.95) return this.#write(client, [], [sumOf(key)]);
-    return this.#write(client, [], [{ kind: 'delete', key: bytesOf(key) }]);
+    if (draw < 0.95) return this.#write(client, [], [increment(key)]);
+    return this.#write(client, [], [remove(key)]);
   }
 
   onResult(client: number, _operation: Operation, response: OperationResult): void {
@@ -78,28 +78,10 @@ export class ExpiryScript implements Script {
   }
 
   #set(key: string, expiry = this.#expiry()): Mutation {
-    const value = counter(BigInt(this.#nextWrite));
-    return { kind: 'set', key: bytesOf(key), value, ...(expiry !== undefined && { expiry }) };
+    return setCounter(key, this.#nextWrite, expiry);
   }
 
   #write(client: number, checks: AtomicWrite['checks'], mutations: readonly Mutation[]): Operation {
-    const id = this.#nextWrite;
-    this.#nextWrite += 1;
-    const markKey = bytesOf(markPrefix + textOf(encodeKey([client])));
-    const value = { encoding: 'bytes', bytes: bytesOf(String(id)) } as const;
-    const mark: Mutation = { kind: 'set', key: markKey, value };
-    return { kind: 'atomic', id, write: { checks, mutations: [mark, ...mutations] } };
+    return markedWrite(client, this.#nextWrite++, { checks, mutations });
   }
-}
-
-function sumOf(key: string): Mutation {
-  const none = new Uint8Array();
-  const rest = { value: counter(1n), min: none, max: none, clamp: false } as const;
-  return { kind: 'sum', key: bytesOf(key), ...rest };
-}
-
-function counter(value: bigint): { readonly encoding: 'le64'; readonly bytes: Uint8Array } {
-  const bytes = Buffer.alloc(8);
-  bytes.writeBigUInt64LE(value);
-  return { encoding: 'le64', bytes };
 }

@@ -6,11 +6,11 @@ import type { Random } from '../../base/random.ts';
 import type { AtomicWrite } from '../../client/core/index.ts';
 import { encodeKey } from '../../storage/index.ts';
 import type { Mutation } from '../../storage/index.ts';
-import { markPrefix } from '../oracle/client-oracle.ts';
-import { textOf, versionstampAt } from '../oracle/model/kv-model.ts';
+import { textOf, versionstampAt } from '../oracle/model/model-key.ts';
 import { chance, pick } from '../seeded-random.ts';
 import { bytesOf } from './client.ts';
 import type { Script } from './client.ts';
+import { increment, markedWrite, remove } from './mutations.ts';
 import type { OperationResult, Found, Operation } from './operation.ts';
 
 /** The balance of an account that has not been written yet. */
@@ -117,13 +117,7 @@ export class MixedScript implements Script {
   }
 
   #sum(client: number): Operation {
-    const key = bytesOf(pick(this.#random, this.#counters));
-    const bytes = Buffer.alloc(8);
-    bytes.writeBigUInt64LE(1n);
-    const value = { encoding: 'le64', bytes } as const;
-    const none = new Uint8Array();
-    const sum = { kind: 'sum', key, value, min: none, max: none, clamp: false } as const;
-    return this.#write(client, [], [sum]);
+    return this.#write(client, [], [increment(pick(this.#random, this.#counters))]);
   }
 
   /** Transfers an amount based on the balances last read, with checks on both accounts. */
@@ -157,10 +151,7 @@ export class MixedScript implements Script {
   }
 
   #write(client: number, checks: AtomicWrite['checks'], mutations: readonly Mutation[]): Operation {
-    const id = this.#nextWrite;
-    this.#nextWrite += 1;
-    const mark = set(markPrefix + textOf(encodeKey([client])), String(id));
-    return { kind: 'atomic', id, write: { checks, mutations: [mark, ...mutations] } };
+    return markedWrite(client, this.#nextWrite++, { checks, mutations });
   }
 }
 
@@ -170,10 +161,6 @@ function get(keys: readonly string[], consistency: 'strong' | 'eventual'): Opera
 
 function set(key: string, text: string): Mutation {
   return { kind: 'set', key: bytesOf(key), value: { encoding: 'bytes', bytes: bytesOf(text) } };
-}
-
-function remove(key: string): Mutation {
-  return { kind: 'delete', key: bytesOf(key) };
 }
 
 function names(prefix: string, count: number): readonly string[] {

@@ -11,24 +11,24 @@ export type AgeBounds = {
 };
 
 /** Keys are encoded keys as latin1 text. */
-export type Operation =
-  | {
-      readonly kind: 'get';
-      readonly keys: readonly string[];
-      readonly consistency: 'strong' | 'eventual';
-      /** Only for eventual reads. */
-      readonly bounds?: AgeBounds;
-    }
+export type Read = {
+  readonly consistency: 'strong' | 'eventual';
+  /** Only for eventual reads. */
+  readonly bounds?: AgeBounds;
+  readonly withExpiry?: boolean;
+} & (
+  | { readonly kind: 'get'; readonly keys: readonly string[] }
   | {
       readonly kind: 'list';
       readonly prefix: string;
-      readonly consistency: 'strong' | 'eventual';
-      /** Only for eventual reads. */
-      readonly bounds?: AgeBounds;
       readonly reverse: boolean;
       /** 0 means no limit. */
       readonly limit: number;
     }
+);
+
+export type Operation =
+  | Read
   /** The first mutation of every write stores `id` under the client's own key. */
   | { readonly kind: 'atomic'; readonly id: number; readonly write: AtomicWrite };
 
@@ -38,6 +38,8 @@ export type Found = {
   readonly value: ModelValue | undefined;
   /** The log index in the versionstamp. */
   readonly index: number | undefined;
+  /** Null for never; undefined unless the read requests it. */
+  readonly expiresAt?: number | null | undefined;
 };
 
 export type OperationResult =
@@ -48,7 +50,11 @@ export type OperationResult =
       readonly readAt: number | undefined;
     }
   | { readonly kind: 'committed'; readonly index: number }
-  | { readonly kind: 'conflict'; readonly failedChecks: readonly number[] }
+  | {
+      readonly kind: 'conflict';
+      readonly failedChecks: readonly number[];
+      readonly missingEntries?: readonly number[];
+    }
   /** The node guarantees that the write had no effect. */
   | { readonly kind: 'notApplied' }
   | { readonly kind: 'unknown' };
@@ -56,7 +62,8 @@ export type OperationResult =
 /** An invoked operation. `invokedAt` is in milliseconds since the run began. */
 export type Call = {
   readonly client: number;
-  readonly node: number;
+  /** Undefined if the client moves from node to node. */
+  readonly node: number | undefined;
   readonly operation: Operation;
   readonly invokedAt: number;
   /** The lowest log index that the response must reflect; see `ClientOracle`. */

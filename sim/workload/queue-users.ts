@@ -8,7 +8,7 @@ import { decodeAtomicResponse, encodeAtomicRequest, QueueClient } from '../../cl
 import type { AtomicWrite, MessageOutcome } from '../../client/core/index.ts';
 import { encodeKey } from '../../storage/index.ts';
 import type { Cluster } from '../cluster.ts';
-import { textOf } from '../oracle/model/kv-model.ts';
+import { textOf } from '../oracle/model/model-key.ts';
 import type { QueueChecker } from '../oracle/queue-checker.ts';
 import {
   between,

@@ -7,7 +7,7 @@ import type { Random } from '../../base/random.ts';
 import { KvorumCallError, KvorumClient } from '../../client/core/index.ts';
 import type { AtomicWrite } from '../../client/core/index.ts';
 import type { Cluster } from '../cluster.ts';
-import { indexOfVersionstamp } from '../oracle/model/kv-model.ts';
+import { indexOfVersionstamp } from '../oracle/model/model-key.ts';
 import { pick } from '../seeded-random.ts';
 import type { Findings } from '../world/findings.ts';
 import { clientChannel, clientClock } from './client-channel.ts';

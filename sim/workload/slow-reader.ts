@@ -8,10 +8,14 @@ import { decodeRecord, ViewEndedError } from '../../storage/index.ts';
 import type { ListedEntry } from '../../storage/index.ts';
 import type { Cluster } from '../cluster.ts';
 import type { NodeProcess } from '../node/node-process.ts';
-import { indexOfVersionstamp, modelValue } from '../oracle/model/kv-model.ts';
+import {
+  indexOfVersionstamp,
+  modelKey,
+  modelValue,
+  splitModelKey,
+} from '../oracle/model/model-key.ts';
 import type { KvModel } from '../oracle/model/kv-model.ts';
 import type { CatalogModel } from '../oracle/model/catalog-model.ts';
-import { modelKey, splitModelKey } from '../oracle/model/model-key.ts';
 import { between, chance, exponential, pick, streamOf } from '../seeded-random.ts';
 import type { Findings } from '../world/findings.ts';
 import type { Host } from '../world/host.ts';

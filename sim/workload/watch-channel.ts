@@ -1,9 +1,13 @@
-/** The client channel of watchers and change readers, on `ClientStream`. */
-import { pullMessages } from '../../service/index.ts';
+/** The client channel of watchers, change readers and blob readers, on `ClientStream`. */
+import { asMonotonicMs } from '../../base/brand.ts';
+import { defaultAccess, pullMessages } from '../../service/index.ts';
 import type { ClientChannel } from '../../client/core/index.ts';
 import type { Host } from '../world/host.ts';
 import { messagesOf, ClientStream, connectTo } from './client-stream.ts';
 import type { ClientStreamDeps } from './client-stream.ts';
+
+/** How long a node may take to find a blob. */
+const blobDeadlineMs = 1500;
 
 /** Returns a round-robin over all nodes, starting at a random one. */
 export function nodesInTurn(deps: ClientStreamDeps): {
@@ -36,6 +40,10 @@ function watchChannel(host: Host, deps: ClientStreamDeps): ClientChannel {
     stream: (path, request, { signal }) =>
       messagesOf(
         new ClientStream(host, deps, (process, gone) => {
+          if (path.endsWith('/ReadBlob')) {
+            const deadline = asMonotonicMs(host.clock.monotonic() + blobDeadlineMs);
+            return { messages: process.blobs.read(request, deadline, defaultAccess) };
+          }
           const call = { database: 0 };
           const messages = pullMessages(
             (outlet) =>

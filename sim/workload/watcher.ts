@@ -5,7 +5,7 @@
 import type { Random } from '../../base/random.ts';
 import { watchKeys } from '../../client/core/index.ts';
 import type { Cluster } from '../cluster.ts';
-import { indexOfVersionstamp, modelValue } from '../oracle/model/kv-model.ts';
+import { indexOfVersionstamp, modelValue } from '../oracle/model/model-key.ts';
 import type { KvModel } from '../oracle/model/kv-model.ts';
 import { WatchChecker } from '../oracle/watch-checker.ts';
 import { between, chance, pick, streamOf } from '../seeded-random.ts';

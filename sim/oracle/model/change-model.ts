@@ -1,42 +1,54 @@
-/** Reference model of the change feed: what each log entry did to user keys. */
-import type { ModelValue } from './model-key.ts';
+/** Reference model of the change feed: what each commit did to user keys. */
+import { isInRange } from './model-key.ts';
+import type { ModelRange, ModelValue } from './model-key.ts';
 
-export type ModelChange =
-  | { readonly kind: 'set'; readonly value: ModelValue }
-  | { readonly kind: 'deleted' | 'expired'; readonly value: undefined };
+export type ModelChange = {
+  readonly kind: 'set' | 'deleted' | 'expired';
+  readonly value?: ModelValue | undefined;
+  readonly expiresAt?: number | undefined;
+};
 
 export type ModelCommit = {
+  /** Of its entry, which separate commits share. */
   readonly index: number;
-  /** By model key, sorted. */
+  /** The deleted ranges. They apply before `changes`. */
+  readonly ranges: readonly ModelRange[];
+  /** By model key. */
   readonly changes: ReadonlyMap<string, ModelChange>;
 };
 
 export class ChangeModel {
   /** In log order. */
-  readonly #commits: { readonly index: number; readonly changes: Map<string, ModelChange> }[] = [];
+  readonly #commits: ModelCommit[] = [];
 
-  /** Records that the newest entry, at `index`, changes `key`. Its last change to a key wins. */
-  note(index: number, key: string, change: ModelChange): void {
-    const last = this.#commits.at(-1);
-    if (last?.index === index) last.changes.set(key, change);
-    else this.#commits.push({ index, changes: new Map([[key, change]]) });
+  add(commit: ModelCommit): void {
+    this.#commits.push(commit);
   }
 
-  /** Returns the commits in (`after`, `upTo`] that changed a matching key, with only those keys. */
+  /** Returns the commits in (`after`, `upTo`] that touch `range`, clipped to it and with sorted keys. */
   between(
     { after, upTo }: { readonly after: number; readonly upTo: number },
-    isIn: (key: string) => boolean,
+    range: ModelRange,
   ): readonly ModelCommit[] {
-    const found: ModelCommit[] = [];
-    for (let at = this.#commits.length - 1; at >= 0; at -= 1) {
-      const { index = 0, changes = new Map<string, ModelChange>() } = this.#commits[at] ?? {};
-      if (index <= after) break;
-      if (index > upTo) continue;
-      const own = [...changes]
-        .filter(([key]) => isIn(key))
-        .toSorted(([a], [b]) => (a < b ? -1 : 1));
-      if (own.length > 0) found.push({ index, changes: new Map(own) });
-    }
-    return found.toReversed();
+    const first = this.#commits.findLastIndex(({ index }) => index <= after) + 1;
+    return this.#commits
+      .slice(first)
+      .filter(({ index }) => index <= upTo)
+      .map((commit) => clip(commit, range))
+      .filter(({ ranges, changes }) => ranges.length + changes.size > 0);
   }
+}
+
+function clip({ index, ranges, changes }: ModelCommit, to: ModelRange): ModelCommit {
+  const own = [...changes].filter(([key]) => isInRange(key, to));
+  return {
+    index,
+    ranges: ranges
+      .map(({ start, end }) => ({
+        start: start > to.start ? start : to.start,
+        end: end < to.end ? end : to.end,
+      }))
+      .filter(({ start, end }) => start < end),
+    changes: new Map(own.toSorted(([a], [b]) => (a < b ? -1 : 1))),
+  };
 }

@@ -3,27 +3,34 @@
  * the log positions at which a read is valid. An expiring key becomes absent at the first entry whose log time reaches
  * its deadline (N-3).
  */
-import type { AtomicCommand, AtomicResult, Mutation } from '../../../storage/index.ts';
+import type { AtomicCommand } from '../../../storage/index.ts';
+import { BlobModel } from './blob-model.ts';
 import { ChangeModel } from './change-model.ts';
+import type { ModelChange } from './change-model.ts';
+import { CommitModel } from './commit-model.ts';
+import type { CommitOutcome, Content } from './commit-model.ts';
 import { ExpiryModel } from './expiry-model.ts';
-import { modelKey } from './model-key.ts';
-import type { ModelValue } from './model-key.ts';
+import { indexOfVersionstamp, modelKey, orderOf, textOf } from './model-key.ts';
 
-/** A key's value from `index` until its next version. */
-export type Version = { readonly index: number; readonly value: ModelValue | undefined };
+/** A key's content from `index` until its next version. It has no `value` if the key is absent. */
+export type Version = Partial<Content> & { readonly index: number };
 
-const deleted = { kind: 'deleted', value: undefined } as const;
-const absent: Version = { index: 0, value: undefined };
+const absent: Version = { index: 0 };
 
 export class KvModel {
   readonly expiries = new ExpiryModel();
   readonly changes = new ChangeModel();
+  readonly blobs = new BlobModel();
   readonly #versions = new Map<string, Version[]>();
   /** The deadlines of the visible keys. */
   readonly #deadlines = new Map<string, number>();
+  /** Which commit of its entry last wrote each key; see `orderOf`. */
+  readonly #orders = new Map<string, number>();
   #keys: readonly string[] = [];
   #now = 0;
   #lastIndex = 0;
+  commitCount = 0;
+  deletedRangeCount = 0;
 
   get lastIndex(): number {
     return this.#lastIndex;
@@ -50,21 +57,17 @@ export class KvModel {
   }
 
   /** Applies the next entry, with its atomic command if it has one. */
-  apply(index: number, command: AtomicCommand | undefined): AtomicResult['kind'] | 'nothing' {
+  apply(index: number, command: AtomicCommand | undefined): CommitOutcome | undefined {
     this.#lastIndex = index;
-    if (command === undefined) return 'nothing';
-    if (this.failedChecks(command).length > 0) return 'conflict';
-    for (const mutation of command.mutations) {
-      const key = modelKey(command.database, textOf(mutation.key));
-      const deadline = this.#deadlineOf(mutation);
-      this.expiries.onWritten(key, index, deadline);
-      const value = valueAfter(mutation, this.latest(key).value);
-      const change = value === undefined ? deleted : ({ kind: 'set', value } as const);
-      this.changes.note(index, key, change);
-      const isPast = deadline !== undefined && deadline <= this.#now;
-      this.#put(key, index, isPast ? undefined : value, deadline);
+    if (command === undefined) return undefined;
+    const failedChecks = this.failedChecks(command);
+    if (failedChecks.length > 0) return { kind: 'conflict', failedChecks, missingEntries: [] };
+    if (command.areSeparate !== true) return this.#commit(command, { index, order: 0 });
+    for (const [position, mutation] of command.mutations.entries()) {
+      const order = (position + 1) % command.mutations.length;
+      this.#commit({ ...command, mutations: [mutation] }, { index, order });
     }
-    return 'committed';
+    return { kind: 'committed' };
   }
 
   /** Removes `keys` unconditionally as part of the entry at `index`. */
@@ -75,18 +78,52 @@ export class KvModel {
     }
   }
 
-  #deadlineOf(mutation: Mutation): number | undefined {
-    if (mutation.kind !== 'set' || mutation.expiry === undefined) return undefined;
-    const { kind, ms } = mutation.expiry;
-    return kind === 'at' ? ms : this.#now + ms;
+  #commit(
+    command: AtomicCommand,
+    { index, order }: { readonly index: number; readonly order: number },
+  ): CommitOutcome {
+    const commit = new CommitModel(command, {
+      now: this.#now,
+      keys: this.keys,
+      find: (key) => {
+        const { value, expiresAt, blob } = this.latest(key);
+        return value === undefined ? undefined : { value, expiresAt, blob };
+      },
+      sizeOfUpload: (database, blob) => this.blobs.sizeOfUpload(database, blob),
+    });
+    const outcome = commit.run();
+    if (outcome.kind !== 'committed') return outcome;
+    const { writes, ranges, rangeKeys } = commit;
+    for (const key of rangeKeys) {
+      if (writes.has(key)) continue;
+      this.expiries.onRangeDeleted(key);
+      this.#put(key, index, undefined);
+    }
+    const changes = new Map<string, ModelChange>();
+    for (const [key, content] of writes) {
+      changes.set(key, content === undefined ? { kind: 'deleted' } : { kind: 'set', ...content });
+      this.expiries.onWritten(key, index, content?.expiresAt);
+      this.#orders.set(key, order);
+      this.#put(key, index, content);
+      if ((content?.expiresAt ?? Infinity) <= this.#now) this.#put(key, index, undefined);
+    }
+    this.changes.add({ index, ranges, changes });
+    this.commitCount += 1;
+    this.deletedRangeCount += ranges.length;
+    return outcome;
   }
 
   /** Returns the positions of the checks that fail in the current state. */
   failedChecks(command: AtomicCommand): readonly number[] {
     return command.checks.flatMap(({ key, versionstamp }, position) => {
-      const { index, value } = this.latest(modelKey(command.database, textOf(key)));
-      const expected = versionstamp === undefined ? undefined : indexOfVersionstamp(versionstamp);
-      return (value === undefined ? undefined : index) === expected ? [] : [position];
+      const checked = modelKey(command.database, textOf(key));
+      const { index, value } = this.latest(checked);
+      const passes =
+        versionstamp === undefined || value === undefined
+          ? versionstamp === value
+          : indexOfVersionstamp(versionstamp) === index &&
+            orderOf(versionstamp) === this.#orders.get(checked);
+      return passes ? [] : [position];
     });
   }
 
@@ -105,55 +142,22 @@ export class KvModel {
     };
   }
 
-  #put(key: string, index: number, value: ModelValue | undefined, deadline?: number): void {
-    if (value === undefined || deadline === undefined) this.#deadlines.delete(key);
-    else this.#deadlines.set(key, deadline);
+  /** Returns the version of `key` after entry `index`, and all later ones. */
+  versionsFrom(key: string, index: number): readonly Version[] {
+    const later = (this.#versions.get(key) ?? []).filter((version) => version.index > index);
+    return [this.at(key, index).version, ...later];
+  }
+
+  #put(key: string, index: number, content: Content | undefined): void {
+    const { blob } = this.latest(key);
+    if (blob !== undefined && blob !== content?.blob) this.blobs.release(blob, this.#now);
+    if (content?.blob !== undefined) this.blobs.store(content.blob);
+    if (content?.expiresAt === undefined) this.#deadlines.delete(key);
+    else this.#deadlines.set(key, content.expiresAt);
     const versions = this.#versions.get(key) ?? [];
-    // The last mutation of one entry wins.
+    // The last change of one entry wins.
     if (versions.at(-1)?.index === index) versions.pop();
-    versions.push({ index, value });
+    versions.push({ index, ...content });
     this.#versions.set(key, versions);
   }
-}
-
-function valueAfter(mutation: Mutation, before: ModelValue | undefined): ModelValue | undefined {
-  switch (mutation.kind) {
-    case 'set':
-      return modelValue(mutation.value);
-    case 'delete':
-      return undefined;
-    case 'sum':
-      return Number(before ?? 0) + Number(modelValue(mutation.value));
-    case 'min':
-    case 'max':
-    case 'setVersionstampedKey':
-      throw new Error(`the model does not support ${mutation.kind}`);
-  }
-}
-
-export function modelValue(value: {
-  readonly encoding: string;
-  readonly bytes: Uint8Array;
-}): ModelValue {
-  return value.encoding === 'le64'
-    ? Number(Buffer.from(value.bytes).readBigUInt64LE())
-    : textOf(value.bytes);
-}
-
-/** Decodes one character per byte. */
-export function textOf(bytes: Uint8Array): string {
-  return (Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes)).toString('latin1');
-}
-
-export function indexOfVersionstamp(versionstamp: Uint8Array): number {
-  let index = 0;
-  for (let at = 0; at < 8; at += 1) index = index * 256 + (versionstamp[at] ?? Number.NaN);
-  return index;
-}
-
-/** Returns the versionstamp of the commit at `index`. */
-export function versionstampAt(index: number): Uint8Array {
-  const bytes = Buffer.alloc(10);
-  bytes.writeBigUInt64BE(BigInt(index));
-  return bytes;
 }

@@ -11,7 +11,7 @@ import type {
   Enqueue,
   Mutation,
 } from '../../../storage/index.ts';
-import { indexOfVersionstamp, textOf } from './kv-model.ts';
+import { indexOfVersionstamp, textOf } from './model-key.ts';
 
 /** One delivery attempt, valid from log index `from` until just before `until`. `attempts` counts the earlier ones. */
 type Attempt = {

@@ -64,6 +64,11 @@ export class SessionModel {
       case 'clearDatabase':
       case 'createToken':
       case 'revokeToken':
+      case 'reclaimRanges':
+      case 'beginBlob':
+      case 'writeBlob':
+      case 'abortBlob':
+      case 'removeBlobs':
         return { kind: 'nothing' };
       case 'atomic':
         return command.session === undefined ? { kind: 'executed' } : this.#request(command);

@@ -11,11 +11,9 @@ export class TokenModel {
   readonly #retired = new Set<string>();
   #clusterVersion = 1;
 
-  /** Applies the next entry, of `term`. Returns the expected outcome and id if it creates or revokes a token. */
-  apply(command: Command | undefined, term: number): string | undefined {
-    if (command?.kind === 'raiseClusterVersion' && command.term === term) {
-      this.#clusterVersion = Math.max(this.#clusterVersion, command.version);
-    }
+  /** Applies the next entry. Returns the expected outcome and id if it creates or revokes a token. */
+  apply(command: Command | undefined, clusterVersion: number): string | undefined {
+    this.#clusterVersion = clusterVersion;
     if (command?.kind === 'createToken') return this.#create(command.id, command.hash);
     return command?.kind === 'revokeToken' ? this.#revoke(command.id) : undefined;
   }

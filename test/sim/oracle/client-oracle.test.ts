@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { asLogIndex, asTerm, asWallMs } from '../../../base/brand.ts';
 import { ClientOracle, markPrefix } from '../../../sim/oracle/client-oracle.ts';
-import { textOf, versionstampAt } from '../../../sim/oracle/model/kv-model.ts';
+import { textOf, versionstampAt } from '../../../sim/oracle/model/model-key.ts';
 import { bytesOf } from '../../../sim/workload/client.ts';
 import type { AgeBounds, OperationResult, Operation } from '../../../sim/workload/operation.ts';
 import { Findings } from '../../../sim/world/findings.ts';

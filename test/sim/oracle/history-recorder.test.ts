@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { HistoryRecorder } from '../../../sim/oracle/history-recorder.ts';
-import { textOf } from '../../../sim/oracle/model/kv-model.ts';
+import { textOf } from '../../../sim/oracle/model/model-key.ts';
 import { bytesOf } from '../../../sim/workload/client.ts';
 import type { OperationResult, Operation } from '../../../sim/workload/operation.ts';
 import { Findings } from '../../../sim/world/findings.ts';

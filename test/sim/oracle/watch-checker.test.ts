@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { KvModel, textOf } from '../../../sim/oracle/model/kv-model.ts';
+import { KvModel } from '../../../sim/oracle/model/kv-model.ts';
+import { textOf } from '../../../sim/oracle/model/model-key.ts';
 import { WatchChecker, type WatchState } from '../../../sim/oracle/watch-checker.ts';
 import { bytesOf } from '../../../sim/workload/client.ts';
 import { Findings } from '../../../sim/world/findings.ts';

@@ -3,6 +3,7 @@
  * because the seed that catches a mutant changes with every change to the simulator or the node.
  */
 import type { SimMutant } from './apply-mutant.ts';
+import { rangeAndBlobMutants } from './range-and-blob-mutants.ts';
 
 export const simMutants: readonly SimMutant[] = [
   {
@@ -223,8 +224,8 @@ export const simMutants: readonly SimMutant[] = [
   {
     rule: 'X-2: a repeated request is executed again',
     file: 'storage/kv/session/sessions',
-    find: `known === undefined ? run() : { ...known, writes: noWrites };`,
-    replace: `run();`,
+    find: `known === undefined ? run() :`,
+    replace: `true ? run() :`,
     seedsMax: 40,
   },
   {
@@ -384,8 +385,8 @@ export const simMutants: readonly SimMutant[] = [
   {
     rule: 'N-3: checks evaluate expiry by the local clock',
     file: 'storage/kv/applied-state',
-    find: `now: at.now }`,
-    replace: `now: this.#deps.clock.wall() }`,
+    find: `execute(command, { index, term, now })`,
+    replace: `execute(command, { index, term, now: command.kind === 'atomic' ? this.#deps.clock.wall() : now })`,
     seedsMax: 40,
   },
   {
@@ -411,16 +412,16 @@ export const simMutants: readonly SimMutant[] = [
   },
   {
     rule: 'databases: a dropped database accepts writes',
-    file: 'storage/kv/applied-state',
+    file: 'storage/kv/executor',
     find: `if (!this.catalog.isLive(command.database))`,
     replace: `if (false)`,
     seedsMax: 40,
   },
   {
     rule: 'N-3: entries of a cleared database stay in the expiry index',
-    file: 'storage/kv/applied-state',
-    find: `this.expiries.track(writes)`,
-    replace: `writes`,
+    file: 'storage/kv/executor',
+    find: `this.#track(withTimers(writes, this.#find), at.now)`,
+    replace: `withTimers(writes, this.#find)`,
     seedsMax: 40,
   },
   {
@@ -507,4 +508,5 @@ export const simMutants: readonly SimMutant[] = [
     replace: `const isRolledBack = false;`,
     seedsMax: 400,
   },
+  ...rangeAndBlobMutants,
 ];

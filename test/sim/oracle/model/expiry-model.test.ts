@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { asLogIndex, asTerm, asWallMs } from '../../../../base/brand.ts';
 import { ClientOracle, markPrefix } from '../../../../sim/oracle/client-oracle.ts';
 import { ExpiryModel } from '../../../../sim/oracle/model/expiry-model.ts';
-import { KvModel, versionstampAt } from '../../../../sim/oracle/model/kv-model.ts';
+import { KvModel } from '../../../../sim/oracle/model/kv-model.ts';
+import { versionstampAt } from '../../../../sim/oracle/model/model-key.ts';
 import { bytesOf } from '../../../../sim/workload/client.ts';
 import { Findings } from '../../../../sim/world/findings.ts';
 import type { Finding } from '../../../../sim/world/findings.ts';
@@ -51,7 +52,7 @@ test('a key is visible until the first entry whose log time reaches its deadline
   apply(2, 1009);
   apply(3, 1010);
   apply(4, 900, write('past', { kind: 'at', ms: 1010 }));
-  expect(model.at('k', 2)).toEqual({ version: { index: 1, value: '1' }, next: 3 });
+  expect(model.at('k', 2)).toEqual({ version: { index: 1, value: '1', expiresAt: 1010 }, next: 3 });
   expect([model.latest('k').value, model.latest('past').value]).toEqual([undefined, undefined]);
   expect(model.expiries.storedCount).toBe(2);
 });

@@ -4,7 +4,7 @@ import type { Entry } from '../../../../raft/index.ts';
 import { ClientOracle, markPrefix } from '../../../../sim/oracle/client-oracle.ts';
 import { SessionModel } from '../../../../sim/oracle/model/session-model.ts';
 import type { SessionVerdict } from '../../../../sim/oracle/model/session-model.ts';
-import { versionstampAt } from '../../../../sim/oracle/model/kv-model.ts';
+import { versionstampAt } from '../../../../sim/oracle/model/model-key.ts';
 import { bytesOf } from '../../../../sim/workload/client.ts';
 import { Findings } from '../../../../sim/world/findings.ts';
 import type { Finding } from '../../../../sim/world/findings.ts';

@@ -1,0 +1,103 @@
+/** The part of mutants.ts for range deletion, `setExpiry` and blobs. */
+import type { SimMutant } from './apply-mutant.ts';
+
+export const rangeAndBlobMutants: readonly SimMutant[] = [
+  {
+    rule: 'ranges: a list ignores tombstones',
+    file: 'storage/kv/read/reader',
+    find: `isHidden(this.#tombstones, pair.key, pair.record)`,
+    replace: `false`,
+    seedsMax: 40,
+  },
+  {
+    rule: 'ranges: checks and sums see deleted entries',
+    file: 'storage/kv/executor',
+    find: `{ versionstamp, now }, this.findVisible)`,
+    replace: `{ versionstamp, now }, this.#find)`,
+    seedsMax: 40,
+  },
+  {
+    rule: 'ranges: a deletion does not invalidate a cached list',
+    file: 'storage/kv/applied-state',
+    find: `cache.invalidateRange(range);`,
+    replace: `void cache;`,
+    seedsMax: 120,
+  },
+  {
+    rule: 'ranges: lists skip separate commits into a deleted range',
+    file: 'storage/kv/executor',
+    find: `this.deletedRanges.trackSets(keys)`,
+    replace: `new Map()`,
+    seedsMax: 40,
+  },
+  {
+    rule: 'ranges: reclamation deletes a newer write',
+    file: 'storage/kv/ranges/deleted-ranges',
+    find: `&& !this.#isVisible(tombstone, key, find)`,
+    replace: ``,
+    seedsMax: 120,
+  },
+  {
+    rule: 'ranges: a deletion does not wake a watch',
+    file: 'storage/kv/applied-state',
+    find: `this.#deps.watchedKeys.onRangeDeleted(range);`,
+    replace: ``,
+    seedsMax: 120,
+  },
+  {
+    rule: 'ranges: a feed skips a deletion instead of a resync',
+    file: 'service/watch/changes-hub',
+    find: `deletedRanges.length > 0`,
+    replace: `false`,
+    seedsMax: 40,
+  },
+  {
+    rule: 'ranges: a feed omits a deletion',
+    file: 'storage/kv/applied-state',
+    find: `{ result, writes, deletedRanges }, areSeparate`,
+    replace: `{ result, writes }, areSeparate`,
+    seedsMax: 40,
+  },
+  {
+    rule: 'N-3: an entry stays in the expiry index when its expiry is cleared',
+    file: 'storage/kv/expiry/expiries',
+    find: `before === undefined && after === undefined`,
+    replace: `after === undefined && (before === undefined || record !== undefined)`,
+    seedsMax: 40,
+  },
+  {
+    rule: 'blobs: setExpiry releases the blob',
+    file: 'storage/kv/commit-draft',
+    find: `findOwnedBlob(key, this.#stored)`,
+    replace: `undefined`,
+    seedsMax: 120,
+  },
+  {
+    rule: 'blobs: the blob of an expired entry is never freed',
+    file: 'storage/kv/executor',
+    find: `this.blobs.track(writes.keys(), at.now)`,
+    replace: `new Map()`,
+    seedsMax: 40,
+  },
+  {
+    rule: 'blobs: an incomplete upload is stored',
+    file: 'storage/kv/commit-draft',
+    find: `upload.chunkCount !== upload.chunkEnd || upload.bytes !== bytes`,
+    replace: `false`,
+    seedsMax: 40,
+  },
+  {
+    rule: 'blobs: there is no grace period for readers',
+    file: 'storage/kv/blobs/blobs',
+    find: `now + uploadedBlob.graceMs`,
+    replace: `now`,
+    seedsMax: 120,
+  },
+  {
+    rule: 'N-6: a command is proposed before its cluster version',
+    file: 'service/kv/gateway',
+    find: `needed <= this.state.clusterVersion`,
+    replace: `true`,
+    seedsMax: 40,
+  },
+];
