@@ -48,3 +48,19 @@ test('an unreadable value fails with the versionstamp to resume from', async () 
     cause: { message: expect.stringContaining('cannot be read here') as string },
   });
 });
+
+test('a deleted range that no selector can express is a resync', async () => {
+  const versionstamp = Buffer.from('00000000000000070000', 'hex');
+  const deletedRanges = [{ start: Buffer.of(0x02, 0x61), end: Buffer.of(0x02, 0x62) }];
+  const transport = {
+    changes: async function* () {
+      yield await Promise.resolve({
+        kind: 'commits',
+        commits: [{ versionstamp, changes: [], deletedRanges }],
+      });
+    },
+  } as unknown as Transport;
+  const calls = new Calls({ timeoutMs: 1000 }, { transport, clock: new ManualClock() });
+  const { value } = await changesOf(calls, { prefix: [] }, { rangeDeletes: true }).next();
+  expect(value).toEqual({ kind: 'resync', reason: 'rangeDeleted', versionstamp: '00000000000000070000' });
+});

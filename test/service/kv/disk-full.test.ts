@@ -22,6 +22,8 @@ test.each<[string, ClientCommand]>([
     ]),
   ],
   ['a min mutation', atomic([{ kind: 'min', key, value }])],
+  ['an expiry, which stores the value again', atomic([{ kind: 'setExpiry', key }])],
+  ['a chunk', { kind: 'writeBlob', database: 0, blob: 1, chunk: 0, data: key }],
   ['a message', atomic([], { enqueues: [message] })],
   ['a database', { kind: 'createDatabase', id: '', name: 'd' }],
 ])('%s stores more', (_, command) => {
@@ -30,6 +32,8 @@ test.each<[string, ClientCommand]>([
 
 test.each<[string, ClientCommand]>([
   ['deletes', atomic([{ kind: 'delete', key }])],
+  ['range deletions', atomic([{ kind: 'deleteRange', key, end: key }])],
+  ['aborting an upload', { kind: 'abortBlob', database: 0, blob: 1 }],
   ['checks and acknowledgements', atomic([], { enqueues: [] })],
   ['settling messages', { kind: 'settleMessages', database: 0, acknowledge: [key], reject: [] }],
   ['revoking a token', { kind: 'revokeToken', id: '' }],

@@ -538,6 +538,22 @@ describe('a leader of a cluster whose disks are nearly full', () => {
   });
 });
 
+it('a leader that is behind in reclaiming refuses only range deletions, and retryably', async () => {
+  const { clock, gateway, leadership, state, proposals, write } = makeGateway();
+  leadership.role = 'leader';
+  state.isReclaimBehind = true;
+  const range = { kind: 'deleteRange', key: Uint8Array.of(1), end: Uint8Array.of(2) } as const;
+  const deletion: ClientCommand = { kind: 'atomic', database: 0, checks: [], mutations: [range] };
+  await expect(gateway.write(deletion, { deadline: inTime(clock, 1000) })).rejects.toMatchObject({
+    code: 'OVERLOADED',
+    retryable: true,
+  });
+  const forwarded = await gateway.proposeForwarded(asTerm(5), encodeCommand(deletion));
+  expect(forwarded).toMatchObject({ kind: 'refused', code: 'OVERLOADED' });
+  write();
+  expect(proposals).toHaveLength(1);
+});
+
 describe('a node that has diverged (H-2)', () => {
   it('rejects writes and read barriers immediately', async () => {
     const { clock, gateway, fence, write, proposals, forwarded } = makeGateway();
