@@ -139,6 +139,9 @@ function describeSyntax(text: string, error: ParseError | undefined): string {
   }
   const code = printParseErrorCode(error.error);
   if (code === 'InvalidSymbol') {
+    if (/^(?:NaN|Infinity)$/.test(found))
+      return `JSON has no ${found}; write {"$number":"${found}"}`;
+    if (found.startsWith('```')) return 'remove the Markdown fence';
     return `unexpected ${quote(found)}; strings and field names need straight double quotes`;
   }
   // The other codes read well as words: CommaExpected, InvalidNumberFormat.

@@ -8,6 +8,9 @@ import type { Tag } from './tags.ts';
 import { serialize } from './v8-format.ts';
 
 const arrayLengthMax = 2 ** 32 - 1;
+/** No finer than milliseconds, which a Date would drop. */
+const isoTime =
+  /^((?:[+-]\d\d)?\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,3}0*)?)?)(Z|[+-]\d\d:?\d\d))?$/;
 
 type Fields = ReadonlyMap<string, JsonNode>;
 type Tagged = { readonly tag: Tag; readonly content: JsonNode; readonly fields: Fields };
@@ -229,12 +232,12 @@ function parseU64(text: string): Uint8Array {
 
 function parseDate(text: string): Date {
   if (text === 'invalid') return new Date(Number.NaN);
-  const date = new Date(text);
-  // `Date` also guesses at other forms, and turns 31 February into March.
-  const printed = Number.isNaN(date.getTime()) ? undefined : date.toISOString();
-  const forms = [printed, printed?.replace('.000Z', 'Z'), printed?.replace('T00:00:00.000Z', '')];
-  if (forms.includes(text)) return date;
-  throw new RangeError('is not a time in UTC such as 2030-01-31T18:00:00.000Z');
+  const [, day = '', clock = '00:00', zone = 'Z'] = isoTime.exec(text.toUpperCase()) ?? [];
+  const date = new Date(`${day}T${clock}${zone.replace(/(?<=^.\d\d):?/, ':')}`);
+  // `Date` checks every field, except that it lets 31 February run over into March.
+  const exists = new Date(day).getUTCDate() === Number(day.slice(-2));
+  if (exists && !Number.isNaN(date.getTime())) return date;
+  throw new RangeError('is not a date, or a time with a zone such as 2030-01-31T18:00:00.000Z');
 }
 
 function parseRegExp(text: string): RegExp {

@@ -9,6 +9,7 @@ test.each([
   ["{'a':1}", "line 1, column 2: unexpected 'a'; strings and field names need straight"],
   ['[1] // note', 'line 1, column 5: JSON has no comments'],
   ['{"a":[1', 'line 1, column 8: the text ends too early'],
+  ['[NaN]', 'JSON has no NaN; write {"$number":"NaN"}'],
   ['1\n2', 'line 2, column 1: more text follows the value'],
   ['"C:\\users"', 'line 1, column 1: '],
   ['[\u001B]', 'unexpected \\u{1b}'],

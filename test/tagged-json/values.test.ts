@@ -116,7 +116,7 @@ function build(values: unknown[], { kind, type, message, children }: Step): void
     return;
   }
   if (kind === 1) {
-    const View = viewTypes[type % viewTypes.length] ?? DataView;
+    const View: (typeof viewTypes)[number] = viewTypes[type % viewTypes.length] ?? DataView;
     const buffer = values.find((each) => each instanceof ArrayBuffer) ?? new ArrayBuffer(16);
     const offset = children.length % 2 === 0 ? 0 : 8;
     values.push(new View(buffer, offset, (16 - offset) / (View.BYTES_PER_ELEMENT ?? 1)));
@@ -186,6 +186,15 @@ test('deep nesting and exponential sharing give bounded JSON that reads back', (
   }
 });
 
+test.each([
+  '1970-01-01',
+  '1970-01-01 00:00:00.000000Z',
+  '1970-01-01T05:30+0530',
+  '1969-12-31T19:00:00-05:00',
+])('the date %s is read', ($date) => {
+  expect(decode(read(JSON.stringify({ $date })))).toEqual(day);
+});
+
 test('an edited copy is a separate object', () => {
   expect(decode(read('[{"a":1},{"a":2,"$same":"/0"}]'))).toEqual([{ a: 1 }, { a: 2 }]);
 });
@@ -206,7 +215,9 @@ test.each([
   ['{"$bytes":"ff","$type":"Uint16Array"}', 'is not whole elements'],
   ['{"$bytes":"ff","$type":"Blob"}', 'is not a typed array'],
   ['{"$bytes":"ff","$buffer":{"$bytes":"00","$type":"ArrayBuffer"}}', 'is not what $buffer holds'],
-  ['{"$date":"2030-02-31"}', 'is not a time in UTC'],
+  ['{"$date":"2030-02-31"}', 'is not a date'],
+  ['{"$date":"2030-01-31T18:00:00"}', 'a time with a zone'],
+  ['{"$date":"2030-01-31T18:00:00.0001Z"}', 'is not a date'],
   ['{"$regexp":"/(/"}', 'is not a regular expression'],
   ['{"$error":"boom"}', 'write a plain object as'],
   ['{"$map":[[1,2],[1,3]]}', 'is a duplicate key'],
