@@ -131,8 +131,9 @@ A key is a path such as users/ada. Parts are strings, or #42 (number), 42n (bigi
 or :empty (the empty string). Use %XX to escape a character: %2F is a slash, and %342n is the string "42n".
 A key can also be a JSON array: '["users",42,{"$bigint":"42"},{"$bytes":"ff"}]'. Quote a key that starts with #.
 
-Values that JSON can't express are shown as {"$bigint":"5"}, {"$u64":"5"}, {"$bytes":"ff"},
-{"$date":…}, {"$map":…}, {"$set":…}, {"$undefined":true}, {"$number":"NaN"}.`;
+What JSON can't express is printed with a tag, and read back as the same value: {"$bigint":"5"}, {"$u64":"5"},
+{"$bytes":"ff"}, {"$date":…}, {"$map":…}, {"$set":…}, {"$undefined":true}, {"$number":"NaN"} and others.
+To store an object that looks like a tag, wrap it: {"$object":{"$bigint":"5"}}.`;
 
 const aboutKeys = 'For the key syntax, see kvorum kv --help.';
 
@@ -157,7 +158,7 @@ update. --output json and ndjson mark the entries that changed.
 
 With a range, prints only changes, one per line in commit order; changes with the same versionstamp belong to one
 commit. --since resumes an earlier watch, on any node. If the changes since then are no longer available, a "resync"
-line is printed: read the entries again.
+line is printed: read the entries again. A range deletion is also a "resync" line, which names the deleted range.
 
 If a node fails, the watch fails over to another endpoint. It ends on Ctrl-C, or if no node serves it for --timeout.
 
@@ -188,12 +189,14 @@ Examples:
   kvorum kv count users/`;
 
 export const setHelp = `
-An entry never expires early, and is removed within about a second of its expiry time.
+An entry never expires early, and is removed within about a second of its expiry time. A time in the past is
+refused. Standard input must be UTF-8 or UTF-16, except with --type file.
 
 ${aboutKeys}
 
 Examples:
   kvorum kv set users/ada '{"name":"Ada"}'
+  kvorum kv set users/bob '{"id":{"$bigint":"9007199254740993"}}'
   kvorum kv set greeting --type text 'Hello!'
   kvorum kv set visits --type u64 0
   kvorum kv set photos/ada --type file ada.jpg
@@ -201,10 +204,33 @@ Examples:
   kvorum kv set sessions/7 '{"user":"ada"}' --expire-in 30m`;
 
 export const deleteHelp = `
+A range is deleted in one commit, whatever its size. It has the entries that kv list shows, so the key that equals the
+prefix stays. It needs a confirmation or --yes. An empty prefix is refused: use --all for the whole database.
+
 ${aboutKeys}
 
-Example:
-  kvorum kv delete users/ada users/bob`;
+Examples:
+  kvorum kv delete users/ada users/bob
+  kvorum kv delete --prefix sessions/ --dry-run
+  kvorum kv delete --prefix log/ --end log/2030 --yes`;
+
+export const expiryHelp = `
+Without options, prints the time in UTC, or "never". A change keeps the value, and gives the entry a new versionstamp.
+
+Examples:
+  kvorum kv expiry sessions/7
+  kvorum kv expiry sessions/7 --expire-in 1h30m
+  kvorum kv expiry sessions/7 --clear`;
+
+export const blobHelp = `
+A blob appears only once all of it is stored. A get into a file replaces the file only once all of it is read; on
+standard output, check the exit code. --timeout applies to each chunk.
+
+Examples:
+  kvorum kv blob put videos/intro intro.mp4
+  tar cz site | kvorum kv blob put archives/site - --expire-in 30d
+  kvorum kv blob get videos/intro intro.mp4
+  kvorum kv blob delete videos/intro`;
 
 export const sumHelp = `
 A u64 wraps around at 2^64; number and bigint may be negative.
@@ -220,6 +246,10 @@ command exits with 4.
 Values are JSON, or start with a type: text:hello, u64:5, bigint:5, bytes:ff, file:photo.jpg.
 --expire-in and --expire-at apply to every --set. In a JSON document, each set can have its own "expireIn" or
 "expireAt".
+
+A document's mutation types are set, setVersionstampedKey, delete, sum, min, max and these two:
+  {"type":"setExpiry","key":"a","expireIn":"1h"}   "expireAt":null clears it; exits with 3 if the key does not exist
+  {"type":"deleteRange","prefix":"a"}              or "start" and "end", or "all":true; there is no confirmation
 
 Examples:
   kvorum kv atomic --check users/ada=absent --set users/ada='{"name":"Ada"}' --sum visits=1

@@ -117,6 +117,10 @@ export class ProcessIo implements CommandIo {
     return await readBoundedFile(path, bytesMax);
   }
 
+  streamStdin(): AsyncIterable<Uint8Array> {
+    return process.stdin;
+  }
+
   async readStdin(bytesMax: number): Promise<Uint8Array> {
     return await collect(process.stdin, bytesMax, 'standard input');
   }

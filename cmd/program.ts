@@ -26,8 +26,8 @@ import {
   requireTextOutput,
 } from './cli/global-options.ts';
 import type { GlobalOptions, RawGlobalOptions } from './cli/global-options.ts';
-import { kvCommand, type RunWithKv } from './cli/kv/kv-commands.ts';
-import type { KvContext } from './cli/kv/kv.ts';
+import { kvCommand } from './cli/kv/kv-commands.ts';
+import type { KvContext, RunWithKv } from './cli/kv/kv-context.ts';
 import { Output } from './cli/output.ts';
 import { queueCommand } from './cli/queue-commands.ts';
 import type { RunWithQueues } from './cli/queue-commands.ts';
@@ -313,11 +313,10 @@ class ProgramRun {
   }
 
   #kvCommand(): Command {
-    const runWithKv: RunWithKv = async (command, action, { writes = false, onInterrupt } = {}) => {
-      this.writes = writes;
-      await this.#withClient(command, action, onInterrupt && { onInterrupt });
+    const runWithKv: RunWithKv = async (command, action, how) => {
+      await this.#withClient(command, action, how);
     };
-    return kvCommand(runWithKv, this.#deps.io);
+    return kvCommand(runWithKv, this.#deps);
   }
 
   /**
@@ -356,7 +355,8 @@ class ProgramRun {
     });
     try {
       const { exactlyOnce = false } = command.opts<{ readonly exactlyOnce?: boolean }>();
-      const context = { client, output, input: io, encodeKey, exactlyOnce };
+      const onSending = this.#onSending('entries');
+      const context = { client, output, io, encodeKey, exactlyOnce, onSending };
       this.exitCode = await Promise.race([action(context, options), interrupted]);
     } finally {
       endInterrupts?.();

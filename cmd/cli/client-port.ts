@@ -8,6 +8,7 @@ import type {
   ChannelOptions,
   ClientEntry,
   DatabaseEntry,
+  KvorumClient,
   QueueClient,
   TokenEntry,
 } from '../../client/core/index.ts';
@@ -30,6 +31,8 @@ export type ReadOptions = {
   readonly consistency: Consistency;
   readonly maxStalenessMs?: number;
   readonly atLeastVersionstamp?: Uint8Array;
+  /** Adds `expireAtMs` to each entry that exists. */
+  readonly withExpiry?: boolean;
 };
 
 /** The versionstamp that a read saw, and its maximum staleness. Each is undefined if the node does not know it. */
@@ -85,13 +88,18 @@ export interface KvClient {
   /** Yields every change in a range after `since` (default: now), failing over between nodes, until `signal` aborts. */
   changes(
     range: KeyRange,
-    options: { readonly signal: AbortSignal; readonly since?: Uint8Array },
+    options: {
+      readonly signal: AbortSignal;
+      readonly since?: Uint8Array;
+      readonly rangeDeletes: boolean;
+    },
   ): AsyncIterable<ChangesEvent>;
   /** With `exactlyOnce`, retries in a session until the outcome is known; the write is applied at most once. */
   atomic(
     request: AtomicRequest,
     options: { readonly exactlyOnce: boolean },
   ): Promise<Exclude<AtomicResult, { kind: 'rejected' }>>;
+  readonly blobs: Pick<KvorumClient['blobs'], 'upload' | 'read'>;
   /** Returns the status of the node at `endpoint`, without failover. */
   status(endpoint: string): Promise<NodeStatus>;
   close(): void;

@@ -6,6 +6,8 @@ export interface CommandIo extends ValueInput {
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly stdoutIsTerminal: boolean;
   readonly stdinIsTerminal: boolean;
+  /** For input that is too large for `readStdin`. */
+  streamStdin(): AsyncIterable<Uint8Array>;
   /** Resolves once the text is written. Rejects with `BrokenPipeError` if the reader has closed the pipe. */
   writeOut(text: string | Uint8Array): Promise<void>;
   /** Never throws, because there is nowhere else to report a failure. */

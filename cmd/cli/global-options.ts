@@ -2,12 +2,10 @@
 import type { Command } from 'commander';
 import { defaultPorts } from '../config/settings.ts';
 import { formatAddress, parseAddress } from '../input/address.ts';
-import { parseChoice as readChoice } from '../input/choice.ts';
+import { parseChoice } from '../input/choice.ts';
 import { dayMs, parseDuration } from '../input/duration.ts';
 import { parseList, valuesOf } from '../input/parsed.ts';
 import type { Parsed } from '../input/parsed.ts';
-import { consistencies } from './client-port.ts';
-import type { Consistency } from './client-port.ts';
 import { UsageError } from './errors.ts';
 
 export const outputFormats = ['table', 'json', 'ndjson', 'raw'] as const;
@@ -58,7 +56,7 @@ export function readGlobalOptions(
       raw.endpoint ?? environment['KVORUM_ENDPOINT'] ?? defaultEndpoints,
       parseEndpoint,
     ),
-    output: readChoice(raw.output ?? 'table', outputFormats),
+    output: parseChoice(raw.output ?? 'table', outputFormats),
     timeout: parseDuration(raw.timeout ?? '5s', { min: 1, max: dayMs }),
     db: parseDatabase(raw.db),
   });
@@ -79,7 +77,7 @@ export function readGlobalOptions(
 /** Rejects `--output` for text-only commands, so that a script never gets prose where it asked for JSON. */
 export function requireTextOutput(command: Command): void {
   const { output = 'table' } = command.optsWithGlobals<RawGlobalOptions>();
-  if ('value' in readChoice(output, ['table'])) return;
+  if ('value' in parseChoice(output, ['table'])) return;
   throw new UsageError(
     `--output: ${command.name()} supports text output only; use its exit code in scripts`,
   );
@@ -101,25 +99,4 @@ function parseDatabase(value: string | undefined): Parsed<string | undefined> {
   return {
     problem: `"${value}" is not a valid database name: 1 to 64 of a-z, 0-9, ".", "_" and "-"`,
   };
-}
-
-export function parseConsistency(text: string): Consistency {
-  return parseChoice('--consistency', text, consistencies);
-}
-
-/** Returns `text` if it is one of `choices`. Throws a `UsageError` that names `flag`. */
-export function parseChoice<T extends string>(
-  flag: string,
-  text: string,
-  choices: readonly T[],
-): T {
-  const choice = choices.find((candidate) => candidate === text);
-  if (choice !== undefined) return choice;
-  throw new UsageError(`${flag} ${text}: must be one of ${choices.join(', ')}`);
-}
-
-export function parseCount(text: string, flag: string): number {
-  const count = Number(text);
-  if (/^\d+$/.test(text) && count >= 1 && count < 2 ** 32) return count;
-  throw new UsageError(`${flag} ${text}: must be a positive integer`);
 }

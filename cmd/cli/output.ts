@@ -3,12 +3,14 @@
  * takes its column widths from the first chunk.
  */
 import type { KeyPart } from '../../storage/index.ts';
+import { keyToJson, valueToJson } from '../../tagged-json/index.ts';
 import { formatChanges } from './kv/change-display.ts';
-import { formatKey, keyToJson } from './kv/key-syntax.ts';
+import { formatTime } from './kv/expiry-syntax.ts';
+import { formatKey } from './kv/key-syntax.ts';
 import type { ClientEntry, ReadAt, WatchedState } from './client-port.ts';
 import type { CommandIo } from './command-io.ts';
 import type { GlobalOptions } from './global-options.ts';
-import { valueToJson, valueToRaw, valueToText } from './kv/value-display.ts';
+import { valueToRaw, valueToText } from './kv/value-display.ts';
 
 /** Values are truncated to this length on a terminal, but never in a pipe. */
 const terminalValueCharactersMax = 100;
@@ -128,11 +130,13 @@ export class Output {
   }
 
   async #rows(entries: readonly ClientEntry[]): Promise<void> {
-    const header = ['KEY', 'VALUE', 'VERSIONSTAMP'];
-    const rows = entries.map(({ key, value, versionstamp }) => [
+    const hasExpiry = entries.some(({ expireAtMs }) => expireAtMs !== undefined);
+    const header = ['KEY', 'VALUE', 'VERSIONSTAMP', ...(hasExpiry ? ['EXPIRES'] : [])];
+    const rows = entries.map(({ key, value, versionstamp, expireAtMs }) => [
       formatKey(this.#decodeKey(key)),
       value === undefined ? '' : this.#shorten(valueToText(value)),
       versionstamp === undefined ? '' : Buffer.from(versionstamp).toString('hex'),
+      ...(expireAtMs === undefined ? [] : [expireAtMs === null ? 'never' : formatTime(expireAtMs)]),
     ]);
     const first = this.#widths === undefined;
     this.#widths ??= columnWidths([header, ...rows]).map((width) => Math.min(width, 120));
@@ -145,11 +149,19 @@ export class Output {
     await this.#io.writeOut(head + lines);
   }
 
-  #toJson({ key, value, versionstamp }: ClientEntry): Readonly<Record<string, unknown>> {
+  #toJson({
+    key,
+    value,
+    versionstamp,
+    expireAtMs,
+  }: ClientEntry): Readonly<Record<string, unknown>> {
     return {
       key: keyToJson(this.#decodeKey(key)),
       ...(value === undefined ? {} : { value: valueToJson(value) }),
       versionstamp: versionstamp === undefined ? null : Buffer.from(versionstamp).toString('hex'),
+      ...(expireAtMs !== undefined && {
+        expireAt: expireAtMs === null ? null : formatTime(expireAtMs),
+      }),
     };
   }
 

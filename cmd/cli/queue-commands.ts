@@ -2,8 +2,11 @@
 import { Command } from 'commander';
 import { deadLetterHelp, listenHelp, queueHelp, sendHelp } from '../help.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { parseCount } from './global-options.ts';
-import { parseSpan } from './kv/expiry-syntax.ts';
+import { parseChoice } from '../input/choice.ts';
+import { parseDuration } from '../input/duration.ts';
+import { parseInteger } from '../input/number.ts';
+import { valueOf } from '../input/parsed.ts';
+import { choiceOption } from './choice-option.ts';
 import {
   changeDeadLetters,
   listDeadLetters,
@@ -13,7 +16,7 @@ import {
   showQueues,
 } from './queue.ts';
 import type { QueueContext } from './queue.ts';
-import { parseValueType } from './kv/value-syntax.ts';
+import { messageTypes } from './kv/value-syntax.ts';
 
 /** Opens a client and runs `action`, whose result is the exit code, unless `onInterrupt` returns one on Ctrl-C. */
 export type RunWithQueues = (
@@ -51,7 +54,7 @@ export function queueCommand(run: RunWithQueues): Command {
 function sendCommand(run: RunWithQueues): Command {
   return topicCommand('send', 'enqueue a message; use - to read the value from standard input')
     .argument('<value>')
-    .option('--type <type>', 'json, text or bigint', 'json')
+    .addOption(choiceOption('--type <type>', 'type of the value', messageTypes).default('json'))
     .option('--delay <duration>', 'delay delivery by this duration, such as 30s or 2h', '0')
     .option(
       '--dedup <key>',
@@ -65,8 +68,8 @@ function sendCommand(run: RunWithQueues): Command {
         raw: TopicOption & Readonly<Record<'type' | 'delay' | 'dedup', string>>,
         command: Command,
       ) => {
-        const type = parseValueType(raw.type);
-        const delayMs = parseSpan(raw.delay, '--delay');
+        const type = valueOf('--type', parseChoice(raw.type, messageTypes));
+        const delayMs = valueOf('--delay', parseDuration(raw.delay));
         const message = { value, type, topic: raw.topic, delayMs, deduplicationKey: raw.dedup };
         await run(command, async (context) => await sendMessage(context, message));
       },
@@ -91,7 +94,10 @@ function listenCommand(run: RunWithQueues): Command {
         command: Command,
       ) => {
         const end = new AbortController();
-        const inFlightMax = parseCount(raw.maxInFlight, '--max-in-flight');
+        const inFlightMax = valueOf(
+          '--max-in-flight',
+          parseInteger(raw.maxInFlight, { min: 1, max: 1000 }),
+        );
         const { topic } = raw;
         const request = { topic, inFlightMax, command: raw.exec, signal: end.signal };
         const onInterrupt = (): number | undefined => {
@@ -111,7 +117,8 @@ function peekCommand(run: RunWithQueues): Command {
     .option('--limit <count>', 'maximum number of messages', '100')
     .action(
       async ({ topic, limit }: TopicOption & { readonly limit: string }, command: Command) => {
-        const request = { topic, limit: parseCount(limit, '--limit') };
+        const count = parseInteger(limit, { min: 1, max: 2 ** 32 - 1 });
+        const request = { topic, limit: valueOf('--limit', count) };
         await run(command, async (context) => await peekAtQueue(context, request));
       },
     );

@@ -1,6 +1,8 @@
 /** Actions of the `queue` commands. Payloads are formatted like `kv` values. */
+import { valueToJson } from '../../tagged-json/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
+import { parseInteger } from '../input/number.ts';
 import type { QueueCalls } from './client-port.ts';
 import type { CommandIo } from './command-io.ts';
 import { requireConfirmation } from './confirm.ts';
@@ -8,9 +10,10 @@ import { CommandError, UsageError } from './errors.ts';
 import type { GlobalOptions } from './global-options.ts';
 import type { Output } from './output.ts';
 import { formatTable } from './output.ts';
-import { valueToJson, valueToRaw, valueToText } from './kv/value-display.ts';
-import { readValue } from './kv/value-syntax.ts';
-import type { ValueType } from './kv/value-syntax.ts';
+import { formatTime } from './kv/expiry-syntax.ts';
+import { valueToRaw, valueToText } from './kv/value-display.ts';
+import { readMessage } from './kv/value-syntax.ts';
+import type { MessageType } from './kv/value-syntax.ts';
 
 export type QueueContext = {
   readonly client: QueueCalls;
@@ -25,21 +28,16 @@ export async function sendMessage(
   { client, output, io, onSending }: QueueContext,
   message: {
     readonly value: string;
-    readonly type: ValueType;
+    readonly type: MessageType;
     readonly topic: string;
     readonly delayMs: number;
     readonly deduplicationKey: string;
   },
 ): Promise<ExitCode> {
   const { value: text, type, topic, delayMs, deduplicationKey } = message;
-  const { encoding, bytes } = await readValue(text, type, io);
-  if (encoding !== 'v8') {
-    throw new UsageError(
-      `--type ${type}: a message must be a JavaScript value; use json, text or bigint`,
-    );
-  }
+  const payload = await readMessage(text, type, io);
   onSending();
-  const sent = { payload: bytes, topic, delayMs, deduplicationKey: Buffer.from(deduplicationKey) };
+  const sent = { payload, topic, delayMs, deduplicationKey: Buffer.from(deduplicationKey) };
   const versionstamp = Buffer.from(await client.send(sent)).toString('hex');
   await output.printResult(versionstamp, { ok: true, versionstamp });
   return exitCodes.done;
@@ -198,11 +196,7 @@ export async function changeDeadLetters(
 }
 
 function parseNumber(text: string): number {
-  const number = Number(text);
-  if (/^\d+$/.test(text) && number >= 1 && Number.isSafeInteger(number)) return number;
+  const parsed = parseInteger(text, { min: 1 });
+  if ('value' in parsed) return parsed.value;
   throw new UsageError(`${text} is not a dead letter number; see kvorum queue dlq list`);
-}
-
-function formatTime(ms: number): string {
-  return new Date(ms).toISOString();
 }

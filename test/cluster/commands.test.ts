@@ -1,6 +1,7 @@
 /** Runs the compiled CLI against a real cluster: every value type, output format and exit code. */
 import { spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http2';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -78,6 +79,23 @@ test.each([
 ])('the entry %s of type %s is stored and read', async (key, type, text, raw) => {
   expect(await output(['kv', 'set', key, text, '--type', type])).toMatch(/^[0-9a-f]{20}\n$/);
   expect(await output(['kv', 'get', key, '--output', 'raw'])).toBe(`${raw}\n`);
+});
+
+test('a blob is stored, given an expiry, read back and deleted with its range', async () => {
+  const blob = Buffer.alloc(1_000_000, everyByte);
+  const path = join(directory, 'blob');
+  await output(['kv', 'blob', 'put', 'blobs/a', '-'], blob);
+  await output(['kv', 'expiry', 'blobs/a', '--expire-at', '2999-01-01']);
+  expect(await output(['kv', 'list', 'blobs', '--with-expiry'])).toContain('2999-01-01T00:00');
+  const since = (await output(['kv', 'blob', 'get', 'blobs/a', path])).trim();
+  expect(readFileSync(path).equals(blob)).toBe(true);
+  await output(['kv', 'delete', '--prefix', 'blobs/', '--yes']);
+  expect((await kvorum(['kv', 'expiry', 'blobs/a', '--clear'])).code).toBe(3);
+  const watch = ['kv', 'watch', '--prefix', '', '--since', since, '--output', 'ndjson'];
+  const watcher = spawn(process.execPath, [program, ...watch, '--endpoint', endpoints()]);
+  const [line] = (await once(watcher.stdout, 'data')) as unknown[];
+  watcher.kill();
+  expect(JSON.parse(String(line))).toMatchObject({ resync: 'rangeDeleted', range: { prefix: ['blobs'] } });
 });
 
 test('every node accepts a value of the maximum size', async () => {

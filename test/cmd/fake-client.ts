@@ -119,6 +119,29 @@ export class FakeClient implements KvClient, AdminCalls, CatalogCalls {
     return this.result;
   }
 
+  /** What `blobs.upload` received. */
+  uploaded = '';
+  /** What `blobs.read` yields; an error is thrown in its turn. No parts means that the key is absent. */
+  blobParts: readonly (string | Error)[] = [];
+
+  readonly blobs: KvClient['blobs'] = {
+    upload: async (source, commit) => {
+      for await (const data of source) this.uploaded += Buffer.from(data).toString();
+      return await commit({ blob: 1, bytes: this.uploaded.length });
+    },
+    read: () => this.#readBlob(),
+  };
+
+  async *#readBlob(): ReturnType<KvClient['blobs']['read']> {
+    await this.#hangOrFail();
+    const versionstamp = Buffer.from('00000000000000030000', 'hex');
+    const head = { versionstamp, bytes: this.blobParts.join('').length, expireAtMs: null };
+    for (const [position, part] of this.blobParts.entries()) {
+      if (part instanceof Error) throw part;
+      yield { ...(position === 0 && { head }), data: Buffer.from(part) };
+    }
+  }
+
   readonly sent: Parameters<QueueCalls['send']>[0][] = [];
   arriving: Parameters<Parameters<QueueCalls['listen']>[0]['handle']>[0][] = [];
   /** Whether each message was acknowledged, by message id. */

@@ -86,6 +86,10 @@ export class FakeIo implements CommandIo {
     return await Promise.resolve(Buffer.from(content));
   }
 
+  async *streamStdin(): AsyncGenerator<Uint8Array> {
+    yield await this.readStdin();
+  }
+
   async readStdin(): Promise<Uint8Array> {
     return await Promise.resolve(Buffer.from(this.stdin));
   }

@@ -35,6 +35,7 @@ export class ClusterClient implements KvClient, AdminCalls, CatalogCalls {
   readonly #admin: AdminClient;
   readonly #catalog: CatalogClient;
   readonly queues: QueueClient;
+  readonly blobs: KvClient['blobs'];
   /** Clients for status calls to members that are not among the endpoints. */
   readonly #others = new Map<string, KvorumClient>();
   #headStart: Promise<void> | undefined;
@@ -45,6 +46,7 @@ export class ClusterClient implements KvClient, AdminCalls, CatalogCalls {
     this.#options = options;
     this.#clock = clock;
     this.#client = new KvorumClient(options, deps);
+    this.blobs = this.#client.blobs;
     this.#admin = new AdminClient(options, deps);
     this.#catalog = new CatalogClient(this.#admin);
     this.queues = new QueueClient(options, { ...deps, admin: this.#admin });

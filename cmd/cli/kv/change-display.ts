@@ -1,45 +1,70 @@
-/** Formats the events of a range watch: one line per change, and a `resync` line where changes may be missing. */
+/** Formats the events of a range watch: one line per change, and a `resync` line where single changes are not listed. */
 import type { KeyPart } from '../../../storage/index.ts';
+import { selectorOfRange } from '../../../storage/kv/model/index.ts';
+import { keyToJson, valueToJson } from '../../../tagged-json/index.ts';
 import type { ChangesEvent } from '../client-port.ts';
 import type { OutputFormat } from '../global-options.ts';
-import { formatKey, keyToJson } from './key-syntax.ts';
-import { valueToJson, valueToText } from './value-display.ts';
+import { formatTime } from './expiry-syntax.ts';
+import { formatKey } from './key-syntax.ts';
+import { describeRange, mapRange } from './range-syntax.ts';
+import { valueToText } from './value-display.ts';
 
 type ShownEvent = Extract<ChangesEvent, { readonly kind: 'commits' | 'resync' }>;
+type Commit = Extract<ShownEvent, { readonly kind: 'commits' }>['commits'][number];
+type DecodeKey = (bytes: Uint8Array) => readonly KeyPart[];
 
-/** Returns newline-terminated lines. The changes of one commit are adjacent and share its versionstamp. */
+const readAgain = 'changes before this may be missing or wrong: read the entries again';
+
+/**
+ * Returns newline-terminated lines. The lines of one commit are adjacent and share its versionstamp. A range deletion
+ * is a `resync` that names the range, so a script that knows only single changes reads the entries again.
+ */
 export function formatChanges(
   event: ShownEvent,
   format: OutputFormat,
-  decodeKey: (bytes: Uint8Array) => readonly KeyPart[],
+  decodeKey: DecodeKey,
 ): string {
   const asJson = format === 'json' || format === 'ndjson';
   const print = (object: Readonly<Record<string, unknown>>): string =>
     `${JSON.stringify(object, null, format === 'json' ? 2 : undefined)}\n`;
   if (event.kind === 'resync') {
-    const { reason } = event;
     const versionstamp = hexOf(event.versionstamp);
     return asJson
-      ? print({ resync: reason, versionstamp })
-      : `${versionstamp}  resync   changes before this may be missing or wrong: read the entries again\n`;
+      ? print({ resync: event.reason, versionstamp })
+      : `${versionstamp}  resync   ${readAgain}\n`;
   }
-  const lines = event.commits.flatMap(({ versionstamp, changes }) =>
-    changes.map(({ key, kind, value, expireAtMs }) => {
+  const formatCommit = ({ changes, deletedRanges = [], ...commit }: Commit): readonly string[] => {
+    const versionstamp = hexOf(commit.versionstamp);
+    const deletions = deletedRanges.map((bounds) => {
+      const selector = selectorOfRange(bounds);
+      const range = selector && mapRange(selector, decodeKey);
+      if (asJson) {
+        return print({
+          resync: 'rangeDeleted',
+          versionstamp,
+          range: range && mapRange(range, keyToJson),
+        });
+      }
+      const text = range === undefined ? readAgain : `deleted all entries ${describeRange(range)}`;
+      return `${versionstamp}  resync   ${text}\n`;
+    });
+    const singles = changes.map(({ key, kind, value, expireAtMs }) => {
       const parts = decodeKey(key);
       if (asJson) {
         return print({
-          versionstamp: hexOf(versionstamp),
+          versionstamp,
           kind,
           key: keyToJson(parts),
           ...(value !== undefined && { value: valueToJson(value) }),
-          ...(expireAtMs !== undefined && { expireAt: new Date(expireAtMs).toISOString() }),
+          ...(expireAtMs !== undefined && { expireAt: formatTime(expireAtMs) }),
         });
       }
       const text = value === undefined ? '' : `  ${valueToText(value)}`;
-      return `${hexOf(versionstamp)}  ${kind.padEnd(7)}  ${formatKey(parts)}${text}\n`;
-    }),
-  );
-  return lines.join('');
+      return `${versionstamp}  ${kind.padEnd(7)}  ${formatKey(parts)}${text}\n`;
+    });
+    return [...deletions, ...singles];
+  };
+  return event.commits.flatMap(formatCommit).join('');
 }
 
 /** Returns 20 hex digits; all zeros for an undefined versionstamp. */

@@ -1,7 +1,7 @@
 /**
  * Parses and formats keys. A printed key can be pasted into a shell and parses to the same key.
  *
- * Path form, parts separated by `/`:
+ * Path form, parts separated by `/`, which may also come first:
  *
  *   users/ada     strings           #42  #-1.5  #NaN   number
  *   42n  -7n      bigint            :true  :false      boolean
@@ -11,10 +11,12 @@
  * character is always a string: the string `42n` is written `%342n`, the string `#1` is `%231`. A part that
  * begins with `#`, `:` or `0x` without being a well-formed number, constant or bytes is an error, not a string.
  *
- * JSON form: `["users", 42, true, {"$bigint":"42"}, {"$bytes":"ff00"}, {"$number":"NaN"}]`.
+ * A key that starts with `[` is tagged JSON: `["users", 42, {"$bigint":"42"}]`.
  */
 import type { KeyPart } from '../../../storage/index.ts';
-import { UsageError } from '../errors.ts';
+import { formatNumber, keyFromJson, parseNumber } from '../../../tagged-json/index.ts';
+import { reasonOf, UsageError } from '../errors.ts';
+import { readJson } from './json-input.ts';
 
 /** Upper bound on the text of any storable key, escapes included. */
 const keyTextCharactersMax = 16_384;
@@ -37,22 +39,23 @@ export function formatKey(parts: readonly KeyPart[]): string {
   return parts.map(formatPart).join('/');
 }
 
-/** Returns the JSON form of a key, for `JSON.stringify`. `parseKey` accepts the resulting text. */
-export function keyToJson(parts: readonly KeyPart[]): readonly unknown[] {
-  return parts.map((part) => {
-    if (typeof part === 'bigint') return { $bigint: String(part) };
-    if (typeof part === 'object') return { $bytes: Buffer.from(part).toString('hex') };
-    if (typeof part !== 'number' || isPlainJsonNumber(part)) return part;
-    return { $number: formatNumber(part) };
-  });
-}
-
 function parseParts(text: string): readonly KeyPart[] {
   if (text.length > keyTextCharactersMax) {
     throw new UsageError(`a key may not have more than ${keyTextCharactersMax} characters`);
   }
-  if (text.startsWith('[')) return parseJsonKey(text);
-  return text.split('/').map((segment) => parseSegment(segment, text));
+  if (text.startsWith('[')) {
+    const notJson = `key ${text}: is not a JSON array; to start a string with [, write %5B`;
+    return readJson(text, { name: 'key', notJson }, keyFromJson);
+  }
+  if (/\p{Surrogate}/u.test(text)) {
+    throw new UsageError(
+      `key ${JSON.stringify(text)}: has a lone surrogate, which a key cannot hold`,
+    );
+  }
+  return text
+    .replace(/^\//, '')
+    .split('/')
+    .map((segment) => parseSegment(segment, text));
 }
 
 function parseSegment(segment: string, whole: string): KeyPart {
@@ -61,7 +64,7 @@ function parseSegment(segment: string, whole: string): KeyPart {
       `key "${whole}": has an empty part; remove the extra slash, or write :empty for the empty string`,
     );
   }
-  if (segment.startsWith('#')) return parseNumber(segment.slice(1));
+  if (segment.startsWith('#')) return parseNumberPart(segment);
   if (segment.startsWith(':')) return parseConstant(segment);
   if (/^0x/i.test(segment)) return parseHex(segment.slice(2));
   if (bigintPattern.test(segment)) return BigInt(segment.slice(0, -1));
@@ -69,12 +72,16 @@ function parseSegment(segment: string, whole: string): KeyPart {
 }
 
 const bigintPattern = /^-?\d+n$/;
-const numberPattern = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?$/;
 
-function parseNumber(text: string): number {
-  if (text === '-NaN') return negativeNaN();
-  if (/^[+-]?Infinity$|^NaN$/.test(text) || numberPattern.test(text)) return Number(text);
-  throw new UsageError(`key part "#${text}": is not a number; to start a string with #, write %23`);
+function parseNumberPart(segment: string): number {
+  try {
+    return parseNumber(segment.slice(1));
+  } catch (error) {
+    throw new UsageError(
+      `key part "${segment}": ${reasonOf(error)}; a bigint is written 42n, and a string that starts with # as %23…`,
+      { cause: error },
+    );
+  }
 }
 
 function parseConstant(segment: string): KeyPart {
@@ -113,46 +120,6 @@ function unescapeString(segment: string, whole: string): string {
   }
 }
 
-function parseJsonKey(text: string): readonly KeyPart[] {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch (error) {
-    throw new UsageError(`key ${text}: is not a JSON array; to start a string with [, write %5B`, {
-      cause: error,
-    });
-  }
-  return keyFromJson(value);
-}
-
-/** Reads a key from parsed JSON: an array of parts, or a string in path form. */
-export function keyFromJson(value: unknown): readonly KeyPart[] {
-  if (typeof value === 'string') return parseParts(value);
-  if (!Array.isArray(value)) throw new UsageError('a key must be a JSON array or a path string');
-  return value.map((part: unknown) => parseJsonPart(part));
-}
-
-function parseJsonPart(part: unknown): KeyPart {
-  if (typeof part === 'string' || typeof part === 'boolean') return part;
-  if (typeof part === 'number') {
-    if (isPlainJsonNumber(part)) return part;
-    throw new UsageError(
-      `key part ${part}: cannot be represented exactly as a JSON number; write {"$bigint":"…"} or {"$number":"…"}`,
-    );
-  }
-  if (typeof part === 'object' && part !== null) {
-    const [tag, value] = Object.entries(part)[0] ?? [];
-    if (Object.keys(part).length === 1 && typeof value === 'string') {
-      if (tag === '$bigint' && /^-?\d+$/.test(value)) return BigInt(value);
-      if (tag === '$bytes') return parseHex(value);
-      if (tag === '$number') return parseNumber(value);
-    }
-  }
-  throw new UsageError(
-    `key part ${JSON.stringify(part)}: must be a string, number, boolean, {"$bigint":"…"}, {"$bytes":"…"} or {"$number":"…"}`,
-  );
-}
-
 function formatPart(part: KeyPart): string {
   if (typeof part === 'string') return formatString(part);
   if (typeof part === 'number') return `#${formatNumber(part)}`;
@@ -175,25 +142,4 @@ function escapeCharacter(character: string): string {
   return [...Buffer.from(character, 'utf8')]
     .map((byte) => `%${byte.toString(16).toUpperCase().padStart(2, '0')}`)
     .join('');
-}
-
-function formatNumber(value: number): string {
-  if (Object.is(value, -0)) return '-0';
-  return Number.isNaN(value) && hasSignBit(value) ? '-NaN' : String(value);
-}
-
-function isPlainJsonNumber(value: number): boolean {
-  if (!Number.isFinite(value) || Object.is(value, -0)) return false;
-  return !Number.isInteger(value) || Number.isSafeInteger(value);
-}
-
-/** NaN with the sign bit set is a distinct key. */
-function negativeNaN(): number {
-  return Buffer.from('fff8000000000000', 'hex').readDoubleBE(0);
-}
-
-function hasSignBit(value: number): boolean {
-  const bytes = Buffer.alloc(8);
-  bytes.writeDoubleBE(value);
-  return (bytes[0] ?? 0) >= 0x80;
 }

@@ -1,20 +1,23 @@
 /** The options that set a read's consistency level and staleness bounds. */
-import { Option } from 'commander';
 import type { Command } from 'commander';
-import { parseDurationMs } from '../../config/duration.ts';
+import { parseChoice } from '../../input/choice.ts';
+import { dayMs, parseDuration } from '../../input/duration.ts';
+import { valueOf } from '../../input/parsed.ts';
+import { choiceOption } from '../choice-option.ts';
+import { consistencies } from '../client-port.ts';
 import type { ReadOptions } from '../client-port.ts';
 import { UsageError } from '../errors.ts';
-import { parseConsistency } from '../global-options.ts';
 
 export type RawReadOptions = {
   readonly consistency?: string;
   readonly maxStaleness?: string;
   readonly atLeast?: string;
+  readonly withExpiry?: boolean;
 };
 
 export function withReadOptions(command: Command): Command {
   return command
-    .addOption(new Option('--consistency <level>', 'strong (default) or eventual'))
+    .addOption(choiceOption('--consistency <level>', 'consistency of the read; strong by default', consistencies))
     .option('--max-staleness <age>', 'eventual read that is at most this stale, such as 500ms')
     .option(
       '--at-least <versionstamp>',
@@ -27,7 +30,10 @@ export function parseReadOptions(raw: RawReadOptions): ReadOptions {
   const maxStalenessMs = parseAge(raw.maxStaleness);
   const atLeastVersionstamp = parseVersionstamp(raw.atLeast, '--at-least');
   const isBounded = maxStalenessMs !== undefined || atLeastVersionstamp !== undefined;
-  const consistency = parseConsistency(raw.consistency ?? (isBounded ? 'eventual' : 'strong'));
+  const consistency = valueOf(
+    '--consistency',
+    parseChoice(raw.consistency ?? (isBounded ? 'eventual' : 'strong'), consistencies),
+  );
   if (isBounded && consistency === 'strong') {
     throw new UsageError(
       '--max-staleness and --at-least apply only to eventual reads; remove them or --consistency strong',
@@ -37,14 +43,14 @@ export function parseReadOptions(raw: RawReadOptions): ReadOptions {
     consistency,
     ...(maxStalenessMs !== undefined && { maxStalenessMs }),
     ...(atLeastVersionstamp !== undefined && { atLeastVersionstamp }),
+    ...(raw.withExpiry === true && { withExpiry: true }),
   };
 }
 
 function parseAge(text: string | undefined): number | undefined {
-  if (text === undefined) return undefined;
-  const ms = parseDurationMs(text);
-  if (ms !== undefined) return ms;
-  throw new UsageError(`--max-staleness ${text}: must be a duration such as 500ms or 5s`);
+  return text === undefined
+    ? undefined
+    : valueOf('--max-staleness', parseDuration(text, { max: dayMs }));
 }
 
 /** Throws a `UsageError` that names `option`. */

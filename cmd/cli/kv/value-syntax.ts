@@ -1,13 +1,22 @@
 /**
- * Encodes command-line values for storage. JSON, text and bigint become V8 values, which Deno programs read as
- * JavaScript values; u64 becomes a Deno.KvU64, and bytes a Uint8Array.
+ * Encodes command-line values for storage. JSON is tagged JSON. Text and bigint become V8 values, which Deno programs
+ * read as JavaScript values; u64 becomes a Deno.KvU64, and bytes a Uint8Array.
  */
-import { Serializer } from 'node:v8';
 import { assertNever } from '../../../base/invariant.ts';
 import type { Value } from '../../../storage/index.ts';
+import {
+  messageFromJson,
+  parseNumber,
+  serialize,
+  valueFromJson,
+} from '../../../tagged-json/index.ts';
+import type { JsonNode } from '../../../tagged-json/index.ts';
 import { exitCodes } from '../../exit-codes.ts';
-import { CommandError, UsageError } from '../errors.ts';
-import { parseChoice } from '../global-options.ts';
+import { parseChoice } from '../../input/choice.ts';
+import { valueOf } from '../../input/parsed.ts';
+import { decodeText } from '../../input/text.ts';
+import { CommandError, reasonOf, UsageError } from '../errors.ts';
+import { readJson } from './json-input.ts';
 
 export const valueTypes = ['json', 'text', 'u64', 'bigint', 'bytes', 'file'] as const;
 export type ValueType = (typeof valueTypes)[number];
@@ -16,7 +25,12 @@ export type ValueType = (typeof valueTypes)[number];
 export const operandTypes = ['u64', 'number', 'bigint'] as const;
 export type OperandType = (typeof operandTypes)[number];
 
+export const messageTypes = ['json', 'text', 'bigint'] as const;
+export type MessageType = (typeof messageTypes)[number];
+
 const valueBytesMax = 65_536;
+/** The JSON of a value can be a hundred times its stored size, with tags and indentation. */
+export const inputBytesMax = 16 * 1024 * 1024;
 
 /** Reads values that are not on the command line. Both methods reject input longer than `bytesMax`. */
 export interface ValueInput {
@@ -33,17 +47,31 @@ export async function readValue(text: string, type: ValueType, input: ValueInput
         : await input.readFile(text, valueBytesMax);
     return checkSize({ encoding: 'bytes', bytes });
   }
-  if (text !== '-') return encodeValue(text, type);
-  // The text may be longer than the stored form because of escapes, whitespace or hex digits.
-  const bytes = await input.readStdin(8 * valueBytesMax);
-  const content = Buffer.from(bytes).toString('utf8');
-  return encodeValue(type === 'text' ? content : content.trim(), type);
+  return encodeValue(await readText(text, type, input), type);
 }
 
-function encodeValue(text: string, type: Exclude<ValueType, 'file'>): Value {
+/** Like `readValue`, for a queue message. */
+export async function readMessage(
+  text: string,
+  type: MessageType,
+  input: ValueInput,
+): Promise<Uint8Array> {
+  const content = await readText(text, type, input);
+  if (type !== 'json') return encodeValue(content, type).bytes;
+  return checkSize({ encoding: 'v8', bytes: fromJson(content, messageFromJson) }).bytes;
+}
+
+async function readText(text: string, type: ValueType, input: ValueInput): Promise<string> {
+  if (text !== '-') return text;
+  const content = valueOf('standard input', decodeText(await input.readStdin(inputBytesMax)));
+  // Errors in JSON count its lines from the first.
+  return type === 'text' || type === 'json' ? content : content.trim();
+}
+
+export function encodeValue(text: string, type: Exclude<ValueType, 'file'>): Value {
   switch (type) {
     case 'json':
-      return encodeJavaScript(parseJson(text));
+      return checkSize(fromJson(text, valueFromJson));
     case 'text':
       return encodeJavaScript(text);
     case 'bigint':
@@ -64,63 +92,49 @@ export function encodeOperand(text: string, type: OperandType): Value {
       return encodeU64(text);
     case 'bigint':
       return encodeJavaScript(parseBigint(text));
-    case 'number': {
-      const value = Number(text);
-      if (text.trim() === '' || Number.isNaN(value)) {
-        throw new UsageError(`value ${shorten(text)}: is not a number`);
-      }
-      return encodeJavaScript(value);
-    }
+    case 'number':
+      return encodeJavaScript(parseOperand(text));
     default:
       return assertNever(type);
   }
 }
 
 function encodeJavaScript(value: unknown): Value {
-  const serializer = new Serializer();
-  serializer.writeHeader();
-  serializer.writeValue(value);
-  return checkSize({ encoding: 'v8', bytes: serializer.releaseBuffer() });
+  return checkSize({ encoding: 'v8', bytes: serialize(value) });
 }
 
 export function parseValueType(text: string): ValueType {
-  return parseChoice('--type', text, valueTypes);
+  return valueOf('--type', parseChoice(text, valueTypes));
 }
 
 export function parseOperandType(text: string): OperandType {
-  return parseChoice('--type', text, operandTypes);
+  return valueOf('--type', parseChoice(text, operandTypes));
 }
 
-function parseJson(text: string): unknown {
-  let value: unknown;
+function fromJson<T>(text: string, read: (root: JsonNode) => T): T {
+  const notJson = `value ${shorten(text.trim())}: is not JSON; for plain text add --type text`;
+  return readJson(text, { name: 'value', notJson }, read);
+}
+
+function parseOperand(text: string): number {
   try {
-    value = JSON.parse(text);
+    // `parseNumber` reads only decimals.
+    const isRadix = /^0(?:x[\da-f]+|o[0-7]+|b[01]+)$/i.test(text.trim());
+    const value = parseNumber(isRadix ? String(BigInt(text)) : text.trim());
+    if (Number.isNaN(value)) throw new RangeError('is not a number');
+    return value;
   } catch (error) {
-    throw new UsageError(`value ${shorten(text)}: is not JSON; for plain text add --type text`, {
-      cause: error,
-    });
+    throw new UsageError(`value ${shorten(text)}: ${reasonOf(error)}`, { cause: error });
   }
-  for (const [digits] of withoutStrings(text).matchAll(/-?\d{16,}(?![\d.eE])/g)) {
-    if (BigInt(digits) !== BigInt(Number(digits))) {
-      throw new UsageError(
-        `value ${digits}: has too many digits for a JSON number; use --type bigint, or a string`,
-      );
-    }
-  }
-  return value;
-}
-
-function withoutStrings(json: string): string {
-  return json.replace(/"(?:[^"\\]|\\.)*"/g, '""');
 }
 
 function parseBigint(text: string): bigint {
-  if (/^-?\d{1,20000}n?$/.test(text)) return BigInt(text.replace('n', ''));
+  if (/^[+-]?\d{1,160000}n?$/.test(text)) return BigInt(text.replace('n', ''));
   throw new UsageError(`value ${shorten(text)}: is not a whole number`);
 }
 
 function encodeU64(text: string): Value {
-  const value = /^\d{1,20}n?$/.test(text) ? BigInt(text.replace('n', '')) : undefined;
+  const value = /^\+?\d{1,20}n?$/.test(text) ? BigInt(text.replace('n', '')) : undefined;
   if (value === undefined || value >= 2n ** 64n) {
     throw new UsageError(
       `value ${shorten(text)}: is not a whole number from 0 to 18446744073709551615, as u64 requires; ` +
@@ -134,7 +148,7 @@ function encodeU64(text: string): Value {
 
 function parseBytes(text: string): Uint8Array {
   const digits = text.replace(/^0x/i, '');
-  if (/^(?:[0-9a-f]{2})*$/i.test(digits)) return Buffer.from(digits, 'hex');
+  if (digits.length % 2 === 0 && !/[^0-9a-f]/i.test(digits)) return Buffer.from(digits, 'hex');
   throw new UsageError(
     `value ${shorten(text)}: is not pairs of hex digits; for raw bytes use --type file`,
   );
@@ -143,7 +157,7 @@ function parseBytes(text: string): Uint8Array {
 function checkSize(value: Value): Value {
   if (value.bytes.length <= valueBytesMax) return value;
   throw new CommandError(
-    `the value is ${value.bytes.length} bytes, over the limit of ${valueBytesMax}; split it across several keys`,
+    `the value is ${value.bytes.length} bytes, over the limit of ${valueBytesMax}; store large data with kvorum kv blob put`,
     { exitCode: exitCodes.limit, code: 'TOO_LARGE' },
   );
 }

@@ -8,4 +8,4 @@ export type { KeyPart } from './key-codec.ts';
 export { encodeCursor, resolveSelector, selectorOfRange } from './selector.ts';
 export { formatVersionstamp, versionstampsUpTo } from './versionstamp.ts';
 export { latestClusterVersion } from './version.ts';
-export { inlineBlob, uploadedBlob } from './blob.ts';
+export { inlineBlob, inlineChunkKeys, uploadedBlob } from './blob.ts';

@@ -1,8 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { parseAtomicDocument, parseStep } from '../../../../cmd/cli/kv/atomic-syntax.ts';
+import { parseAtomicDocument } from '../../../../cmd/cli/kv/atomic-document.ts';
+import { parseStep } from '../../../../cmd/cli/kv/atomic-syntax.ts';
 import type { StepName } from '../../../../cmd/cli/kv/atomic-syntax.ts';
 
 const stamp = '00000000000000070000';
+const nowMs = Date.UTC(2026, 0);
 const noBounds = { min: undefined, max: undefined, clamp: false };
 
 test.each([
@@ -45,7 +47,8 @@ test.each([
 });
 
 const parse = (value: unknown): ReturnType<typeof parseAtomicDocument> =>
-  parseAtomicDocument(JSON.stringify(value));
+  parseAtomicDocument(JSON.stringify(value), nowMs);
+const mutation = (json: string) => parseAtomicDocument(`{"mutations":[\n${json}]}`, nowMs)[0];
 
 describe('a document', () => {
   test('yields the checks, then the mutations in order', () => {
@@ -78,20 +81,30 @@ describe('a document', () => {
   });
 
   test.each([
-    [[], 'the atomic operation: must be an object'],
-    [{ check: [] }, 'the atomic operation: unknown field "check"'],
+    [[], 'the document: must be an object'],
+    [{ check: [] }, 'the document: unknown field "check"'],
     [{ checks: {} }, 'checks: must be an array'],
     [{ checks: [{ key: 'a' }] }, 'checks[0].versionstamp: must be 20 hex digits or null'],
     [{ checks: [{ versionstamp: null }] }, 'checks[0].key: is missing'],
     [{ checks: [{ key: [], versionstamp: null }] }, 'checks[0].key: needs at least one part'],
+    [{ checks: [{ key: 5, versionstamp: null }] }, 'key: must be a JSON array or a path string'],
     [{ mutations: [null] }, 'mutations[0]: must be an object'],
     [{ mutations: [{ type: 'set', key: 'a' }] }, 'mutations[0].value: is missing'],
-    [{ mutations: [{ type: 'set', key: 'a', value: 1, expireIn: 'soon' }] }, 'must be a duration'],
-    [{ mutations: [{ type: 'sum', key: 'a', value: 1, expireIn: 5 }] }, 'only a set can expire'],
-    [{ mutations: [{ type: 'put', key: 'a', value: 1 }] }, 'mutations[0].type: must be set,'],
+    [{ mutations: [{ type: 'set', key: 'a', value: 1, expireIn: 'soon' }] }, 'is not a duration'],
+    [
+      { mutations: [{ type: 'sum', key: 'a', value: 1, expireIn: 5 }] },
+      'unknown field "expireIn"; sum takes',
+    ],
+    [
+      { mutations: [{ type: 'put', key: 'a', value: 1 }] },
+      'mutations[0].type: "put" is not one of set,',
+    ],
     [{ mutations: [{ type: 'set', key: 'a', value: 1, ttl: 5 }] }, 'unknown field "ttl"'],
     [{ mutations: [{ type: 'set', key: 'a', value: [], valueType: 'text' }] }, 'must be a string'],
-    [{ mutations: [{ type: 'sum', key: 'a', value: 1, valueType: 'json' }] }, '--type json'],
+    [
+      { mutations: [{ type: 'sum', key: 'a', value: 1, valueType: 'json' }] },
+      'valueType: "json" is not one of u64',
+    ],
     [
       { mutations: [{ type: 'sum', key: 'a', value: 1, clamp: 'yes' }] },
       'clamp: must be true or false',
@@ -100,7 +113,52 @@ describe('a document', () => {
     expect(() => parse(document)).toThrow(problem);
   });
 
-  test('that is not JSON is rejected', () => {
-    expect(() => parseAtomicDocument('{')).toThrow('the atomic operation is not valid JSON');
+  test('that is not JSON is rejected with its line', () => {
+    expect(() => mutation('{},')).toThrow(
+      'the atomic operation is not valid JSON (line 2, column 4: a comma before ] is not allowed)',
+    );
+  });
+
+  test.each([
+    ['{"type":"SUM","key":"a","value":9007199254740993}', { text: '9007199254740993' }],
+    ['{"type":"sum","key":"a","value":1e3}', { text: '1000', type: 'u64' }],
+    ['{"type":"sum","key":"a","value":{"$bigint":"-5"}}', { text: '-5', type: 'bigint' }],
+    ['{"type":"max","key":"a","value":{"$u64":"5"}}', { kind: 'max', text: '5' }],
+    ['{"type":"set","key":"a","value":[-0]}', { text: '[-0]' }],
+    ['{"type":"set","key":"a","value":1.10,"valueType":"text"}', { text: '1.10' }],
+    ['{"type":"set","key":"a","value":"-","valueType":"text"}', { text: '"-"', type: 'json' }],
+    ['{"type":"set","key":"a","value":1,"expireAt":null,"clamp":false}', { text: '1' }],
+    ['{"type":"set","key":"a","value":1,"expireAt":1900000000}', { expiry: { ms: 1.9e12 } }],
+    ['{"type":"setExpiry","key":"a","expireIn":500}', { expiry: { kind: 'in', ms: 500 } }],
+    ['{"type":"setExpiry","key":"a","expireAt":null}', { kind: 'setExpiry', expiry: undefined }],
+    [
+      '{"type":"deleteRange","prefix":"a/","end":["a",1]}',
+      { range: { prefix: ['a'], end: ['a', 1] } },
+    ],
+    ['{"type":"delete_range","all":true}', { kind: 'deleteRange' }],
+  ])('reads %s', (json, step) => {
+    expect(mutation(json)).toMatchObject(step);
+  });
+
+  test.each([
+    ['{"type":"set","key":"a","value":[9007199254740993]}', 'column 34: 9007199254740993 has too'],
+    ['{"type":"set","key":"a","key":"b","value":1}', 'column 25: "key" is a duplicate field'],
+    ['{"type":"set","key":"a//b","value":1}', 'column 21: mutations[0].key: key "a//b": has an'],
+    [
+      '{"type":"set","key":"a","value":1,"expireAt":5}',
+      'column 46: mutations[0].expireAt: "5" is in',
+    ],
+    [
+      '{"type":"min","key":"a","value":1,"valueType":"bigint"}',
+      'column 47: mutations[0].valueType',
+    ],
+    ['{"type":"setExpiry","key":"a"}', 'column 1: mutations[0].expireAt: is missing'],
+    [
+      '{"type":"deleteRange","prefix":""}',
+      'column 1: mutations[0]: a prefix, start or end is needed',
+    ],
+    ['{"type":"deleteRange","key":"a"}', 'column 29: mutations[0]: unknown field "key"'],
+  ])('points to the mistake in %s', (json, problem) => {
+    expect(() => mutation(json)).toThrow(`the atomic operation, line 2, ${problem}`);
   });
 });

@@ -53,3 +53,19 @@ test('a resync is shown in both text and JSON', () => {
     versionstamp: '00000000000000070000',
   });
 });
+
+test('a range deletion is a resync that names the range, before the changes of its commit', () => {
+  const prefix = encodeKey(['a']);
+  const deletedRanges = [{ start: Buffer.of(...prefix, 0), end: Buffer.of(...prefix, 0xff) }];
+  const event = { ...commits, commits: [{ ...commits.commits[0], deletedRanges }] };
+  const [first = '', second] = formatChanges(event, 'ndjson', keyOf).split('\n');
+  expect(JSON.parse(first)).toEqual({
+    resync: 'rangeDeleted',
+    versionstamp: '00000000000000070000',
+    range: { prefix: ['a'] },
+  });
+  expect(second).toContain('"kind":"set"');
+  expect(formatChanges(event, 'table', keyOf)).toMatch(
+    /^\w+ {2}resync +deleted all entries under a\/\n/,
+  );
+});

@@ -1,14 +1,9 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import {
-  formatKey,
-  keyFromJson,
-  keyToJson,
-  parseKey,
-  parsePrefix,
-} from '../../../../cmd/cli/kv/key-syntax.ts';
+import { formatKey, parseKey, parsePrefix } from '../../../../cmd/cli/kv/key-syntax.ts';
 import type { KeyPart } from '../../../../storage/index.ts';
 import { encodeKey } from '../../../../storage/index.ts';
+import { keyToJson } from '../../../../tagged-json/index.ts';
 
 const bytes = (hex: string): Uint8Array => new Uint8Array(Buffer.from(hex, 'hex'));
 
@@ -49,7 +44,12 @@ test.each([
 test.each([
   ['', 'has an empty part'],
   ['a//b', 'has an empty part'],
-  ['/a', 'has an empty part'],
+  ['//a', 'has an empty part'],
+  ['#9007199254740993', 'has too many digits'],
+  ['#1e400', 'is too large'],
+  ['a\uD800', 'has a lone surrogate'],
+  ['["\\ud800"]', 'has a lone surrogate'],
+  ['[{"$number":"9007199254740993"}]', 'has too many digits'],
   ['a/', 'has an empty part'],
   ['[]', 'needs at least one part'],
   ['#x', 'is not a number'],
@@ -78,10 +78,9 @@ test('a prefix may be empty or end with a slash', () => {
   expect(() => parsePrefix('users//')).toThrow('empty part');
 });
 
-test('a key in a document must be a path or an array', () => {
-  expect(keyFromJson('a/#1')).toEqual(['a', 1]);
-  expect(keyFromJson(['a', 1])).toEqual(['a', 1]);
-  expect(() => keyFromJson(5)).toThrow('a key must be a JSON array or a path string');
+test('a path may start with a slash', () => {
+  expect(parseKey('/users/#1')).toEqual(['users', 1]);
+  expect(parsePrefix('/users/')).toEqual(['users']);
 });
 
 /** Any character that UTF-8 can encode. */

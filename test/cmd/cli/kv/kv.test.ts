@@ -1,18 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import type { AtomicStep } from '../../../../cmd/cli/kv/atomic-syntax.ts';
 import { readGlobalOptions } from '../../../../cmd/cli/global-options.ts';
-import {
-  kvAtomic,
-  kvChanges,
-  kvCount,
-  kvDelete,
-  kvGet,
-  kvList,
-  kvSet,
-  kvSum,
-  kvWatch,
-} from '../../../../cmd/cli/kv/kv.ts';
-import type { KvContext, Selection } from '../../../../cmd/cli/kv/kv.ts';
+import type { KvContext } from '../../../../cmd/cli/kv/kv-context.ts';
+import { kvChanges, kvCount, kvGet, kvList, kvWatch } from '../../../../cmd/cli/kv/kv-reads.ts';
+import type { Selection } from '../../../../cmd/cli/kv/kv-reads.ts';
+import { kvAtomic, kvDelete, kvSet, kvSum } from '../../../../cmd/cli/kv/kv-writes.ts';
 import { Output } from '../../../../cmd/cli/output.ts';
 import type { KeyPart } from '../../../../storage/index.ts';
 import { decodeKey, encodeKey } from '../../../../storage/index.ts';
@@ -28,7 +20,11 @@ function open(): { context: KvContext; client: FakeClient; io: FakeIo } {
   const io = new FakeIo();
   const client = new FakeClient();
   const output = new Output(io, readGlobalOptions({}, io), decode);
-  return { context: { client, output, input: io, encodeKey, exactlyOnce: false }, client, io };
+  return {
+    context: { client, output, io, encodeKey, exactlyOnce: false, onSending: () => undefined },
+    client,
+    io,
+  };
 }
 
 const versionstamp = Buffer.from('00000000000000030000', 'hex');
@@ -267,9 +263,9 @@ describe('list and count', () => {
       { prefix: 'u', start: 'u/a', end: 'u/b' },
       'can be combined with --start or --end, but not with both',
     ],
-    [{ limit: '0' }, '--limit 0: must be a positive integer'],
-    [{ limit: '-1' }, '--limit -1: must be a positive integer'],
-    [{ limit: '4294967296' }, 'must be a positive integer'],
+    [{ limit: '0' }, '--limit: "0" must be at least 1'],
+    [{ limit: '-1' }, '--limit: "-1" must be at least 1'],
+    [{ limit: '4294967296' }, 'must be at most 4294967295'],
   ])('%j is a usage error', async (selection, problem) => {
     const { context } = open();
     await expect(kvList(context, { ...everything, ...selection })).rejects.toThrow(problem);

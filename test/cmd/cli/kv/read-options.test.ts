@@ -23,8 +23,8 @@ test.each([
 test.each([
   [{ consistency: 'strong', maxStaleness: '5s' }, 'apply only to eventual reads'],
   [{ consistency: 'strong', atLeast: stamp }, 'apply only to eventual reads'],
-  [{ consistency: 'weak' }, '--consistency weak: must be one of strong, eventual'],
-  [{ maxStaleness: 'soon' }, '--max-staleness soon: must be a duration'],
+  [{ consistency: 'weak' }, '--consistency: "weak" is not one of strong, eventual'],
+  [{ maxStaleness: 'soon' }, '--max-staleness: "soon" is not a duration'],
   [{ atLeast: '7' }, '--at-least 7: must be a versionstamp (20 hex digits)'],
 ])('%j is a usage error', (raw, problem) => {
   expect(() => parseReadOptions(raw)).toThrow(UsageError);

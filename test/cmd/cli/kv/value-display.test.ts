@@ -1,7 +1,8 @@
 import { Serializer } from 'node:v8';
 import { expect, test } from 'vitest';
-import { valueToJson, valueToRaw, valueToText } from '../../../../cmd/cli/kv/value-display.ts';
+import { valueToRaw, valueToText } from '../../../../cmd/cli/kv/value-display.ts';
 import type { Value } from '../../../../storage/index.ts';
+import { valueToJson } from '../../../../tagged-json/index.ts';
 
 function v8(value: unknown): Value {
   const serializer = new Serializer();
@@ -55,27 +56,6 @@ test('raw bytes are printed verbatim', () => {
   expect(valueToRaw({ encoding: 'bytes', bytes })).toEqual(bytes);
 });
 
-const circular: unknown[] = [];
-circular.push(circular);
-
-test.each([
-  [Number.NaN, { $number: 'NaN' }],
-  [-0, { $number: '-0' }],
-  [Number.NEGATIVE_INFINITY, { $number: '-Infinity' }],
-  [new Date(0), { $date: '1970-01-01T00:00:00.000Z' }],
-  [new Date(Number.NaN), { $date: 'invalid' }],
-  [new Map([['a', 1n]]), { $map: [['a', { $bigint: '1' }]] }],
-  [new Set([1]), { $set: [1] }],
-  [/a"b/gi, { $regexp: '/a"b/gi' }],
-  [new TypeError('bad'), { $error: 'TypeError: bad' }],
-  [new Uint8Array([1, 2]), { $bytes: '0102' }],
-  [new Uint16Array([1]).buffer, { $bytes: '0100' }],
-  [Object(5), 5],
-  [circular, [{ $circular: true }]],
-])('%s has a JSON form', (value, json) => {
-  expect(valueToJson(v8(value))).toEqual(json);
-});
-
 test('a newer V8 format is decoded, and an undecodable value is shown as bytes', () => {
   expect(valueToJson(hex('v8', 'ff10 49 54'))).toBe(42);
   expect(valueToJson(hex('v8', 'ff10 5c 01'))).toEqual({ $v8: 'ff105c01' });
@@ -88,19 +68,6 @@ test('control characters in a value are escaped', () => {
   expect(shown).toBe('"\\u001b[2J\\u009b\\u202e\\u2028"');
 });
 
-test('a field called __proto__ is shown like any other', () => {
-  const value: unknown = JSON.parse('{"__proto__":1}');
-  expect(JSON.stringify(valueToJson(v8(value)))).toBe('{"__proto__":1}');
-});
-
-test('output stays bounded for deep nesting, shared references and sparse arrays', () => {
-  let deep: unknown = 'end';
-  for (let level = 0; level < 200; level++) deep = [deep];
-  expect(JSON.stringify(valueToJson(v8(deep)))).toContain('$truncated');
-  let wide: unknown = 'x';
-  for (let level = 0; level < 30; level++) wide = [wide, wide];
-  expect(JSON.stringify(valueToJson(v8(wide))).length).toBeLessThan(5_000_000);
-  const sparse: unknown[] = [];
-  sparse.length = 2 ** 32 - 1;
-  expect(JSON.stringify(valueToJson(v8(sparse))).length).toBeLessThan(5_000_000);
+test('a format character outside the BMP is escaped whole', () => {
+  expect(JSON.parse(valueToText(v8('a\u{E0041}')))).toBe('a\u{E0041}');
 });

@@ -54,6 +54,14 @@ describe('values from files and standard input', () => {
     await expect(read('g', 'file', io)).rejects.toThrow("g can't be read");
   });
 
+  test('standard input is decoded exactly, or refused', async () => {
+    const io = new FakeIo();
+    io.readStdin = async () => await Promise.resolve(Buffer.from('\uFEFFné', 'utf16le'));
+    expect(deserialize((await read('-', 'text', io)).bytes)).toBe('né');
+    io.readStdin = async () => await Promise.resolve(Buffer.from('né', 'latin1'));
+    await expect(read('-', 'text', io)).rejects.toThrow('standard input: line 1 is not UTF-8');
+  });
+
   test('- reads standard input, and keeps whitespace only for text and file', async () => {
     const io = new FakeIo();
     io.stdin = ' 5\n';
@@ -68,6 +76,8 @@ test.each([
   ['{x', 'json', 'is not JSON; for plain text add --type text'],
   ['', 'json', 'is not JSON'],
   ['12345678901234567890', 'json', 'has too many digits for a JSON number'],
+  ['{"a":1,\n"a":2}', 'json', 'value, line 2, column 1: "a" is a duplicate field'],
+  ['1e400', 'json', '1e400 is too large for a number'],
   ['-1', 'u64', 'is not a whole number from 0 to 18446744073709551615'],
   ['18446744073709551616', 'u64', 'is not a whole number from 0'],
   ['1.5', 'u64', 'is not a whole number from 0'],
@@ -99,14 +109,19 @@ test('operands are u64, numbers and bigints', () => {
   expect(encodeOperand('1', 'u64').encoding).toBe('le64');
   expect(deserialize(encodeOperand('-1.5', 'number').bytes)).toBe(-1.5);
   expect(deserialize(encodeOperand('-5', 'bigint').bytes)).toBe(-5n);
-  for (const text of ['', ' ', 'x']) {
+  expect(deserialize(encodeOperand('0x10', 'number').bytes)).toBe(16);
+  expect(() => encodeOperand('1e400', 'number')).toThrow('too large');
+  expect(() => encodeOperand('9007199254740993', 'number')).toThrow('too many digits');
+  for (const text of ['', ' ', 'x', 'NaN']) {
     expect(() => encodeOperand(text, 'number')).toThrow('is not a number');
   }
 });
 
 test('types are parsed by name', () => {
-  expect(parseValueType('u64')).toBe('u64');
-  expect(() => parseValueType('xml')).toThrow('--type xml: must be one of json, text, u64');
+  expect(parseValueType('U64')).toBe('u64');
+  expect(() => parseValueType('xml')).toThrow('--type: "xml" is not one of json, text, u64');
   expect(parseOperandType('number')).toBe('number');
-  expect(() => parseOperandType('json')).toThrow('--type json: must be one of u64, number, bigint');
+  expect(() => parseOperandType('json')).toThrow(
+    '--type: "json" is not one of u64, number, bigint',
+  );
 });
