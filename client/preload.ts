@@ -14,9 +14,12 @@ const standIns = {
   list: standInsFor(deno.KvListIterator),
 };
 
+/** `Deno.Kv`, in a program that has Deno's types. */
+type DenoKv = typeof globalThis extends { Deno: { openKv: () => Promise<infer T> } } ? T : object;
+
 /** Returns a `Deno.Kv` that is backed by `kv` and closes it, for example to give a library an embedded database. */
-export function asDenoKv(kv: Kv): object {
-  return toDenoKv(new StrictKv(kv, standIns));
+export function asDenoKv(kv: Kv): DenoKv {
+  return toDenoKv(new StrictKv(kv, standIns)) as DenoKv;
 }
 
 // Deno's own client waits out an outage, and its API has no way to set a time limit.

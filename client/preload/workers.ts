@@ -34,7 +34,7 @@ function mainModuleFor(runtime: DenoRuntime, entry: string, specifier: unknown):
     url.protocol !== 'file:' ||
     runtime.permissions.querySync({ name: 'read', path: url }).state === 'granted';
   const base = location?.href;
-  if (!URL.canParse(String(specifier), base) || !mayRead(new URL('../..', entry))) return undefined;
+  if (!URL.canParse(String(specifier), base)) return undefined;
   const url = new URL(String(specifier), base);
   const preload = `import ${JSON.stringify(entry)};`;
   if (url.protocol === 'blob:') {

@@ -1,5 +1,6 @@
 /** `deno-main.ts STEP PATH` runs one step of preload.test.ts, and prints its result as JSON. */
 import process from 'node:process';
+import type { Kv } from '../../../client/index.ts';
 import { common, outcomeOf, strict } from './observations.ts';
 import { findUnreadable, writeValues } from './values.ts';
 
@@ -9,7 +10,7 @@ async function observe(observations: typeof common): Promise<Record<string, stri
   const seen: Record<string, string> = {};
   for (const [name, observation] of Object.entries(observations)) {
     const kv = await Deno.openKv(path);
-    seen[name] = await outcomeOf(() => observation(kv, path));
+    seen[name] = await outcomeOf(() => observation(kv as unknown as Kv, path));
     kv[Symbol.dispose]();
   }
   return seen;

@@ -1,9 +1,20 @@
 /** Ways in which a Deno program could tell one KV from another. Each gets a newly opened database. */
 import { Buffer } from 'node:buffer';
+import type { Kv, KvKey } from '../../../client/index.ts';
 
-/** Untyped, because these calls go beyond Deno's types on purpose. */
-type Untyped = any; // oxlint-disable-line typescript/no-explicit-any -- see above
-const deno: Untyped = Deno;
+type Class = new () => object;
+
+/** More of Deno's API than deno.d.ts declares. A database is typed as Kvorum's, which has the options to try. */
+const deno = Deno as unknown as Record<'AtomicOperation' | 'KvListIterator', Class> & {
+  readonly Kv: typeof Kv;
+  readonly errors: { readonly BadResource: Class };
+  readonly inspect: (value: unknown, options: object) => string;
+};
+
+declare const Worker: new (
+  url: string,
+  options: object,
+) => EventTarget & { postMessage(message: unknown): void; terminate(): void };
 
 export async function outcomeOf(call: () => unknown): Promise<string> {
   try {
@@ -13,12 +24,12 @@ export async function outcomeOf(call: () => unknown): Promise<string> {
   }
 }
 
-async function roundTrip(kv: Untyped, value: unknown): Promise<Untyped> {
+async function roundTrip<T>(kv: Kv, value: T): Promise<T> {
   await kv.set(['value'], value);
-  return (await kv.get(['value'])).value;
+  return (await kv.get(['value'])).value as T;
 }
 
-type Observation = (kv: Untyped, path: string) => unknown;
+type Observation = (kv: Kv, path: string) => unknown;
 
 /** What both preloads have in common with Deno. */
 export const common: Record<string, Observation> = {
@@ -47,7 +58,7 @@ export const common: Record<string, Observation> = {
     const calls = [
       () => kv.close(),
       () => kv.watch([]),
-      () => kv.listenQueue(),
+      () => kv.listenQueue(() => undefined),
       () => kv.delete(['a']),
     ];
     return [error instanceof deno.errors.BadResource, await Promise.all(calls.map(outcomeOf))];
@@ -55,7 +66,7 @@ export const common: Record<string, Observation> = {
   'a function in a value': async (kv) => await roundTrip(kv, { method: Math.abs }),
   'a stream in a value': async (kv) => await roundTrip(kv, [new ReadableStream()]),
   'a DOMException': async (kv) => {
-    const [error] = await roundTrip(kv, [new DOMException('late', 'TimeoutError')]);
+    const { error } = await roundTrip(kv, { error: new DOMException('late', 'TimeoutError') });
     return [error instanceof DOMException, error.name, error.message];
   },
   'a CryptoKey beside a Buffer': async (kv) => {
@@ -84,17 +95,16 @@ export const common: Record<string, Observation> = {
 export const strict: Record<string, Observation> = {
   'classes and members': (kv) =>
     [kv, kv.atomic(), kv.list({ prefix: [] })].map((object) => [
-      object.constructor === deno[object.constructor.name],
+      object.constructor === Reflect.get(deno, object.constructor.name),
       Reflect.ownKeys(object),
       ['count', 'queue', 'deleteRange', Symbol.asyncDispose].filter((name) => name in object),
     ]),
   'a patch of the prototype': async (kv) => {
-    const { get } = deno.Kv.prototype;
-    deno.Kv.prototype.get = function (key: unknown[]) {
-      return get.call(this, ['patched', ...key]);
-    };
+    const { prototype } = deno.Kv;
+    const get = Reflect.get(prototype, 'get');
+    Reflect.set(prototype, 'get', async (key: KvKey) => await get.call(kv, ['patched', ...key]));
     const entry = kv.get(['a']);
-    deno.Kv.prototype.get = get;
+    prototype.get = get;
     return await entry;
   },
   "a library's own options": async (kv) => {
@@ -102,7 +112,7 @@ export const strict: Record<string, Observation> = {
       topic: 'mail',
       deduplicationKey: 'same',
       signal: AbortSignal.abort(),
-      timeoutMs: 'soon',
+      timeoutMs: -1,
       returnValues: true,
       withExpiry: true,
     };
@@ -116,7 +126,7 @@ export const strict: Record<string, Observation> = {
           .watch([['options', 1]], options)
           .getReader()
           .read()
-      ).value[0],
+      ).value?.[0],
       await kv.atomic().enqueue('first', options).commit(options),
       await kv.enqueue('second', options),
       await kv
@@ -128,7 +138,7 @@ export const strict: Record<string, Observation> = {
     await kv.listenQueue((...args: unknown[]) => {
       if (delivered.add(args.join()).size === 2) kv.close();
     }, options);
-    return [results.map((result) => Reflect.ownKeys(result)), [...delivered].toSorted()];
+    return [results.map((result) => Reflect.ownKeys(result ?? {})), [...delivered].toSorted()];
   },
   'eleven keys': async (kv) => {
     const keys = Array.from({ length: 11 }, (_, index) => [index]);
@@ -146,11 +156,9 @@ export const strict: Record<string, Observation> = {
 };
 
 async function answerOf(url: string, message?: string): Promise<unknown> {
-  const worker = new (globalThis as Untyped).Worker(url, { type: 'module' });
+  const worker = new Worker(url, { type: 'module' });
   worker.postMessage(message);
-  const { data } = await new Promise<Untyped>((resolve) =>
-    worker.addEventListener('message', resolve),
-  );
+  const event = await new Promise((resolve) => worker.addEventListener('message', resolve));
   worker.terminate();
-  return data;
+  return (event as MessageEvent).data;
 }

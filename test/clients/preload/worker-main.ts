@@ -15,4 +15,4 @@ async function answer(path: string): Promise<void> {
   scope.postMessage(received);
 }
 
-scope.addEventListener('message', (event) => void answer((event as MessageEvent).data));
+scope.addEventListener('message', (event) => void answer(String((event as MessageEvent).data)));
