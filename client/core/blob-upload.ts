@@ -39,15 +39,18 @@ export async function uploadBlob<Result>(
   { calls, clock }: UploadDeps,
 ): Promise<Result> {
   const { signal } = options;
-  const blob = await calls.begin(options);
   /** Aborts with the first failure, which cancels the other chunks. */
   const end = new AbortController();
+  const callOptions = { ...options, signal: end.signal };
+  let begun: Promise<number> | undefined;
+  // On demand, so that the source is read at once: an error of an unread Node.js stream would end the process.
+  const begin = async (): Promise<number> => await (begun ??= calls.begin(callOptions));
   const write = async (chunk: number, data: Uint8Array): Promise<void> => {
-    await calls.write({ blob, chunk, data }, { ...options, signal: end.signal });
+    await calls.write({ blob: await begin(), chunk, data }, callOptions);
   };
   const keepAlive = (): void => {
     // If the upload is lost, the next chunk or the commit says so.
-    write(0, new Uint8Array(0)).catch(() => undefined);
+    if (begun !== undefined) write(0, new Uint8Array(0)).catch(() => undefined);
     timer = clock.after(keepAliveMs, keepAlive);
   };
   let timer = clock.after(keepAliveMs, keepAlive);
@@ -60,10 +63,12 @@ export async function uploadBlob<Result>(
       end.signal.addEventListener('abort', () => reject(end.signal.reason));
       sendChunks(upload.source, write, end).then(resolve, reject);
     });
-    return await upload.commit({ blob, bytes });
+    return await upload.commit({ blob: await begin(), bytes });
   } catch (error) {
     end.abort(error);
-    await calls.abort(blob, { timeoutMs: abortTimeoutMs }).catch(() => undefined);
+    await begun
+      ?.then(async (blob) => await calls.abort(blob, { timeoutMs: abortTimeoutMs }))
+      .catch(() => undefined);
     throw error;
   } finally {
     timer.cancel();

@@ -1,5 +1,5 @@
 /** Range deletion, expiry and blobs through the public API, on an embedded node. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { createReadStream, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -178,6 +178,8 @@ describe('a blob', () => {
       throw new Error('unplugged');
     };
     await expect(kv.setBlob(['f'], failing())).rejects.toThrow('unplugged');
+    const missing = createReadStream(join(directory, 'missing'));
+    await expect(kv.setBlob(['f'], missing)).rejects.toThrow('ENOENT');
     await expect(kv.setBlob(['f'], Readable.from(['text']))).rejects.toThrow('received a string');
     await expect(kv.setBlob(['f'], 'text' as never)).rejects.toThrow('a blob must be');
     const end = new AbortController();

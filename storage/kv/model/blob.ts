@@ -9,6 +9,7 @@
  */
 import { isCount, type Term } from '../../../base/brand.ts';
 import { encodeKey } from './key-codec.ts';
+import { asBuffer } from './keyspace.ts';
 import type { Origin } from './origin.ts';
 import { readNumeric } from './value-codec.ts';
 
@@ -84,14 +85,18 @@ export function inlineChunkKeys(key: Uint8Array): readonly Uint8Array[] {
   );
 }
 
-/** Returns the size in a valid `{ blob: 1, bytes }`, in any version of V8's format. */
-export function readInlineBlobSize(bytes: Uint8Array): number | undefined {
-  const start = [0x6f, ...v8Text('blob'), ...v8Integer(inlineBlob.layout), ...v8Text('bytes')];
-  if (start.some((byte, at) => bytes[2 + at] !== byte)) return undefined;
-  const size = readNumeric(Buffer.concat([bytes.subarray(0, 2), bytes.subarray(2 + start.length)]));
-  if (size.kind !== 'numeric' || typeof size.value !== 'number') return undefined;
-  const { chunkBytes, chunksMax } = inlineBlob;
-  return isCount(size.value) && size.value <= chunkBytes * chunksMax ? size.value : undefined;
+/** Returns the size in a valid `{ blob: 1, bytes }`. V8 may have written either number as an integer or as a double. */
+export function readInlineBlobSize(header: Uint8Array): number | undefined {
+  const [layout, size] = ['blob', 'bytes'].map((name) => {
+    const field = Buffer.from(v8Text(name));
+    const at = asBuffer(header).indexOf(field);
+    if (at === -1 || header[2] !== 0x6f) return undefined;
+    const version = header.subarray(0, 2);
+    const read = readNumeric(Buffer.concat([version, header.subarray(at + field.length)]));
+    return read.kind === 'numeric' ? read.value : undefined;
+  });
+  if (layout !== inlineBlob.layout || typeof size !== 'number') return undefined;
+  return isCount(size) && size <= inlineBlob.chunkBytes * inlineBlob.chunksMax ? size : undefined;
 }
 
 function v8Text(text: string): readonly number[] {

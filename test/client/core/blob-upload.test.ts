@@ -29,7 +29,7 @@ function setUp(onWrite: (chunk: BlobChunk) => Promise<void> = async () => undefi
 }
 
 async function* stalled() {
-  yield new Uint8Array(10);
+  yield new Uint8Array(chunkBytes + 10);
   await never;
 }
 
@@ -70,11 +70,11 @@ test('a stalled source is kept alive until the signal aborts, which removes the 
   const uploading = upload(stalled(), end.signal);
   await clock.run();
   await clock.advance(35_000);
-  expect(seen.written.map(({ data }) => data.length)).toEqual([0, 0, 0]);
+  expect(seen.written.map(({ data }) => data.length)).toEqual([chunkBytes, 0, 0, 0]);
   end.abort(new Error('enough'));
   await expect(uploading).rejects.toThrow('enough');
   await clock.advance(35_000);
-  expect(seen).toMatchObject({ written: { length: 3 }, aborted: [7], commits: 0 });
+  expect(seen).toMatchObject({ written: { length: 4 }, aborted: [7], commits: 0 });
 });
 
 test.each([0, 5])(

@@ -40,6 +40,7 @@ test('a get request keeps its keys and consistency, and zero keys are allowed', 
   expect(decodeGetRequest(new Uint8Array(0))).toEqual({
     keys: [],
     readOptions: { kind: 'strong' },
+    withExpiry: false,
   });
 });
 

@@ -21,7 +21,10 @@ async function setUp() {
   const deadline = () => asMonotonicMs(clock.monotonic() + 1000);
   const commit = async (...mutations: Mutation[]) =>
     await run(
-      gateway.write({ kind: 'atomic', database: 0, checks: [], mutations }, { deadline: deadline() }),
+      gateway.write(
+        { kind: 'atomic', database: 0, checks: [], mutations },
+        { deadline: deadline() },
+      ),
     );
   const begin = async (access = defaultAccess) =>
     BeginBlobResponse.decode(await run(service.begin(new Uint8Array(), deadline(), access))).blob;
@@ -51,7 +54,9 @@ async function setUp() {
     const { term } = raft.status();
     const command = await run(machine.findBlobRemoval(clock.wall(), term));
     if (command === undefined) return;
-    await run(new Promise((resolve) => raft.proposeInternal(term, encodeCommand(command), resolve)));
+    await run(
+      new Promise((resolve) => raft.proposeInternal(term, encodeCommand(command), resolve)),
+    );
   };
   return { machine, commit, begin, write, abort, read, store, sweepAfter };
 }
@@ -97,7 +102,9 @@ test('a chunk may be resent, but not changed or over a limit', async () => {
   await write(blob, 0, 'ab');
   await expect(write(blob, 0, 'xy')).rejects.toMatchObject({ code: 'INVALID_REQUEST' });
   await expect(write(blob, 1024, 'ab')).rejects.toMatchObject({ code: 'LIMIT_EXCEEDED' });
-  await expect(write(blob, 1, 'a'.repeat(262_145))).rejects.toMatchObject({ code: 'LIMIT_EXCEEDED' });
+  await expect(write(blob, 1, 'a'.repeat(262_145))).rejects.toMatchObject({
+    code: 'LIMIT_EXCEEDED',
+  });
 });
 
 test('a read-only token only reads, and another database sees nothing', async () => {
@@ -129,9 +136,18 @@ test('an inline blob is one message, and anything else is no blob', async () => 
   const full = 'a'.repeat(65_536);
   await commit(header({ blob: 1, bytes: 65_538 }), chunk(0, full), chunk(1, 'bc'));
   expect(textsOf(await read({ key }))).toEqual([`${full}bc`]);
-  await commit(chunk(1, 'xy'));
-  await expect(read({ key })).rejects.toThrow('chunk 1 was changed');
-  for (const value of ['text', { blob: 2, bytes: 0 }, { blob: 1, bytes: -1 }, { blob: 1, bytes: 1e9 }]) {
+  // V8 writes the layout as a double if another object of that shape has held one.
+  const bytes = Buffer.from('ff0f6f2204626c6f624e000000000000f03f2205627974657349047b02', 'hex');
+  await commit({ kind: 'set', key, value: { encoding: 'v8', bytes } }, chunk(0, 'bc'));
+  expect(textsOf(await read({ key }))).toEqual(['bc']);
+  await commit(chunk(0, 'xy'));
+  await expect(read({ key })).rejects.toThrow('chunk 0 was changed');
+  for (const value of [
+    'text',
+    { blob: 2, bytes: 0 },
+    { blob: 1, bytes: -1 },
+    { blob: 1, bytes: 1e9 },
+  ]) {
     await commit(header(value));
     await expect(read({ key })).rejects.toMatchObject({ code: 'NOT_A_BLOB' });
   }
