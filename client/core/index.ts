@@ -39,5 +39,6 @@ export { KvorumCallError } from './errors.ts';
 export { QueueClient } from './queue-client.ts';
 export type { MessageOutcome } from './queue-handlers.ts';
 export type { QueueMessage } from './listen-call.ts';
+export { mayResume } from './resumable-stream.ts';
 export type { ClientSession } from './session.ts';
 export { watchKeys } from './watch.ts';

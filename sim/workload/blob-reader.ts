@@ -3,7 +3,7 @@
  * deleted. A read must deliver one version whole, unless the grace period of that version ends first.
  */
 import type { Random } from '../../base/random.ts';
-import { BlobClient, KvorumCallError } from '../../client/core/index.ts';
+import { BlobClient, KvorumCallError, mayResume } from '../../client/core/index.ts';
 import type { BlobPart } from '../../client/core/index.ts';
 import { uploadedBlob } from '../../storage/index.ts';
 import type { Cluster } from '../cluster.ts';
@@ -94,7 +94,11 @@ export class BlobReader {
       }
     } catch (error) {
       if (!(error instanceof KvorumCallError)) throw error;
-      if (!this.#isExpected(error, { key, floor, blob })) throw error;
+      findings.require(
+        this.#isExpected(error, { key, floor, blob }),
+        'blobs',
+        () => `a read of ${encodeURI(key)} from index ${floor} on fails with ${error.code}`,
+      );
       return;
     }
     if (blob === undefined) {
@@ -124,15 +128,15 @@ export class BlobReader {
   }
 
   #isExpected(
-    { code }: KvorumCallError,
+    error: KvorumCallError,
     read: { readonly key: string; readonly floor: number; readonly blob: number | undefined },
   ): boolean {
     const { model } = this.#deps.oracle;
     const versions = model.versionsFrom(read.key, read.floor);
-    if (code === 'NOT_A_BLOB') {
+    if (error.code === 'NOT_A_BLOB') {
       return versions.some(({ value, blob }) => value !== undefined && blob === undefined);
     }
-    if (code !== 'BLOB_GONE') return true;
+    if (error.code !== 'BLOB_GONE') return mayResume(error);
     return read.blob !== undefined && model.blobs.mayBeGone(read.blob, model.now);
   }
 }

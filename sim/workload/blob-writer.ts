@@ -98,23 +98,30 @@ export class BlobWriter {
     database: number,
     upload: { readonly blob: number; readonly bytes: number },
   ): Promise<void> {
-    const { cluster, random, script, client } = this.#deps;
+    const { random, script } = this.#deps;
     const others = (): readonly Mutation[] => (chance(random, 0.25) ? [script.mutation()] : []);
     const key = bytesOf(pick(random, blobKeys));
     const setBlob: Mutation = { kind: 'setBlob', key, ...upload, ...script.expiry() };
-    const mutations = [...others(), setBlob, ...others()];
+    await this.#write(database, [...others(), setBlob, ...others()]);
+    if (this.#isStopped || chance(random, 0.5)) return;
+    const setExpiry: Mutation = { kind: 'setExpiry', key, ...script.expiry() };
+    await this.#write(database, [chance(random, 0.5) ? setExpiry : script.mutation()]);
+  }
+
+  async #write(database: number, mutations: readonly Mutation[]): Promise<void> {
+    const { cluster, random, script, client } = this.#deps;
     if (database === 0) {
       const write = script.write(this.#number, mutations);
-      await new Promise((resolve) => client.call(pick(random, cluster.hosts), write, resolve));
+      await new Promise((resolve) => {
+        client.call(pick(random, cluster.hosts), write, resolve);
+      });
       return;
     }
+    const request = encodeAtomicRequest({ checks: [], mutations });
     const access = { database, isReadOnly: false };
-    for (const each of [mutations, [script.mutation(), script.mutation()]]) {
-      const request = encodeAtomicRequest({ checks: [], mutations: each });
-      await this.#call(
-        async ({ service }, deadline) => await service.atomic(request, deadline, access),
-      );
-    }
+    await this.#call(
+      async ({ service }, deadline) => await service.atomic(request, deadline, access),
+    );
   }
 
   #blobClient(database: number): BlobClient {

@@ -1,6 +1,6 @@
 /**
  * Checks sets that nodes batch into shared log entries, under all simulated faults. `simulate` does not cover them: its
- * clients never send two plain sets at once, and its oracle expects one commit per entry.
+ * clients never send two plain sets at once.
  */
 import { expect, test } from 'vitest';
 import { asMonotonicMs } from '../../base/brand.ts';
