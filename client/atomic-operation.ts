@@ -1,5 +1,6 @@
 import type { CommitPlan, PlannedMutation } from './internal/commit.ts';
-import { inheritFromDeno } from './internal/deno-runtime.ts';
+import { denoInspect, inheritFromDeno } from './internal/deno-runtime.ts';
+import type { Inspect } from './internal/deno-runtime.ts';
 import { describeCommit } from './internal/describe-commit.ts';
 import { planEnqueue } from './internal/enqueue.ts';
 import type { PlannedEnqueue } from './internal/enqueue.ts';
@@ -26,7 +27,7 @@ export type Commit = (
   options: KvCommitOptions,
 ) => Promise<KvCommitResult | KvCommitError>;
 
-type Inspect = (value: unknown, options: object) => string;
+
 
 /** A builder for one commit: a set of checks and mutations that succeed or fail together. */
 export class AtomicOperation {
@@ -127,7 +128,7 @@ export class AtomicOperation {
     );
   }
 
-  [Symbol.for('Deno.privateCustomInspect')](inspect: Inspect, options: object): string {
+  [denoInspect](inspect: Inspect, options: object): string {
     return describeCommit(this.#plan(), (value) => inspect(value, options));
   }
 

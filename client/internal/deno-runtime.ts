@@ -35,6 +35,10 @@ export type DenoRuntime = Partial<DenoKvApi> & {
 
 declare const Deno: DenoRuntime | undefined;
 
+/** The method by which Deno's own classes format themselves. */
+export const denoInspect = Symbol.for('Deno.privateCustomInspect');
+export type Inspect = (value: unknown, options: object) => string;
+
 /** Undefined in Node.js. */
 export const deno = typeof Deno === 'undefined' ? undefined : Deno;
 

@@ -20,15 +20,15 @@ export function checkContents(value: unknown): { readonly hasBuffers: boolean } 
   return { hasBuffers };
 }
 
+const valuesOf: (object: object) => unknown[] = Object.values;
+
 function childrenOf(object: object): Iterable<unknown> {
   if (!(Symbol.toStringTag in object)) {
-    return object instanceof Error ? [object.cause] : Object.values(object);
-  }
-  if (object instanceof Map) return [...object.keys(), ...object.values()];
+    return object instanceof Error ? [object.cause] : valuesOf(object);
+}
+  if (object instanceof Map) return Array.from<unknown>(object);
   if (object instanceof Set) return object;
-  if (ArrayBuffer.isView(object) || object instanceof ArrayBuffer || object instanceof BigInt) {
-    return [];
-  }
+  if (ArrayBuffer.isView(object)) return [];
   if (object instanceof Blob) {
     throw new TypeError(
       'A Blob or File cannot be stored: store `await blob.arrayBuffer()` instead',
@@ -36,8 +36,9 @@ function childrenOf(object: object): Iterable<unknown> {
   }
   if (denoSerializer !== undefined && hostObjectBrand in object) return [];
   const name = String(object[Symbol.toStringTag]);
+ if (name === 'ArrayBuffer' || name === 'BigInt') return [];
   const builtIn: unknown = Reflect.get(globalThis, name);
-  const children = Object.values(object);
+  const children = valuesOf(object);
   if (children.length === 0 && typeof builtIn === 'function' && object instanceof builtIn) {
     throw new TypeError(`${name} objects cannot be stored: convert them to plain data`);
   }

@@ -75,16 +75,21 @@ class Reader extends Deserializer {
   }
 
   #readRecord(): unknown {
-    const { type, message, name, stack }: Partial<Record<string, string>> = this.readValue();
-    if (type === 'DOMException') return Object.assign(new DOMException(message, name), { stack });
-    this.missingType = type;
-    throw new TypeError(`unsupported host object: ${type}`);
+    const record: unknown = this.readValue();
+    const text = (field: string): string => String(Reflect.get(Object(record), field));
+    if (text('type') === 'DOMException') {
+      return Object.assign(new DOMException(text('message'), text('name')), { stack: text('stack') });
+    }
+    this.missingType = text('type');
+    throw new TypeError(`unsupported host object: ${this.missingType}`);
   }
 
   #readView(name: string): unknown {
     // Copied, so that the view is aligned and has a buffer of its own.
     const { buffer } = new Uint8Array(this.readRawBytes(this.readUint32()));
     if (name === 'Buffer') return Buffer.from(buffer);
-    return Reflect.construct(Reflect.get(globalThis, name), [buffer]);
+    const View: unknown = Reflect.get(globalThis, name);
+ if (typeof View !== 'function') throw new TypeError(`unsupported view: ${name}`);
+ return Reflect.construct(View, [buffer]);
   }
 }

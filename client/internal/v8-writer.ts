@@ -20,7 +20,8 @@ export function serializeV8(value: unknown): Uint8Array {
 }
 
 function includes(bytes: Uint8Array, part: Uint8Array): boolean {
-  return Buffer.prototype.includes.call(bytes, part);
+  const buffer = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+ return buffer.includes(part);
 }
 
 function writeInDeno(

@@ -3,35 +3,28 @@
  * nothing else, so `instanceof`, `constructor`, inspection and patches of the prototype all work as they do in Deno.
  */
 
-/** Returns a stand-in for `target`, which must have every member of Deno's class. */
+/** Returns a stand-in for `target`. A member that `target` lacks stays Deno's. */
 export type ToStandIn = (target: object) => object;
-
-type Member = () => unknown;
 
 /** Changes the members of Deno's class so that they forward the calls on a stand-in. Other calls stay Deno's. */
 export function standInsFor({ prototype }: { readonly prototype: object }): ToStandIn {
   const targets = new WeakMap<object, object>();
 
-  const forward = (original: Member, call: (target: object, args: unknown[]) => unknown): Member =>
-    new Proxy(original, {
+  for (const name of Reflect.ownKeys(prototype)) {
+    const descriptor = Object.getOwnPropertyDescriptor(prototype, name) ?? {};
+    const kind = 'get' in descriptor ? 'get' : 'value';
+    const original: unknown = descriptor[kind];
+    if (name === 'constructor' || typeof original !== 'function') continue;
+    const forwarding = new Proxy(original, {
       apply(_, self: object, args): unknown {
         const target = targets.get(self);
-        if (target === undefined) return Reflect.apply(original, self, args);
-        const result = call(target, args);
+        if (target === undefined || !(name in target)) return Reflect.apply(original, self, args);
+        const member: unknown = Reflect.get(target, name);
+        const result: unknown = typeof member === 'function' ? member.apply(target, args) : member;
         return result === target ? self : result;
       },
     });
-
-  for (const name of Reflect.ownKeys(prototype)) {
-    if (name === 'constructor') continue;
-    const { get, value }: { get?: Member; value?: Member } =
-      Object.getOwnPropertyDescriptor(prototype, name) ?? {};
-    const read = (target: object): Member => Reflect.get(target, name);
-    const call = (target: object, args: unknown[]): unknown =>
-      Reflect.apply(read(target), target, args);
-    if (get !== undefined) Object.defineProperty(prototype, name, { get: forward(get, read) });
-    if (value !== undefined)
-      Object.defineProperty(prototype, name, { value: forward(value, call) });
+    Object.defineProperty(prototype, name, { [kind]: forwarding });
   }
 
   return (target) => {

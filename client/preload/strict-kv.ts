@@ -5,6 +5,8 @@
 import { SystemClock } from '../../base/system.ts';
 import type { AtomicOperation } from '../atomic-operation.ts';
 import { BadResource } from '../errors.ts';
+import { denoInspect } from '../internal/deno-runtime.ts';
+import type { Inspect } from '../internal/deno-runtime.ts';
 import type { Kv } from '../kv.ts';
 import { concurrencyMax } from '../queue-listener.ts';
 import type { ListenerOptions } from '../queue-listener.ts';
@@ -27,7 +29,7 @@ const closeMsMax = 10_000;
 /** Deno runs any number of handlers, and does not wait for them after `close`. A moment's wait saves redeliveries. */
 const listenerOptions: ListenerOptions = { concurrency: concurrencyMax, graceMs: 500 };
 const mutationTypes = new Set(['set', 'delete', 'sum', 'min', 'max']);
-const denoInspect = Symbol.for('Deno.privateCustomInspect');
+
 
 type StandIns = { readonly atomic: ToStandIn; readonly list: ToStandIn };
 type Write = <T>(start: () => Promise<T>) => Promise<T>;
@@ -179,13 +181,10 @@ class StrictAtomicOperation {
     return result.ok ? result : { ok: false };
   }
 
-  // oxlint-disable-next-line unicorn/no-thenable -- Deno's class has it.
-  then(): never {
-    return this.#operation.then();
-  }
+  
 
-  [denoInspect](...args: unknown[]): unknown {
-    return Reflect.apply(Reflect.get(this.#operation, denoInspect), this.#operation, args);
+  [denoInspect](inspect: Inspect, options: object): string {
+ return this.#operation[denoInspect](inspect, options);
   }
 }
 
@@ -202,7 +201,10 @@ function pick<T>(options: T | undefined, names: readonly (keyof T)[]): Partial<T
   let picked: Partial<T> | undefined;
   for (const name of names) {
     const value = options?.[name];
-    if (value !== undefined) picked = Object.assign(picked ?? {}, { [name]: value });
+    if (value === undefined) continue;
+ const known: Partial<T> = picked ?? {};
+ known[name] = value;
+ picked = known;
   }
   return picked;
 }

@@ -7,20 +7,23 @@ type WorkerOptions = {
   readonly deno?: { readonly permissions?: unknown };
 };
 
-declare let Worker: new (specifier: unknown, options?: WorkerOptions) => object;
+type WorkerArgs = [specifier: unknown, options?: WorkerOptions | undefined];
+
+declare let Worker: new (...args: WorkerArgs) => object;
 declare const location: { readonly href: string } | undefined;
 
 export function preloadInWorkers(runtime: DenoRuntime, entry: string): void {
   Worker = new Proxy(Worker, {
-    construct(DenoWorker, args: [unknown, WorkerOptions?], newTarget): object {
-      const [specifier, options] = args;
+    construct(DenoWorker, args: WorkerArgs, newTarget: typeof Worker): object {
+ const start = (given: WorkerArgs): object => Reflect.construct(DenoWorker, given, newTarget);
+ const [specifier, options] = args;
       // With permissions of its own, a Worker might not be allowed to load the client.
       const isPlain = options?.type === 'module' && options.deno?.permissions === undefined;
       const source = isPlain ? mainModuleFor(runtime, entry, specifier) : undefined;
-      if (source === undefined) return Reflect.construct(DenoWorker, args, newTarget);
+      if (source === undefined) return start(args);
       const url = URL.createObjectURL(source);
       try {
-        return Reflect.construct(DenoWorker, [url, options], newTarget);
+        return start([url, options]);
       } finally {
         URL.revokeObjectURL(url);
       }

@@ -11,7 +11,7 @@ import { findUnreadable, writeValues } from './preload/values.ts';
 
 let cluster: TestCluster | undefined;
 let url = '';
-let local: Record<string, string> = {};
+let local: object = {};
 
 beforeAll(async () => {
   cluster = await startKvCluster({ ...slowElections, count: 1 });
@@ -34,7 +34,7 @@ async function run(step: string, { path = url, preload = '' } = {}) {
     },
   );
   if (exitCode !== 0) throw new Error(`Deno exited with ${exitCode}: ${stderr}`);
-  return { result: JSON.parse(stdout), stderr };
+  return { result: JSON.parse(stdout) as object, stderr };
 }
 
 test('kvorum/deno has the classes, errors, values and Workers of Deno', async () => {
@@ -65,8 +65,7 @@ test("Kvorum's client reads what any client wrote, and any client reads what it 
 
   expect((await run('write and read', { preload: 'preload.js' })).result).toEqual({
     unreadable: [],
-    refusals: ['A Blob or File', 'A Blob or File', 'URL objects'].map((what) =>
-      expect.stringContaining(`TypeError: ${what} cannot be stored`),
+    refusals: ['A Blob or File', 'A Blob or File', 'URL objects'].map((what): unknown => expect.stringContaining(`TypeError: ${what} cannot be stored`),
     ),
   });
   expect(await findUnreadable(own)).toEqual([]);

@@ -1,5 +1,5 @@
 import { serialize } from 'node:v8';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { deserializeValue, serializeValue } from '../../../client/internal/values.ts';
 import { thrownBy } from '../../support/thrown-by.ts';
@@ -122,7 +122,7 @@ describe('an object that would lose its contents', () => {
   });
 
   test('is not confused with an empty one', () => {
-    const empty = { plain: {}, map: new Map(), bytes: new ArrayBuffer(0), boxed: Object(1n) };
+    const empty = { plain: {}, map: new Map(), bytes: new ArrayBuffer(0), boxed: Object(1n) as object };
     const value = Object.assign(empty, { self: empty });
     expect(deserializeValue(serializeValue(value))).toEqual(value);
   });

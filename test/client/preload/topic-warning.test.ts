@@ -22,6 +22,6 @@ test.each<[string, Step[], number]>([
   }
   await Promise.resolve();
   expect(printed).toEqual(
-    Array.from({ length: count }, () => expect.stringMatching(/"mail".*preload\.js/)),
+    Array.from({ length: count }, (): unknown => expect.stringMatching(/"mail".*preload\.js/)),
   );
 });

@@ -14,7 +14,7 @@ const deno = Deno as unknown as Record<'AtomicOperation' | 'KvListIterator', Cla
 declare const Worker: new (
   url: string,
   options: object,
-) => EventTarget & { postMessage(message: unknown): void; terminate(): void };
+) => EventTarget & { postMessage(message: unknown, transfer: []): void; terminate(): void };
 
 export async function outcomeOf(call: () => unknown): Promise<string> {
   try {
@@ -157,7 +157,7 @@ export const strict: Record<string, Observation> = {
 
 async function answerOf(url: string, message?: string): Promise<unknown> {
   const worker = new Worker(url, { type: 'module' });
-  worker.postMessage(message);
+  worker.postMessage(message, []);
   const event = await new Promise((resolve) => worker.addEventListener('message', resolve));
   worker.terminate();
   return (event as MessageEvent).data;

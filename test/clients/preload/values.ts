@@ -35,7 +35,7 @@ export async function findUnreadable(kv: Database): Promise<string[]> {
 /** A Buffer may come back as a `Uint8Array`. */
 function show(value: unknown): string {
   if (value instanceof Uint8Array) return value.join();
-  const parts = Object.entries(value as object);
+  const parts: [string, unknown][] = Object.entries(value as object);
   return inspect(
     parts.map(([name, part]) => [name, part instanceof Uint8Array ? show(part) : part]),
     { depth: 9 },

@@ -1,7 +1,7 @@
 /** A Worker that is sent the path of a database, and passes its own location through the queue. */
 const scope = globalThis as unknown as EventTarget & {
   readonly location: URL;
-  readonly postMessage: (message: unknown) => void;
+  readonly postMessage: (message: unknown, transfer: []) => void;
 };
 
 async function answer(path: string): Promise<void> {
@@ -12,7 +12,7 @@ async function answer(path: string): Promise<void> {
     received = message;
     kv.close();
   });
-  scope.postMessage(received);
+  scope.postMessage(received, []);
 }
 
 scope.addEventListener('message', (event) => void answer(String((event as MessageEvent).data)));
