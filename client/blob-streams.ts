@@ -28,9 +28,9 @@ export async function uploadBlob<Result>(
   options.signal?.throwIfAborted();
   const { pieces, cancel } = openSource(source);
   const end = linkedSignal(calls, options.signal);
-  let isCommitting = false;
+  const progress = { isCommitting: false };
   const commitUploaded = async (uploaded: Uploaded): Promise<Result> => {
-    isCommitting = true;
+    progress.isCommitting = true;
     return await commit(uploaded);
   };
   try {
@@ -39,7 +39,7 @@ export async function uploadBlob<Result>(
     return await calls.holdProcess(uploading);
   } catch (error) {
     // Only the commit knows its outcome.
-    if (isCommitting) throw error;
+    if (progress.isCommitting) throw error;
     const explained = explain(error, end.signal);
     cancel?.(explained);
     throw explained;

@@ -65,9 +65,15 @@ function toDeletedRange(range: {
 }): KvDeletedRange | undefined {
   const encoded = selectorOfRange(range);
   if (encoded === undefined) return undefined;
-  const bounds = Object.entries(encoded).map(([name, key]) => [name, decodeStoredKey(key)]);
+  const { prefix, start, end } = encoded;
+  const bounds = {
+    ...(start && { start: decodeStoredKey(start) }),
+    ...(end && { end: decodeStoredKey(end) }),
+  };
   return {
-    selector: Object.fromEntries(bounds) as KvListSelector,
+    selector: prefix
+      ? { prefix: decodeStoredKey(prefix), ...bounds }
+      : { start: [], end: [], ...bounds },
     includes: (key) => {
       const bytes = encodeParts(partsOf(key));
       return Buffer.compare(range.start, bytes) <= 0 && Buffer.compare(bytes, range.end) < 0;

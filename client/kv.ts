@@ -1,5 +1,4 @@
 import type { AtomicWrite, QueueClient } from './core/index.ts';
-import { formatVersionstamp } from '../storage/kv/model/index.ts';
 import { AtomicOperation, planSet } from './atomic-operation.ts';
 import type { Commit } from './atomic-operation.ts';
 import { planDeleteBlob } from './blob-entries.ts';
@@ -11,7 +10,8 @@ import type { CommitPlan, PlannedMutation } from './internal/commit.ts';
 import { inheritFromDeno } from './internal/deno-runtime.ts';
 import { planEnqueue } from './internal/enqueue.ts';
 import {
-  toCombinedValues,
+  committed,
+  toCommitResult,
   toEntriesMaybe,
   toEntry,
   toEntryMaybe,
@@ -344,25 +344,6 @@ export class Kv {
       returnValues ? { returnsValues: true, ...write } : write,
       options,
     );
-    if (outcome.kind === 'committed') {
-      const versionstamp = formatVersionstamp(outcome.versionstamp);
-      if (!returnValues) return { ok: true, versionstamp };
-      return { ok: true, versionstamp, values: toCombinedValues(outcome.values ?? []) };
-    }
-    const { failedChecks, failedAcknowledgements = [], missingEntries = [] } = outcome;
-    return Object.defineProperties(
-      { ok: false },
-      {
-        failedChecks: { value: failedChecks },
-        missingEntries: { value: missingEntries },
-        isMessageOver: { value: failedAcknowledgements.length > 0 },
-      },
-    );
+    return toCommitResult(outcome, returnValues);
   }
-}
-
-/** For a commit without conditions. */
-function committed(result: KvCommitResult | KvCommitError): KvCommitResult {
-  if (!result.ok) throw new TypeError('Failed to set value');
-  return result;
 }

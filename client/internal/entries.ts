@@ -1,9 +1,17 @@
-/** Decodes response entries for the public API. The caller's value type `T` is not checked. */
-import type { ClientEntry } from '../core/index.ts';
+/** Decodes entries and commit results for the public API. The caller's value type `T` is not checked. */
+import type { AtomicOutcome, ClientEntry } from '../core/index.ts';
 import { formatVersionstamp, type Value } from '../../storage/kv/model/index.ts';
 import type { KvU64 } from '../kv-u64.ts';
 import { decodeStoredKey } from './keys.ts';
-import type { KvEntriesMaybe, KvEntry, KvEntryMaybe, KvKey, KvKeyEntry } from '../types.ts';
+import type {
+  KvCommitError,
+  KvCommitResult,
+  KvEntriesMaybe,
+  KvEntry,
+  KvEntryMaybe,
+  KvKey,
+  KvKeyEntry,
+} from '../types.ts';
 import { deserializeValue } from './values.ts';
 
 export function toEntry<T>({ key, value, versionstamp, expireAtMs }: ClientEntry): KvEntry<T> {
@@ -39,8 +47,34 @@ export function toKeyEntry({ key, versionstamp, expireAtMs }: ClientEntry): KvKe
   return entry;
 }
 
+export function toCommitResult(
+  outcome: AtomicOutcome,
+  returnValues: boolean,
+): KvCommitResult | KvCommitError {
+  if (outcome.kind === 'committed') {
+    const versionstamp = formatVersionstamp(outcome.versionstamp);
+    if (!returnValues) return { ok: true, versionstamp };
+    return { ok: true, versionstamp, values: toCombinedValues(outcome.values ?? []) };
+  }
+  const { failedChecks, failedAcknowledgements = [], missingEntries = [] } = outcome;
+  return Object.defineProperties(
+    { ok: false },
+    {
+      failedChecks: { value: failedChecks },
+      missingEntries: { value: missingEntries },
+      isMessageOver: { value: failedAcknowledgements.length > 0 },
+    },
+  );
+}
+
+/** For a commit without conditions. */
+export function committed(result: KvCommitResult | KvCommitError): KvCommitResult {
+  if (!result.ok) throw new TypeError('Failed to set value');
+  return result;
+}
+
 /** Decodes the results of `sum`, `min` and `max`. */
-export function toCombinedValues(
+function toCombinedValues(
   values: readonly (Value | undefined)[],
 ): readonly (KvU64 | number | bigint | undefined)[] {
   return values.map((value) =>

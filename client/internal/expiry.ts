@@ -1,6 +1,5 @@
 /** Validates the expiry given to `setExpiry`. */
 import type { Expiry } from '../../storage/kv/model/index.ts';
-import type { KvExpiry } from '../types.ts';
 import { describe } from './keys.ts';
 
 /** March 1973. A smaller time is almost surely in seconds, and would delete the entry at once. */
@@ -9,9 +8,11 @@ const expireAtMsMin = 1e11;
 const expiryMsMax = 8.64e15;
 
 /** Returns undefined for never. Throws `TypeError`: a forgotten or misspelled expiry must not clear the stored one. */
-export function planExpiry(expiry: KvExpiry): Expiry | undefined {
+export function planExpiry(
+  expiry: { readonly expireIn?: unknown; readonly expireAt?: unknown } | null | undefined,
+): Expiry | undefined {
   if (expiry === null) return undefined;
-  const { expireIn, expireAt }: { expireIn?: unknown; expireAt?: unknown } = Object(expiry);
+  const { expireIn, expireAt } = expiry ?? {};
   if ((expireIn === undefined) === (expireAt === undefined)) {
     throw new TypeError('an expiry must be { expireIn }, { expireAt }, or null for never');
   }

@@ -29,6 +29,11 @@ const keysOf = async (selector: KvListSelector) =>
 const bytesOf = (length: number) => new Uint8Array(length).map((_, at) => at % 251);
 const isSame = (a: Uint8Array | null, b: Uint8Array) => a !== null && Buffer.compare(a, b) === 0;
 
+async function* failingAfter(bytes: Uint8Array) {
+  yield bytes;
+  throw new Error('unplugged');
+}
+
 describe('deleteRange', () => {
   const keys: KvKey[] = [['r'], ['r', 1], ['r', 2], ['r', 2, 'x'], ['r', 3], ['r\0'], ['s']];
 
@@ -173,11 +178,7 @@ describe('a blob', () => {
 
   test('whose source fails or is aborted leaves the key unchanged', async () => {
     await kv.set(['f'], 'before');
-    const failing = async function* () {
-      yield large;
-      throw new Error('unplugged');
-    };
-    await expect(kv.setBlob(['f'], failing())).rejects.toThrow('unplugged');
+    await expect(kv.setBlob(['f'], failingAfter(large))).rejects.toThrow('unplugged');
     const missing = createReadStream(join(directory, 'missing'));
     await expect(kv.setBlob(['f'], missing)).rejects.toThrow('ENOENT');
     await expect(kv.setBlob(['f'], Readable.from(['text']))).rejects.toThrow('received a string');

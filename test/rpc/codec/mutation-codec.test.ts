@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { asWallMs } from '../../../base/brand.ts';
 import { encodeAtomicRequest } from '../../../client/core/codec/kv-codec.ts';
@@ -22,7 +22,11 @@ test('the mutations without a value arrive as they were sent', () => {
   const mutation = fc.oneof(
     fc
       .tuple(bound, bound)
-      .map(([start, rest]): Mutation => ({ kind: 'deleteRange', key: start, end: Buffer.concat([start, rest]) })),
+      .map(([start, rest]): Mutation => ({
+        kind: 'deleteRange',
+        key: start,
+        end: Buffer.concat([start, rest]),
+      })),
     expiring.map((fields): Mutation => ({ kind: 'setExpiry', key, ...fields })),
     fc
       .tuple(count, fc.nat(2 ** 28), expiring)

@@ -121,18 +121,19 @@ test('a read-only token only reads, and another database sees nothing', async ()
   await expect(write(blob, 0, 'ab', other)).rejects.toMatchObject({ code: 'BLOB_GONE' });
 });
 
+const header = (value: unknown): Mutation => ({
+  kind: 'set',
+  key,
+  value: { encoding: 'v8', bytes: serialize(value) },
+});
+const chunk = (number: number, text: string): Mutation => ({
+  kind: 'set',
+  key: encodeKey(['file', 'kvorum.blob', number]),
+  value: { encoding: 'bytes', bytes: Buffer.from(text) },
+});
+
 test('an inline blob is one message, and anything else is no blob', async () => {
   const { commit, read } = await setUp();
-  const header = (value: unknown): Mutation => ({
-    kind: 'set',
-    key,
-    value: { encoding: 'v8', bytes: serialize(value) },
-  });
-  const chunk = (number: number, text: string): Mutation => ({
-    kind: 'set',
-    key: encodeKey(['file', 'kvorum.blob', number]),
-    value: { encoding: 'bytes', bytes: Buffer.from(text) },
-  });
   const full = 'a'.repeat(65_536);
   await commit(header({ blob: 1, bytes: 65_538 }), chunk(0, full), chunk(1, 'bc'));
   expect(textsOf(await read({ key }))).toEqual([`${full}bc`]);

@@ -218,25 +218,26 @@ describe('a reader ends', () => {
   });
 });
 
+/** Entry 2 sets a key, 3 deletes outside the readers' range, 4 inside it, and 5 sets a key. */
+async function withDeletions() {
+  const { machine, write, open } = await setUp();
+  machine.apply([entryOf(1, { kind: 'raiseClusterVersion', term: asTerm(1), version: 2 })]);
+  const deleteRange = (start: string, end: string): void => {
+    const mutation = {
+      kind: 'deleteRange',
+      key: encodeKey([start]),
+      end: encodeKey([end]),
+    } as const;
+    machine.apply([entryOf(machine.lastApplied + 1, atomic({ mutations: [mutation] }))]);
+  };
+  write('a');
+  deleteRange('m', 'z');
+  deleteRange('c', 'z');
+  write('b');
+  return { open, deleteRange };
+}
+
 describe('a range deletion', () => {
-  /** Entry 2 sets a key, 3 deletes outside the readers' range, 4 inside it, and 5 sets a key. */
-  async function withDeletions() {
-    const { machine, write, open } = await setUp();
-    machine.apply([entryOf(1, { kind: 'raiseClusterVersion', term: asTerm(1), version: 2 })]);
-    const deleteRange = (start: string, end: string): void => {
-      const mutation = {
-        kind: 'deleteRange',
-        key: encodeKey([start]),
-        end: encodeKey([end]),
-      } as const;
-      machine.apply([entryOf(machine.lastApplied + 1, atomic({ mutations: [mutation] }))]);
-    };
-    write('a');
-    deleteRange('m', 'z');
-    deleteRange('c', 'z');
-    write('b');
-    return { open, deleteRange };
-  }
   const resync = { kind: 'resync', reason: 'rangeDeleted', oldest: 4, newest: 5 };
 
   test('is a commit for a reader that asked for it, and wakes that reader', async () => {
