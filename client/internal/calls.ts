@@ -15,6 +15,8 @@ import type {
 } from '../core/index.ts';
 import type { Mutation } from '../../storage/kv/model/index.ts';
 import { BadResource, OutcomeUnknownError } from '../errors.ts';
+import { bytesOfEntries, bytesOfWrite, SizeEstimate } from './call-sizes.ts';
+import { Pacer } from './pacer.ts';
 import { GetBatcher, type BatchedGet } from './get-batcher.ts';
 import { WriteBatcher, type BatchedWrite } from './write-batcher.ts';
 import { kindOf, versionstampOf } from './keys.ts';
@@ -49,6 +51,10 @@ export class Calls {
   readonly clock: Clock;
   readonly #timeoutMs: number;
   readonly #writer: Writer;
+  /** Separate, so that eventual reads go on while the others wait for a quorum. */
+  readonly #pacers: Readonly<Record<'commit' | 'strong' | 'eventual', Pacer>>;
+  readonly #entrySize = new SizeEstimate(2 * 1024);
+  readonly #rangeSize = new SizeEstimate(8 * 1024);
   readonly #hold: Pick<ProcessHold, 'until' | 'take' | 'release'> | undefined;
   readonly #closeNode: ((last: Promise<void>) => Promise<void>) | undefined;
   readonly #closing = new AbortController();
@@ -78,6 +84,12 @@ export class Calls {
     this.transport = deps.transport;
     this.clock = deps.clock;
     this.#writer = new Writer(deps.transport, deps);
+    const { clock } = deps;
+    this.#pacers = {
+      commit: new Pacer(clock),
+      strong: new Pacer(clock),
+      eventual: new Pacer(clock),
+    };
     // Every watch, change feed and consumer listens to this signal.
     setMaxListeners(0, this.closing);
   }
@@ -116,6 +128,7 @@ export class Calls {
     this.#closing.abort();
     const inOrder = this.#pending.entries().toSorted(([a], [b]) => a - b);
     for (const [, reject] of inOrder) reject(new BadResource());
+    for (const pacer of Object.values(this.#pacers)) pacer.failWaiting(new BadResource());
     const closed = this.#writer.close().then(() => this.transport.close());
     const last = Promise.all([closed, this.#drainConsumers()]).then(() => undefined);
     await (this.#closeNode?.(last) ?? last);
@@ -140,15 +153,32 @@ export class Calls {
 
   /** Returns one entry per key. Up to 1000 keys with up to 8 MiB of values come from one snapshot. */
   async get(keys: readonly Uint8Array[], options: KvReadOptions): Promise<readonly ClientEntry[]> {
+    const bytes = (): number => Math.min(keys.length, keysPerReadMax) * this.#entrySize.bytes;
+    return await this.#runRead(options, bytes, async (readOptions, deadline) => {
+      const entries: ClientEntry[] = [];
+      for (let from = 0; from < keys.length; from += keysPerReadMax) {
+        const part = keys.slice(from, from + keysPerReadMax);
+        entries.push(...(await this.#getOrSplit(part, readOptions, deadline)));
+      }
+      this.#entrySize.record(bytesOfEntries(entries) / Math.max(1, entries.length));
+      return entries;
+    });
+  }
+
+  /** Runs a read when it is its turn. Its time limit starts then, unless it has one of its own. */
+  #runRead<T>(
+    options: KvReadOptions,
+    bytes: () => number,
+    read: (readOptions: ReadOptions, deadline: number) => Promise<T>,
+  ): Promise<T> {
     this.checkOpen();
     const readOptions = this.readOptionsOf(options);
-    const deadline = this.clock.monotonic() + readOptions.timeoutMs;
-    const entries: ClientEntry[] = [];
-    for (let from = 0; from < keys.length; from += keysPerReadMax) {
-      const part = keys.slice(from, from + keysPerReadMax);
-      entries.push(...(await this.#getOrSplit(part, readOptions, deadline)));
-    }
-    return entries;
+    const { consistency = 'strong', timeoutMs, signal } = readOptions;
+    const start = (leftMs: number): Promise<T> =>
+      read(readOptions, this.clock.monotonic() + leftMs);
+    const excludesQueueTime = options.timeoutMs === undefined;
+    const call = { bytes, timeoutMs, excludesQueueTime, signal, start };
+    return this.#run(() => this.#pacers[consistency].run(call), signal);
   }
 
   /** Reads the keys in one request, and splits it in half if the response would be too large. */
@@ -159,8 +189,9 @@ export class Calls {
   ): Promise<readonly ClientEntry[]> {
     const timeoutMs = Math.max(0, deadline - this.clock.monotonic());
     const left = { ...readOptions, timeoutMs };
+    this.checkOpen();
     try {
-      return await this.#run(() => this.transport.get(keys, left), readOptions.signal);
+      return await this.transport.get(keys, left);
     } catch (error) {
       const isTooLarge = error instanceof KvorumCallError && error.code === 'ANSWER_TOO_LARGE';
       if (!isTooLarge || keys.length < 2) throw error;
@@ -181,17 +212,19 @@ export class Calls {
     options: KvReadOptions,
     begin: () => (entries: readonly ClientEntry[]) => void,
   ): Promise<void> {
-    const readOptions = this.readOptionsOf(options);
-    const deadline = this.clock.monotonic() + readOptions.timeoutMs;
-    const leftMs = (): number => deadline - this.clock.monotonic();
-    await this.#run(async () => {
+    const bytes = (): number => this.#rangeSize.bytes;
+    await this.#runRead(options, bytes, async (readOptions, deadline) => {
+      const leftMs = (): number => deadline - this.clock.monotonic();
       for (let backoffMs = firstBackoffMs; ; backoffMs = Math.min(2 * backoffMs, backoffMsMax)) {
         const onEntries = begin();
+        let readBytes = 0;
         const left = { ...readOptions, timeoutMs: Math.max(0, leftMs()) };
         try {
           for await (const { entries } of this.transport.list({ ...readOptions, ...range }, left)) {
+            readBytes += bytesOfEntries(entries);
             onEntries(entries);
           }
+          this.#rangeSize.record(readBytes);
           return;
         } catch (error) {
           const isTransient = error instanceof KvorumCallError && error.retryable;
@@ -200,7 +233,7 @@ export class Calls {
         }
         await pause(this.clock, backoffMs);
       }
-    }, options.signal);
+    });
   }
 
   /** Adds a commit with the default timeout to this tick's batch. Returns undefined if it cannot be batched. */
@@ -213,13 +246,16 @@ export class Calls {
     this.#writes.flush();
     const { signal } = options;
     const timeoutMs = this.#timeoutOf(options);
-    const callOptions = { timeoutMs, excludesQueueTime: options.timeoutMs === undefined, signal };
+    const excludesQueueTime = options.timeoutMs === undefined;
     let isSent = false;
     const onSent = (): void => {
       isSent = true;
     };
+    const start = (leftMs: number): Promise<AtomicOutcome> =>
+      this.#writer.commit(write, { timeoutMs: leftMs, excludesQueueTime, signal }, onSent);
+    const call = { bytes: () => bytesOfWrite(write), timeoutMs, excludesQueueTime, signal, start };
     return this.#run(
-      () => this.#writer.commit(write, callOptions, onSent),
+      () => this.#pacers.commit.run(call),
       signal,
       (error) => explainCommitFailure(error, isSent),
     );

@@ -13,8 +13,6 @@ import {
 /** Limits per batch, well below the server's limits for one write. */
 const commitsMax = 256;
 const bytesMax = 64 * 1024;
-/** More batches in flight would exceed the attempt timeout. Further commits are sent singly and queue in `Writer`. */
-const inFlightMax = 32;
 
 export type BatchedWrite = {
   readonly versionstamps: Promise<readonly string[]>;
@@ -37,7 +35,6 @@ export class WriteBatcher {
   readonly #commit: Commit;
   /** The batch that is not sent yet. */
   #open: Batch | undefined;
-  #inFlightCount = 0;
 
   /** If `commit` fails, every commit in the batch fails. */
   constructor(commit: Commit) {
@@ -51,7 +48,6 @@ export class WriteBatcher {
     const key = fingerprintOf(mutation.key);
     if (this.#open !== undefined && !fits(this.#open, { kind: mutation.kind, key, bytes }))
       this.flush();
-    if (this.#open === undefined && this.#inFlightCount >= inFlightMax) return undefined;
     const batch = (this.#open ??= this.#begin(mutation.kind));
     batch.keys.add(key);
     batch.bytes += bytes;
@@ -75,21 +71,16 @@ export class WriteBatcher {
   }
 
   async #send(mutations: readonly Mutation[]): Promise<readonly string[]> {
-    this.#inFlightCount += 1;
-    try {
-      const outcome = await this.#commit({
-        checks: [],
-        mutations,
-        areSeparate: mutations.length > 1,
-      });
-      if (outcome.kind !== 'committed') throw new TypeError('Failed to set value');
-      if (outcome.areSeparate === true)
-        return versionstampsUpTo(outcome.versionstamp, mutations.length);
-      // A single mutation, or an older node that applied the batch as one commit.
-      return mutations.map(() => formatVersionstamp(outcome.versionstamp));
-    } finally {
-      this.#inFlightCount -= 1;
-    }
+    const outcome = await this.#commit({
+      checks: [],
+      mutations,
+      areSeparate: mutations.length > 1,
+    });
+    if (outcome.kind !== 'committed') throw new TypeError('Failed to set value');
+    if (outcome.areSeparate === true)
+      return versionstampsUpTo(outcome.versionstamp, mutations.length);
+    // A single mutation, or an older node that applied the batch as one commit.
+    return mutations.map(() => formatVersionstamp(outcome.versionstamp));
   }
 }
 

@@ -73,19 +73,6 @@ test.each<readonly [string, Mutation]>([
   expect(open().writes.add(mutation)).toBeUndefined();
 });
 
-test('batching pauses while 32 batches are in flight', async () => {
-  const responses: (() => void)[] = [];
-  const { writes, commit } = open(async (...call) => {
-    await new Promise<void>((resolve) => responses.push(resolve));
-    return await separately(...call);
-  });
-  const [first] = Array.from({ length: 32 }, async () => await commit(set(1)));
-  expect(writes.add(set(1))).toBeUndefined();
-  responses[0]?.();
-  await first;
-  expect(writes.add(set(1))).toBeDefined();
-});
-
 test('if the node applies a batch as one commit, all its writes share the versionstamp', async () => {
   const { commit } = open(
     async (_, versionstamp) => await Promise.resolve({ kind: 'committed', versionstamp }),
