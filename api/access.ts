@@ -9,6 +9,9 @@ export type Access = {
   readonly isReadOnly: boolean;
 };
 
+/** A database as a request names it. */
+export type DatabaseChoice = { readonly name: string } | { readonly id: string };
+
 export interface AccessControl {
   /**
    * Returns undefined if the token is unknown or revoked, or if a node that has just started cannot decide yet. Takes
@@ -20,6 +23,15 @@ export interface AccessControl {
    * applied. `hasCaughtUp` means that the node has passed a read barrier since the request arrived.
    */
   isRefusalFinal(token: string, hasCaughtUp?: boolean): boolean;
+  /**
+   * For a token that `authenticate` accepts: returns its access to a database, which must be its own unless it is an
+   * admin token. `denied` does not reveal whether the database exists. Undefined: this node must catch up first.
+   */
+  choose(
+    token: string,
+    database: DatabaseChoice,
+    hasCaughtUp?: boolean,
+  ): Access | 'denied' | undefined;
   /** True if this node's state is at most `catalogAgeMsMax` old. */
   readonly isCurrent: boolean;
   /** Changes identity whenever the access granted by any token may have changed. */

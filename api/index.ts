@@ -6,7 +6,7 @@
  *   errors, peer-errors                      operational errors
  *   limits, queue-limits                     the limits that a client can reach
  */
-export type { Access, AccessControl } from './access.ts';
+export type { Access, AccessControl, DatabaseChoice } from './access.ts';
 export type {
   AdminChange,
   AdminPort,

@@ -7,47 +7,144 @@ import {
   AdminClient,
   Channel,
   ClusterPin,
+  findRoute,
   isNonGrpcServer,
+  isWebEndpoint,
   KvorumCallError,
   KvorumClient,
   QueueClient,
 } from './core/index.ts';
+import type { NoRoute, Route } from './core/index.ts';
 import { Calls } from './internal/calls.ts';
 import { Kv } from './kv.ts';
-import { memoryPath, resolveTarget } from './target.ts';
+import { headerValue, memoryPath, parseEndpoint, resolveTarget, urlsOf } from './target.ts';
 import type { KvTarget, OpenKvOptions, OpenPathOptions } from './target.ts';
 
 const timeoutMsDefault = 10_000;
-/** The gRPC status code. */
-const unimplemented = 12;
+const grpcCodes = { notFound: 5, unimplemented: 12, unavailable: 14, unauthenticated: 16 };
 /** About 35,000 years: a queue listener waits out any outage. */
 const listenMsMax = 2 ** 50;
 
-/** The optional members are for an embedded node. */
 type ConnectDeps = {
   readonly hold: ProcessHold;
+  /** Default: a new pin. */
+  readonly pin?: ClusterPin;
+  /** The time limit for reaching a node. Default: that of a call. */
+  readonly openMs?: number;
+  /** These two are for an embedded node. */
   readonly openChannel?: (endpoint: string) => Channel;
   readonly closeNode?: (last: Promise<void>) => Promise<void>;
 };
 
+type OpenUrlOptions = {
+  readonly token: string | undefined;
+  /** Reads an environment variable. Returns undefined, without a prompt, if that is not permitted. */
+  readonly env: (name: string) => string | undefined;
+  /** The default time limit of the database's calls. */
+  readonly timeoutMs?: number;
+};
+
+class NotGrpcError extends TypeError {
+  constructor(endpoints: readonly string[], cause: unknown) {
+    super(
+      `${endpoints.join(', ')} speaks HTTP but is no gRPC listener of Kvorum; use the gRPC port, by default the HTTP port + 1, or a URL that starts with http:// or https://`,
+      { cause },
+    );
+  }
+}
+
 /**
- * Opens a database. Given node addresses, it connects to their cluster: one is enough, and more allow failover. Given a
- * directory, it starts an embedded node in this process, which listens on no port.
+ * Opens a database. Given node addresses or URLs, it connects to their cluster: one is enough, and more allow failover.
+ * Given a directory or `:memory:`, it starts an embedded node in this process, which listens on no port.
  *
  * @example
  * const kv = await openKv({ endpoints: ['node1:4513', 'node2:4513'], token });
+ * const shop = await openKv({ endpoints: ['https://kv.example/shop'], token });
  * const local = await openKv('./data');
  *
- * @throws TypeError if `target` is neither a gRPC address nor a directory.
+ * @throws TypeError if `target` is none of these, or the server is not Kvorum.
  * @throws KvorumCallError if no node is reachable or the token is rejected.
- * @throws Error with `code` `LOCKED` if the directory is open in another process. See docs/reference/errors.md for other codes.
+ * @throws Error with `code` `LOCKED` if another process has the directory open. See docs/reference/errors.md for others.
  */
 export async function openKv(target: KvTarget): Promise<Kv> {
   const options = resolveTarget(target);
   const hold = new ProcessHold();
   return await hold.until(
-    'path' in options ? openDirectory(options, hold) : connect(options, { hold }),
+    'path' in options ? openDirectory(options, hold) : openCluster(options, urlsOf(target), hold),
   );
+}
+
+/**
+ * Opens a URL for the preload. Resolves to undefined if it does not lead to a Kvorum database: the caller then leaves it
+ * to Deno, which opens it or reports the failure in its own words.
+ */
+export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv | undefined> {
+  const { env, timeoutMs = timeoutMsDefault } = options;
+  const urls = urlsOf(url);
+  if (urls === undefined) return undefined;
+  const token = headerValue('token', options.token);
+  const list = env('KVORUM_ENDPOINT')?.trim() ?? '';
+  const named = list === '' ? undefined : list.split(',').map((one) => parseEndpoint(one.trim()));
+  const isDefault = urlsOf(env('DENO_KV_DEFAULT_PATH') ?? '')?.[0]?.href === urls[0]?.href;
+  const hold = new ProcessHold();
+  const wanted = { urls, named, isDefault, token, timeoutMs: timeoutMsDefault };
+  const route = await hold.until(findRoute(wanted, new SystemClock({ isBackground: true })));
+  if (route.kind !== 'route') return undefined;
+  const claims = { timeoutMs, ...(token !== undefined && { token }) };
+  return await hold.until(followRoute(route, claims, { hold, openMs: timeoutMsDefault }));
+}
+
+/** `scheme://host:port` is a gRPC listener, unless it responds in plain HTTP. */
+async function openCluster(
+  options: OpenKvOptions,
+  urls: readonly URL[] | undefined,
+  hold: ProcessHold,
+): Promise<Kv> {
+  if (urls === undefined) return await connect(options, { hold });
+  if (!options.endpoints.some(isWebEndpoint)) {
+    try {
+      return await connect(options, { hold });
+    } catch (error) {
+      if (!(error instanceof NotGrpcError)) throw error;
+    }
+  }
+  const { tls, timeoutMs = timeoutMsDefault } = options;
+  const token = options.token ?? headerValue('token', process.env['DENO_KV_ACCESS_TOKEN']);
+  const clock = new SystemClock({ isBackground: true });
+  const route = await findRoute({ urls, token, tls, timeoutMs }, clock);
+  if (route.kind !== 'route') throw noRouteError(route, urls.at(-1)?.href ?? '');
+  return await followRoute(route, { ...options, ...(token !== undefined && { token }) }, { hold });
+}
+
+async function followRoute(
+  { endpoints, pin, database, mayBePrefix = false }: Route,
+  options: Omit<OpenKvOptions, 'endpoints'>,
+  deps: ConnectDeps,
+): Promise<Kv> {
+  const target = { ...options, endpoints };
+  if (database === undefined) return await connect(target, { ...deps, pin });
+  if ((options.database ?? database) !== database) {
+    throw new TypeError(`the URL names the database ${database}, but the options name another`);
+  }
+  try {
+    return await connect({ ...target, database }, { ...deps, pin });
+  } catch (error) {
+    const isMissing = error instanceof KvorumCallError && error.code === 'DATABASE_NOT_FOUND';
+    if (!isMissing || !mayBePrefix) throw error;
+    return await connect(target, { ...deps, pin });
+  }
+}
+
+function noRouteError(found: NoRoute, endpoint: string): Error {
+  const refused = (code: string, grpcCode: number): Error => {
+    const retryable = found.kind === 'silent';
+    const fields = { code, grpcCode, retryable, endpoint };
+    return new KvorumCallError(found.reason, { ...fields, outcome: 'not-applied' });
+  };
+  if (found.kind === 'silent') return refused('UNREACHABLE', grpcCodes.unavailable);
+  if (found.status === 401) return refused('UNAUTHENTICATED', grpcCodes.unauthenticated);
+  if (found.status === 404) return refused('DATABASE_NOT_FOUND', grpcCodes.notFound);
+  return new TypeError(found.reason);
 }
 
 async function openDirectory(
@@ -78,49 +175,36 @@ async function openDirectory(
 
 /** Returns true if the response came from a web server or a node's HTTP port, not from Kvorum's gRPC listener. */
 function isNotGrpcListener(error: KvorumCallError): boolean {
-  return isNonGrpcServer(error) || (error.code === 'GRPC' && error.grpcCode === unimplemented);
+  return (
+    isNonGrpcServer(error) || (error.code === 'GRPC' && error.grpcCode === grpcCodes.unimplemented)
+  );
 }
 
 async function connect(target: OpenKvOptions, deps: ConnectDeps): Promise<Kv> {
   const { endpoints, timeoutMs = timeoutMsDefault } = target;
   const options = { ...target, timeoutMs, isBackground: true };
   const clock = new SystemClock({ isBackground: true });
-  const pin = new ClusterPin(endpoints);
-  const transport = new KvorumClient(options, { clock, pin, ...deps });
+  // Through a proxy that buffers requests, the check below would only time out.
+  const opening = { isOver: false, isWebServer: false };
+  const onWebServer = (): void => {
+    opening.isWebServer = true;
+    if (!opening.isOver) transport.close();
+  };
+  const { pin = new ClusterPin(endpoints, { onWebServer }), openMs = timeoutMs } = deps;
+  const transport: KvorumClient = new KvorumClient(options, { clock, pin, ...deps });
   try {
     // Checks that a node is reachable and accepts the token.
-    await transport.get([], { consistency: 'eventual' });
+    await transport.get([], { consistency: 'eventual', timeoutMs: openMs });
   } catch (error) {
     transport.close();
-    throw error instanceof KvorumCallError && isNotGrpcListener(error)
-      ? new TypeError(
-          `${endpoints.join(', ')} speaks HTTP but is no gRPC listener of Kvorum; use the gRPC port, by default the HTTP port + 1`,
-          { cause: error },
-        )
-      : error;
+    const isNotGrpc =
+      error instanceof KvorumCallError && (opening.isWebServer || isNotGrpcListener(error));
+    throw isNotGrpc ? new NotGrpcError(endpoints, error) : error;
   }
+  opening.isOver = true;
   const calls = new Calls({ timeoutMs }, { transport, clock, ...deps });
   const queues = { ...options, timeoutMs: listenMsMax };
   const admin = new AdminClient(queues, { clock, pin });
   calls.closing.addEventListener('abort', () => admin.close());
   return new Kv(calls, new QueueClient(queues, { admin, clock, pin, ...deps }));
 }
-
-/**
- * Opens the database at a KV Connect URL. Resolves to undefined if no Kvorum node is found there: the caller then leaves
- * the URL to Deno, which opens it or reports the failure in its own words.
- */
-export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv | undefined> {
-  const { token, env } = options;
-  const { protocol, hostname, port } = new URL(url);
-  const named = url === env('DENO_KV_DEFAULT_PATH') ? env('KVORUM_ENDPOINT') : undefined;
-  const next = Number(port || (protocol === 'https:' ? 443 : 80)) + 1;
-  const endpoints = named ? named.split(',') : [`${protocol}//${hostname}:${next}`];
-  return await openKv({ endpoints, ...(token !== undefined && { token }) });
-}
-
-type OpenUrlOptions = {
-  readonly token: string | undefined;
-  /** Reads an environment variable. Returns undefined, without a prompt, if that is not permitted. */
-  readonly env: (name: string) => string | undefined;
-};

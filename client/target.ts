@@ -2,6 +2,7 @@
 import { findCaProblem, type TlsTrust } from '../net/index.ts';
 
 export const memoryPath = ':memory:';
+const grpcForm = /^(https?:\/\/)?([^/:[\]]+|\[[^\]]+\]):(\d+)\/?$/;
 
 type CommonOptions = {
   /** The default time limit of a call in milliseconds, retries included. Default: 10,000. */
@@ -10,11 +11,14 @@ type CommonOptions = {
 
 /** Options for connecting to a cluster. */
 export type OpenKvOptions = CommonOptions & {
-  /** The gRPC addresses of one or more nodes, tried in order: `host:port`, or `https://host:port` for TLS. */
+  /**
+   * One or more nodes, tried in order: either gRPC addresses (`host:port`, or `https://host:port` for TLS), or KV Connect
+   * URLs (`https://host/kv/shop`).
+   */
   readonly endpoints: readonly string[];
-  /** An access token from `kvorum token create`. Surrounding whitespace is ignored. */
+  /** An access token from `kvorum token create`. Default for a URL: `DENO_KV_ACCESS_TOKEN`. It is trimmed. */
   readonly token?: string;
-  /** The database name. Default: the token's database, or else the default database. */
+  /** The database name. Default: the one in the URL, or the token's, or else the default database. */
   readonly database?: string;
   /** The CA to trust for `https://` endpoints. Default: the runtime's CAs. */
   readonly tls?: TlsTrust;
@@ -35,15 +39,13 @@ export type OpenPathOptions = CommonOptions & {
   ) => void;
 };
 
-/** A node address (`'host:4513'`), a list of them, a directory (`'./data'`), or options for either. */
+/** A node address (`'host:4513'`) or URL, a list of them, a directory (`'./data'`), `':memory:'`, or options. */
 export type KvTarget = string | readonly string[] | OpenKvOptions | OpenPathOptions;
 
-/** Throws `TypeError` unless `target` names a directory or node addresses. */
+/** Throws `TypeError` unless `target` names a directory, node addresses or URLs. */
 export function resolveTarget(target: KvTarget): OpenKvOptions | OpenPathOptions {
   if (typeof target === 'string') {
-    return isPath(target) || target === memoryPath
-      ? { path: target }
-      : { endpoints: [parseEndpoint(target)] };
+    return isPath(target) || target === memoryPath ? { path: target } : resolveTarget([target]);
   }
   const given: unknown = target;
   if (typeof given !== 'object' || given === null) throw noTarget();
@@ -55,7 +57,13 @@ export function resolveTarget(target: KvTarget): OpenKvOptions | OpenPathOptions
   }
   const options = 'endpoints' in target ? target : { endpoints: target };
   if (!Array.isArray(options.endpoints)) throw noTarget();
-  const endpoints = options.endpoints.map((endpoint) => parseEndpoint(endpoint));
+  const needsUrl = options.endpoints.some(
+    (endpoint) => isUrl(endpoint) && !grpcForm.test(endpoint),
+  );
+  const areUrls = needsUrl && options.endpoints.every(isUrl);
+  const endpoints = options.endpoints.map((endpoint) =>
+    areUrls ? new URL(endpoint).href : parseEndpoint(endpoint),
+  );
   if (endpoints.length === 0) throw new TypeError('openKv needs the address of at least one node');
   const { token: givenToken, database: givenDatabase, ...others }: OpenKvOptions = options;
   const token = headerValue('token', givenToken);
@@ -71,6 +79,18 @@ export function resolveTarget(target: KvTarget): OpenKvOptions | OpenPathOptions
   };
 }
 
+/** Returns the endpoints of a valid target if all are URLs. `http://host:port` may be a gRPC address too. */
+export function urlsOf(target: KvTarget): readonly URL[] | undefined {
+  const given: unknown[] = [
+    typeof target === 'object' && 'endpoints' in target ? target.endpoints : target,
+  ].flat();
+  return given.every(isUrl) ? given.map((url) => new URL(url)) : undefined;
+}
+
+function isUrl(endpoint: unknown): endpoint is string {
+  return typeof endpoint === 'string' && /^https?:\/\//i.test(endpoint) && URL.canParse(endpoint);
+}
+
 function noTarget(): TypeError {
   return new TypeError(
     "openKv needs the address of a node, like '127.0.0.1:4513', a directory, like './data', or { endpoints: ['127.0.0.1:4513'] }; there is no default database",
@@ -78,7 +98,7 @@ function noTarget(): TypeError {
 }
 
 /** Validates an HTTP header value. Trims it, because a token read from a file ends in a newline. Blank means absent. */
-function headerValue(name: string, value: unknown): string | undefined {
+export function headerValue(name: string, value: unknown): string | undefined {
   const text = typeof value === 'string' ? value.trim() : value;
   if (text === undefined || text === '') return undefined;
   if (typeof text === 'string' && /^[\x21-\x7e]+$/.test(text)) return text;
@@ -91,15 +111,12 @@ function isPath(text: string): boolean {
 }
 
 /** Normalizes an address to `host:port` (plaintext) or `https://host:port` (TLS). */
-function parseEndpoint(endpoint: unknown): string {
-  const match =
-    typeof endpoint === 'string'
-      ? /^(https?:\/\/)?([^/:[\]]+|\[[^\]]+\]):(\d+)\/?$/.exec(endpoint)
-      : null;
+export function parseEndpoint(endpoint: unknown): string {
+  const match = typeof endpoint === 'string' ? grpcForm.exec(endpoint) : null;
   const [, scheme, host, port] = match ?? [];
   if (host === undefined || port === undefined || Number(port) > 65_535) {
     throw new TypeError(
-      `not the address of a node: ${JSON.stringify(endpoint)}; expected a gRPC address like 127.0.0.1:4513 or a directory like ./data`,
+      `not the address of a node: ${JSON.stringify(endpoint)}; expected a gRPC address like 127.0.0.1:4513, a URL like http://127.0.0.1:4512, or a directory like ./data`,
     );
   }
   return `${scheme === 'https://' ? scheme : ''}${host}:${port}`;

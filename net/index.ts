@@ -8,6 +8,7 @@
  * - grpc/: the gRPC server and client on top of http2/
  */
 export type { CallEnd, CallHandler } from './grpc/call.ts';
+export { endFromTrailers } from './grpc/call-status.ts';
 export { Connection } from './grpc/client-connection.ts';
 export type {
   ClientConnection,
@@ -15,6 +16,7 @@ export type {
   RequestStream,
 } from './grpc/client-connection.ts';
 export { GrpcProtocol } from './grpc/grpc-protocol.ts';
+export { formatGrpcTimeout, parseGrpcTimeout } from './grpc/grpc-timeout.ts';
 export { LoadClient } from './grpc/load-client.ts';
 export type { CallHead, MethodHandler, RequestSink, ServerCall } from './grpc/server-stream.ts';
 export { GrpcServer } from './grpc/server.ts';
@@ -32,12 +34,13 @@ export { locateMember, parseEndpoint } from './socket/endpoint.ts';
 export type { Endpoint } from './socket/endpoint.ts';
 export { ConnectError, HandshakeError, PeerProtocolError } from './socket/errors.ts';
 export type { Admit, ResponseHead, Exchange, ExchangeHead } from './socket/exchange.ts';
+export { GrowingBuffer } from './socket/growing-buffer.ts';
 export { Listener } from './socket/listener.ts';
 export { NameLookups } from './socket/name-lookup.ts';
 export { unauthenticatedBounds } from './socket/server-limits.ts';
 export type { ServerBounds, ServerLoad, Quota } from './socket/server-limits.ts';
 export { withinMs } from './socket/timeout.ts';
-export { findCaProblem } from './socket/tls-client.ts';
+export { connectTls, explainHandshake, findCaProblem } from './socket/tls-client.ts';
 export type { TlsTrust } from './socket/tls-client.ts';
 export { Handshakes, addressOf, createTlsServer, serveTls } from './socket/tls-server.ts';
 export type { TlsIdentity } from './socket/tls-server.ts';

@@ -7,7 +7,7 @@
  *   queue/   consumers on each node, and the dispatcher on the leader
  *   admin/   access control, membership changes and the cluster version
  */
-export { CatalogAccess, defaultAccess, defaultDatabaseId } from './admin/access.ts';
+export { CatalogAccess, defaultAccess } from './admin/access.ts';
 export type { CallAccess, CallGuard, RequiredAccess } from './admin/access.ts';
 export { ClusterAdmin } from './admin/cluster-admin.ts';
 export { describeMembers, describeMembership } from './admin/member-status.ts';

@@ -13,6 +13,7 @@ import { Pipeline, PipelineUnsupportedError } from './pipeline.ts';
 import type { KvorumCallError } from './errors.ts';
 import { ResponseStream } from './response-stream.ts';
 import type { StreamReadOptions } from './response-stream.ts';
+import { isWebEndpoint } from './web-connection.ts';
 
 export type CallTiming = {
   /** Unix time in milliseconds. */
@@ -66,7 +67,7 @@ export type ChannelOptions = CallerClaims & {
 type ConnectionState = {
   readonly connection: ClientConnection;
   pipeline: Pipeline | undefined;
-  /** The node's version does not support pipelining. */
+  /** The node's version does not support pipelining, or the calls are gRPC-Web. */
   lacksPipeline: boolean;
 };
 
@@ -210,7 +211,11 @@ export class Channel implements BidiChannel {
     if (this.#state?.connection !== connection) {
       // The old pipeline would keep its retired connection open.
       this.#state?.pipeline?.drain();
-      this.#state = { connection, pipeline: undefined, lacksPipeline: false };
+      this.#state = {
+        connection,
+        pipeline: undefined,
+        lacksPipeline: isWebEndpoint(this.endpoint),
+      };
     }
     return this.#state;
   }

@@ -10,6 +10,7 @@ import { ConnectError, Connection } from '../../net/index.ts';
 import type { CallEnd, ConnectionOptions, Field } from '../../net/index.ts';
 import { grpcCodes } from '../../rpc/codec/index.ts';
 import { isNonGrpcServer, toCallError } from './call-failures.ts';
+import { mayDial } from './permission.ts';
 
 /** The endpoint belongs to another cluster, or does not report its cluster. */
 export class ForeignEndpointError extends ConnectError {
@@ -23,14 +24,32 @@ export class UnservedEndpointError extends ConnectError {
   override readonly code = 'UNREACHABLE';
 }
 
+type PinOptions = {
+  /** The cluster, if the client has learned it elsewhere. Every gRPC endpoint must then report it. */
+  readonly known?: { readonly clusterId: string; readonly endpoint: string };
+  /** Vetoes a server by the cluster id that it reports, if any. */
+  readonly accepts?: (clusterId: string | undefined) => boolean;
+  /** Called when a configured endpoint responds in plain HTTP. */
+  readonly onWebServer?: () => void;
+};
+
 export class ClusterPin {
+  readonly #options: PinOptions;
   readonly #configured: ReadonlySet<string>;
   #pinned: { readonly clusterId: string; readonly endpoint: string } | undefined;
   #allMembersIdentify = false;
 
   /** `endpoints` are the ones that the user configured. Any other address was advertised by a node. */
-  constructor(endpoints: readonly string[]) {
+  constructor(endpoints: readonly string[], options: PinOptions = {}) {
     this.#configured = new Set(endpoints);
+    this.#options = options;
+    this.#pinned = options.known;
+    this.#allMembersIdentify = options.known !== undefined;
+  }
+
+  /** Adds the cluster id, which each node checks: a proxy may route each call to another node. */
+  withCluster(fields: readonly Field[]): readonly Field[] {
+    return this.#pinned ? [...fields, ['kvorum-cluster', this.#pinned.clusterId]] : fields;
   }
 
   /**
@@ -42,6 +61,9 @@ export class ClusterPin {
     signal: AbortSignal,
   ): Promise<Connection> {
     const { fields = [] } = options;
+    const isConfigured = this.#configured.has(endpoint);
+    if (!isConfigured && !mayDial(options))
+      throw new ConnectError(`no permission to reach ${endpoint}`);
     const connection = await Connection.open({ ...options, fields: [] }, signal);
     const close = (): void => connection.close();
     signal.addEventListener('abort', close);
@@ -54,9 +76,7 @@ export class ClusterPin {
     } finally {
       signal.removeEventListener('abort', close);
     }
-    // A proxy may route later calls on this connection to other nodes, so each node checks the id too.
-    const pinned = this.#pinned;
-    connection.setFields(pinned ? [...fields, ['kvorum-cluster', pinned.clusterId]] : fields);
+    connection.setFields(this.withCluster(fields));
     return connection;
   }
 
@@ -66,7 +86,8 @@ export class ClusterPin {
     connection: Connection,
     fields: readonly Field[],
   ): Promise<Identity | undefined> {
-    const callee = { endpoint, connection };
+    const onWebServer = this.#configured.has(endpoint) ? this.#options.onWebServer : undefined;
+    const callee = { endpoint, connection, onWebServer };
     const fetchStatus = async (): Promise<Identity | undefined> =>
       await callOnce(callee, '/kvorum.admin.v1.Admin/Status', admin.admin.v1.StatusResponse);
     // Version 0.1.0 has no Identify. Its Status needs no token until the cluster has an admin token.
@@ -85,7 +106,8 @@ export class ClusterPin {
 
   /** An unidentified server is used only if the user configured it and the cluster may still have 0.1.0 members. */
   #mayTrust(endpoint: string): boolean {
-    return this.#configured.has(endpoint) && !this.#allMembersIdentify;
+    const isAccepted = this.#options.accepts?.(undefined) ?? true;
+    return isAccepted && this.#configured.has(endpoint) && !this.#allMembersIdentify;
   }
 
   #check(endpoint: string, identity: Identity | undefined): void {
@@ -98,6 +120,9 @@ export class ClusterPin {
       );
     }
     const { clusterId, clusterVersion } = identity;
+    if (this.#options.accepts?.(clusterId) === false) {
+      throw new ForeignEndpointError(`${endpoint} belongs to another cluster than the URL`);
+    }
     if (this.#configured.has(endpoint)) this.#pinned ??= { clusterId, endpoint };
     const pinned = this.#pinned;
     if (pinned?.clusterId === clusterId) {
@@ -113,13 +138,18 @@ export class ClusterPin {
 }
 
 type Identity = { readonly clusterId: string; readonly clusterVersion?: number | null };
+type Callee = {
+  readonly endpoint: string;
+  readonly connection: Connection;
+  readonly onWebServer: PinOptions['onWebServer'] | undefined;
+};
 type Decoder = { decode(bytes: Uint8Array): Identity };
 
 /**
  * Sends an empty request. Returns undefined if it is rejected; throws `UnservedEndpointError` if a retry may succeed.
  */
 async function callOnce(
-  { endpoint, connection }: { readonly endpoint: string; readonly connection: Connection },
+  { endpoint, connection, onWebServer }: Callee,
   path: string,
   type: Decoder,
 ): Promise<Identity | undefined> {
@@ -143,6 +173,7 @@ async function callOnce(
     end.kind === 'responded'
       ? refusalCodes.has(end.code)
       : isNonGrpcServer(toCallError(end, endpoint));
+  if (isRefusal && end.kind !== 'responded') onWebServer?.();
   if (isRefusal) return undefined;
   throw new UnservedEndpointError(`no connection to ${endpoint}: ${end.message}`);
 }

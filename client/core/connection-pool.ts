@@ -8,18 +8,21 @@ import type { CallHandler, ClientConnection, Connection, RequestStream } from '.
 /** At 100 streams each, this exceeds a node's watch limit. */
 const connectionsMax = 128;
 
-type StreamOptions = Parameters<Connection['stream']>[2];
+export type PooledConnection = ClientConnection &
+  Pick<Connection, 'closed' | 'hasFreeStream' | 'closeWhenIdle'>;
+
+type StreamOptions = Parameters<PooledConnection['stream']>[2];
 
 export class ConnectionPool implements ClientConnection {
-  readonly #first: Connection;
-  readonly #dial: (signal: AbortSignal) => Promise<Connection>;
-  readonly #connections = new Set<Connection>();
+  readonly #first: PooledConnection;
+  readonly #dial: (signal: AbortSignal) => Promise<PooledConnection>;
+  readonly #connections = new Set<PooledConnection>();
   /** In FIFO order. Bounded by the caller's open calls. */
   readonly #waiting = new Set<WaitingStream>();
   #dialing: AbortController | undefined;
 
   /** `dial` must settle in bounded time, and reject with a `KvorumError` if it cannot connect. */
-  constructor(first: Connection, dial: (signal: AbortSignal) => Promise<Connection>) {
+  constructor(first: PooledConnection, dial: (signal: AbortSignal) => Promise<PooledConnection>) {
     this.#first = first;
     this.#dial = dial;
     this.#add(first);
@@ -57,12 +60,12 @@ export class ConnectionPool implements ClientConnection {
     this.#retire();
   }
 
-  #findFree(): Connection | undefined {
+  #findFree(): PooledConnection | undefined {
     for (const connection of this.#connections) if (connection.hasFreeStream) return connection;
     return undefined;
   }
 
-  #add(connection: Connection): void {
+  #add(connection: PooledConnection): void {
     this.#connections.add(connection);
     void connection.closed.then(() => this.#connections.delete(connection));
   }
@@ -125,7 +128,7 @@ class WaitingStream implements RequestStream {
     this.#leaveQueue = leaveQueue;
   }
 
-  begin(connection: Connection): void {
+  begin(connection: PooledConnection): void {
     const { path, handler, options } = this.#request;
     const steps = this.#steps ?? [];
     this.#steps = undefined;

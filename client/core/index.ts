@@ -41,4 +41,7 @@ export type { MessageOutcome } from './queue-handlers.ts';
 export type { QueueMessage } from './listen-call.ts';
 export { mayResume } from './resumable-stream.ts';
 export type { ClientSession } from './session.ts';
+export { findRoute } from './url-route.ts';
+export type { NoRoute, Route } from './url-route.ts';
 export { watchKeys } from './watch.ts';
+export { isWebEndpoint } from './web-connection.ts';

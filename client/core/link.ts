@@ -15,7 +15,9 @@ import {
   type TlsTrust,
 } from '../../net/index.ts';
 import { ForeignEndpointError, UnservedEndpointError, type ClusterPin } from './cluster-pin.ts';
-import { ConnectionPool } from './connection-pool.ts';
+import { ConnectionPool, type PooledConnection } from './connection-pool.ts';
+import { isWebEndpoint, WebConnection } from './web-connection.ts';
+import { openSession } from './web-session.ts';
 
 /** The backoff between dials. Short, because calls skip this endpoint meanwhile and have their own backoff. */
 const reconnectMs = { first: 20, max: 1000 };
@@ -60,8 +62,13 @@ export class Link {
     clock: Clock,
   ) {
     this.endpoint = endpoint;
-    const dialOne = async (signal: AbortSignal): Promise<Connection> =>
+    const dialOne = async (signal: AbortSignal): Promise<PooledConnection> =>
       await withinMs(connectMsMax, { clock, signal }, async (limited) => {
+        if (isWebEndpoint(endpoint)) {
+          const url = new URL(endpoint);
+          const session = await openSession(url, tls, limited);
+          return new WebConnection(session, url.pathname, pin?.withCluster(fields) ?? fields);
+        }
         const target = { ...parseEndpoint(endpoint, tls), fields, streamWindowBytes, isBackground };
         return await (pin?.open(endpoint, target, limited) ?? Connection.open(target, limited));
       });

@@ -43,7 +43,7 @@ export type ListenCallDeps = {
   readonly onServed: () => void;
 };
 
-type Handlers = {
+export type ConsumerHandlers = {
   /** Called in the same tick as `onSubscribed`, so that no change in between goes unreported. */
   readonly subscription: () => Subscription;
   /** From now on, requests can be sent. */
@@ -51,9 +51,15 @@ type Handlers = {
   readonly onDelivered: (message: Delivered) => void;
 };
 
+/** A consumer's use of one channel, as a stream or by polling. */
+export type ConsumerCall = Pick<
+  ListenCall,
+  'run' | 'want' | 'stopDeliveries' | 'giveBack' | 'settle' | 'end'
+>;
+
 export class ListenCall {
   readonly #channel: BidiChannel;
-  readonly #deps: ListenCallDeps & Handlers;
+  readonly #deps: ListenCallDeps & ConsumerHandlers;
   /** Aborts when the call ends. */
   readonly #call = new AbortController();
   /** Callbacks for pending settlements, in request order. */
@@ -63,7 +69,7 @@ export class ListenCall {
   #send: BidiStream['send'] = () => undefined;
   #renewal: Timer | undefined;
 
-  constructor(channel: BidiChannel, deps: ListenCallDeps & Handlers) {
+  constructor(channel: BidiChannel, deps: ListenCallDeps & ConsumerHandlers) {
     this.#channel = channel;
     this.#deps = deps;
   }

@@ -5,7 +5,15 @@
  */
 import type { BidiChannel } from './channel.ts';
 import { ListenCall } from './listen-call.ts';
-import type { Delivered, ListenCallDeps, QueueMessage, Subscription } from './listen-call.ts';
+import type {
+  ConsumerCall,
+  Delivered,
+  ListenCallDeps,
+  QueueMessage,
+  Subscription,
+} from './listen-call.ts';
+import { PollCall } from './poll-call.ts';
+import { isWebEndpoint } from './web-connection.ts';
 
 /**
  * The outcome of a delivery:
@@ -54,7 +62,7 @@ export class QueueHandlers {
   readonly #failed = new AbortController();
   #failure: { readonly error: unknown } | undefined;
   /** The current Listen call, once it has subscribed. */
-  #call: ListenCall | undefined;
+  #call: ConsumerCall | undefined;
   /** The node has stopped delivering. */
   #hasStoppedDelivery = false;
   /** The node sends only as many messages as `want` requests. */
@@ -74,7 +82,8 @@ export class QueueHandlers {
 
   /** Resolves when `isDone`. Rejects with `KvorumCallError` if the node fails. */
   async listenAt(channel: BidiChannel, deps: ListenCallDeps): Promise<void> {
-    const listenCall = new ListenCall(channel, {
+    const Call = isWebEndpoint(channel.endpoint) ? PollCall : ListenCall;
+    const listenCall: ConsumerCall = new Call(channel, {
       ...deps,
       subscription: () => this.#subscribe(),
       onSubscribed: () => this.#begin(listenCall),
@@ -117,7 +126,7 @@ export class QueueHandlers {
     };
   }
 
-  #begin(call: ListenCall): void {
+  #begin(call: ConsumerCall): void {
     this.#call = call;
     this.#hasStoppedDelivery = false;
     for (const entry of this.#unsettled)
@@ -128,7 +137,7 @@ export class QueueHandlers {
     if (this.signal.aborted) void this.#stop(call);
   }
 
-  async #stop(call: ListenCall): Promise<void> {
+  async #stop(call: ConsumerCall): Promise<void> {
     // Before the subscription, no message has been requested.
     if (this.#call !== call) {
       if (this.#unsettled.size === 0) call.end();
@@ -139,7 +148,7 @@ export class QueueHandlers {
     this.#endIfDone(call);
   }
 
-  #endIfDone(call: ListenCall): void {
+  #endIfDone(call: ConsumerCall): void {
     if (this.#hasStoppedDelivery && this.isDone()) call.end();
   }
 
@@ -181,7 +190,7 @@ export class QueueHandlers {
     }
   }
 
-  async #settle(call: ListenCall, entry: Unsettled): Promise<void> {
+  async #settle(call: ConsumerCall, entry: Unsettled): Promise<void> {
     const { delivery, outcome } = entry;
     if (outcome === 'released') call.giveBack(delivery);
     else if (outcome !== 'acknowledged' && !(await call.settle(delivery, outcome === 'done')))

@@ -168,7 +168,13 @@ async function compose(
       gate,
       onBodyDropped,
       admit: (head) => admitKvConnect(head, callers),
-      handler: makeKvConnectHandler({ gateway, clock: parts.callerClock, callers, watches }),
+      handler: makeKvConnectHandler({
+        gateway,
+        clock: parts.callerClock,
+        callers,
+        watches,
+        services: server.services,
+      }),
       readiness: () => {
         const { isFenced, lacksState } = node;
         return describeUnready({ isFenced, lacksState, leader: node.leadership().leader });

@@ -661,6 +661,88 @@ export namespace kvorum {
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.queue.v1.Lapsed;
             }
 
+            /** Properties of a PollRequest. */
+            interface IPollRequest {
+
+                /** PollRequest subscribe */
+                subscribe?: (kvorum.queue.v1.ISubscribe|null);
+
+                /** PollRequest giveBack */
+                giveBack?: (kvorum.queue.v1.IGiveBack|null);
+            }
+
+            /** Represents a PollRequest. */
+            class PollRequest implements IPollRequest {
+
+                /**
+                 * Constructs a new PollRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.queue.v1.IPollRequest);
+
+                /** PollRequest subscribe. */
+                public subscribe?: (kvorum.queue.v1.ISubscribe|null);
+
+                /** PollRequest giveBack. */
+                public giveBack?: (kvorum.queue.v1.IGiveBack|null);
+
+                /**
+                 * Encodes the specified PollRequest message. Does not implicitly {@link kvorum.queue.v1.PollRequest.verify|verify} messages.
+                 * @param message PollRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.queue.v1.IPollRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a PollRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns PollRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.queue.v1.PollRequest;
+            }
+
+            /** Properties of a PollResponse. */
+            interface IPollResponse {
+
+                /** PollResponse messages */
+                messages?: (kvorum.queue.v1.IMessage[]|null);
+            }
+
+            /** Represents a PollResponse. */
+            class PollResponse implements IPollResponse {
+
+                /**
+                 * Constructs a new PollResponse.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.queue.v1.IPollResponse);
+
+                /** PollResponse messages. */
+                public messages: kvorum.queue.v1.IMessage[];
+
+                /**
+                 * Encodes the specified PollResponse message. Does not implicitly {@link kvorum.queue.v1.PollResponse.verify|verify} messages.
+                 * @param message PollResponse message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.queue.v1.IPollResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a PollResponse message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns PollResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.queue.v1.PollResponse;
+            }
+
             /** Properties of a SettleRequest. */
             interface ISettleRequest {
 

@@ -1922,6 +1922,239 @@ export const kvorum = $root.kvorum = (() => {
                 return Lapsed;
             })();
 
+            v1.PollRequest = (function() {
+
+                /**
+                 * Properties of a PollRequest.
+                 * @memberof kvorum.queue.v1
+                 * @interface IPollRequest
+                 * @property {kvorum.queue.v1.ISubscribe|null} [subscribe] PollRequest subscribe
+                 * @property {kvorum.queue.v1.IGiveBack|null} [giveBack] PollRequest giveBack
+                 */
+
+                /**
+                 * Constructs a new PollRequest.
+                 * @memberof kvorum.queue.v1
+                 * @classdesc Represents a PollRequest.
+                 * @implements IPollRequest
+                 * @constructor
+                 * @param {kvorum.queue.v1.IPollRequest=} [properties] Properties to set
+                 */
+                function PollRequest(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * PollRequest subscribe.
+                 * @member {kvorum.queue.v1.ISubscribe|null|undefined} subscribe
+                 * @memberof kvorum.queue.v1.PollRequest
+                 * @instance
+                 */
+                PollRequest.prototype.subscribe = null;
+
+                /**
+                 * PollRequest giveBack.
+                 * @member {kvorum.queue.v1.IGiveBack|null|undefined} giveBack
+                 * @memberof kvorum.queue.v1.PollRequest
+                 * @instance
+                 */
+                PollRequest.prototype.giveBack = null;
+
+                /**
+                 * Encodes the specified PollRequest message. Does not implicitly {@link kvorum.queue.v1.PollRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.queue.v1.PollRequest
+                 * @static
+                 * @param {kvorum.queue.v1.IPollRequest} message PollRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                PollRequest.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.subscribe != null && Object.hasOwnProperty.call(message, "subscribe"))
+                        $root.kvorum.queue.v1.Subscribe.encode(message.subscribe, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                    if (message.giveBack != null && Object.hasOwnProperty.call(message, "giveBack"))
+                        $root.kvorum.queue.v1.GiveBack.encode(message.giveBack, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a PollRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.queue.v1.PollRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.queue.v1.PollRequest} PollRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                PollRequest.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.queue.v1.PollRequest();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.subscribe = $root.kvorum.queue.v1.Subscribe.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 2: {
+                                message.giveBack = $root.kvorum.queue.v1.GiveBack.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return PollRequest;
+            })();
+
+            v1.PollResponse = (function() {
+
+                /**
+                 * Properties of a PollResponse.
+                 * @memberof kvorum.queue.v1
+                 * @interface IPollResponse
+                 * @property {Array.<kvorum.queue.v1.IMessage>|null} [messages] PollResponse messages
+                 */
+
+                /**
+                 * Constructs a new PollResponse.
+                 * @memberof kvorum.queue.v1
+                 * @classdesc Represents a PollResponse.
+                 * @implements IPollResponse
+                 * @constructor
+                 * @param {kvorum.queue.v1.IPollResponse=} [properties] Properties to set
+                 */
+                function PollResponse(properties) {
+                    this.messages = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * PollResponse messages.
+                 * @member {Array.<kvorum.queue.v1.IMessage>} messages
+                 * @memberof kvorum.queue.v1.PollResponse
+                 * @instance
+                 */
+                PollResponse.prototype.messages = $util.emptyArray;
+
+                /**
+                 * Encodes the specified PollResponse message. Does not implicitly {@link kvorum.queue.v1.PollResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.queue.v1.PollResponse
+                 * @static
+                 * @param {kvorum.queue.v1.IPollResponse} message PollResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                PollResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.messages != null && message.messages.length)
+                        for (let i = 0; i < message.messages.length; ++i)
+                            $root.kvorum.queue.v1.Message.encode(message.messages[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a PollResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.queue.v1.PollResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.queue.v1.PollResponse} PollResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                PollResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.queue.v1.PollResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                if (!(message.messages && message.messages.length))
+                                    message.messages = [];
+                                message.messages.push($root.kvorum.queue.v1.Message.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return PollResponse;
+            })();
+
             v1.SettleRequest = (function() {
 
                 /**

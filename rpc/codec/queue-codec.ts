@@ -10,17 +10,25 @@ import { InvalidRequestError, LimitExceededError, queueLimits } from '../../api/
 
 const wire = kvorum.queue.v1;
 
+const subscribeShape: MessageShape = {
+  1: 'bytes',
+  2: 'number',
+  3: 'number',
+  4: 'number',
+  5: 'bytes',
+};
 const settleShape: MessageShape = { 1: 'bytes', 2: 'bytes' };
 const extendShape: MessageShape = { 1: 'bytes' };
 /** Mirrors protos/queue.proto; a test compares them. */
 export const queueShapes = {
   ListenRequest: {
-    1: { 1: 'bytes', 2: 'number', 3: 'number', 4: 'number', 5: 'bytes' },
+    1: subscribeShape,
     2: settleShape,
     3: extendShape,
     4: { 1: 'number' },
     5: { 1: 'bytes' },
   },
+  PollRequest: { 1: subscribeShape, 2: { 1: 'bytes' } },
   SettleRequest: { 1: settleShape },
   ExtendRequest: { 1: extendShape },
   PeekRequest: { 1: 'bytes', 2: 'number', 3: 'bytes' },
@@ -65,25 +73,7 @@ function decode<Message>(
 export function decodeListenRequest(bytes: Uint8Array): ListenCommand {
   const request = decode('ListenRequest', bytes, wire.ListenRequest);
   const { subscribe, settle, extend, want, giveBack } = request;
-  if (subscribe) {
-    const { topic, maxInFlight, leaseMs, wanted, held } = subscribe;
-    return {
-      kind: 'subscribe',
-      topic: requireTopic(topic),
-      inFlightMax: within('max_in_flight', maxInFlight, {
-        min: 1,
-        max: queueLimits.inFlightMax,
-        or: queueLimits.inFlightDefault,
-      }),
-      claimMs: within('lease_ms', leaseMs, {
-        min: queueLimits.claimMsMin,
-        max: queueLimits.claimMsMax,
-        or: queueLimits.claimMsDefault,
-      }),
-      wanted: wanted ?? Infinity,
-      held: requireDeliveries('held', held ?? []),
-    };
-  }
+  if (subscribe) return toSubscription(subscribe);
   if (settle) return { kind: 'settle', ...toSettlement(settle) };
   if (want) return { kind: 'want', count: want.count ?? 0 };
   if (giveBack) {
@@ -96,6 +86,38 @@ export function decodeListenRequest(bytes: Uint8Array): ListenCommand {
     );
   }
   return { kind: 'extend', deliveries: requireDeliveries('deliveries', extend.deliveries ?? []) };
+}
+
+export function decodePollRequest(bytes: Uint8Array): {
+  readonly subscription: Subscription;
+  readonly giveBack: readonly Uint8Array[];
+} {
+  const { subscribe, giveBack } = decode('PollRequest', bytes, wire.PollRequest);
+  if (!subscribe) throw new InvalidRequestError('The request does not set subscribe.');
+  const deliveries = requireDeliveries('deliveries', giveBack?.deliveries ?? []);
+  return { subscription: toSubscription(subscribe), giveBack: deliveries };
+}
+
+type Subscription = Extract<ListenCommand, { readonly kind: 'subscribe' }>;
+
+function toSubscription(subscribe: kvorum.queue.v1.ISubscribe): Subscription {
+  const { topic, maxInFlight, leaseMs, wanted, held } = subscribe;
+  return {
+    kind: 'subscribe',
+    topic: requireTopic(topic),
+    inFlightMax: within('max_in_flight', maxInFlight, {
+      min: 1,
+      max: queueLimits.inFlightMax,
+      or: queueLimits.inFlightDefault,
+    }),
+    claimMs: within('lease_ms', leaseMs, {
+      min: queueLimits.claimMsMin,
+      max: queueLimits.claimMsMax,
+      or: queueLimits.claimMsDefault,
+    }),
+    wanted: wanted ?? Infinity,
+    held: requireDeliveries('held', held ?? []),
+  };
 }
 
 export function decodeSettleRequest(bytes: Uint8Array): Settlement {

@@ -8,7 +8,8 @@ import { assertNever, InvariantError } from '../../base/invariant.ts';
 import type { Random } from '../../base/random.ts';
 import type { CatalogReads, ClientCommand } from '../../storage/index.ts';
 import { defaultDatabaseName, formatUuid } from '../../storage/index.ts';
-import { defaultDatabaseId, LocalReads } from '../../service/index.ts';
+import { defaultDatabaseId } from '../../storage/index.ts';
+import { LocalReads } from '../../service/index.ts';
 import {
   decodeCreateDatabase,
   decodeCreateToken,

@@ -195,6 +195,7 @@ export class ClientServices {
       );
     return {
       Listen: { kind: 'stream', isLongLived: true, open: (call) => this.#listen(call, queues) },
+      Poll: this.#unary(async (...call) => await queues.poll(...call)),
       Settle: this.#unary(async (...call) => await queues.settle(...call)),
       Extend: this.#unary(async (...call) => await queues.extend(...call)),
       Peek: this.#unary(async (...call) => await queues.peek(...call)),

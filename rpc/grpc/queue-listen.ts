@@ -207,13 +207,10 @@ export class ListenSession {
 
   /** Throws if the call must end. */
   #throwIfEnded(): void {
-    const { clock, gateway, hub } = this.#deps;
+    const { clock } = this.#deps;
     const { deadline, checkAccess } = this.#call;
     if (this.#failure !== undefined) throw this.#failure.error;
-    if (hub.isStopped)
-      throw new StoppingError('the node is stopping; listen again on another node');
-    if (gateway.isFenced) throw new DivergedError();
-    if (hub.shouldFailOver) throw new NoLeaderError();
+    requireServing(this.#deps);
     checkAccess();
     const now = clock.monotonic();
     if (deadline !== undefined && now >= deadline) throw new DeadlineExceededError('not-applied');
@@ -234,25 +231,8 @@ export class ListenSession {
     if (consumer === undefined) return undefined;
     const lapsed = consumer.takeLapsed();
     if (lapsed.length > 0) return { lapsed: { deliveries: [...lapsed] } };
-    const messages = this.#messagesOf(consumer);
+    const messages = takeMessages(consumer, this.#deps);
     return messages.length === 0 ? undefined : { delivered: { messages } };
-  }
-
-  #messagesOf(consumer: QueueConsumer): kvorum.queue.v1.IMessage[] {
-    const messages: kvorum.queue.v1.IMessage[] = [];
-    let bytes = 0;
-    while (bytes < limits.listChunkBytesMax) {
-      const delivery = consumer.next();
-      if (delivery === undefined) break;
-      const message = this.#deps.findMessage(delivery);
-      invariant(
-        message !== undefined,
-        'a consumer holds only deliveries that are applied and current',
-      );
-      messages.push(toWireMessage(delivery, message));
-      bytes += message.payload.length;
-    }
-    return messages;
   }
 
   async #wait(until: number): Promise<void> {
@@ -269,4 +249,32 @@ export class ListenSession {
     timer?.cancel();
     this.#wake = undefined;
   }
+}
+
+/** Throws if this node's consumers must move to another. */
+export function requireServing({ gateway, hub }: Pick<ListenDeps, 'gateway' | 'hub'>): void {
+  if (hub.isStopped) throw new StoppingError('the node is stopping; listen again on another node');
+  if (gateway.isFenced) throw new DivergedError();
+  if (hub.shouldFailOver) throw new NoLeaderError();
+}
+
+/** Takes the messages that have arrived for a consumer, as many as fit one response. */
+export function takeMessages(
+  consumer: QueueConsumer,
+  { findMessage }: Pick<ListenDeps, 'findMessage'>,
+): kvorum.queue.v1.IMessage[] {
+  const messages: kvorum.queue.v1.IMessage[] = [];
+  let bytes = 0;
+  while (bytes < limits.listChunkBytesMax) {
+    const delivery = consumer.next();
+    if (delivery === undefined) break;
+    const message = findMessage(delivery);
+    invariant(
+      message !== undefined,
+      'a consumer holds only deliveries that are applied and current',
+    );
+    messages.push(toWireMessage(delivery, message));
+    bytes += message.payload.length;
+  }
+  return messages;
 }

@@ -39,6 +39,7 @@ import {
 import type { Settlement } from '../codec/queue-codec.ts';
 import { ListenSession } from './queue-listen.ts';
 import type { ListenCall } from './queue-listen.ts';
+import { poll } from './queue-poll.ts';
 
 const wire = kvorum.queue.v1;
 
@@ -67,6 +68,11 @@ export class QueueService {
       ...this.#deps,
       settle: async (settlement, deadline) => await this.#settle(settlement, deadline),
     });
+  }
+
+  async poll(request: Uint8Array, deadline: MonotonicMs, access: CallAccess): Promise<Uint8Array> {
+    requireWriting(access);
+    return await poll(request, { database: access.database, deadline }, this.#deps);
   }
 
   async settle(

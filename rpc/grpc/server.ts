@@ -55,7 +55,8 @@ export class KvorumServer {
   readonly #deps: ClientServicesDeps;
   readonly #health: HealthService;
   #server: Pick<GrpcServer, 'port' | 'load' | 'stop' | 'renewTls'> | undefined;
-  readonly #services: ClientServices;
+  /** The HTTP port serves them too, within the same limits. */
+  readonly services: ClientServices;
   #stopped: Promise<void> | undefined;
 
   /** Resolves when clients can connect. Rejects with the system's error if the address cannot be bound. */
@@ -72,15 +73,15 @@ export class KvorumServer {
         handlers: server.#makeHandlers(),
         clock: deps.clock,
         gate: options.gate,
-        refusal: (message) => server.#services.toFailure(new OverloadedError(message)),
+        refusal: (message) => server.services.toFailure(new OverloadedError(message)),
         auth: {
           unauthenticated: {
             bounds: unauthenticatedBounds(bounds),
             load: { calls: 0, requestBytes: 0, responseBytes: 0 },
           },
           isAuthenticated: (head) => deps.guard.isAuthenticated(head),
-          findRefusal: (head) => server.#services.findRefusal(head),
-          awaitRefusal: async (head) => await server.#services.awaitRefusal(head),
+          findRefusal: (head) => server.services.findRefusal(head),
+          awaitRefusal: async (head) => await server.services.awaitRefusal(head),
         },
       },
     );
@@ -91,7 +92,7 @@ export class KvorumServer {
     this.#options = options;
     this.#deps = deps;
     this.#health = new HealthService(['', kvServiceName], deps.clock);
-    this.#services = new ClientServices(deps);
+    this.services = new ClientServices(deps);
   }
 
   get port(): number {
@@ -128,12 +129,12 @@ export class KvorumServer {
 
   async #drain(): Promise<void> {
     this.#health.isServing = false;
-    this.#services.pipelines.stop();
+    this.services.pipelines.stop();
     await this.#server?.stop(this.#options.drainMs);
   }
 
   #makeHandlers(): ReadonlyMap<string, MethodHandler> {
-    const { handlers, pipelines } = this.#services;
+    const { handlers, pipelines } = this.services;
     return new Map([
       ...this.#health.handlers,
       ...reflectionHandlers(this.#deps.clock),

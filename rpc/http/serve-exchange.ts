@@ -15,6 +15,10 @@ import type {
 export const headerNames: ReadonlySet<string> = new Set([
   'authorization',
   'content-type',
+  'grpc-timeout',
+  'kvorum-cluster',
+  'kvorum-database',
+  'kvorum-identify',
   'x-denokv-version',
   'x-denokv-database-id',
   'x-forwarded-prefix',

@@ -2,11 +2,16 @@
  * Checks a request's headers before its body is read: path, method, version, authorization, database, in that order.
  * The metadata exchange validates its body before its authorization, so its token is never rejected here.
  */
-import { InvalidRequestError, UnauthenticatedError } from '../../api/index.ts';
+import {
+  DatabaseNotFoundError,
+  InvalidRequestError,
+  UnauthenticatedError,
+} from '../../api/index.ts';
+import type { DatabaseChoice } from '../../api/index.ts';
 import type { HttpAdmission, HttpHead, BufferedResponse } from '../http/http-port.ts';
 import type { Callers } from './callers.ts';
 import { toErrorResponse, errorResponse } from './failures.ts';
-import { dataPath } from './metadata.ts';
+import { databaseNameOf, dataPath, isWebCall } from './paths.ts';
 
 /** The data path's endpoints, with the protocol version that introduced each. */
 const firstVersions: ReadonlyMap<string, 2 | 3> = new Map([
@@ -27,7 +32,7 @@ export function admitKvConnect(head: HttpHead, callers: Callers): HttpAdmission 
       ? 'unauthenticated'
       : 'authenticated';
   } catch (error) {
-    if (head.path === '/') return 'unauthenticated';
+    if (!firstVersions.has(head.path)) return 'unauthenticated';
     const failure = toErrorResponse(error)?.response;
     if (failure === undefined) throw error;
     return failure;
@@ -40,8 +45,10 @@ function admitData(head: HttpHead, callers: Callers): 'authenticated' | 'unauthe
   const token = bearerToken(head);
   const opened = access.authenticate(token);
   if (opened !== undefined) {
-    requireDatabase(head, opened.databaseId);
-    callers.remember(head, { token, access: opened });
+    const id = databaseIdOf(head);
+    const chosen = id === opened.databaseId ? opened : access.choose(token, { id });
+    if (chosen === 'denied') throw deniedDatabase({ id });
+    if (chosen !== undefined) callers.remember(head, { token, access: chosen });
     return 'authenticated';
   }
   if (access.isRefusalFinal(token)) throw invalidToken();
@@ -49,9 +56,12 @@ function admitData(head: HttpHead, callers: Callers): 'authenticated' | 'unauthe
 }
 
 /** Returns 404 or 405 for a request that is not KV Connect. */
-export function rejectPath({ path, method }: HttpHead): BufferedResponse | undefined {
-  if (path !== '/' && !firstVersions.has(path)) return errorResponse(404, 'Resource not found.');
-  return method === 'POST' ? undefined : { status: 405, body: new Uint8Array() };
+export function rejectPath(head: HttpHead): BufferedResponse | undefined {
+  if (head.path === '/' || firstVersions.has(head.path)) {
+    return head.method === 'POST' ? undefined : { status: 405, body: new Uint8Array() };
+  }
+  const isServed = isWebCall(head) || databaseNameOf(head) !== undefined;
+  return isServed ? undefined : errorResponse(404, 'Resource not found.');
 }
 
 /** Throws `InvalidRequestError`. */
@@ -78,11 +88,16 @@ export function bearerToken({ header }: HttpHead): string {
   return authorization.slice(space + 1);
 }
 
-/** Throws `InvalidRequestError`. */
-export function requireDatabase({ header }: HttpHead, databaseId: string): void {
-  const named = header('x-denokv-database-id');
-  if (named === databaseId || named?.toLowerCase() === databaseId) return;
-  throw new InvalidRequestError('Invalid database id.');
+export function databaseIdOf({ header }: HttpHead): string {
+  return header('x-denokv-database-id')?.toLowerCase() ?? '';
+}
+
+/** The same whether or not the database exists. */
+export function deniedDatabase(choice: DatabaseChoice): Error {
+  if ('id' in choice) return new InvalidRequestError('Invalid database id.');
+  return new DatabaseNotFoundError(
+    `There is no database ${JSON.stringify(choice.name.slice(0, 128))} that this token can open.`,
+  );
 }
 
 export function invalidToken(): UnauthenticatedError {

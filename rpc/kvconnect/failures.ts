@@ -20,6 +20,7 @@ const failures: Readonly<Record<string, Failure>> = {
   LIMIT_EXCEEDED: { status: 400 },
   MUTATION_REJECTED: { status: 400 },
   UNAUTHENTICATED: { status: 401 },
+  DATABASE_NOT_FOUND: { status: 404 },
   OUTCOME_UNKNOWN: { status: 409, text: outcomeUnknownText },
   // Like gRPC's RESOURCE_EXHAUSTED. With a 5xx the program would hang in retries; with 429 it can go on reading.
   DISK_FULL: { status: 429 },

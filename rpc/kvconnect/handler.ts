@@ -8,17 +8,17 @@
  */
 import { asMonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
-import { invariant, InvariantError } from '../../base/invariant.ts';
+import { InvariantError } from '../../base/invariant.ts';
 import type { AtomicCommand, CommandResult } from '../../storage/index.ts';
 import { InvalidRequestError, MutationRejectedError, NoLeaderError } from '../../api/index.ts';
-import type { Gateway, WatchPort } from '../../api/index.ts';
+import type { DatabaseChoice, Gateway, WatchPort } from '../../api/index.ts';
 import type { HttpResponse, HttpHandler, HttpRequest } from '../http/http-port.ts';
 import { SharedBarrier } from '../../service/index.ts';
 import {
   bearerToken,
+  databaseIdOf,
   invalidToken,
   rejectPath,
-  requireDatabase,
   requireVersion,
 } from './admission.ts';
 import { decodeAtomicCommand } from './atomic-command.ts';
@@ -26,16 +26,19 @@ import type { Caller, Callers } from './callers.ts';
 import { encodeCommitted, encodeConflict } from './datapath-encoder.ts';
 import { toErrorResponse } from './failures.ts';
 import * as limits from './limits.ts';
-import { dataPath, encodeMetadata, negotiateVersion } from './metadata.ts';
+import { encodeMetadata, negotiateVersion } from './metadata.ts';
+import { databaseNameOf, dataPath, isWebCall } from './paths.ts';
 import { SnapshotReads } from './snapshot-reads.ts';
 import { TokenCheck } from './token-check.ts';
 import { serveWatch, type WatchDeps } from './watches.ts';
+import { serveWebCall, type WebServices } from './web-calls.ts';
 
 export type KvConnectDeps = {
   readonly gateway: Gateway;
   readonly clock: Clock;
   readonly callers: Callers;
   readonly watches: WatchPort;
+  readonly services: WebServices;
 };
 
 type HandlerResult = HttpResponse | Promise<HttpResponse>;
@@ -62,7 +65,6 @@ class KvConnect {
     this.#watchDeps = { ...deps, barrier: new SharedBarrier(deps, limits.holdMs) };
     this.#tokens = new TokenCheck({ ...deps, access: deps.callers.access });
     this.#routes = new Map([
-      ['/', (request) => this.#metadata(request)],
       [`${dataPath}/snapshot_read`, this.#onDataPath(this.#snapshotRead)],
       [`${dataPath}/atomic_write`, this.#onDataPath(this.#atomicWrite)],
       [`${dataPath}/watch`, this.#onDataPath(this.#watch)],
@@ -73,9 +75,11 @@ class KvConnect {
     const rejection = rejectPath(request);
     if (rejection !== undefined) return rejection;
     const route = this.#routes.get(request.path);
-    invariant(route !== undefined, () => `${request.path} has no route`);
+    if (route === undefined && isWebCall(request)) {
+      return serveWebCall(request, this.#deps.services, this.#tokens);
+    }
     try {
-      const response = route(request);
+      const response = route === undefined ? this.#metadata(request) : route(request);
       return response instanceof Promise
         ? response.catch((error: unknown) => this.#respondToError(error))
         : response;
@@ -99,12 +103,26 @@ class KvConnect {
   /** Validates the body before the authorization, as clients expect. */
   #metadata(request: HttpRequest): HandlerResult {
     const version = negotiateVersion(request.body);
-    return this.#authorized(request, ({ token, access }) => {
-      const now = this.#deps.clock.wall();
-      const prefix = request.header('x-forwarded-prefix');
-      const body = encodeMetadata({ version, databaseId: access.databaseId, token, now, prefix });
-      return { status: 200, contentType: 'application/json', body };
-    });
+    const { path, header } = request;
+    const name = databaseNameOf(request);
+    const kvorum =
+      header('kvorum-identify') === undefined
+        ? undefined
+        : { clusterId: this.#deps.gateway.status().clusterId ?? '', database: name };
+    // Like `KV.Identify`, this needs no token, and says nothing about databases: it only repeats the name.
+    if (kvorum !== undefined && header('authorization') === undefined) {
+      return json(Buffer.from(JSON.stringify({ kvorum })));
+    }
+    return this.#authorized(
+      request,
+      name === undefined ? undefined : { name },
+      ({ token, access }) => {
+        const { databaseId } = access;
+        const now = this.#deps.clock.wall();
+        const prefix = header('x-forwarded-prefix');
+        return json(encodeMetadata({ version, databaseId, token, now, prefix, path, kvorum }));
+      },
+    );
   }
 
   #onDataPath(
@@ -114,10 +132,9 @@ class KvConnect {
       const known = this.#deps.callers.find(request);
       if (known !== undefined) return respond(known, request);
       requireVersion(request);
-      return this.#authorized(request, (caller) => {
-        requireDatabase(request, caller.access.databaseId);
-        return respond(caller, request);
-      });
+      return this.#authorized(request, { id: databaseIdOf(request) }, (caller) =>
+        respond(caller, request),
+      );
     };
   }
 
@@ -125,9 +142,13 @@ class KvConnect {
    * Authenticates the request, then calls `respond`. Clients treat `UnauthenticatedError` as final, so a node that
    * may be behind first catches up, and rejects with `NoLeaderError` if it cannot.
    */
-  #authorized(request: HttpRequest, respond: (caller: Caller) => HandlerResult): HandlerResult {
+  #authorized(
+    request: HttpRequest,
+    database: DatabaseChoice | undefined,
+    respond: (caller: Caller) => HandlerResult,
+  ): HandlerResult {
     const token = bearerToken(request);
-    const access = this.#tokens.open(token);
+    const access = this.#tokens.open(token, database);
     return access instanceof Promise
       ? access.then((late) => respond({ token, access: late }))
       : respond({ token, access });
@@ -150,11 +171,13 @@ class KvConnect {
   }
 
   /** Throws if the token of a long-lived request no longer grants access to its database. */
-  #checkAccess({ token, access: { database } }: Caller): void {
+  #checkAccess({ token, access: { database, databaseId } }: Caller): void {
     const { access } = this.#deps.callers;
     const opened = access.authenticate(token);
     // The same secret may have been recreated for another database, or as a token that this node has not applied.
     if (opened?.database === database) return;
+    const chosen = opened && access.choose(token, { id: databaseId });
+    if (typeof chosen === 'object' && chosen.database === database) return;
     throw opened !== undefined || access.isCurrent ? invalidToken() : new NoLeaderError();
   }
 
@@ -163,6 +186,10 @@ class KvConnect {
     const checkAccess = (): void => this.#checkAccess(caller);
     return serveWatch(this.#watchDeps, { database, body, signal, checkAccess });
   };
+}
+
+function json(body: Uint8Array): HttpResponse {
+  return { status: 200, contentType: 'application/json', body };
 }
 
 function protobuf(body: Uint8Array): HttpResponse {

@@ -4,26 +4,8 @@
  */
 import type { WallMs } from '../../base/brand.ts';
 import { InvalidRequestError } from '../../api/index.ts';
+import { locateDataPath } from './paths.ts';
 import { metadataMs, metadataRequestBytesMax } from './limits.ts';
-
-export const dataPath = '/v2';
-
-/** Path segments only. Excludes `//host`, which would send the client and its token to another host. */
-const validPrefix = /^(?:\/[\w.~%!$&'()*+=:@-]+)*\/?$/;
-const prefixCharactersMax = 1024;
-
-/**
- * Returns the data path relative to the URL that the client opened, so that the client keeps its node or proxy and its
- * path prefix. `https://host/kv` without a final slash loses the prefix, unless the proxy sends `X-Forwarded-Prefix`.
- */
-function locateDataPath(prefix: string | undefined): string {
-  const isUsable =
-    prefix !== undefined &&
-    prefix !== '' &&
-    prefix.length <= prefixCharactersMax &&
-    validPrefix.test(prefix);
-  return isUsable ? `${prefix.replace(/\/$/, '')}${dataPath}` : dataPath.slice(1);
-}
 
 /** In order of preference. */
 const versions: readonly number[] = [3, 2];
@@ -60,7 +42,10 @@ function supportedVersions(body: Uint8Array): readonly unknown[] | undefined {
   return Array.isArray(list) ? list : undefined;
 }
 
-/** Emits only the properties that clients know, because some reject others. */
+/** What a node adds for a client that sends the header `kvorum-identify`. `database` is the name in the path. */
+export type NodeIdentity = { readonly clusterId: string; readonly database: string | undefined };
+
+/** Unless asked for `kvorum`, emits only the properties that all clients know, because some reject others. */
 export function encodeMetadata(metadata: {
   readonly version: number;
   readonly databaseId: string;
@@ -68,15 +53,19 @@ export function encodeMetadata(metadata: {
   readonly now: WallMs;
   /** The header `X-Forwarded-Prefix`. */
   readonly prefix?: string | undefined;
+  /** The path of the request. */
+  readonly path?: string;
+  readonly kvorum?: NodeIdentity | undefined;
 }): Uint8Array {
-  const { version, databaseId, token, now, prefix } = metadata;
+  const { version, databaseId, token, now, prefix, path = '/', kvorum } = metadata;
   return Buffer.from(
     JSON.stringify({
       version,
       databaseId,
-      endpoints: [{ url: locateDataPath(prefix), consistency: 'strong' }],
+      endpoints: [{ url: locateDataPath(path, prefix), consistency: 'strong' }],
       token,
       expiresAt: new Date(now + metadataMs).toISOString(),
+      kvorum,
     }),
   );
 }

@@ -1,10 +1,10 @@
 /** Authenticates tokens, allowing for a new one that this node has not applied yet. */
 import type { Clock } from '../../base/clock.ts';
-import type { Access, AccessControl, Gateway } from '../../api/index.ts';
+import type { Access, AccessControl, DatabaseChoice, Gateway } from '../../api/index.ts';
 import { NoLeaderError, tokenWaitMsMax } from '../../api/index.ts';
 import type { HttpHandler } from '../http/http-port.ts';
 import { SharedBarrier } from '../../service/index.ts';
-import { bearerToken, invalidToken } from './admission.ts';
+import { bearerToken, deniedDatabase, invalidToken } from './admission.ts';
 import { toErrorResponse, errorResponse } from './failures.ts';
 import { holdMs } from './limits.ts';
 
@@ -24,21 +24,31 @@ export class TokenCheck {
   }
 
   /**
-   * Returns the token's access; a promise if the node must catch up first. Throws or rejects with
-   * `UnauthenticatedError`, which is final, or with `NoLeaderError`.
+   * Returns the token's access to `database`, by default its own; a promise if the node must catch up first. Throws or
+   * rejects with a refusal, which is final, or with `NoLeaderError`.
    */
-  open(token: string): Access | Promise<Access> {
-    const opened = this.#access.authenticate(token);
-    if (opened !== undefined) return opened;
-    if (this.#access.isRefusalFinal(token)) throw invalidToken();
-    return this.#openLate(token);
+  open(token: string, database?: DatabaseChoice): Access | Promise<Access> {
+    return this.#decide(token, database, false) ?? this.#openLate(token, database);
   }
 
-  async #openLate(token: string): Promise<Access> {
+  async #openLate(token: string, database: DatabaseChoice | undefined): Promise<Access> {
     await this.#barrier.passWithin(tokenWaitMsMax);
-    const opened = this.#access.authenticate(token, true);
-    if (opened !== undefined) return opened;
-    throw this.#access.isRefusalFinal(token, true) ? invalidToken() : new NoLeaderError();
+    const opened = this.#decide(token, database, true);
+    if (opened === undefined) throw new NoLeaderError();
+    return opened;
+  }
+
+  #decide(
+    token: string,
+    database: DatabaseChoice | undefined,
+    hasCaughtUp: boolean,
+  ): Access | undefined {
+    const own = this.#access.authenticate(token, hasCaughtUp);
+    if (own === undefined && this.#access.isRefusalFinal(token, hasCaughtUp)) throw invalidToken();
+    if (own === undefined || database === undefined) return own;
+    const chosen = this.#access.choose(token, database, hasCaughtUp);
+    if (chosen === 'denied') throw deniedDatabase(database);
+    return chosen;
   }
 }
 

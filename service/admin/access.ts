@@ -10,8 +10,8 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { ClusterId } from '../../base/brand.ts';
 import type { CatalogReads, Token } from '../../storage/index.ts';
-import { defaultDatabaseName, formatUuid } from '../../storage/index.ts';
-import type { Access, AccessControl } from '../../api/index.ts';
+import { defaultDatabaseId, defaultDatabaseName } from '../../storage/index.ts';
+import type { Access, AccessControl, DatabaseChoice } from '../../api/index.ts';
 import {
   DatabaseNotFoundError,
   NoLeaderError,
@@ -156,6 +156,29 @@ export class CatalogAccess implements AccessControl, CallGuard {
     return this.#deps.isCreating?.(sha256(token).toString('hex')) !== true;
   }
 
+  choose(
+    token: string,
+    choice: DatabaseChoice,
+    hasCaughtUp = false,
+  ): Access | 'denied' | undefined {
+    const own = this.#lookUp(token);
+    const found = this.#findDatabase(choice);
+    if (own !== undefined && own.database === found?.number) return own;
+    if (this.#findToken(token)?.tokenKind !== 'admin') return 'denied';
+    if (found === undefined) return hasCaughtUp || this.#deps.hasLease() ? 'denied' : undefined;
+    return { database: found.number, databaseId: found.id, isReadOnly: false };
+  }
+
+  #findDatabase(
+    choice: DatabaseChoice,
+  ): { readonly number: number; readonly id: string } | undefined {
+    const catalog = this.#deps.catalog();
+    const isDefault =
+      'name' in choice ? choice.name === defaultDatabaseName : choice.id === this.#defaultId;
+    if (isDefault) return { number: 0, id: this.#defaultId };
+    return 'name' in choice ? catalog.findByName(choice.name) : catalog.findById(choice.id);
+  }
+
   #resolveToken(token: string): Access | undefined {
     const found = this.#findToken(token);
     if (found === undefined) return undefined;
@@ -269,13 +292,4 @@ function sha256(token = ''): Buffer {
 /** Returns the token of "Bearer TOKEN", or undefined for any other value. */
 export function bearerOf(authorization: string): string | undefined {
   return /^bearer +(?<token>\S+)$/i.exec(authorization)?.groups?.['token'];
-}
-
-/** Returns the id of database 0. It is derived from the cluster id, so it is stable and equal on all nodes. */
-export function defaultDatabaseId(clusterId: ClusterId): string {
-  const bytes = createHash('sha256').update(`kvorum default database ${clusterId}`).digest();
-  // Version 8 and the variant of RFC 9562 §5.8.
-  bytes[6] = ((bytes[6] ?? 0) & 0x0f) | 0x80;
-  bytes[8] = ((bytes[8] ?? 0) & 0x3f) | 0x80;
-  return formatUuid(bytes.toString('hex', 0, 16));
 }

@@ -5,8 +5,8 @@ import { freePorts } from '../support/free-ports.ts';
 test.each([
   ['nothing', ''],
   ['a port alone', '4513'],
-  ['no port', 'http://node1'],
-  ['a path', 'http://node1:4512/v2'],
+  ['no port', 'node1'],
+  ['a path without a scheme', 'node1:4512/shop'],
   ['a port out of range', 'node1:99999'],
 ])('%s is rejected as an address', async (_, endpoint) => {
   await expect(openKv(endpoint)).rejects.toThrow('not the address of a node');

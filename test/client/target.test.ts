@@ -25,11 +25,13 @@ describe('a string', () => {
     ['https://node1:4513', 'https://node1:4513'],
     ['[::1]:4513', '[::1]:4513'],
     ['c:4513', 'c:4513'],
+    ['https://node1', 'https://node1/'],
+    ['http://node1:4512/shop', 'http://node1:4512/shop'],
   ])('is an address: %s', (text, endpoint) => {
     expect(resolveTarget(text)).toEqual({ endpoints: [endpoint] });
   });
 
-  test.each(['data', 'data/kv', '.data', ':memory', 'kv.sqlite3', '', 'https://node1'])(
+  test.each(['data', 'data/kv', '.data', ':memory', 'kv.sqlite3', '', 'ftp://node1'])(
     'is neither, and the error shows both forms: "%s"',
     (text) => {
       const both = /not the address of a node.*like 127\.0\.0\.1:4513.*a directory like \.\/data/;

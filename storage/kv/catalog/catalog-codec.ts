@@ -1,4 +1,5 @@
 /** Converts catalog commands and results to and from the messages of protos/storage.proto. */
+import { formatUuid } from '../model/database-id.ts';
 import { asTerm, isCount } from '../../../base/brand.ts';
 import { assertNever, invariant } from '../../../base/invariant.ts';
 import { kvorum } from '../../../protos/gen/storage.js';
@@ -131,10 +132,6 @@ export function isUuid(text: string): boolean {
 }
 
 /** Formats 32 hex digits as a UUID. */
-export function formatUuid(hex: string): string {
-  return hex.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})$/, '$1-$2-$3-$4-$5');
-}
-
 function bytesOfUuid(uuid: string): Uint8Array {
   return bytesOfHex(uuid.replaceAll('-', ''), databaseIdBytes);
 }

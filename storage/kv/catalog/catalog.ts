@@ -62,6 +62,8 @@ export interface CatalogReads {
   findByName(name: string): Database | undefined;
   /** Finds a live database other than the default. */
   find(number: number): Database | undefined;
+  /** Finds a live database other than the default. */
+  findById(id: string): Database | undefined;
   /** Returns up to `countMax` tokens after `id`, sorted by id. Excludes tokens of dropped databases. */
   tokensAfter(id: string, countMax: number): readonly Token[];
   /** `hash` is the SHA-256 in hex. */
@@ -127,6 +129,10 @@ export class Catalog implements CatalogReads {
   find(number: number): Database | undefined {
     const database = this.#databases.get(number);
     return database?.isDropped === false ? database : undefined;
+  }
+
+  findById(id: string): Database | undefined {
+    return this.find(this.#byId.get(id) ?? 0);
   }
 
   tokensAfter(id: string, countMax: number): readonly Token[] {

@@ -3,6 +3,7 @@
  * nothing else from storage/kv.
  */
 export type { Expiry, Mutation, Value } from './command.ts';
+export { defaultDatabaseId } from './database-id.ts';
 export { decodeKey, encodeKey } from './key-codec.ts';
 export type { KeyPart } from './key-codec.ts';
 export { encodeCursor, resolveSelector, selectorOfRange } from './selector.ts';

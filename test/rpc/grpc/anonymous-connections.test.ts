@@ -3,8 +3,10 @@ import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
+import { noServices } from '../kvconnect/connect-client.ts';
 import { grpc } from '../../../protos/gen/reflection.js';
-import { defaultDatabaseId, CatalogAccess } from '../../../service/admin/access.ts';
+import { defaultDatabaseId } from '../../../storage/index.ts';
+import { CatalogAccess } from '../../../service/admin/access.ts';
 import { anonymousBounds } from '../../../net/socket/anonymous-limits.ts';
 import { admitKvConnect } from '../../../rpc/kvconnect/admission.ts';
 import { Callers } from '../../../rpc/kvconnect/callers.ts';
@@ -82,7 +84,7 @@ async function start(
     {
       gate,
       admit: (head) => admitKvConnect(head, callers),
-      handler: makeKvConnectHandler({ gateway, clock, callers, watches }),
+      handler: makeKvConnectHandler({ gateway, clock, callers, watches, services: noServices }),
       onBodyDropped: makeDroppedBodyHandler({ gateway, clock, access }),
       readiness: () => undefined,
       onDraining: () => undefined,

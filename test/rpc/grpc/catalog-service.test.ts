@@ -1,7 +1,7 @@
 /** The service on an in-memory catalog that applies writes immediately. */
 import { beforeEach, expect, test } from 'vitest';
 import { kvorum } from '../../../protos/gen/admin.js';
-import { defaultDatabaseId } from '../../../service/admin/access.ts';
+import { defaultDatabaseId } from '../../../storage/kv/model/database-id.ts';
 import { CatalogService } from '../../../rpc/grpc/catalog-service.ts';
 import {
   AlreadyExistsError,

@@ -1,5 +1,5 @@
 /** Builds KV Connect requests for tests, and sends them to a handler. */
-import type { Access, AccessControl } from '../../../api/access.ts';
+import type { Access, AccessControl, DatabaseChoice } from '../../../api/access.ts';
 import type { HttpResponse, HttpHandler, HttpRequest } from '../../../rpc/http/http-port.ts';
 import type { Gateway } from '../../../api/gateway.ts';
 import { Callers } from '../../../rpc/kvconnect/callers.ts';
@@ -42,12 +42,22 @@ export class FakeAccess implements AccessControl {
     if (this.revoked.has(given) || (given !== token && given !== readOnlyToken)) return undefined;
     return { database: this.database, databaseId, isReadOnly: given === readOnlyToken };
   }
+
+  choose(given: string, choice: DatabaseChoice): Access | 'denied' {
+    const isOwn = 'name' in choice ? choice.name === 'default' : choice.id === databaseId;
+    return (isOwn ? this.authenticate(given) : undefined) ?? 'denied';
+  }
 }
 
 const noWatches: WatchPort = {
   watch: () => {
     throw new Error('this test has no watches');
   },
+};
+
+export const noServices = {
+  handlers: new Map(),
+  toFailure: (error: unknown) => ({ code: 2, message: String(error) }),
 };
 
 export function makeHandler(deps: {
@@ -57,7 +67,12 @@ export function makeHandler(deps: {
   readonly access?: AccessControl;
 }): HttpHandler {
   const { access = new FakeAccess(), ...others } = deps;
-  return makeKvConnectHandler({ watches: noWatches, callers: new Callers(access), ...others });
+  return makeKvConnectHandler({
+    watches: noWatches,
+    services: noServices,
+    callers: new Callers(access),
+    ...others,
+  });
 }
 
 const dataHeaders: Readonly<Record<string, string>> = {

@@ -1,0 +1,137 @@
+/**
+ * Finds out what serves a URL, with the metadata exchange of KV Connect. The header `kvorum-identify` makes a node add
+ * its cluster id to the response; other servers see an ordinary exchange.
+ */
+import type { ClientHttp2Session, OutgoingHttpHeaders } from 'node:http2';
+import { isClusterId } from '../../base/brand.ts';
+import type { Clock } from '../../base/clock.ts';
+import { ConnectError, HandshakeError, withinMs } from '../../net/index.ts';
+import type { TlsTrust } from '../../net/index.ts';
+import { NotHttp2Error, openSession } from './web-session.ts';
+
+/** As in Deno. A server that has accepted the connection is there, however slow it is. */
+const responseMsMax = 30_000;
+const responseCharactersMax = 64 * 1024;
+
+export type Discovery =
+  /** `dataPath` is relative to the URL, and absent if no token was sent. `database` is the one that the URL names. */
+  | {
+      readonly kind: 'node';
+      readonly clusterId: string;
+      readonly database: string | undefined;
+      readonly dataPath: string | undefined;
+    }
+  /** It responds as version 0.1.0 does, which neither identifies itself nor serves calls at the URL. */
+  | { readonly kind: 'oldNode'; readonly databaseId: string }
+  /** Another server, or a refusal. `status` is absent if it does not speak HTTP/2. */
+  | { readonly kind: 'other'; readonly reason: string; readonly status?: number }
+  /** Nothing responds, or only a proxy that reaches nothing. `isFinal`: waiting will not help. */
+  | { readonly kind: 'silent'; readonly reason: string; readonly isFinal: boolean };
+
+type DiscoveryOptions = {
+  readonly token?: string | undefined;
+  readonly tls?: TlsTrust | undefined;
+  readonly connectMs: number;
+};
+
+type Response = { readonly status: number; readonly text: string };
+
+export async function discover(
+  url: URL,
+  { token, tls, connectMs }: DiscoveryOptions,
+  clock: Clock,
+): Promise<Discovery> {
+  let session: ClientHttp2Session | undefined;
+  const timer = clock.after(connectMs + responseMsMax, () => session?.destroy());
+  try {
+    const { signal } = new AbortController();
+    session = await withinMs(connectMs, { clock, signal }, (end) => openSession(url, tls, end));
+    const headers = {
+      ':method': 'POST',
+      ':path': url.pathname + url.search,
+      'content-type': 'application/json',
+      'kvorum-identify': '1',
+      ...(token !== undefined && { authorization: `Bearer ${token}` }),
+    };
+    const found = interpret(url, await request(session, headers, '{"supportedVersions":[1,2,3]}'));
+    if (found.kind !== 'oldNode') return found;
+    // Any server may send such metadata, but this probe is Kvorum's.
+    const probe = await request(session, { ':path': new URL('livez', url).pathname });
+    return probe.text === 'ok\n' ? found : anotherServer(url);
+  } catch (error) {
+    if (!(error instanceof ConnectError)) throw error;
+    if (error instanceof NotHttp2Error) return { kind: 'other', reason: error.message };
+    const isDenied = error.cause instanceof Error && error.cause.name === 'NotCapable';
+    const isFinal = isDenied || error instanceof HandshakeError;
+    return { kind: 'silent', reason: error.message, isFinal };
+  } finally {
+    timer.cancel();
+    session?.destroy();
+  }
+}
+
+/** Rejects with `ConnectError`. */
+function request(
+  session: ClientHttp2Session,
+  headers: OutgoingHttpHeaders,
+  body?: string,
+): Promise<Response> {
+  return new Promise((resolve, reject) => {
+    const fail = (): void => reject(new ConnectError('the server sent no response'));
+    if (session.closed || session.destroyed) {
+      fail();
+      return;
+    }
+    let status = 0;
+    let text = '';
+    const stream = session.request({ ...headers, 'content-length': body?.length });
+    stream.setEncoding('utf8').on('error', fail).on('close', fail);
+    stream.on('response', (head) => {
+      status = head[':status'] ?? 0;
+    });
+    stream.on('data', (part: string) => {
+      text += part;
+      if (text.length > responseCharactersMax) resolve({ status, text });
+    });
+    stream.on('end', () => (status === 0 ? fail() : resolve({ status, text })));
+    stream.end(body);
+  });
+}
+
+function interpret(url: URL, { status, text }: Response): Discovery {
+  const reason = `${url.href} responded with status ${status}: ${text.slice(0, 512).trim()}`;
+  if (status >= 502 && status <= 504) return { kind: 'silent', reason, isFinal: false };
+  if (status !== 200) return { kind: 'other', reason, status };
+  const metadata = parseJson(text);
+  const dataPath = textAt(metadata, 'endpoints', '0', 'url');
+  const clusterId = textAt(metadata, 'kvorum', 'clusterId');
+  // The token goes to no other origin than the URL's.
+  const isLocal = (path: string): boolean =>
+    path.endsWith('v2') && URL.canParse(path, url.href) && new URL(path, url).origin === url.origin;
+  if (dataPath !== undefined && !isLocal(dataPath)) return anotherServer(url);
+  if (clusterId !== undefined && isClusterId(clusterId)) {
+    return { kind: 'node', clusterId, database: textAt(metadata, 'kvorum', 'database'), dataPath };
+  }
+  const databaseId = textAt(metadata, 'databaseId');
+  return dataPath === undefined || databaseId === undefined || /^[0-]+$/.test(databaseId)
+    ? anotherServer(url)
+    : { kind: 'oldNode', databaseId };
+}
+
+function anotherServer({ href }: URL): Discovery {
+  return { kind: 'other', reason: `${href} is not served by Kvorum`, status: 200 };
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+function textAt(json: unknown, ...path: readonly string[]): string | undefined {
+  let value = json;
+  for (const name of path) value = Reflect.get(new Object(value), name);
+  return typeof value === 'string' ? value : undefined;
+}

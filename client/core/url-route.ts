@@ -1,0 +1,183 @@
+/**
+ * Decides how to reach the database at a URL. The URL itself is always enough. The cluster's gRPC ports are faster and
+ * fail over without a load balancer, so they come first if they are reachable and belong to the URL's cluster.
+ */
+import { isClusterId } from '../../base/brand.ts';
+import { pause } from '../../base/clock.ts';
+import type { Clock } from '../../base/clock.ts';
+import { parseEndpoint } from '../../net/index.ts';
+import type { TlsTrust } from '../../net/index.ts';
+import { defaultDatabaseId } from '../../storage/kv/model/index.ts';
+import { backoffMsMax, firstBackoffMs } from './attempt.ts';
+import { Channel } from './channel.ts';
+import { ClusterPin } from './cluster-pin.ts';
+import { discover } from './discovery.ts';
+import type { Discovery } from './discovery.ts';
+import { mayDial } from './permission.ts';
+import { endpointOf } from './web-session.ts';
+
+/** How long the first attempt waits for a connection to the URL. It doubles. */
+const connectMsFirst = 2000;
+/** How long gRPC ports may take to respond if the URL can do without them, and if it cannot. */
+const probeMs = { optional: 1000, needed: 3000 };
+
+export type RouteOptions = {
+  /** URLs of one database, tried in order. */
+  readonly urls: readonly URL[];
+  /** The gRPC endpoints that the user named. They may belong to another cluster. Default: each URL's port + 1. */
+  readonly named?: readonly string[] | undefined;
+  /** The user meant `named` for these URLs. */
+  readonly isDefault?: boolean;
+  readonly token?: string | undefined;
+  readonly tls?: TlsTrust | undefined;
+  /** How long to wait for a server. */
+  readonly timeoutMs: number;
+};
+
+export type Route = {
+  readonly kind: 'route';
+  readonly endpoints: readonly string[];
+  readonly pin: ClusterPin;
+  readonly database?: string | undefined;
+  /** No node could say whether `database` is a name or the end of a proxy's path prefix. */
+  readonly mayBePrefix?: boolean;
+};
+
+export type NoRoute = Extract<Discovery, { readonly kind: 'other' | 'silent' }>;
+
+export async function findRoute(options: RouteOptions, clock: Clock): Promise<Route | NoRoute> {
+  const deadline = clock.monotonic() + options.timeoutMs;
+  for (let round = 0; ; round += 1) {
+    let result: Route | NoRoute = { kind: 'silent', reason: 'there is no URL', isFinal: true };
+    for (const url of options.urls) {
+      const leftMs = Math.max(firstBackoffMs, deadline - clock.monotonic());
+      const connectMs = Math.min(connectMsFirst * 2 ** round, leftMs);
+      result = await new Router(url, options, clock).route(connectMs);
+      if (result.kind !== 'silent') return result;
+    }
+    const backoffMs = Math.min(firstBackoffMs * 2 ** round, backoffMsMax);
+    if (result.isFinal || clock.monotonic() + backoffMs >= deadline) return result;
+    await pause(clock, backoffMs);
+  }
+}
+
+class Router {
+  readonly #url: URL;
+  readonly #options: RouteOptions;
+  readonly #clock: Clock;
+  /** The gRPC endpoints that may be tried. */
+  readonly #grpc: readonly string[];
+  /** The URL is that of a node in `#grpc`, so no proxy is in between. */
+  readonly #isNodeUrl: boolean;
+
+  constructor(url: URL, options: RouteOptions, clock: Clock) {
+    this.#url = url;
+    this.#options = options;
+    this.#clock = clock;
+    const endpoints =
+      options.named ?? options.urls.flatMap((each) => grpcEndpointOf(each, 1) ?? []);
+    this.#grpc = endpoints.filter(
+      (endpoint) =>
+        (url.protocol === 'http:' || endpoint.startsWith('https://')) &&
+        mayDial(parseEndpoint(endpoint)),
+    );
+    this.#isNodeUrl = this.#isListed(grpcEndpointOf(url, 1));
+  }
+
+  async route(connectMs: number): Promise<Route | NoRoute> {
+    // A program may have the permission for the gRPC port alone.
+    const unasked = mayDial(endpointOf(this.#url)) ? undefined : await this.#standIn();
+    if (unasked !== undefined) return unasked;
+    const found = await discover(this.#url, { ...this.#options, connectMs }, this.#clock);
+    if (found.kind === 'node') return await this.#toNode(found);
+    if (found.kind === 'oldNode') return await this.#toOldNode(found.databaseId);
+    if (found.kind === 'silent') return (await this.#standIn()) ?? found;
+    // A gRPC listener responds with 415. An old node does not say who it is without a token, which gRPC may not need.
+    const isListener = found.status === 415 && this.#isListed(grpcEndpointOf(this.#url, 0));
+    const lacksToken = found.status === 401 && this.#options.token === undefined;
+    if (isListener) return (await this.#viaGrpc(new ClusterPin(this.#grpc))) ?? found;
+    return (lacksToken && this.#isNodeUrl ? await this.#standIn() : undefined) ?? found;
+  }
+
+  async #toNode(node: Extract<Discovery, { readonly kind: 'node' }>): Promise<Route | NoRoute> {
+    const { clusterId, database, dataPath } = node;
+    const pin = new ClusterPin(this.#grpc, { known: { clusterId, endpoint: this.#url.href } });
+    if (dataPath === undefined) {
+      const reason = `${this.#url.href} needs a token: pass the option token, or set DENO_KV_ACCESS_TOKEN`;
+      const route = await this.#viaGrpc(pin);
+      return route ? { ...route, database } : { kind: 'other', reason, status: 401 };
+    }
+    const urls = new Set([this.#url, ...this.#options.urls]);
+    const web = [...urls].map((url) => new URL(dataPath, url).href);
+    const first = await this.#firstReachable(pin, probeMs.optional);
+    // A named node that is down now may be back when it is needed. A guessed port is given up.
+    const grpc = first === undefined && this.#options.named === undefined ? [] : this.#grpc;
+    const ordered = first === undefined ? [...web, ...grpc] : [first, ...grpc, ...web];
+    return { kind: 'route', endpoints: [...new Set(ordered)], pin, database };
+  }
+
+  /**
+   * The id of the default database, a UUID of version 8, is derived from the cluster id. Where that cannot be compared,
+   * only endpoints that are meant for this URL are used.
+   */
+  async #toOldNode(databaseId: string): Promise<Route | NoRoute> {
+    const accepts = (clusterId: string | undefined): boolean =>
+      clusterId !== undefined && isClusterId(clusterId) && databaseId[14] === '8'
+        ? defaultDatabaseId(clusterId) === databaseId
+        : this.#isMeant;
+    const reason = `${this.#url.href} is a node of version 0.1.0, which needs its gRPC port to be reachable too`;
+    const route = await this.#viaGrpc(new ClusterPin(this.#grpc, { accepts }));
+    return route ?? { kind: 'other', reason };
+  }
+
+  /** Uses the gRPC endpoints in place of a URL that does not respond, if they are meant for it. */
+  async #standIn(): Promise<Route | undefined> {
+    const route = this.#isMeant ? await this.#viaGrpc(new ClusterPin(this.#grpc)) : undefined;
+    const [, marker, database] = /(\/db)?\/([^/]+)\/?$/.exec(this.#url.pathname) ?? [];
+    return route && { ...route, database, mayBePrefix: marker === undefined && !this.#isNodeUrl };
+  }
+
+  get #isMeant(): boolean {
+    return this.#isNodeUrl || this.#options.isDefault === true;
+  }
+
+  async #viaGrpc(pin: ClusterPin): Promise<Route | undefined> {
+    const first = await this.#firstReachable(pin, probeMs.needed);
+    if (first === undefined) return undefined;
+    return { kind: 'route', endpoints: [...new Set([first, ...this.#grpc])], pin };
+  }
+
+  /** Returns the first endpoint, in the user's order, that `pin` accepts within `timeoutMs`. */
+  async #firstReachable(pin: ClusterPin, timeoutMs: number): Promise<string | undefined> {
+    const clock = this.#clock;
+    const { token, tls } = this.#options;
+    const probes = this.#grpc.map((endpoint) => {
+      const channel = new Channel(endpoint, { token, tls, isBackground: true }, { clock, pin });
+      return { channel, isReachable: channel.connect(clock.wall() + timeoutMs) };
+    });
+    try {
+      for (const { channel, isReachable } of probes) if (await isReachable) return channel.endpoint;
+      return undefined;
+    } finally {
+      for (const { channel } of probes) channel.close();
+    }
+  }
+
+  #isListed(endpoint: string | undefined): boolean {
+    return endpoint !== undefined && this.#grpc.map(canonical).includes(canonical(endpoint));
+  }
+}
+
+/** Returns the URL's host with its port plus `offset`, if there is such a port. */
+function grpcEndpointOf(url: URL, offset: number): string | undefined {
+  const port = endpointOf(url).port + offset;
+  const scheme = url.protocol === 'https:' ? 'https://' : '';
+  return port > 65_535 ? undefined : `${scheme}${url.hostname}:${port}`;
+}
+
+function canonical(endpoint: string): string {
+  return endpoint
+    .toLowerCase()
+    .replace(/^(?:https:\/\/)?/, '')
+    .replace(/^localhost:/, '127.0.0.1:');
+}

@@ -1,0 +1,186 @@
+/**
+ * gRPC-Web calls to a node's HTTP port, directly or through proxies. A call is one POST with a complete body, and its
+ * status is the last frame of the response, so it needs no trailers. There are no client streams.
+ */
+import { constants } from 'node:http2';
+import type { ClientHttp2Session, ClientHttp2Stream, OutgoingHttpHeaders } from 'node:http2';
+import { UnauthenticatedError } from '../../api/index.ts';
+import { formatGrpcTimeout } from '../../net/index.ts';
+import type { CallEnd, CallHandler, Field, RequestStream } from '../../net/index.ts';
+import { encodeFailure, grpcCodes } from '../../rpc/codec/index.ts';
+import type { PooledConnection } from './connection-pool.ts';
+import { frameOf, WebFrames } from './codec/web-frames.ts';
+
+const contentType = 'application/grpc-web+proto';
+
+/** An endpoint with a path, such as `https://host/kv/v2`, is a node's data path. Any other is a gRPC listener. */
+export function isWebEndpoint(endpoint: string): boolean {
+  return /^https?:\/\/[^/]+\//.test(endpoint);
+}
+
+export class WebConnection implements PooledConnection {
+  readonly closed: Promise<void>;
+  readonly #session: ClientHttp2Session;
+  readonly #path: string;
+  readonly #headers: OutgoingHttpHeaders;
+  readonly #calls = new Set<WebCall>();
+  /** Nothing has arrived since the last PING. */
+  #isSilent = false;
+
+  /** `path` is the data path, and `fields` go with every call. */
+  constructor(session: ClientHttp2Session, path: string, fields: readonly Field[]) {
+    this.#session = session;
+    this.#path = path;
+    this.#headers = { ':method': 'POST', 'content-type': contentType };
+    for (const [name, value] of fields) this.#headers[name] = value;
+    this.closed = new Promise((resolve) => {
+      session.once('close', resolve);
+    });
+  }
+
+  /** False after a GOAWAY too. */
+  get isOpen(): boolean {
+    return !this.#session.closed && !this.#session.destroyed;
+  }
+
+  get hasFreeStream(): boolean {
+    const { maxConcurrentStreams = Infinity } = this.#session.remoteSettings;
+    return this.isOpen && this.#calls.size < maxConcurrentStreams;
+  }
+
+  get callsInFlight(): number {
+    return this.#calls.size;
+  }
+
+  stream(
+    path: string,
+    handler: CallHandler,
+    { timeoutMs = Infinity }: { readonly timeoutMs?: number } = {},
+  ): RequestStream {
+    const headers = { ':path': this.#path + path, 'grpc-timeout': formatGrpcTimeout(timeoutMs) };
+    const call: WebCall = new WebCall(handler, {
+      request: (bytes) =>
+        this.isOpen
+          ? this.#session.request({ 'content-length': bytes, ...this.#headers, ...headers })
+          : undefined,
+      onData: () => {
+        this.#isSilent = false;
+      },
+      onEnd: () => this.#calls.delete(call),
+    });
+    this.#calls.add(call);
+    return call;
+  }
+
+  /** Closes the connection if nothing has arrived since the previous check; otherwise sends a PING. */
+  checkAlive(): void {
+    if (this.#isSilent) this.close();
+    // A draining session cannot ping; its calls have their own time limits.
+    if (!this.isOpen) return;
+    this.#isSilent = true;
+    this.#session.ping((error) => {
+      if (!error) this.#isSilent = false;
+    });
+  }
+
+  close(): void {
+    this.#session.destroy();
+    for (const call of this.#calls) call.cancel('the connection was closed');
+  }
+
+  closeWhenIdle(): void {
+    this.#session.close();
+  }
+}
+
+type WebCallDeps = {
+  /** Starts the request, for a body of this size. Returns undefined if the connection is closed. */
+  readonly request: (bytes: number) => ClientHttp2Stream | undefined;
+  readonly onData: () => void;
+  readonly onEnd: () => void;
+};
+
+class WebCall implements RequestStream {
+  readonly #handler: CallHandler;
+  readonly #deps: WebCallDeps;
+  #stream: ClientHttp2Stream | undefined;
+  #hasEnded = false;
+
+  constructor(handler: CallHandler, deps: WebCallDeps) {
+    this.#handler = handler;
+    this.#deps = deps;
+  }
+
+  write(): void {
+    const message = 'gRPC-Web has no client streams';
+    this.#finish({ kind: 'responded', code: grpcCodes.UNIMPLEMENTED, message });
+  }
+
+  /** Sends the request. */
+  end(message: Uint8Array = new Uint8Array()): void {
+    if (this.#hasEnded || this.#stream !== undefined) return;
+    const body = frameOf(message);
+    const stream = (this.#stream = this.#deps.request(body.length));
+    if (stream === undefined) {
+      this.#finish({ kind: 'unsent', message: 'the connection was closed' });
+      return;
+    }
+    let end: CallEnd = { kind: 'unknown', reason: 'lost', message: 'the response ended early' };
+    const frames = new WebFrames((response) => {
+      if (!this.#hasEnded) this.#handler.onMessage(response);
+    });
+    stream.on('response', ({ ':status': status = 0, 'content-type': type = '' }) => {
+      if (status === 200 && type.startsWith('application/grpc-web')) return;
+      this.#finish(endOfHttpStatus(status));
+    });
+    stream.on('data', (bytes: Buffer) => {
+      this.#deps.onData();
+      const status = frames.push(bytes);
+      if (status === undefined) return;
+      // The server ends the stream next. Resetting it would cost a proxy its connection to the node.
+      this.#finish(status, status.kind !== 'responded');
+    });
+    stream.on('error', (error: Error) => {
+      const isRefused = stream.rstCode === constants.NGHTTP2_REFUSED_STREAM;
+      end = isRefused
+        ? { kind: 'unsent', message: error.message }
+        : { kind: 'unknown', reason: 'lost', message: error.message };
+    });
+    stream.on('close', () => this.#finish(end));
+    stream.end(body);
+  }
+
+  cancel(message: string): void {
+    this.#finish({ kind: 'unknown', reason: 'timeout', message });
+  }
+
+  hold(isPaused: boolean): void {
+    if (isPaused && !this.#hasEnded) this.#stream?.pause();
+    else this.#stream?.resume();
+  }
+
+  #finish(end: CallEnd, resets = true): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    if (resets) this.#stream?.close(constants.NGHTTP2_CANCEL);
+    this.#stream?.resume();
+    this.#deps.onEnd();
+    this.#handler.onEnd(end);
+  }
+}
+
+/** A plain HTTP response is a refusal before any handler ran, or else a proxy's failure, which may follow a write. */
+function endOfHttpStatus(status: number): CallEnd {
+  const message = `HTTP status ${status} without a gRPC status`;
+  if (status === 401) {
+    const refusal = new UnauthenticatedError('Invalid access token.');
+    const { grpcCode, details } = encodeFailure(refusal, undefined);
+    return { kind: 'responded', code: grpcCode, message: refusal.message, details };
+  }
+  // During an upgrade a load balancer may pick a node that does not serve these calls yet.
+  if (status === 404) return { kind: 'unsent', message };
+  if ([400, 403, 405, 413].includes(status)) {
+    return { kind: 'responded', code: grpcCodes.INVALID_ARGUMENT, message };
+  }
+  return { kind: 'unknown', reason: 'lost', message };
+}

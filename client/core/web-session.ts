@@ -1,0 +1,68 @@
+/** HTTP/2 to the server at a URL. Deno speaks nothing else to KV Connect, so this reaches whatever Deno can. */
+import { connect as connectHttp2 } from 'node:http2';
+import type { ClientHttp2Session } from 'node:http2';
+import { connect } from 'node:net';
+import { ConnectError, connectTls, explainHandshake, HandshakeError } from '../../net/index.ts';
+import type { Endpoint, TlsTrust } from '../../net/index.ts';
+
+/** How much unread data a server may send on one stream, and on all together. */
+const streamWindowBytes = 1024 * 1024;
+const connectionWindowBytes = 16 * 1024 * 1024;
+
+/** The server responds, but not in HTTP/2. */
+export class NotHttp2Error extends ConnectError {
+  override readonly name = 'NotHttp2Error';
+}
+
+export function endpointOf({ protocol, hostname, port }: URL, tls: TlsTrust = {}): Endpoint {
+  const host = hostname.replace(/^\[(.*)\]$/, '$1');
+  return protocol === 'https:'
+    ? { host, port: Number(port || 443), tls }
+    : { host, port: Number(port || 80) };
+}
+
+/**
+ * Resolves when the server's SETTINGS arrive. Rejects with `ConnectError`. `signal` aborts only the opening. The session
+ * does not keep the process alive.
+ */
+export async function openSession(
+  url: URL,
+  trust: TlsTrust | undefined,
+  signal: AbortSignal,
+): Promise<ClientHttp2Session> {
+  const { host, port, tls } = endpointOf(url, trust);
+  const socket = tls ? connectTls({ host, port }, tls) : connect({ host, port, noDelay: true });
+  // Each address of a name gets a new handle.
+  socket.unref().once('connect', () => socket.unref());
+  const settings = { enablePush: false, initialWindowSize: streamWindowBytes };
+  const session = connectHttp2(url.origin, { createConnection: () => socket, settings });
+  const abort = (): void => session.destroy(new Error('it did not respond in time'));
+  signal.addEventListener('abort', abort);
+  try {
+    await new Promise((resolve, reject) => {
+      // The listener stays, because later errors reach the streams too.
+      session.on('error', reject).once('remoteSettings', resolve);
+      session.once('close', () => reject(new Error('the server closed the connection')));
+    });
+    session.setLocalWindowSize(connectionWindowBytes);
+    return session;
+  } catch (error) {
+    session.destroy();
+    socket.destroy();
+    throw explain(url, error instanceof Error ? error : new Error(String(error)));
+  } finally {
+    signal.removeEventListener('abort', abort);
+  }
+}
+
+function explain({ origin, protocol }: URL, error: Error): ConnectError {
+  const code = 'code' in error ? String(error.code) : '';
+  if (/^ERR_HTTP2_ERROR|NO_APPLICATION_PROTOCOL/.test(code)) {
+    return new NotHttp2Error(`${origin} does not speak HTTP/2`, { cause: error });
+  }
+  const isTls = protocol === 'https:' && /CERT|SSL|TLS|SIGNATURE/.test(code);
+  const reason = isTls ? explainHandshake(origin, error) : undefined;
+  return reason === undefined
+    ? new ConnectError(`no connection to ${origin}: ${error.message || code}`, { cause: error })
+    : new HandshakeError(reason);
+}

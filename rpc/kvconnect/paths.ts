@@ -1,0 +1,40 @@
+/**
+ * The paths of the metadata exchange: `/` opens the token's own database, and `/NAME` or `/db/NAME` the one named. All
+ * databases share one data path, on which a header has the database's id, so no name can collide with a route.
+ */
+import type { HttpHead } from '../http/http-port.ts';
+
+export const dataPath = '/v2';
+
+/** Wider than the valid names, so that a mistyped one gets the error about databases. */
+const namedPath = /^(?:\/db)?\/(?<name>[^/]{1,128})\/?$/;
+/** Path segments only. Excludes `//host`, which would send the client and its token to another host. */
+const validPrefix = /^(?:\/[\w.~%!$&'()*+=:@-]+)*\/?$/;
+const prefixCharactersMax = 1024;
+
+/** Returns the database that a metadata exchange names in its path; undefined for any other request. */
+export function databaseNameOf({ method, path, header }: HttpHead): string | undefined {
+  if (method !== 'POST' || header('content-type')?.startsWith('application/json') !== true) {
+    return undefined;
+  }
+  return namedPath.exec(path)?.groups?.['name'];
+}
+
+/**
+ * Returns the data path relative to the URL that the client opened, so that the client keeps its node or proxy and its
+ * path prefix. `https://host/kv` without a final slash loses the prefix, unless the proxy sends `X-Forwarded-Prefix`.
+ */
+export function locateDataPath(path: string, prefix: string | undefined): string {
+  const isUsable =
+    prefix !== undefined &&
+    prefix !== '' &&
+    prefix.length <= prefixCharactersMax &&
+    validPrefix.test(prefix);
+  if (isUsable) return `${prefix.replace(/\/$/, '')}${dataPath}`;
+  return '../'.repeat(path.split('/').length - 2) + dataPath.slice(1);
+}
+
+/** Returns true for a gRPC-Web call of the KV or Queue service. */
+export function isWebCall({ method, path }: HttpHead): boolean {
+  return method === 'POST' && /^\/v2\/kvorum\.(?:kv|queue)\./.test(path);
+}

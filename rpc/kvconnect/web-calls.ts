@@ -1,0 +1,58 @@
+/**
+ * The KV and Queue services as gRPC-Web beneath the data path, such as `POST /v2/kvorum.kv.v1.KV/Get`, so that Kvorum's
+ * client works wherever KV Connect does. The handlers are those of the gRPC port, but the rules are this port's: every
+ * call needs a token, even while the gRPC port is open, and there are no admin calls.
+ */
+import { InvalidRequestError } from '../../api/index.ts';
+import { parseGrpcTimeout } from '../../net/index.ts';
+import type { MethodHandler } from '../../net/index.ts';
+import { grpcCodes } from '../codec/status.ts';
+import type { ClientServices } from '../grpc/client-services.ts';
+import type { HttpRequest, HttpResponse } from '../http/http-port.ts';
+import { failureResponse, unframe, WebCall } from '../http/web-call.ts';
+import { bearerToken } from './admission.ts';
+import { dataPath } from './paths.ts';
+import type { TokenCheck } from './token-check.ts';
+
+export type WebServices = Pick<ClientServices, 'handlers' | 'toFailure'>;
+
+const notServed = failureResponse({
+  code: grpcCodes.UNIMPLEMENTED,
+  message: 'this method is not served on the HTTP port',
+});
+
+/** Handles a request for which `isWebCall` is true. */
+export async function serveWebCall(
+  request: HttpRequest,
+  services: WebServices,
+  tokens: TokenCheck,
+): Promise<HttpResponse> {
+  try {
+    const handler = services.handlers.get(request.path.slice(dataPath.length));
+    const name = request.header('kvorum-database');
+    await tokens.open(bearerToken(request), name === undefined ? undefined : { name });
+    return handler?.kind === 'single' ? await serve(request, handler) : notServed;
+  } catch (error) {
+    return failureResponse(services.toFailure(error));
+  }
+}
+
+function serve(
+  { header, body, signal }: HttpRequest,
+  handler: Extract<MethodHandler, { readonly kind: 'single' }>,
+): Promise<HttpResponse> {
+  const message = unframe(body);
+  if (message === undefined) {
+    throw new InvalidRequestError('The body must be one uncompressed gRPC-Web message.');
+  }
+  const timeoutMs = parseGrpcTimeout(header('grpc-timeout'));
+  if (timeoutMs === 'malformed') throw new InvalidRequestError('grpc-timeout is malformed');
+  const head = {
+    authorization: header('authorization'),
+    database: header('kvorum-database'),
+    cluster: header('kvorum-cluster'),
+  };
+  return new Promise((respond) => {
+    handler.handle(new WebCall({ head, timeoutMs, signal }, respond), message);
+  });
+}
