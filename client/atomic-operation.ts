@@ -27,8 +27,6 @@ export type Commit = (
   options: KvCommitOptions,
 ) => Promise<KvCommitResult | KvCommitError>;
 
-
-
 /** A builder for one commit: a set of checks and mutations that succeed or fail together. */
 export class AtomicOperation {
   static {

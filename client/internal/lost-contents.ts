@@ -25,7 +25,7 @@ const valuesOf: (object: object) => unknown[] = Object.values;
 function childrenOf(object: object): Iterable<unknown> {
   if (!(Symbol.toStringTag in object)) {
     return object instanceof Error ? [object.cause] : valuesOf(object);
-}
+  }
   if (object instanceof Map) return Array.from<unknown>(object);
   if (object instanceof Set) return object;
   if (ArrayBuffer.isView(object)) return [];
@@ -36,7 +36,7 @@ function childrenOf(object: object): Iterable<unknown> {
   }
   if (denoSerializer !== undefined && hostObjectBrand in object) return [];
   const name = String(object[Symbol.toStringTag]);
- if (name === 'ArrayBuffer' || name === 'BigInt') return [];
+  if (name === 'ArrayBuffer' || name === 'BigInt') return [];
   const builtIn: unknown = Reflect.get(globalThis, name);
   const children = valuesOf(object);
   if (children.length === 0 && typeof builtIn === 'function' && object instanceof builtIn) {

@@ -78,7 +78,9 @@ class Reader extends Deserializer {
     const record: unknown = this.readValue();
     const text = (field: string): string => String(Reflect.get(Object(record), field));
     if (text('type') === 'DOMException') {
-      return Object.assign(new DOMException(text('message'), text('name')), { stack: text('stack') });
+      return Object.assign(new DOMException(text('message'), text('name')), {
+        stack: text('stack'),
+      });
     }
     this.missingType = text('type');
     throw new TypeError(`unsupported host object: ${this.missingType}`);
@@ -89,7 +91,7 @@ class Reader extends Deserializer {
     const { buffer } = new Uint8Array(this.readRawBytes(this.readUint32()));
     if (name === 'Buffer') return Buffer.from(buffer);
     const View: unknown = Reflect.get(globalThis, name);
- if (typeof View !== 'function') throw new TypeError(`unsupported view: ${name}`);
- return Reflect.construct(View, [buffer]);
+    if (typeof View !== 'function') throw new TypeError(`unsupported view: ${name}`);
+    return Reflect.construct(View, [buffer]);
   }
 }

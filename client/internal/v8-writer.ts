@@ -6,8 +6,8 @@ import { withoutPools } from './pooled-buffers.ts';
 import { toCommonVersion } from './v8-format.ts';
 
 /** How a `URL` and its like come out, and what begins one of Deno's host objects. */
-const emptyObject = Uint8Array.of(0x6f, 0x7b, 0x00);
-const hostObject = Uint8Array.of(0x5c, 0xff, 0xff, 0xff, 0xff, 0x0f);
+const emptyObject = Buffer.of(0x6f, 0x7b, 0x00);
+const hostObject = Buffer.of(0x5c, 0xff, 0xff, 0xff, 0xff, 0x0f);
 
 /** Throws `TypeError` for a value that cannot be stored, such as a function or a `Blob`. */
 export function serializeV8(value: unknown): Uint8Array {
@@ -19,9 +19,11 @@ export function serializeV8(value: unknown): Uint8Array {
   return toCommonVersion(bytes);
 }
 
-function includes(bytes: Uint8Array, part: Uint8Array): boolean {
-  const buffer = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
- return buffer.includes(part);
+function includes(bytes: Uint8Array, part: Buffer): boolean {
+  const buffer = Buffer.isBuffer(bytes)
+    ? bytes
+    : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  return buffer.includes(part);
 }
 
 function writeInDeno(

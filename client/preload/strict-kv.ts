@@ -30,7 +30,6 @@ const closeMsMax = 10_000;
 const listenerOptions: ListenerOptions = { concurrency: concurrencyMax, graceMs: 500 };
 const mutationTypes = new Set(['set', 'delete', 'sum', 'min', 'max']);
 
-
 type StandIns = { readonly atomic: ToStandIn; readonly list: ToStandIn };
 type Write = <T>(start: () => Promise<T>) => Promise<T>;
 
@@ -181,10 +180,8 @@ class StrictAtomicOperation {
     return result.ok ? result : { ok: false };
   }
 
-  
-
   [denoInspect](inspect: Inspect, options: object): string {
- return this.#operation[denoInspect](inspect, options);
+    return this.#operation[denoInspect](inspect, options);
   }
 }
 
@@ -202,9 +199,9 @@ function pick<T>(options: T | undefined, names: readonly (keyof T)[]): Partial<T
   for (const name of names) {
     const value = options?.[name];
     if (value === undefined) continue;
- const known: Partial<T> = picked ?? {};
- known[name] = value;
- picked = known;
+    const known: Partial<T> = picked ?? {};
+    known[name] = value;
+    picked = known;
   }
   return picked;
 }

@@ -15,8 +15,8 @@ declare const location: { readonly href: string } | undefined;
 export function preloadInWorkers(runtime: DenoRuntime, entry: string): void {
   Worker = new Proxy(Worker, {
     construct(DenoWorker, args: WorkerArgs, newTarget: typeof Worker): object {
- const start = (given: WorkerArgs): object => Reflect.construct(DenoWorker, given, newTarget);
- const [specifier, options] = args;
+      const start = (given: WorkerArgs): object => Reflect.construct(DenoWorker, given, newTarget);
+      const [specifier, options] = args;
       // With permissions of its own, a Worker might not be allowed to load the client.
       const isPlain = options?.type === 'module' && options.deno?.permissions === undefined;
       const source = isPlain ? mainModuleFor(runtime, entry, specifier) : undefined;

@@ -65,7 +65,8 @@ test("Kvorum's client reads what any client wrote, and any client reads what it 
 
   expect((await run('write and read', { preload: 'preload.js' })).result).toEqual({
     unreadable: [],
-    refusals: ['A Blob or File', 'A Blob or File', 'URL objects'].map((what): unknown => expect.stringContaining(`TypeError: ${what} cannot be stored`),
+    refusals: ['A Blob or File', 'A Blob or File', 'URL objects'].map((what): unknown =>
+      expect.stringContaining(`TypeError: ${what} cannot be stored`),
     ),
   });
   expect(await findUnreadable(own)).toEqual([]);

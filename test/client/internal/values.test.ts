@@ -122,7 +122,12 @@ describe('an object that would lose its contents', () => {
   });
 
   test('is not confused with an empty one', () => {
-    const empty = { plain: {}, map: new Map(), bytes: new ArrayBuffer(0), boxed: Object(1n) as object };
+    const empty = {
+      plain: {},
+      map: new Map(),
+      bytes: new ArrayBuffer(0),
+      boxed: Object(1n) as object,
+    };
     const value = Object.assign(empty, { self: empty });
     expect(deserializeValue(serializeValue(value))).toEqual(value);
   });
