@@ -359,10 +359,14 @@ export class Cluster {
     );
   }
 
-  /** Moves every wall clock forward. Long timeouts run on log time, so this stands in for a costly wait. */
+  /**
+   * Sets every wall clock to `ms` after the latest one, in place of a costly wait for log time. They must agree, or the
+   * leader would hold log time back (N-2).
+   */
   skipWallTime(ms: number): void {
     this.trace(undefined, () => `all wall clocks skip ${ms} ms`);
-    for (const host of this.allHosts) host.wallOffsetMs += ms;
+    const target = Math.max(...this.allHosts.map(({ clock }) => clock.wall())) + ms;
+    for (const host of this.allHosts) host.wallOffsetMs += target - host.clock.wall();
   }
 
   /** From now on the node is allowed to refuse to start. */

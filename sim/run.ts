@@ -187,7 +187,7 @@ class Run implements NodeProbe {
     const oracle = this.#oracle;
     const { model, catalog } = oracle;
     const deps = { cluster, oracle, model, catalog, findings: this.#findings };
-    const ranges = drawRangeUsers({ seed, session: this.#plan.session }, deps);
+    const ranges = drawRangeUsers({ ...this.#plan, seed }, deps);
     clients.push(...ranges.clients);
     const watchers = [...drawWatchers(seed, script.watchable, deps), ...ranges.watchers];
     const changeReaders = [...drawChangeReaders(seed, deps), ...ranges.changeReaders];

@@ -19,7 +19,7 @@ import { blobKeys } from './range-script.ts';
 import { nodesInTurn } from './watch-channel.ts';
 
 /** Mean time between the starts of two reads. */
-const pauseMs = 500;
+const pauseMs = 700;
 /** The longest pause after a part, long enough for an overwrite and a sweep. */
 const restMsMax = 1500;
 const timeoutMs = 3000;

@@ -2,6 +2,7 @@
 import { chance, isWorkloadEnabled, pick, streamOf } from '../seeded-random.ts';
 import type { Cluster } from '../cluster.ts';
 import type { ClientOracle } from '../oracle/client-oracle.ts';
+import type { Plan } from '../plan.ts';
 import type { Findings } from '../world/findings.ts';
 import { BlobReader } from './blob-reader.ts';
 import { BlobWriter } from './blob-writer.ts';
@@ -10,12 +11,13 @@ import { Client } from './client.ts';
 import type { User } from './client.ts';
 import { drawRange, rangeKeys, RangeScript } from './range-script.ts';
 import { SessionWriter } from './session-writer.ts';
-import type { SessionWriterOptions } from './session-writer.ts';
 import { Watcher } from './watcher.ts';
 
 /** Above the numbers of all other clients. */
 const numbers = { plain: 11, session: 12, blobWriter: 13, blobReader: 14 };
 const timing = { thinkMs: 250, timeoutMs: 1500, deadlineMs: 1500 };
+/** After a later upgrade, a run would show little but the version gate. */
+const upgradeAtMsMax = 5000;
 
 export type RangeUsers = {
   readonly clients: readonly User[];
@@ -25,10 +27,10 @@ export type RangeUsers = {
 };
 
 export function drawRangeUsers(
-  { seed, session }: { readonly seed: number; readonly session: SessionWriterOptions },
+  { seed, session, upgradeAtMs }: { readonly seed: number } & Pick<Plan, 'session' | 'upgradeAtMs'>,
   deps: { readonly cluster: Cluster; readonly oracle: ClientOracle; readonly findings: Findings },
 ): RangeUsers {
-  if (!isWorkloadEnabled(seed, 'ranges and blobs')) {
+  if (upgradeAtMs > upgradeAtMsMax || !isWorkloadEnabled(seed, 'ranges and blobs')) {
     return { clients: [], watchers: [], changeReaders: [] };
   }
   const { model, catalog } = deps.oracle;
