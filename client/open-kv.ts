@@ -81,7 +81,8 @@ export async function openKv(target: KvTarget): Promise<Kv> {
 export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv | undefined> {
   const { env, timeoutMs = timeoutMsDefault } = options;
   const urls = urlsOf(url);
-  if (urls === undefined) return undefined;
+  // No token of Kvorum has other characters.
+  if (urls === undefined || /[^!-~]/.test(options.token?.trim() ?? '')) return undefined;
   const token = headerValue('token', options.token);
   const list = env('KVORUM_ENDPOINT')?.trim() ?? '';
   const named = list === '' ? undefined : list.split(',').map((one) => parseEndpoint(one.trim()));
@@ -91,7 +92,18 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
   const route = await hold.until(findRoute(wanted, new SystemClock({ isBackground: true })));
   if (route.kind !== 'route') return undefined;
   const claims = { timeoutMs, ...(token !== undefined && { token }) };
-  return await hold.until(followRoute(route, claims, { hold, openMs: timeoutMsDefault }));
+  try {
+    return await hold.until(followRoute(route, claims, { hold, openMs: timeoutMsDefault }));
+  } catch (error) {
+    // A proxy may pass only the paths of KV Connect.
+    if (
+      error instanceof KvorumCallError &&
+      error.code === 'GRPC' &&
+      error.outcome === 'not-applied'
+    )
+      return undefined;
+    throw error;
+  }
 }
 
 /** `scheme://host:port` is a gRPC listener, unless it responds in plain HTTP. */

@@ -52,7 +52,7 @@ import { watchKeys } from './watch.ts';
 
 /** The timeout for one attempt of a call that is always safe to retry. */
 const idempotentAttemptMs = 2000;
-/** A large request gets more time, as on a link this slow: resending it would only add to the load. */
+/** A large request gets more time, as on a link this slow, and twice that on each retry. */
 const slowBytesPerMs = 256;
 
 const atomicPath = '/kvorum.kv.v1.KV/Atomic';
@@ -313,13 +313,15 @@ export class KvorumClient {
     decode: (response: Uint8Array) => Result,
   ): Promise<Result> {
     const attempts = new SessionAttempts();
-    const attemptMs = idempotentAttemptMs + Math.floor(request.length / slowBytesPerMs);
+    let transferMs = Math.floor(request.length / slowBytesPerMs);
     return this.#withRetries(
       options,
       { mayRetry: (error) => attempts.mayRetry(error), prefersLeader: true },
       (channel, timing) => {
         // A paused or leaderless node must not use up the whole timeout.
+        const attemptMs = idempotentAttemptMs + transferMs;
         const deadline = Math.min(timing.deadline, this.#clock.wall() + attemptMs);
+        transferMs *= 2;
         return channel.unary(path, request, { deadline, signal: timing.signal });
       },
     ).then(decode, (error: unknown) => {

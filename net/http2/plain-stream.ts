@@ -68,7 +68,7 @@ export class PlainProtocol implements Protocol {
   begin(head: RequestHead, start: StreamStart, deps: BeginDeps): Stream | Uint8Array {
     if (head.isTooLong) return refusals[431];
     if (head.method === 'CONNECT') return refusals[405];
-    if (head.fields.get('content-type')?.startsWith('application/grpc') === true)
+    if (/^application\/grpc(?!-web)/.test(head.fields.get('content-type') ?? ''))
       return wrongPortBlock;
     const { admit, unauthenticated, discardedBytesMax } = this.#options;
     const { method, path, fields } = head;

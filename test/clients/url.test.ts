@@ -31,8 +31,13 @@ beforeAll(async () => {
   await Promise.all(['shop', 'v2'].map(async (name) => await kvorum('db', 'create', name)));
   admin = (await kvorum('token', 'create', '--admin')).stdout.trim();
   const ports = cluster.nodes.map(({ httpUrl }) => Number(new URL(httpUrl).port));
-  links = await Promise.all(ports.map((port) => DroppingProxy.open({ host: '127.0.0.1', port })));
-  const [port] = await freePorts(1);
+  // Clients try the port after a URL's, so every second port stays unused.
+  const [port, , ...mapped] = await freePorts(6);
+  links = await Promise.all(
+    ports.map((to, at) =>
+      DroppingProxy.open({ host: '127.0.0.1', port: to }, { port: mapped[2 * at] ?? 0 }),
+    ),
+  );
   const metadata = { version: 3, databaseId: crypto.randomUUID(), endpoints: [{ url: '/v2' }] };
   nginx = await Nginx.start(`
     upstream nodes { ${links.map((link) => `server 127.0.0.1:${link.port} max_fails=0;`).join(' ')} }
@@ -74,7 +79,11 @@ describe('a database in the path', () => {
     '/%s is opened by openKv',
     async (path) => {
       const database = /shop|v2/.exec(path)?.[0] ?? 'default';
-      for (const url of [`${direct}/${path}`, `${proxied}${path}`]) {
+      for (const url of [
+        `${direct}/${path}`,
+        `http://127.0.0.1:${links[0]?.port}/${path}`,
+        `${proxied}${path}`,
+      ]) {
         await using kv = await open(url);
         await kv.set(['url'], url);
         expect(await valueIn(database, 'url')).toBe(url);
