@@ -120,12 +120,11 @@ async function openCluster(
       if (!(error instanceof NotGrpcError)) throw error;
     }
   }
-  const { tls, timeoutMs = timeoutMsDefault } = options;
-  const token = options.token ?? headerValue('token', process.env['DENO_KV_ACCESS_TOKEN']);
+  const { token, tls, timeoutMs = timeoutMsDefault } = options;
   const clock = new SystemClock({ isBackground: true });
   const route = await findRoute({ urls, token, tls, timeoutMs }, clock);
   if (route.kind !== 'route') throw noRouteError(route, urls.at(-1)?.href ?? '');
-  return await followRoute(route, { ...options, ...(token !== undefined && { token }) }, { hold });
+  return await followRoute(route, options, { hold });
 }
 
 async function followRoute(

@@ -16,7 +16,7 @@ export type OpenKvOptions = CommonOptions & {
    * URLs (`https://host/kv/shop`).
    */
   readonly endpoints: readonly string[];
-  /** An access token from `kvorum token create`. Default for a URL: `DENO_KV_ACCESS_TOKEN`. It is trimmed. */
+  /** An access token from `kvorum token create`. Surrounding whitespace is ignored. */
   readonly token?: string;
   /** The database name. Default: the one in the URL, or the token's, or else the default database. */
   readonly database?: string;
@@ -62,7 +62,7 @@ export function resolveTarget(target: KvTarget): OpenKvOptions | OpenPathOptions
   );
   const areUrls = needsUrl && options.endpoints.every(isUrl);
   const endpoints = options.endpoints.map((endpoint) =>
-    areUrls ? new URL(endpoint).href : parseEndpoint(endpoint),
+    areUrls && isUrl(endpoint) ? new URL(endpoint).href : parseEndpoint(endpoint),
   );
   if (endpoints.length === 0) throw new TypeError('openKv needs the address of at least one node');
   const { token: givenToken, database: givenDatabase, ...others }: OpenKvOptions = options;

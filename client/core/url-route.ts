@@ -103,7 +103,7 @@ class Router {
     const { clusterId, database, dataPath } = node;
     const pin = new ClusterPin(this.#grpc, { known: { clusterId, endpoint: this.#url.href } });
     if (dataPath === undefined) {
-      const reason = `${this.#url.href} needs a token: pass the option token, or set DENO_KV_ACCESS_TOKEN`;
+      const reason = `${this.#url.href} needs a token: open it with { endpoints: [url], token }`;
       const route = await this.#viaGrpc(pin);
       return route ? { ...route, database } : { kind: 'other', reason, status: 401 };
     }

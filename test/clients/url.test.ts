@@ -64,6 +64,21 @@ async function valueIn(database: string, key: string): Promise<unknown> {
   return (await kv.get([key])).value;
 }
 
+const call = async (path: string, headers: Record<string, string>) => {
+  const body = new Uint8Array(5);
+  const response = await fetch(`${direct}/v2/kvorum.${path}`, { method: 'POST', headers, body });
+  return /grpc-status: (\d+)/.exec(await response.text())?.[1] ?? response.status;
+};
+
+async function openPreloaded(url: string, endpoint: string, isDefault = true) {
+  const variables = {
+    KVORUM_ENDPOINT: endpoint,
+    ...(isDefault && { DENO_KV_DEFAULT_PATH: url }),
+  };
+  const env = (name: string) => Reflect.get(variables, name) as string | undefined;
+  return await openUrl(url, { token: admin, env });
+}
+
 describe('a database in the path', () => {
   test.each([
     ['deno', () => `${proxied}db/shop/`, 'shop'],
@@ -95,7 +110,9 @@ describe('a database in the path', () => {
     for (const name of ['shop', 'shoq']) {
       await expect(open(`${proxied}${name}`, clusterToken)).rejects.toMatchObject({
         code: 'DATABASE_NOT_FOUND',
-        message: expect.stringContaining(`no database "${name}" that this token can open`),
+        message: expect.stringContaining(
+          `no database "${name}" that this token can open`,
+        ) as string,
       });
       const stranger = open(`${proxied}${name}`, 'a-wrong-token');
       await expect(stranger).rejects.toMatchObject({ code: 'UNAUTHENTICATED' });
@@ -105,11 +122,6 @@ describe('a database in the path', () => {
 });
 
 test('the HTTP port serves no call without a token, to another database, or for admins', async () => {
-  const call = async (path: string, headers: Record<string, string>) => {
-    const body = new Uint8Array(5);
-    const response = await fetch(`${direct}/v2/kvorum.${path}`, { method: 'POST', headers, body });
-    return /grpc-status: (\d+)/.exec(await response.text())?.[1] ?? response.status;
-  };
   const own = { authorization: `Bearer ${clusterToken}` };
   expect(await call('kv.v1.KV/Get', own)).toBe('0');
   expect(await call('kv.v1.KV/Get', {})).toBe('16');
@@ -181,15 +193,6 @@ describe('through the proxy alone', () => {
 });
 
 describe('KVORUM_ENDPOINT', () => {
-  async function openPreloaded(url: string, endpoint: string, isDefault = true) {
-    const variables = {
-      KVORUM_ENDPOINT: endpoint,
-      ...(isDefault && { DENO_KV_DEFAULT_PATH: url }),
-    };
-    const env = (name: string) => Reflect.get(variables, name) as string | undefined;
-    return await openUrl(url, { token: admin, env });
-  }
-
   test('carries the calls if it is the cluster at the URL', async () => {
     const before = nginx.statusesOf('/Atomic').length;
     await using kv = await openPreloaded(`${proxied}shop`, cluster.node('n2').endpoint, false);

@@ -106,7 +106,7 @@ test('all spellings of a directory share one node, until the last handle closes'
   const unlock = await lockDirectory(data, new NodeDisk());
   // A failed start fails every open that waits for it, and is not remembered.
   const opens = [1, 2].map(
-    async () => await openEmbeddedNode(data, deps).catch(({ code }) => code),
+    async () => await openEmbeddedNode(data, deps).catch(({ code }: { code: string }) => code),
   );
   expect(await Promise.all(opens)).toEqual(['LOCKED', 'LOCKED']);
   await unlock();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { frameOf, WebFrames } from '../../../../client/core/codec/web-frames.ts';
 import { failureResponse, unframe } from '../../../../rpc/http/web-call.ts';
