@@ -2,8 +2,7 @@
  * Strict JSON as a tree that remembers its source. Unlike `JSON.parse`, it rounds no integer, drops no duplicate
  * field, and can point to the line of any value.
  */
-import { isDeepStrictEqual } from 'node:util';
-import { getNodeValue, parseTree, printParseErrorCode } from 'jsonc-parser';
+import { parseTree, printParseErrorCode } from 'jsonc-parser';
 import type { Node, ParseError } from 'jsonc-parser';
 import { parseNumber } from './scalars.ts';
 
@@ -76,11 +75,6 @@ export class JsonNode {
       fields.set(name.text, value);
     }
     return fields;
-  }
-
-  /** Returns whether both are the same JSON, whatever their spacing and order of fields. */
-  equals(other: JsonNode): boolean {
-    return isDeepStrictEqual(getNodeValue(this.#node), getNodeValue(other.#node));
   }
 
   /** Applies `parser` to `text`, and reports what it throws at this position. */

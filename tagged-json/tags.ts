@@ -12,9 +12,8 @@
  *   {"$u64":"5"}               a KvU64; only as the whole value
  *   {"$v8":"ff10…"}            the stored bytes of any other value; only as the whole value
  *
- * `"$same":"/a/0"` marks a second reference to the object at that JSON pointer. Where possible it is added to a full
- * copy of the object, so that a program that knows no tags still finds the fields. A copy that was edited is read as a
- * separate object.
+ * An object that occurs twice is written twice, and read as two equal objects. If the value has a cycle, or the copies
+ * could exceed the size limit, each repetition is `{"$same":"/a/0"}` instead, with the JSON pointer of the first.
  *
  * Any other object is plain, also one with a `$` field of another name or type, such as `{"$set":{"a":1}}`.
  */

@@ -46,7 +46,6 @@ function taggedBy(fields: Fields): Tagged | undefined {
 class ValueReader {
   /** The objects so far, by pointer. Each is added before its content is read, so that the content can refer to it. */
   readonly #objects = new Map<string, unknown>();
-  readonly #sources = new Map<string, Fields>();
 
   read(node: JsonNode, at: string): unknown {
     if (node.type === 'array') return this.#array(node, at, this.#add(at, []));
@@ -54,16 +53,12 @@ class ValueReader {
     const fields = node.fields();
     const same = fields.get('$same');
     if (same !== undefined) {
-      if (same.type !== 'string' || !/^(?:\/|$)/.test(same.text)) {
+      if (fields.size > 1 || same.type !== 'string' || !/^(?:\/|$)/.test(same.text)) {
         throw same.invalid('is not a JSON pointer; write a plain object as {"$object":{…}}');
       }
-      fields.delete('$same');
-      if (this.#objects.has(same.text) && this.#isCopy(fields, same.text)) {
-        return this.#objects.get(same.text);
-      }
-      if (fields.size === 0) throw same.invalid('points to no earlier object');
+      if (!this.#objects.has(same.text)) throw same.invalid('points to no earlier object');
+      return this.#objects.get(same.text);
     }
-    this.#sources.set(at, fields);
     const tagged = taggedBy(fields);
     if (tagged === undefined) return this.#assign(fields, at, this.#add(at, {}));
     return this.#add(at, this.#tagged(tagged, at));
@@ -72,13 +67,6 @@ class ValueReader {
   #add<T>(at: string, object: T): T {
     this.#objects.set(at, object);
     return object;
-  }
-
-  #isCopy(fields: Fields, originalAt: string): boolean {
-    if (fields.size === 0) return true;
-    const original = this.#sources.get(originalAt);
-    if (original?.size !== fields.size) return false;
-    return [...fields].every(([name, node]) => original.get(name)?.equals(node));
   }
 
   #tagged({ tag, content, fields }: Tagged, at: string): unknown {

@@ -7,8 +7,10 @@ import { deserialize } from './v8-format.ts';
 
 /** A deeper value is written as `$v8`. */
 const depthMax = 100;
-/** Bounds the copies of shared objects, which can grow exponentially. Later references are written without a copy. */
-const copiedCharactersMax = 1024 * 1024;
+/** Copies of shared objects can grow exponentially, and the value must still fit when it is read back. */
+const valueBytesMax = 65_536;
+/** The most bytes that V8 needs for a character of JSON: 9 for `1.5`. */
+const bytesPerCharacter = 3;
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -19,10 +21,15 @@ export function valueToJson({ encoding, bytes }: Value): unknown {
   }
   if (encoding !== 'v8') return { $bytes: formatHex(bytes) };
   const decoded = deserialize(bytes);
-  try {
-    if (decoded !== undefined) return new ValueWriter().write(decoded.value, '');
-  } catch {
-    // No tag expresses this value.
+  // Copies come first, because a program that knows no tags can read them.
+  for (const copyBytesMax of decoded === undefined
+    ? []
+    : [valueBytesMax - bytes.length, undefined]) {
+    try {
+      return new ValueWriter(copyBytesMax).write(decoded?.value, '');
+    } catch {
+      // This form cannot express the value.
+    }
   }
   return { $v8: formatHex(bytes) };
 }
@@ -32,12 +39,17 @@ class ValueWriter {
   /** `json` is missing while the object is being written. */
   readonly #seen = new Map<object, { readonly at: string; json?: object }>();
   #depth = 0;
-  #copiedCharacters = 0;
+  #copyBytesLeft: number | undefined;
+
+  /** A repeated object is copied, up to `copyBytesMax`. Without that, it is written as a reference. */
+  constructor(copyBytesMax: number | undefined) {
+    this.#copyBytesLeft = copyBytesMax;
+  }
 
   write(value: unknown, at: string): unknown {
     if (!isObject(value)) return writePrimitive(value);
     const earlier = this.#seen.get(value);
-    if (earlier !== undefined) return { ...this.#copy(earlier.json), $same: earlier.at };
+    if (earlier !== undefined) return this.#repeat(earlier);
     if (this.#depth > depthMax) throw new RangeError('the value is nested too deeply');
     const entry: { readonly at: string; json?: object } = { at };
     this.#seen.set(value, entry);
@@ -52,10 +64,11 @@ class ValueWriter {
     return isObject(value) ? this.write(value, pointerTo(parent, name)) : writePrimitive(value);
   }
 
-  #copy(json: object | undefined): object | undefined {
-    if (json === undefined || Array.isArray(json)) return undefined;
-    if (this.#copiedCharacters > copiedCharactersMax) return undefined;
-    this.#copiedCharacters += JSON.stringify(json).length;
+  #repeat({ at, json }: { readonly at: string; readonly json?: object }): object {
+    if (this.#copyBytesLeft === undefined) return { $same: at };
+    if (json === undefined) throw new RangeError('a cycle cannot be copied');
+    this.#copyBytesLeft -= bytesPerCharacter * JSON.stringify(json).length;
+    if (this.#copyBytesLeft < 0) throw new RangeError('the copies are too large');
     return json;
   }
 
@@ -87,7 +100,9 @@ class ValueWriter {
   /** Returns the JSON type that `write` will give `value`. */
   #jsonTypeOf(value: unknown): string {
     if (value === null) return 'null';
-    if (!Array.isArray(value) || this.#seen.has(value)) return typeof writePrimitive(value);
+    const isReference =
+      this.#copyBytesLeft === undefined && isObject(value) && this.#seen.has(value);
+    if (!Array.isArray(value) || isReference) return typeof writePrimitive(value);
     const names = Object.keys(value);
     return countIndexes(value, names) === names.length ? 'array' : 'object';
   }

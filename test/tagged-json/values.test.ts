@@ -18,10 +18,10 @@ const read = (json: string): Value => valueFromJson(parseJson(json));
 const decode = ({ encoding, bytes }: Value): unknown =>
   encoding === 'bytes' ? bytes : deserialize(bytes)?.value;
 
-/** Lists all that a program can observe of a value, including which objects are the same. */
-function observe(value: unknown, seen = new Map<object, number>()): unknown {
+/** Lists all that a program can observe of a value. Which objects are the same counts only if `json` has references. */
+function observe(value: unknown, json: string, seen = new Map<object, number>()): unknown {
   if (typeof value !== 'object' || value === null) return value;
-  if (seen.has(value)) return ['same', seen.get(value)];
+  if (json.includes('{"$same":"') && seen.has(value)) return ['same', seen.get(value)];
   seen.set(value, seen.size);
   let content: unknown[] = Object.entries(value).flat();
   if (Array.isArray(value)) content.push(value.length);
@@ -33,7 +33,7 @@ function observe(value: unknown, seen = new Map<object, number>()): unknown {
   else if (ArrayBuffer.isView(value)) content = [value.byteOffset, value.byteLength, value.buffer];
   else if (types.isDate(value) || types.isBoxedPrimitive(value)) content = [value.valueOf()];
   const { constructor } = Object.getPrototypeOf(value) as object;
-  return [constructor.name, ...content.map((each) => observe(each, seen))];
+  return [constructor.name, ...content.map((each) => observe(each, json, seen))];
 }
 
 const day = new Date(0);
@@ -70,14 +70,15 @@ test.each<[unknown, string]>([
     '[{"$set":{"a":1}},{"$ref":"#/a"},{"$date":"","a":1}]',
   ],
   [cycle, '{"a/b":[{"$same":""}]}'],
-  [{ 'a/b': list, c: list }, '{"a/b":[1],"c":{"$same":"/a~1b"}}'],
+  [{ 'a/b': list, c: list }, '{"a/b":[1],"c":[1]}'],
   [
-    [day, day],
-    '[{"$date":"1970-01-01T00:00:00.000Z"},{"$date":"1970-01-01T00:00:00.000Z","$same":"/0"}]',
+    { 'a/b': list, c: list, cycle },
+    '{"a/b":[1],"c":{"$same":"/a~1b"},"cycle":{"a/b":[{"$same":"/cycle"}]}}',
   ],
+  [[day, day], '[{"$date":"1970-01-01T00:00:00.000Z"},{"$date":"1970-01-01T00:00:00.000Z"}]'],
 ])('sample %# has this JSON, and reads back', (value, json) => {
   expect(print(v8(value))).toBe(json);
-  expect(observe(decode(read(json)))).toEqual(observe(value));
+  expect(observe(decode(read(json)), json)).toEqual(observe(value, json));
 });
 
 const text = fc.oneof(
@@ -145,7 +146,7 @@ test('any value reads back as the same value', () => {
         const stored = v8(isWhole ? values.toReversed() : values.at(-1));
         const json = print(stored);
         expect(json.startsWith('{"$v8":"ff')).toBe(deserialize(stored.bytes) === undefined);
-        expect(observe(decode(read(json)))).toEqual(observe(decode(stored)));
+        expect(observe(decode(read(json)), json)).toEqual(observe(decode(stored), json));
       },
     ),
     { seed: 3, numRuns: 1000 },
@@ -182,7 +183,7 @@ test('deep nesting and exponential sharing give bounded JSON that reads back', (
   for (const value of [deep, wide]) {
     const json = print(v8(value));
     expect(json.length).toBeLessThan(3_000_000);
-    expect(observe(decode(read(json)))).toEqual(observe(value));
+    expect(observe(decode(read(json)), json)).toEqual(observe(value, json));
   }
 });
 
@@ -195,8 +196,9 @@ test.each([
   expect(decode(read(JSON.stringify({ $date })))).toEqual(day);
 });
 
-test('an edited copy is a separate object', () => {
-  expect(decode(read('[{"a":1},{"a":2,"$same":"/0"}]'))).toEqual([{ a: 1 }, { a: 2 }]);
+test('a repeated object is a reference if its copies would not fit in a value', () => {
+  const large = { text: 'x'.repeat(40_000) };
+  expect(print(v8([large, large]))).toMatch(/,{"\$same":"\/0"}]$/);
 });
 
 test('a message holds bytes in the format of V8, and no KvU64', () => {
