@@ -21,6 +21,7 @@ export const self = { name: 'n1', grpcAddress: '127.0.0.1:4513', peerAddress: '1
 const settings: NodeSettings = {
   ...self,
   version: 'embedded',
+  isEmbedded: true,
   admission: { kind: 'bootstrap', initialCluster: new Map([[self.name, self.peerAddress]]) },
   // The timing does not matter to a sole voter: it is elected at once and stays leader.
   electionTimeoutMs: 500,

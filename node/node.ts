@@ -208,6 +208,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     gateway,
     stateMachine,
     node: () => node,
+    isEmbedded: settings.isEmbedded,
     connect: (leader, handlers) =>
       connectDispatch({ self: peerIdentity, leader }, handlers, { clock, addressOf, dialPeer }),
     onDelivery: (delivery) => observer?.onDelivery(delivery, stateMachine.lastApplied),

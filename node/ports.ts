@@ -23,6 +23,8 @@ export type Admission =
 
 export type NodeSettings = {
   readonly name: string;
+  /** The node runs in the process of its only clients. */
+  readonly isEmbedded?: boolean;
   /** The program version that `status` reports. */
   readonly version: string;
   /** The advertised host:port for peers. */

@@ -15,6 +15,7 @@ export type NodeStreamsDeps = {
   readonly stateMachine: KvStateMachine;
   /** Lazy, because the Raft node is started after these streams are built. */
   readonly node: () => Pick<RaftNode<Applied>, 'leadership' | 'leaderTerm' | 'proposeInternal'>;
+  readonly isEmbedded?: boolean | undefined;
   /** Opens a stream to the dispatcher of another node. */
   readonly connect: QueueHubDeps['connect'];
   /** Called just before a message is delivered to a consumer. */
@@ -101,9 +102,11 @@ export class NodeStreams {
   }
 }
 
-function makeDispatcher({ clock, stateMachine, node, onFatal }: NodeStreamsDeps): Dispatcher {
+function makeDispatcher(deps: NodeStreamsDeps): Dispatcher {
+  const { clock, stateMachine, node, isEmbedded, onFatal } = deps;
   return new Dispatcher({
     clock,
+    isEmbedded,
     state: {
       get appliedIndex() {
         return stateMachine.lastApplied;

@@ -77,6 +77,8 @@ export type DispatcherDeps = {
     readonly holds: (delivery: Delivery) => boolean;
     readonly sizeOfRejection: SizeOfRejection;
   };
+  /** No consumer outlives this node, so a new leader has none to wait for. */
+  readonly isEmbedded?: boolean | undefined;
   /** Returns the current term if this node is the leader. */
   readonly leaderTerm: () => Term | undefined;
   /** Proposes a command that is valid only in `term`. Calls `settle` once, with whether it was applied. */
@@ -123,14 +125,14 @@ export class Dispatcher {
 
   /** Call when this node may have gained or lost leadership. */
   check(): void {
-    const { clock, state, leaderTerm } = this.#deps;
+    const { clock, state, leaderTerm, isEmbedded = false } = this.#deps;
     const leading = leaderTerm();
     const term = leading !== undefined && state.appliedTerm === leading ? leading : asTerm(0);
     if (term === this.#term) return;
     this.#reset();
     this.#term = term;
     if (term === 0) return;
-    this.#opensAt = clock.monotonic() + newLeaderGraceMs;
+    this.#opensAt = clock.monotonic() + (isEmbedded ? 0 : newLeaderGraceMs);
     this.#tickLater();
   }
 

@@ -122,3 +122,12 @@ test('a message whose handler closes the database is done', async () => {
     rmSync(folder, { recursive: true, force: true });
   }
 });
+
+test('a database that has just been opened delivers without waiting for earlier consumers', async () => {
+  await using kv = await openKv(':memory:');
+  // With the clock stopped, a grace period would never end.
+  vi.spyOn(performance, 'now').mockReturnValue(performance.now());
+  await kv.enqueue('at once');
+  await using queue = kv.queue();
+  expect((await queue.receive()).value).toBe('at once');
+});
