@@ -7,6 +7,7 @@ import {
   GrpcBootstrapPeers,
   joinCluster,
   PeerService,
+  randomClusterId,
 } from '../rpc/index.ts';
 import type { ClusterDecision, LocalCluster } from '../rpc/index.ts';
 import {
@@ -31,6 +32,11 @@ export async function enterCluster(
 ): Promise<void> {
   const { name, peerAddress, grpcAddress, electionTimeoutMs, admission } = settings;
   const { dataDir, clock, random, logger, listen, signal = new AbortController().signal } = ports;
+  if (dataDir.isSeeded && dataDir.identity.clusterId === undefined) {
+    // Before the peer port opens, or a bootstrap node could take this one for empty.
+    await dataDir.found(randomClusterId(random), { name, peerAddress, grpcAddress });
+    logger.info({}, 'founded a cluster on the seeded state; start the other nodes with --join');
+  }
   const { nodeId, clusterId } = dataDir.identity;
   let adopted: ClusterDecision | undefined;
   let service: PeerService | undefined;

@@ -7,12 +7,14 @@ import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import { bootstrapEntry } from '../raft/index.ts';
+import type { Member } from '../raft/index.ts';
 import type { ClusterDecision } from '../rpc/index.ts';
 import type { CorruptionError, Disk, Identity } from '../storage/index.ts';
 import {
   adoptCluster,
   checkLevelFiles,
   entryChecksum,
+  foundState,
   Generations,
   isSalvaging,
   LevelEngine,
@@ -27,6 +29,7 @@ import {
 } from '../storage/index.ts';
 import { systemStats } from './disk-usage.ts';
 import type { OpenResources } from './open-resources.ts';
+import { isSeeded } from './seed.ts';
 
 /** Bytes of LevelDB tables that are verified at start-up, which takes about a second. The scrub verifies the rest. */
 const startTableBytesMax = 128 * 1024 * 1024;
@@ -69,13 +72,15 @@ export class DataDirectory {
   readonly damagedStates: readonly string[];
   /** The operator has asked the node to serve what it can still read of a damaged state. */
   readonly isSalvaged: boolean;
+  /** The state came from another cluster; see seed.ts. */
+  readonly isSeeded: boolean;
   #identity: Identity;
 
   private constructor(
     directory: string,
     parts: Pick<
       DataDirectory,
-      'disk' | 'generations' | 'damagedStates' | 'isSalvaged' | 'identity'
+      'disk' | 'generations' | 'damagedStates' | 'isSalvaged' | 'isSeeded' | 'identity'
     >,
   ) {
     this.directory = directory;
@@ -83,6 +88,7 @@ export class DataDirectory {
     this.generations = parts.generations;
     this.damagedStates = parts.damagedStates;
     this.isSalvaged = parts.isSalvaged;
+    this.isSeeded = parts.isSeeded;
     this.#identity = parts.identity;
   }
 
@@ -129,7 +135,8 @@ export class DataDirectory {
     const identity = await openIdentity(where, { disk, random, clock });
     // A salvage serves the state that is in place, and must not remove the others.
     const damagedStates = isSalvaged ? [] : await listDamagedStates(directory, disk);
-    return new DataDirectory(directory, { disk, generations, damagedStates, isSalvaged, identity });
+    const parts = { disk, generations, damagedStates, isSalvaged, identity };
+    return new DataDirectory(directory, { ...parts, isSeeded: await isSeeded(directory, disk) });
   }
 
   /**
@@ -162,6 +169,15 @@ export class DataDirectory {
   /** Durably makes this node a member with an empty log. The leader sends everything, including the membership. */
   async enter(clusterId: ClusterId): Promise<void> {
     await this.#adopt(clusterId, undefined);
+  }
+
+  /** Durably makes this node the only member of a new cluster, whose log continues the seeded state. */
+  async found(clusterId: ClusterId, self: Member): Promise<void> {
+    const { nodeId } = this.identity;
+    const membership = { voters: [nodeId], learners: [], members: new Map([[nodeId, self]]) };
+    await foundState(this.generations.engine, membership);
+    await this.generations.syncNames();
+    await this.enter(clusterId);
   }
 
   async #adopt(

@@ -12,3 +12,4 @@ export { startNode } from './node.ts';
 export type { NodeParts } from './node.ts';
 export { OpenResources } from './open-resources.ts';
 export type { Admission, NodeObserver, NodeSettings, RaftTransport } from './ports.ts';
+export { isSeeded, openEngines, requireEmptyDirectory, seedDataDirectory } from './seed.ts';

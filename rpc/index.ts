@@ -26,7 +26,7 @@ export { admitKvConnect } from './kvconnect/admission.ts';
 export { Callers } from './kvconnect/callers.ts';
 export { makeKvConnectHandler } from './kvconnect/handler.ts';
 export { makeDroppedBodyHandler } from './kvconnect/token-check.ts';
-export { GrpcBootstrapPeers, bootstrapCluster } from './peer/bootstrap.ts';
+export { GrpcBootstrapPeers, bootstrapCluster, randomClusterId } from './peer/bootstrap.ts';
 export { peerMethods } from './peer/channel.ts';
 export type { CallPeer, DialPeer, PeerDialer } from './peer/channel.ts';
 export { networkDialer, noDialer } from './peer/dialer.ts';

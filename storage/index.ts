@@ -61,6 +61,7 @@ export type { KeyPart } from './kv/model/key-codec.ts';
 export { encodeCursor, resolveSelector } from './kv/model/selector.ts';
 export type { SelectorOutcome } from './kv/model/selector.ts';
 export { KvStateMachine, stateMachineDefaults } from './kv/state-machine.ts';
+export { detachState, foundState } from './kv/seeded-state.ts';
 export { startSweepers } from './kv/sweepers.ts';
 export type {
   Applied,

@@ -78,7 +78,7 @@ async function compose(
     { disk: new NodeDisk(), clock, random, logger, opened },
   );
 
-  const wasMember = dataDir.identity.clusterId !== undefined;
+  const wasMember = dataDir.identity.clusterId !== undefined || dataDir.isSeeded;
   const security = startPeerSecurity(config, { clock, logger, opened, onRenewed: deps.onRenewed });
   const admission = admissionOf(config);
   /** Undefined until clients can connect. */

@@ -31,7 +31,11 @@ type Caller = {
 };
 
 export type SecondClusterDeps = {
-  readonly dataDirectory: Directory & { readonly identity: Pick<Identity, 'createdAt' | 'nodeId'> };
+  readonly dataDirectory: Directory & {
+    readonly identity: Pick<Identity, 'createdAt' | 'nodeId'>;
+    /** A seeded node replaces another cluster on purpose. */
+    readonly isSeeded?: boolean;
+  };
   readonly clock: Clock;
   readonly membership: () => Membership;
   /** Fetches the identity of the node at a peer address. Rejects with a `KvorumError`. */
@@ -79,6 +83,7 @@ export class SecondClusterWatch {
 
   get #isProvisional(): boolean {
     const { dataDirectory, clock, membership } = this.#deps;
+    if (dataDirectory.isSeeded === true) return false;
     const { members, removed } = membership();
     const ageMs = Math.abs(clock.wall() - dataDirectory.identity.createdAt);
     const isAlone = members.size === 1 && members.has(dataDirectory.identity.nodeId);

@@ -247,7 +247,7 @@ function progressLogger(
   };
 }
 
-function randomClusterId(random: Random): ClusterId {
+export function randomClusterId(random: Random): ClusterId {
   const digits = Array.from({ length: 32 }, () => Math.floor(random.next() * 16).toString(16));
   return asClusterId(digits.join(''));
 }

@@ -99,6 +99,11 @@ export class Generations implements EngineDirectory {
     await this.#deps.disk.syncDirectory(this.#path(this.#generation));
   }
 
+  /** Makes every file of the current engine durable. Call it after `close`. */
+  async syncFiles(): Promise<void> {
+    await syncEngineFiles(this.#deps.disk, this.#path(this.#generation));
+  }
+
   async stage(id: string): Promise<StagedEngine> {
     invariant(/^[\w-]+$/.test(id), () => `invalid staging id: ${id}`);
     invariant(this.#staged === undefined, 'another engine is already staged');
@@ -221,16 +226,7 @@ class Staged implements StagedEngine {
     invariant(this.#state === 'open', () => `sealing an engine that is ${this.#state}`);
     const { disk } = this.#deps;
     await this.engine.close();
-    // The engine syncs only its log; data that it moved to other files may not be durable yet.
-    for (const name of await disk.list(this.#path)) {
-      const file = await disk.open(`${this.#path}/${name}`, { create: false });
-      try {
-        await file.sync();
-      } finally {
-        await file.close();
-      }
-    }
-    await disk.syncDirectory(this.#path);
+    await syncEngineFiles(disk, this.#path);
     this.#state = 'sealed';
   }
 
@@ -257,6 +253,20 @@ class Staged implements StagedEngine {
   async close(): Promise<void> {
     await this.engine.close();
   }
+}
+
+/** An engine syncs only its log; data that it moved to other files may not be durable yet. It must be closed. */
+async function syncEngineFiles(disk: Disk, path: string): Promise<void> {
+  for (const name of await disk.list(path)) {
+    if (name === CHANGES) continue;
+    const file = await disk.open(`${path}/${name}`, { create: false });
+    try {
+      await file.sync();
+    } finally {
+      await file.close();
+    }
+  }
+  await disk.syncDirectory(path);
 }
 
 /** Returns the generation that CURRENT names, or undefined if the file does not exist. */

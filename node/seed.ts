@@ -1,0 +1,109 @@
+/**
+ * Starts a new cluster from an existing state. A seeded data directory holds only that state, and belongs to no node.
+ * The first node to start on it founds a cluster of one voter, with new ids and its own name and addresses, whatever
+ * initial cluster it is configured with. Further nodes join.
+ *
+ *     seeding/      the state while it is built; renamed to state/ once it is whole and durable
+ *     state/SEED    marks the state as seeded
+ */
+import { rmdir } from 'node:fs/promises';
+import { asLogIndex } from '../base/brand.ts';
+import type { LogIndex } from '../base/brand.ts';
+import type { Clock } from '../base/clock.ts';
+import { silentLogger } from '../base/logger.ts';
+import type { Disk } from '../storage/index.ts';
+import {
+  detachState,
+  Generations,
+  LevelEngine,
+  lockDirectory,
+  replaceFile,
+  stateDirectory,
+  WrongOwnerError,
+} from '../storage/index.ts';
+
+const markerName = 'SEED';
+/** What an interrupted seeding, or a new file system, leaves in a directory. */
+const leftovers: ReadonlySet<string> = new Set(['seeding', 'lock', 'lost+found']);
+
+export type SeedDeps = { readonly disk: Disk; readonly clock: Clock };
+
+export type Seed = {
+  /** Absolute. It must be missing or empty. */
+  readonly directory: string;
+  /** The highest index known to exist in the old cluster, if that is beyond the state's. */
+  readonly lastIndex?: number;
+  /** Creates a state in `path`, as `Generations` lays it out, and closes it. */
+  readonly build: (path: string) => Promise<void>;
+};
+
+/**
+ * Returns the index after which the new log begins. If it rejects, the directory is as it was. Rejects with
+ * `WrongOwnerError` if the directory is not empty, and with `LockedError` if it is in use.
+ */
+export async function seedDataDirectory(seed: Seed, deps: SeedDeps): Promise<LogIndex> {
+  const { directory } = seed;
+  const { disk } = deps;
+  await requireEmptyDirectory(directory, disk);
+  const existed = await disk.space(directory).then(
+    () => true,
+    () => false,
+  );
+  await disk.makeDirectory(directory);
+  const unlock = await lockDirectory(directory, disk);
+  const staging = `${directory}/seeding`;
+  try {
+    // A node may have run before the lock was taken.
+    await requireEmptyDirectory(directory, disk);
+    await disk.removeDirectory(staging);
+    await seed.build(staging);
+    const index = await seal(staging, seed.lastIndex ?? 0, deps);
+    await disk.rename(staging, stateDirectory(directory));
+    await disk.syncDirectory(directory);
+    return index;
+  } finally {
+    await disk.removeDirectory(staging);
+    await unlock();
+    await disk.removeDirectory(`${directory}/lock`);
+    if (!existed && (await disk.list(directory)).length === 0) await rmdir(directory);
+  }
+}
+
+/** Rejects with `WrongOwnerError` unless `seedDataDirectory` accepts the directory. */
+export async function requireEmptyDirectory(directory: string, disk: Disk): Promise<void> {
+  const found = (await disk.list(directory)).find((name) => !leftovers.has(name));
+  if (found === undefined) return;
+  throw new WrongOwnerError(
+    `${directory} is not empty: it holds ${JSON.stringify(found)}. A new cluster needs a new or empty data directory.`,
+  );
+}
+
+/** Returns true if the directory's state began as a seed, also after its cluster was founded. */
+export async function isSeeded(directory: string, disk: Disk): Promise<boolean> {
+  return (await disk.list(stateDirectory(directory))).includes(markerName);
+}
+
+/** Opens the engine of a state directory that no node uses. */
+export async function openEngines(directory: string, deps: SeedDeps): Promise<Generations> {
+  const openEngine = async (path: string): Promise<LevelEngine> =>
+    await LevelEngine.open({ path }, deps);
+  return await Generations.open({ directory }, { ...deps, openEngine, logger: silentLogger });
+}
+
+async function seal(staging: string, lastIndex: number, deps: SeedDeps): Promise<LogIndex> {
+  const { disk, clock } = deps;
+  const engines = await openEngines(staging, deps);
+  let index: LogIndex;
+  try {
+    // The old cluster may have gone on after this state, and an earlier seed of it too. No cluster appends 1024 entries
+    // per millisecond, so no versionstamp of theirs can recur.
+    index = await detachState(engines.engine, (last) =>
+      asLogIndex(Math.max(Math.max(last, lastIndex) + 2 ** 32, clock.wall() * 1024)),
+    );
+  } finally {
+    await engines.close();
+  }
+  await engines.syncFiles();
+  await replaceFile(disk, { directory: staging, name: markerName }, Buffer.from(`${index}\n`));
+  return index;
+}

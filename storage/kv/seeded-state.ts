@@ -1,0 +1,64 @@
+/** Edits of a state that no node has open, which turn it into the first state of a new cluster. */
+import type { LogIndex } from '../../base/brand.ts';
+import { invariant } from '../../base/invariant.ts';
+import type { Membership } from '../../raft/index.ts';
+import type { Engine, EngineWrite } from '../engine/engine.ts';
+import { CheckedEngine } from './checked-engine.ts';
+import { putLookupMarker } from './lookup-marker.ts';
+import { journalOfSnapshot } from './memtable/apply-journal.ts';
+import type { CheckpointMark } from './memtable/checkpoint-mark.ts';
+import { decodeCheckpointMark, encodeCheckpointMark } from './memtable/checkpoint-mark.ts';
+import {
+  bytesOfText,
+  fenceMarkerKey,
+  journalPrefix,
+  metaAppliedKey,
+  sessionsPrefix,
+  snapshotMarkerKey,
+  textOfBytes,
+} from './model/keyspace.ts';
+import { forEachRecord } from './read/engine-scan.ts';
+import { noTotals } from './snapshot/snapshot-format.ts';
+import { putSnapshotMarker } from './snapshot/snapshot-marker.ts';
+
+/** Moves the state to the log index that `indexAfter` gives for its own, and drops what belongs to the old cluster. */
+export async function detachState(
+  stored: Engine,
+  indexAfter: (last: LogIndex) => LogIndex,
+): Promise<LogIndex> {
+  const engine = new CheckedEngine(stored, metaAppliedKey);
+  const mark = markOf(engine);
+  const index = indexAfter(mark.index);
+  const keys = [fenceMarkerKey, snapshotMarkerKey];
+  for (const prefix of [journalPrefix, sessionsPrefix]) {
+    await forEachRecord(engine, prefix, (key) => keys.push(key));
+  }
+  const deletes = keys.map((key) => ({ kind: 'delete', key }) as const);
+  await engine.write([...deletes, ...putMark(engine, { ...mark, index })]);
+  return index;
+}
+
+/** Makes the state an installed snapshot with `membership`, so that an empty log is rebased to it (reconcile.ts). */
+export async function foundState(stored: Engine, membership: Membership): Promise<void> {
+  const engine = new CheckedEngine(stored, metaAppliedKey);
+  const mark = markOf(engine);
+  const { index, term } = mark;
+  const meta = { id: 'seed', last: { index, term }, membership: { index, membership } };
+  const progress = { next: 0, lastKey: '', totals: noTotals, stage: 'whole' } as const;
+  await engine.write([putSnapshotMarker({ header: { meta, mark }, ...progress })]);
+}
+
+/** Returns the local records of a state that begins at `mark`. */
+function putMark(engine: CheckedEngine, mark: CheckpointMark): readonly EngineWrite[] {
+  return [
+    { kind: 'put', key: metaAppliedKey, value: textOfBytes(encodeCheckpointMark(mark)) },
+    journalOfSnapshot(mark.index),
+    ...(engine.format === 'plain' ? [putLookupMarker(mark.index)] : []),
+  ];
+}
+
+function markOf(engine: Engine): CheckpointMark {
+  const text = engine.get(metaAppliedKey);
+  invariant(text !== undefined, 'a seeded state has applied at least one entry');
+  return decodeCheckpointMark(bytesOfText(text));
+}
