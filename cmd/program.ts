@@ -31,6 +31,7 @@ import type { KvContext, RunWithKv } from './cli/kv/kv-context.ts';
 import { Output } from './cli/output.ts';
 import { queueCommand } from './cli/queue-commands.ts';
 import type { RunWithQueues } from './cli/queue-commands.ts';
+import { backupCommand } from './cli/backup/commands.ts';
 import { declareChaos } from './cli/chaos-options.ts';
 import type { RawChaosOptions } from './cli/chaos-options.ts';
 import { declareSim } from './cli/sim-options.ts';
@@ -155,6 +156,7 @@ class ProgramRun {
       ...this.#catalogCommands(),
       this.#kvCommand(),
       this.#queueCommand(),
+      this.#backupCommand(),
       this.#benchCommand(),
       this.#simCommand(),
       this.#chaosCommand(),
@@ -280,6 +282,26 @@ class ProgramRun {
       );
     };
     return queueCommand(runWithQueues);
+  }
+
+  #backupCommand(): Command {
+    const { io, clock } = this.#deps;
+    const onSending = (change: Change): void => this.#onSending(change)();
+    return backupCommand(async (command, action) => {
+      const interrupt = new AbortController();
+      const { signal } = interrupt;
+      const onInterrupt = (): number | undefined => {
+        if (signal.aborted) return exitCodes.interrupted;
+        interrupt.abort(new InterruptedError());
+        return undefined;
+      };
+      await this.#withClient(
+        command,
+        async ({ client, output }, options) =>
+          await action({ client, output, options, io, clock, signal, onSending }),
+        { onInterrupt },
+      );
+    });
   }
 
   #benchCommand(): Command {

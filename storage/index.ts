@@ -35,7 +35,17 @@ export { readPeerStarts, storePeerStarts } from './peer-starts.ts';
 export type { PeerStart, PeerStarts } from './peer-starts.ts';
 export { isSalvaging, isStateDamage, listDamagedStates, setStateAside } from './repair.ts';
 export { Scrub } from './scrub.ts';
-export { entryChecksum } from './wal/entry-checksum.ts';
+export {
+  ENTRY_FIELDS_BYTES,
+  entryChecksum,
+  findEntryKind,
+  writeEntryFields,
+} from './wal/entry-checksum.ts';
+export { readU64 } from './wal/u64.ts';
+export { formatDigest } from './kv/digest.ts';
+export type { CheckpointMark } from './kv/memtable/checkpoint-mark.ts';
+export { decodeChunk, encodeRecords } from './kv/snapshot/snapshot-format.ts';
+export type { SnapshotRecord } from './kv/snapshot/snapshot-format.ts';
 export type { Engine, EngineSnapshot, EngineWrite } from './engine/engine.ts';
 export { Generations } from './engine/generations.ts';
 export { checkLevelFiles } from './engine/level-files.ts';
@@ -80,7 +90,7 @@ export type {
   Value,
   ValueEncoding,
 } from './kv/model/command.ts';
-export { textOfBytes, userDataPrefix } from './kv/model/keyspace.ts';
+export { isReplicatedKey, textOfBytes, userDataPrefix } from './kv/model/keyspace.ts';
 export { QueueChanges } from './kv/queue/queue-changes.ts';
 export type { QueueChange } from './kv/queue/queue-changes.ts';
 export type { QueueCommand } from './kv/model/queue-command.ts';

@@ -46,6 +46,7 @@ import type { StoredEntry } from './model/record.ts';
 import { findSnapshotMarker } from './snapshot/snapshot-marker.ts';
 import { StagedSnapshotSink } from './snapshot/snapshot-sink.ts';
 import { ViewSnapshotSource } from './snapshot/snapshot-source.ts';
+import { StateRecords } from './snapshot/state-records.ts';
 import { WatchedKeys } from './changes/watched-keys.ts';
 import { WatchedRanges } from './changes/watched-ranges.ts';
 
@@ -440,6 +441,14 @@ export class KvStateMachine implements StateMachine<Applied> {
     const { mark, hasFormat5 } = state;
     const options = { meta, mark, hasFormat5, tables: state.checkTables() };
     return new ViewSnapshotSource(options, state.openViewForPeer());
+  }
+
+  /** Opens the records for a backup. Like a snapshot's view, theirs is the last to be evicted. */
+  openRecords(): StateRecords {
+    if (this.#closing !== undefined) throw new ViewEndedError('the node is stopping');
+    const state = this.#state;
+    const options = { mark: state.mark, hasFormat5: state.hasFormat5, tables: state.checkTables() };
+    return new StateRecords(state.openViewForPeer(), options);
   }
 
   async receiveSnapshot(meta: SnapshotMeta): Promise<StagedSnapshotSink> {

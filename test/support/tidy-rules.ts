@@ -22,6 +22,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   'storage/wal': ['storage', 'storage/disk', 'raft', 'base'],
   'storage/engine': ['storage', 'storage/disk', 'base'],
   'storage/kv': ['storage', 'storage/engine', 'raft', 'base', 'protos/gen'],
+  backup: ['storage', 'raft', 'base'],
   api: ['storage', 'raft', 'base'],
   net: ['base'],
   service: ['api', 'storage', 'raft', 'base'],
@@ -34,6 +35,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   launcher: [],
   chaos: ['launcher', 'client', 'client/core', 'api', 'sim', 'storage', 'base'],
   cmd: [
+    'backup',
     'chaos',
     'launcher',
     'tagged-json',
@@ -70,6 +72,7 @@ const packages: Readonly<Record<string, Allowed>> = {
   'storage/wal': [],
   'storage/engine': ['classic-level'],
   'storage/kv': [],
+  backup: ['@aws-sdk/client-s3', 'age-encryption'],
   rpc: ['@grpc/grpc-js'],
   sim: [],
   chaos: [],
@@ -109,6 +112,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   'storage/engine': ['zlib'],
   // crypto only to hash: applying must be deterministic.
   'storage/kv': ['buffer', 'crypto', 'zlib'],
+  backup: ['crypto', 'fs', 'path', 'stream', 'util', 'zlib'],
   net: ['crypto', 'dns', 'events', 'net', 'tls'],
   service: ['crypto'],
   rpc: ['crypto', 'net', 'tls'],

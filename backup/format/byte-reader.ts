@@ -1,0 +1,44 @@
+export type Bytes = AsyncIterable<Uint8Array>;
+
+/** Reads exact lengths from a stream of chunks. Calls must not overlap. */
+export class ByteReader {
+  readonly #chunks: AsyncIterator<Uint8Array>;
+  #unread: Uint8Array = new Uint8Array();
+
+  constructor(source: Bytes) {
+    this.#chunks = source[Symbol.asyncIterator]();
+  }
+
+  /** Returns `length` bytes, or fewer at the end of the stream. */
+  async read(length: number): Promise<Buffer> {
+    const parts: Uint8Array[] = [];
+    for (let missing = length; missing > 0;) {
+      if (this.#unread.length === 0) {
+        const next = await this.#chunks.next();
+        if (next.done === true) break;
+        this.#unread = next.value;
+      }
+      const part = this.#unread.subarray(0, missing);
+      this.#unread = this.#unread.subarray(part.length);
+      missing -= part.length;
+      parts.push(part);
+    }
+    return Buffer.concat(parts);
+  }
+
+  /** Like `read`, but leaves the bytes in the stream. */
+  async peek(length: number): Promise<Buffer> {
+    const bytes = await this.read(length);
+    this.#unread = Buffer.concat([bytes, this.#unread]);
+    return bytes;
+  }
+
+  async *rest(): Bytes {
+    yield this.#unread;
+    yield* { [Symbol.asyncIterator]: () => this.#chunks };
+  }
+
+  async close(): Promise<void> {
+    await this.#chunks.return?.();
+  }
+}

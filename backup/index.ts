@@ -1,0 +1,22 @@
+/**
+ * Backups. An archive is a full backup or a log segment; a repository is a store of archives.
+ *
+ * - format/  the bytes of an archive, and its encryption (docs/internals/backup-format.md)
+ * - stores/  directories and S3
+ *
+ * The libraries for S3 and age are loaded on first use.
+ */
+export { BackupError } from './errors.ts';
+export type { Bytes } from './format/byte-reader.ts';
+export { encrypt, generateKey, isIdentity, isRecipient } from './format/encryption.ts';
+export type { ArchiveHeader, FullHeader } from './format/header.ts';
+export { openArchive, relayArchive } from './format/read-archive.ts';
+export { openFullBackup } from './full-backup.ts';
+export type { FullBackup } from './full-backup.ts';
+export { findIntervals } from './intervals.ts';
+export type { Interval } from './intervals.ts';
+export { listRepository, nameOfArchive } from './repository.ts';
+export type { RepositoryObject } from './repository.ts';
+export { openLocation } from './stores/location.ts';
+export type { Location } from './stores/location.ts';
+export type { Store } from './stores/store.ts';

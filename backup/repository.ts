@@ -1,0 +1,104 @@
+/**
+ * The names of a repository's objects. They carry indexes and times, so a listing tells what can be restored.
+ *
+ *     CLUSTER/full/INDEX-TIME-SAVED[@DATABASE].kvbackup[.age]
+ *     CLUSTER/log/FIRST-LAST-FIRSTTIME-LASTTIME.kvlog[.age]
+ *     CLUSTER/gap/FIRST-LAST-FIRSTTIME-LASTTIME
+ */
+import { asLogIndex, asWallMs, isClusterId, isCount } from '../base/brand.ts';
+import type { ClusterId, WallMs } from '../base/brand.ts';
+import type { ArchiveHeader, LogPoint } from './format/header.ts';
+import type { Store, StoredObject } from './stores/store.ts';
+
+type Described = { readonly clusterId: ClusterId; readonly last: LogPoint };
+
+type FullName = Described & {
+  readonly kind: 'full';
+  readonly savedAt: WallMs;
+  /** Undefined for a backup of the whole cluster. */
+  readonly database: string | undefined;
+  readonly isEncrypted: boolean;
+};
+type LogName = Described & {
+  readonly kind: 'log';
+  readonly first: LogPoint;
+  readonly isEncrypted: boolean;
+};
+/** An empty object, which records that these entries could not be shipped. */
+type GapName = Described & { readonly kind: 'gap'; readonly first: LogPoint };
+
+export type FullObject = FullName & StoredObject;
+export type LogObject = LogName & StoredObject;
+export type RepositoryObject = FullObject | LogObject | (GapName & StoredObject);
+
+export function nameOfArchive(header: ArchiveHeader, isEncrypted: boolean): string {
+  const suffix = isEncrypted ? '.age' : '';
+  if (header.kind === 'log') return `${header.clusterId}/log/${rangeText(header)}.kvlog${suffix}`;
+  const { clusterId, mark, savedAt, database } = header;
+  const point = [indexText(mark.index), timeText(mark.now), timeText(savedAt)].join('-');
+  return `${clusterId}/full/${point}${database ? `@${database.name}` : ''}.kvbackup${suffix}`;
+}
+
+export function nameOfGap(gap: Omit<GapName, 'kind'>): string {
+  return `${gap.clusterId}/gap/${rangeText(gap)}`;
+}
+
+/** Returns the objects of one cluster or of all, sorted by name. Skips those with other names than ours. */
+export async function listRepository(
+  store: Store,
+  clusterId?: ClusterId,
+  signal?: AbortSignal,
+): Promise<readonly RepositoryObject[]> {
+  const objects: RepositoryObject[] = [];
+  for await (const stored of store.list(clusterId === undefined ? '' : `${clusterId}/`, {
+    signal,
+  })) {
+    const parsed = parseName(stored.name);
+    if (parsed !== undefined) objects.push(Object.assign(parsed, stored));
+  }
+  return objects.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+const fullPattern = /^(\d{16})-([\dT.]+Z)-([\dT.]+Z)(?:@([a-z0-9._-]+))?\.kvbackup(?:\.age)?$/;
+const rangePattern = /^(\d{16})-(\d{16})-([\dT.]+Z)-([\dT.]+Z)(\.kvlog(?:\.age)?)?$/;
+
+export function parseName(name: string): FullName | LogName | GapName | undefined {
+  const [clusterId = '', kind, file = '', ...deeper] = name.split('/');
+  if (!isClusterId(clusterId) || deeper.length > 0) return undefined;
+  const isEncrypted = file.endsWith('.age');
+  if (kind === 'full') {
+    const [, index, time, saved, database] = fullPattern.exec(file) ?? [];
+    const [last, savedAt] = [parsePoint(index, time), parseTime(saved)];
+    if (last === undefined || savedAt === undefined) return undefined;
+    return { kind, clusterId, last, savedAt, database, isEncrypted };
+  }
+  const [, firstIndex, lastIndex, firstTime, lastTime, suffix] = rangePattern.exec(file) ?? [];
+  const [first, last] = [parsePoint(firstIndex, firstTime), parsePoint(lastIndex, lastTime)];
+  if (first === undefined || last === undefined || first.index > last.index) return undefined;
+  if (kind === 'log' && suffix !== undefined) return { kind, clusterId, first, last, isEncrypted };
+  return kind === 'gap' && suffix === undefined ? { kind, clusterId, first, last } : undefined;
+}
+
+function rangeText({ first, last }: Pick<GapName, 'first' | 'last'>): string {
+  return `${indexText(first.index)}-${indexText(last.index)}-${timeText(first.time)}-${timeText(last.time)}`;
+}
+
+function indexText(index: number): string {
+  return String(index).padStart(16, '0');
+}
+
+/** ISO 8601 without colons, which some file systems refuse. */
+function timeText(time: number): string {
+  return new Date(time).toISOString().replaceAll(/[-:]/g, '');
+}
+
+function parseTime(text = ''): WallMs | undefined {
+  const time = Date.parse(text.replace(/^(\d{4})(\d\d)(\d\dT\d\d)(\d\d)/, '$1-$2-$3:$4:'));
+  return isCount(time) && timeText(time) === text ? asWallMs(time) : undefined;
+}
+
+function parsePoint(index: string | undefined, text: string | undefined): LogPoint | undefined {
+  const time = parseTime(text);
+  if (time === undefined || !isCount(Number(index))) return undefined;
+  return { index: asLogIndex(Number(index)), time };
+}

@@ -1,0 +1,50 @@
+/** Turns a path or an s3:// URL into a store. */
+import { realpath, stat } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
+import { BackupError } from '../errors.ts';
+import { DirectoryStore, explain, ignoreMissing } from './directory-store.ts';
+import type { Environment } from './s3-store.ts';
+import type { Store } from './store.ts';
+
+/** A repository, or one archive. The caller closes the store. */
+export type Location =
+  | { readonly kind: 'repository'; readonly store: Store }
+  | { readonly kind: 'archive'; readonly store: Store; readonly name: string };
+
+/** Opens a directory or an S3 prefix, which need not exist yet. Sends nothing. */
+export async function openStore(text: string, environment: Environment): Promise<Store> {
+  if (!isUrl(text)) return new DirectoryStore(text);
+  const [, bucket, key = ''] = /^s3:\/\/([\w.-]+)(?:\/+(.*?)\/*)?$/is.exec(text) ?? [];
+  if (bucket === undefined)
+    throw new BackupError('INVALID_ARGUMENT', `"${text}" is neither a path nor s3://BUCKET/PREFIX`);
+  const { S3Store } = await import('./s3-store.ts');
+  return await S3Store.open({ bucket, prefix: key === '' ? '' : `${key}/` }, environment);
+}
+
+/**
+ * A path is a repository if it is a directory or ends with a slash. A URL is one unless it ends like the name of an
+ * archive.
+ */
+export async function openLocation(text: string, environment: Environment): Promise<Location> {
+  if (text === '') throw new BackupError('INVALID_ARGUMENT', 'the path of the backup is empty');
+  if (isUrl(text)) {
+    const [, folder = text, name] =
+      /^(.+\/\/.+\/)([^/]+\.(?:kvbackup|kvlog|age))$/s.exec(text) ?? [];
+    const store = await openStore(folder, environment);
+    return name === undefined ? { kind: 'repository', store } : { kind: 'archive', store, name };
+  }
+  try {
+    const found = await stat(text).catch(ignoreMissing);
+    if (found?.isDirectory() ?? /[/\\]$/.test(text))
+      return { kind: 'repository', store: new DirectoryStore(text) };
+    // A save replaces the file behind a symbolic link, not the link.
+    const path = found?.isFile() === true ? await realpath(text) : text;
+    return { kind: 'archive', store: new DirectoryStore(dirname(path)), name: basename(path) };
+  } catch (error) {
+    throw explain(error, `cannot open ${text}`);
+  }
+}
+
+function isUrl(text: string): boolean {
+  return /^(?:[a-z][a-z0-9+]+:\/\/|s3:)/i.test(text);
+}

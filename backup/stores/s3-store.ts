@@ -1,0 +1,219 @@
+/** A store under a prefix of an S3 bucket. Import it lazily: the client takes long to load. */
+import { createHash } from 'node:crypto';
+import { Readable } from 'node:stream';
+import { S3, S3ServiceException } from '@aws-sdk/client-s3';
+import type { CompletedPart, ListObjectsV2Request, S3ClientConfig } from '@aws-sdk/client-s3';
+import { BackupError, reasonOf } from '../errors.ts';
+import { ByteReader } from '../format/byte-reader.ts';
+import type { Bytes } from '../format/byte-reader.ts';
+import type { ListOptions, Store, StoredObject } from './store.ts';
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+const s3Defaults = {
+  /** Some stores need parts of equal size. With `partsMax`, an object has at most 156 GiB. */
+  partBytes: 16 * 1024 * 1024,
+  pageSize: 1000,
+  /** How long a connection may be silent. */
+  silenceMs: 30_000,
+};
+const partsMax = 10_000;
+const attemptsDefault = 5;
+const connectMs = 10_000;
+/** How long the abort of a failed upload may take. */
+const abortMs = 5000;
+
+type Limits = typeof s3Defaults;
+type Place = { readonly bucket: string; readonly prefix: string };
+type ObjectId = { readonly Bucket: string; readonly Key: string };
+/** Makes a request, with the client's retries, and converts its failure. */
+type Send = <Response>(
+  request: (s3: S3, how: { readonly abortSignal?: AbortSignal }) => Promise<Response>,
+) => Promise<Response>;
+
+export class S3Store implements Store {
+  readonly #client: S3;
+  readonly #place: Place;
+  readonly #limits: Limits;
+
+  /** `prefix` is empty or ends with a slash. Sends nothing. */
+  static async open(
+    place: Place,
+    environment: Environment,
+    changedLimits: Partial<Limits> = {},
+  ): Promise<S3Store> {
+    const limits = { ...s3Defaults, ...changedLimits };
+    const config = configOf(environment, limits);
+    const client = new S3(config);
+    const hasRegion = await client.config.region().then(Boolean, () => false);
+    // Other stores than AWS seldom need a region, and AWS redirects to the right one.
+    const usable = hasRegion ? client : new S3({ ...config, region: 'us-east-1' });
+    return new S3Store(usable, place, limits);
+  }
+
+  private constructor(client: S3, place: Place, limits: Limits) {
+    this.#client = client;
+    this.#place = place;
+    this.#limits = limits;
+  }
+
+  locate(name: string): string {
+    return `s3://${this.#place.bucket}/${this.#place.prefix}${name}`;
+  }
+
+  /** Holds one part in memory. */
+  async put(name: string, content: Bytes, signal?: AbortSignal): Promise<void> {
+    const input = new ByteReader(content);
+    const send = this.#sender('write', name, signal);
+    try {
+      const first = await input.read(this.#limits.partBytes);
+      if (first.length === this.#limits.partBytes) await this.#putParts(name, first, input, send);
+      else await send((s3, how) => s3.putObject({ ...this.#idOf(name), ...bodyOf(first) }, how));
+    } finally {
+      await input.close();
+    }
+  }
+
+  async #putParts(name: string, first: Buffer, rest: ByteReader, send: Send): Promise<void> {
+    const { UploadId } = await send((s3, how) => s3.createMultipartUpload(this.#idOf(name), how));
+    const upload = { ...this.#idOf(name), UploadId };
+    try {
+      const Parts: CompletedPart[] = [];
+      for (let part = first; part.length > 0; part = await rest.read(this.#limits.partBytes)) {
+        const PartNumber = Parts.length + 1;
+        if (PartNumber > partsMax)
+          throw new BackupError('TOO_LARGE', `${this.locate(name)} needs over ${partsMax} parts`);
+        const request = { ...upload, PartNumber, ...bodyOf(part) };
+        const { ETag } = await send((s3, how) => s3.uploadPart(request, how));
+        Parts.push({ PartNumber, ETag });
+      }
+      const whole = { ...upload, MultipartUpload: { Parts } };
+      await send((s3, how) => s3.completeMultipartUpload(whole, how));
+    } catch (error) {
+      // If this fails too, the parts stay invisible until the bucket's lifecycle rule removes them.
+      const abortSignal = AbortSignal.timeout(abortMs);
+      await this.#client.abortMultipartUpload(upload, { abortSignal }).catch(() => undefined);
+      throw error;
+    }
+  }
+
+  /** Resumes a download that breaks off, as long as it makes progress. */
+  async *get(name: string, signal?: AbortSignal): Bytes {
+    const send = this.#sender('read', name, signal);
+    let offset = 0;
+    let version: string | undefined;
+    for (let failures = 1; ; failures += 1) {
+      const rest = offset > 0 && { Range: `bytes=${offset}-`, IfMatch: version };
+      const request = { ...this.#idOf(name), ...rest };
+      const { Body, ETag } = await send((s3, how) => s3.getObject(request, how));
+      if (!(Body instanceof Readable)) return;
+      version = ETag;
+      try {
+        for await (const chunk of Body as AsyncIterable<Uint8Array>) {
+          offset += chunk.length;
+          failures = 0;
+          yield chunk;
+        }
+        return;
+      } catch (error) {
+        signal?.throwIfAborted();
+        if (failures >= attemptsDefault) throw explain(error, `cannot read ${this.locate(name)}`);
+      }
+    }
+  }
+
+  async *list(folder: string, options: ListOptions = {}): AsyncGenerator<StoredObject> {
+    const { bucket, prefix } = this.#place;
+    const { startAfter, signal } = options;
+    const send = this.#sender('list', folder, signal);
+    const range = { Bucket: bucket, Prefix: prefix + folder, MaxKeys: this.#limits.pageSize };
+    let start: Partial<ListObjectsV2Request> | undefined =
+      startAfter === undefined ? {} : { StartAfter: prefix + startAfter };
+    while (start !== undefined) {
+      const request: ListObjectsV2Request = { ...start, ...range };
+      const page = await send((s3, how) => s3.listObjectsV2(request, how));
+      for (const { Key = '', Size = 0 } of page.Contents ?? [])
+        yield { name: Key.slice(prefix.length), bytes: Size };
+      const ContinuationToken = page.IsTruncated === true ? page.NextContinuationToken : undefined;
+      start = ContinuationToken === undefined ? undefined : { ContinuationToken };
+    }
+  }
+
+  async delete(name: string, signal?: AbortSignal): Promise<void> {
+    await this.#sender('delete', name, signal)((s3, how) => s3.deleteObject(this.#idOf(name), how));
+  }
+
+  close(): void {
+    this.#client.destroy();
+  }
+
+  #idOf(name: string): ObjectId {
+    return { Bucket: this.#place.bucket, Key: this.#place.prefix + name };
+  }
+
+  #sender(verb: string, name: string, signal: AbortSignal | undefined): Send {
+    return async (request) => {
+      try {
+        return await request(this.#client, signal === undefined ? {} : { abortSignal: signal });
+      } catch (error) {
+        signal?.throwIfAborted();
+        throw explain(error, `cannot ${verb} ${this.locate(name)}`);
+      }
+    };
+  }
+}
+
+/** What `environment` does not set, the client finds as AWS tools do: in profiles, or from the machine's role. */
+function configOf(environment: Environment, { silenceMs }: Limits): S3ClientConfig {
+  const find = (...names: readonly string[]): string | undefined =>
+    names.map((name) => environment[`AWS_${name}`]).find(Boolean);
+  const endpoint = find('ENDPOINT_URL_S3', 'ENDPOINT_URL');
+  if (endpoint !== undefined && !(/^https?:\/\//i.test(endpoint) && URL.canParse(endpoint)))
+    throw new BackupError(
+      'INVALID_ARGUMENT',
+      'AWS_ENDPOINT_URL must be an http:// or https:// URL',
+    );
+  const region = find('REGION', 'DEFAULT_REGION');
+  const [accessKeyId, secretAccessKey] = [find('ACCESS_KEY_ID'), find('SECRET_ACCESS_KEY')];
+  const sessionToken = find('SESSION_TOKEN');
+  return {
+    // Few other stores than AWS have a host name for each bucket.
+    ...(endpoint !== undefined && { endpoint, forcePathStyle: true }),
+    ...(region !== undefined && { region }),
+    ...(accessKeyId !== undefined &&
+      secretAccessKey !== undefined && {
+        credentials: {
+          accessKeyId,
+          secretAccessKey,
+          ...(sessionToken !== undefined && { sessionToken }),
+        },
+      }),
+    followRegionRedirects: true,
+    maxAttempts: Number(find('MAX_ATTEMPTS')) || attemptsDefault,
+    // Not every store knows the newer checksums. All know Content-MD5.
+    requestChecksumCalculation: 'WHEN_REQUIRED',
+    responseChecksumValidation: 'WHEN_REQUIRED',
+    requestHandler: { connectionTimeout: connectMs, socketTimeout: silenceMs },
+  };
+}
+
+function bodyOf(Body: Buffer): { readonly Body: Buffer; readonly ContentMD5: string } {
+  return { Body, ContentMD5: createHash('md5').update(Body).digest('base64') };
+}
+
+function explain(error: unknown, what: string): BackupError {
+  const advice = 'check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY';
+  if (error instanceof Error && error.name === 'CredentialsProviderError')
+    return new BackupError('PERMISSION_DENIED', `${what}: found no credentials; ${advice}`, error);
+  if (!(error instanceof S3ServiceException)) {
+    // A host with several addresses fails with one error for each, and no message.
+    const reason = reasonOf(error instanceof AggregateError ? error.errors[0] : error);
+    return new BackupError('UNAVAILABLE', `${what}: ${reason.split('\n')[0] ?? ''}`, error);
+  }
+  const status = error.$metadata.httpStatusCode ?? 500;
+  const message = `${what}: ${error.name}: ${error.message.replace(/\.$/, '')}`;
+  if (status === 404) return new BackupError('NOT_FOUND', message, error);
+  if (status === 401 || status === 403)
+    return new BackupError('PERMISSION_DENIED', `${message}; ${advice}`, error);
+  return new BackupError(status >= 500 || status === 429 ? 'UNAVAILABLE' : 'IO', message, error);
+}

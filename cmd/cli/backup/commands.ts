@@ -1,0 +1,10 @@
+/** Declares the `backup` commands. Each loads its action when it runs. */
+import { Command } from 'commander';
+import type { RunBackup } from './context.ts';
+
+export function backupCommand(run: RunBackup): Command {
+  const backup = new Command('backup').description('save, verify, list and restore backups');
+  const commands: readonly ((run: RunBackup) => Command)[] = [];
+  for (const declare of commands) backup.addCommand(declare(run));
+  return backup;
+}
