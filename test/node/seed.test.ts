@@ -27,7 +27,7 @@ async function copyOldState(path: string) {
 async function writeOldState() {
   const old = await openKv(join(root, 'old'));
   const { versionstamp } = await old.set(['kept'], 1);
-  await old.close();
+  await old[Symbol.asyncDispose]();
   return versionstamp;
 }
 
@@ -48,12 +48,12 @@ test('a seeded directory keeps its versionstamps, and continues far above them a
     index,
   );
   await kv.setBlob(['blob'], blob);
-  await kv.close();
+  await kv[Symbol.asyncDispose]();
 
   kv = await openKv(directory);
   expect((await kv.get(['n'])).value).toBe(2);
   expect(Buffer.from((await kv.getBlob(['blob'])).value ?? []).equals(blob)).toBe(true);
-  await kv.close();
+  await kv[Symbol.asyncDispose]();
 });
 
 test('the log continues above an old log that is ahead of the clock', async () => {
