@@ -125,6 +125,14 @@ export class UpgradeRequiredError extends KvorumError {
   }
 }
 
+/** A node cannot use the target of continuous backup. */
+export class BackupTargetError extends KvorumError {
+  override readonly name = 'BackupTargetError';
+  override readonly code = 'BACKUP_TARGET';
+  override readonly retryable = false;
+  override readonly outcome: WriteOutcome = 'not-applied';
+}
+
 /** The key holds an ordinary value, or a blob whose chunks were overwritten. */
 export class NotABlobError extends KvorumError {
   override readonly name = 'NotABlobError';

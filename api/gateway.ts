@@ -12,6 +12,7 @@ import type {
   StoredBlob,
   StoredEntry,
 } from '../storage/index.ts';
+import type { BackupStatus } from './continuous-backup.ts';
 
 /** The consistency that a read requires. */
 export type ReadConsistency =
@@ -127,6 +128,8 @@ export type NodeStatus = {
   readonly divergence: DivergenceStatus;
   readonly clock: ClockStatus;
   readonly diskRoom?: DiskStatus;
+  /** Absent while continuous backup is off. */
+  readonly backup?: BackupStatus;
   /** Absent if there are none. */
   readonly warnings?: readonly NodeWarning[];
   /** The applied cluster version, and the highest one allowed. Release 0.1.0 omits both, which means 1. */

@@ -22,6 +22,8 @@ export type {
   ResyncReason,
   ChangeStreamEvent,
 } from './changes.ts';
+export { backupLimits } from './continuous-backup.ts';
+export type { BackupProbe, BackupStatus, ContinuousBackupPort } from './continuous-backup.ts';
 export type {
   ConsumerEnd,
   DispatchEvent,
@@ -32,6 +34,7 @@ export type {
 export {
   AlreadyExistsError,
   AnswerTooLargeError,
+  BackupTargetError,
   BlobGoneError,
   CatalogFullError,
   ChangesOffError,

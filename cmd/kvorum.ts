@@ -71,6 +71,7 @@ async function serveUntilStopped(config: NodeConfig): Promise<number> {
   tuneV8(process.versions.v8);
   pinGlobals(globalThis);
   return await serve(config, {
+    environment: io.environment,
     clock,
     random: new SystemRandom(),
     logger: createLogger({ level: config.logLevel }),

@@ -20,6 +20,7 @@ import {
 } from '../rpc/index.ts';
 import {
   ClusterAdmin,
+  ContinuousBackup,
   describeMembers,
   describeMembership,
   readsOf,
@@ -57,6 +58,7 @@ export type NodeParts = {
   readonly gateway: RequestGateway;
   readonly streams: NodeStreams;
   readonly admin: ClusterAdmin;
+  readonly backup: ContinuousBackup;
   /** Asks the node at a peer address for its identity. */
   readonly hello: GrpcBootstrapPeers['hello'];
   /** Delivers Raft messages that arrived by a transport other than the peer service. */
@@ -159,6 +161,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   opened.add(() => diskUsage.close());
   const status = (): NodeStatus => {
     const core = node.status();
+    const { status: backupStatus } = backup;
     return {
       clusterId,
       nodeId,
@@ -184,6 +187,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       diskRoom: diskMonitor.status,
       clusterVersion: stateMachine.clusterVersion,
       maxClusterVersion: settings.maxClusterVersion,
+      ...(backupStatus && { backup: backupStatus }),
     };
   };
 
@@ -226,6 +230,20 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     logger,
     onFatal,
   });
+  const backup: ContinuousBackup = new ContinuousBackup({
+    clusterId,
+    nodeId,
+    limits: limits?.backup,
+    log,
+    stateMachine,
+    node: () => node,
+    gateway,
+    disk: () => diskMonitor.status,
+    openRepository: ports.openBackupRepository,
+    clock,
+    logger,
+    onFatal,
+  });
   const node = RaftNode.start<Applied>(
     {
       nodeId,
@@ -246,12 +264,14 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       clock,
       random,
       checksum: entryChecksum,
+      keptIndex: () => backup.keptIndex,
       logger,
       onFatal,
       onApplied: (entries, applied) => {
         observer?.onApplied(entries, applied);
         gateway.onApplied(entries, applied);
         streams.onApplied();
+        backup.update();
       },
       onSnapshotInstalled: ({ term }) => {
         observer?.onSnapshotInstalled(stateMachine.lastApplied);
@@ -263,7 +283,10 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
           roster.update(event.membership);
           connectPeers();
         }
-        if (event.kind === 'roleChanged') versions.wake();
+        if (event.kind === 'roleChanged') {
+          versions.wake();
+          backup.update();
+        }
         gateway.onEvent(event);
         if (event.kind === 'diverged' || event.kind === 'snapshotInstalled') {
           ports.onHealthChange?.();
@@ -276,6 +299,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   observer?.onStarted(stores, node);
   opened.add(async () => {
     versions.stop();
+    backup.close();
     gateway.stop();
     await node.stop();
   });
@@ -347,6 +371,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     gateway,
     streams,
     admin,
+    backup,
     hello,
     receive,
     status,

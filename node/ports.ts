@@ -6,6 +6,7 @@ import type { Random } from '../base/random.ts';
 import type { CompactionConfig, CoreConfig, Entry, Envelope, LogStore } from '../raft/index.ts';
 import type { RaftNode } from '../raft/index.ts';
 import type { LocalCluster, PeerDialer, PeerService, PeerTransport } from '../rpc/index.ts';
+import type { BackupLimits, OpenBackupRepository } from '../service/index.ts';
 import type { Applied, Delivery, OpenStores, PeerStarts } from '../storage/index.ts';
 import type { stateMachineDefaults } from '../storage/index.ts';
 import type { DataDirectory } from './data-directory.ts';
@@ -49,6 +50,7 @@ export type NodeSettings = {
     readonly core?: Partial<CoreConfig>;
     readonly compaction?: Partial<CompactionConfig>;
     readonly stateMachine?: Partial<typeof stateMachineDefaults>;
+    readonly backup?: Partial<BackupLimits>;
     readonly wal?: { readonly segmentBytes: number };
   };
 };
@@ -88,6 +90,8 @@ export type NodePorts = {
   readonly listen?: (service: PeerService) => Promise<void> | void;
   /** Replaces `new PeerTransport`. */
   readonly openTransport?: (...args: ConstructorParameters<typeof PeerTransport>) => RaftTransport;
+  /** Without it, the node reports that it cannot use the target of continuous backup. */
+  readonly openBackupRepository?: OpenBackupRepository;
   readonly observer?: NodeObserver;
   /** Collects what must be closed, including what was opened before a failed start. */
   readonly opened: OpenResources;

@@ -1,4 +1,4 @@
-import type { NodeId } from '../base/brand.ts';
+import type { LogIndex, NodeId } from '../base/brand.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
@@ -25,6 +25,8 @@ export type NodeDeps<Result> = {
   readonly random: Random;
   readonly checksum: EntryChecksum;
   readonly logger: Logger;
+  /** Compaction keeps the entries after this index. */
+  readonly keptIndex?: () => LogIndex | undefined;
   /** Called once when the node cannot continue; the process must exit. */
   readonly onFatal: (error: unknown) => void;
   /** Called after each applied batch, with the results in entry order. */

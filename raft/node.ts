@@ -85,6 +85,7 @@ export class RaftNode<Result> {
       logger,
       peers: () => this.status().peers,
       sendingIndex: () => sending.index,
+      keptIndex: () => deps.keptIndex?.(),
       membershipAt: (index) => core.membershipAt(index),
       onCompacted: (index) => core.onCompacted(index),
       onFailed,
@@ -176,6 +177,8 @@ export class RaftNode<Result> {
   /** Records whether this node's free disk space is below the reserve. */
   onDiskSpace(isLow: boolean): void {
     this.#core.onDiskSpace(isLow);
+    // Few entries are applied while writes are rejected, so the next regular check may never come.
+    if (isLow && this.#loop.isRunning) this.#compactor.check();
   }
 
   /**

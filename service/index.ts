@@ -6,6 +6,7 @@
  *   watch/   watches and change streams
  *   queue/   consumers on each node, and the dispatcher on the leader
  *   admin/   access control, membership changes and the cluster version
+ *   backup/  continuous backup
  */
 export { CatalogAccess, defaultAccess } from './admin/access.ts';
 export type { CallAccess, CallGuard, RequiredAccess } from './admin/access.ts';
@@ -13,6 +14,17 @@ export { ClusterAdmin } from './admin/cluster-admin.ts';
 export { describeMembers, describeMembership } from './admin/member-status.ts';
 export { Roster } from './admin/roster.ts';
 export { VersionKeeper } from './admin/version-keeper.ts';
+export { ContinuousBackup } from './backup/continuous-backup.ts';
+export type { BackupLimits } from './backup/continuous-backup.ts';
+export type {
+  BackupRepository,
+  ClosedGap,
+  Listing,
+  LogSegment,
+  OpenBackupRepository,
+  RepositoryPlace,
+  StoredObject,
+} from './backup/repository.ts';
 export { RequestGateway } from './kv/gateway.ts';
 export { LocalReads } from './kv/local-reads.ts';
 export type { WithStaleness } from './kv/local-reads.ts';

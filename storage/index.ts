@@ -52,6 +52,14 @@ export { checkLevelFiles } from './engine/level-files.ts';
 export { requireLevelClosed } from './engine/level-lock.ts';
 export { LevelEngine } from './engine/level-engine.ts';
 export { MemoryEngine } from './engine/memory-engine.ts';
+export type {
+  BackupGap,
+  BackupPoint,
+  BackupProblem,
+  BackupProgress,
+  BackupSetting,
+  BackupState,
+} from './kv/model/backup.ts';
 export type { TokenKind } from './kv/model/catalog-command.ts';
 export { isUuid } from './kv/catalog/catalog-codec.ts';
 export { defaultDatabaseId, formatUuid } from './kv/model/database-id.ts';

@@ -45,3 +45,4 @@ export { findRoute } from './url-route.ts';
 export type { NoRoute, Route } from './url-route.ts';
 export { watchKeys } from './watch.ts';
 export { isWebEndpoint } from './web-connection.ts';
+export { ContinuousBackupClient } from './continuous-backup-client.ts';

@@ -7,6 +7,7 @@ import type {
   ChangesEvent,
   ChannelOptions,
   ClientEntry,
+  ContinuousBackupClient,
   DatabaseEntry,
   KvorumClient,
   QueueClient,
@@ -130,6 +131,10 @@ export type QueueCalls = Pick<
   'send' | 'peek' | 'stats' | 'deadLetters' | 'changeDeadLetters' | 'listen'
 >;
 
+type ContinuousBackupCalls = {
+  readonly continuousBackup: Pick<ContinuousBackupClient, 'probe' | 'start' | 'stop'>;
+};
+
 export type ClientOptions = ChannelOptions & {
   readonly endpoints: readonly string[];
   readonly timeoutMs: number;
@@ -138,4 +143,4 @@ export type ClientOptions = ChannelOptions & {
 /** Opens a client that fails over between `endpoints`. `timeoutMs` bounds each call, or each chunk of a list. */
 export type OpenClient = (
   options: ClientOptions,
-) => KvClient & AdminCalls & CatalogCalls & { readonly queues: QueueCalls };
+) => KvClient & AdminCalls & CatalogCalls & { readonly queues: QueueCalls } & ContinuousBackupCalls;

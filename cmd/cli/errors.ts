@@ -82,6 +82,10 @@ const changes = {
     unknown: 'the change may have been made: check kvorum db list or token list before retrying',
     interrupted: 'the change may have been made',
   },
+  backup: {
+    unknown: 'the setting may have changed: check kvorum status, or repeat the command',
+    interrupted: 'the setting may have changed',
+  },
   queues: {
     unknown:
       'the request may have been applied: check kvorum queue peek or dlq list before retrying',

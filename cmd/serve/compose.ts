@@ -39,6 +39,8 @@ export type ComposeDeps = {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  /** Holds the settings and credentials of the backup store. */
+  readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
   /** The node cannot continue; the process must exit with this error. */
   readonly onFatal: (error: unknown) => void;
   readonly onRenewed?: (renewed: RenewedCredentials) => void;
@@ -103,6 +105,10 @@ async function compose(
         opened.add(() => peerServer.close());
         await refuseSecondCluster(dataDir);
       },
+      openBackupRepository: async (place) => {
+        const { openBackupRepository } = await import('../../backup/continuous/index.ts');
+        return await openBackupRepository(place, deps.environment ?? {});
+      },
       onHealthChange: () => listening?.reportHealth(),
       onOtherCluster: (handshake) => secondCluster.onCall(handshake),
     },
@@ -148,6 +154,7 @@ async function compose(
       guard: access,
       warnings,
       admin,
+      continuousBackup: parts.backup,
       catalog,
       clock,
       callerClock: parts.callerClock,

@@ -25,6 +25,7 @@ export type ServeDeps = {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  readonly environment?: Readonly<Record<string, string | undefined>>;
   /** Exits the process immediately. */
   readonly exit: (code: ExitCode) => void;
   /** Registers a listener for uncaught exceptions and unhandled rejections. */
@@ -107,6 +108,7 @@ class Run {
         clock,
         random,
         logger,
+        environment: this.#deps.environment,
         onFatal: this.onFatal,
         onRenewed: this.#onRenewed,
         signal,

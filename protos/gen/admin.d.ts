@@ -346,6 +346,9 @@ export namespace kvorum {
 
                 /** StatusResponse warnings */
                 warnings?: (kvorum.admin.v1.IWarning[]|null);
+
+                /** StatusResponse backup */
+                backup?: (kvorum.admin.v1.IContinuousBackup|null);
             }
 
             /** Represents a StatusResponse. */
@@ -432,6 +435,9 @@ export namespace kvorum {
                 /** StatusResponse warnings. */
                 public warnings: kvorum.admin.v1.IWarning[];
 
+                /** StatusResponse backup. */
+                public backup?: (kvorum.admin.v1.IContinuousBackup|null);
+
                 /**
                  * Encodes the specified StatusResponse message. Does not implicitly {@link kvorum.admin.v1.StatusResponse.verify|verify} messages.
                  * @param message StatusResponse message or plain object to encode
@@ -449,6 +455,420 @@ export namespace kvorum {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.StatusResponse;
+            }
+
+            /** Properties of a ContinuousBackup. */
+            interface IContinuousBackup {
+
+                /** ContinuousBackup target */
+                target?: (string|null);
+
+                /** ContinuousBackup everyMs */
+                everyMs?: (number|null);
+
+                /** ContinuousBackup keepMs */
+                keepMs?: (number|null);
+
+                /** ContinuousBackup encrypted */
+                encrypted?: (boolean|null);
+
+                /** ContinuousBackup restorable */
+                restorable?: (kvorum.admin.v1.IRestorePoint|null);
+
+                /** ContinuousBackup lastFull */
+                lastFull?: (kvorum.admin.v1.IRestorePoint|null);
+
+                /** ContinuousBackup problem */
+                problem?: (string|null);
+
+                /** ContinuousBackup problemSinceMs */
+                problemSinceMs?: (number|null);
+
+                /** ContinuousBackup gaps */
+                gaps?: (kvorum.admin.v1.IRestoreGap[]|null);
+            }
+
+            /** Represents a ContinuousBackup. */
+            class ContinuousBackup implements IContinuousBackup {
+
+                /**
+                 * Constructs a new ContinuousBackup.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.IContinuousBackup);
+
+                /** ContinuousBackup target. */
+                public target: string;
+
+                /** ContinuousBackup everyMs. */
+                public everyMs: number;
+
+                /** ContinuousBackup keepMs. */
+                public keepMs: number;
+
+                /** ContinuousBackup encrypted. */
+                public encrypted: boolean;
+
+                /** ContinuousBackup restorable. */
+                public restorable?: (kvorum.admin.v1.IRestorePoint|null);
+
+                /** ContinuousBackup lastFull. */
+                public lastFull?: (kvorum.admin.v1.IRestorePoint|null);
+
+                /** ContinuousBackup problem. */
+                public problem: string;
+
+                /** ContinuousBackup problemSinceMs. */
+                public problemSinceMs: number;
+
+                /** ContinuousBackup gaps. */
+                public gaps: kvorum.admin.v1.IRestoreGap[];
+
+                /**
+                 * Encodes the specified ContinuousBackup message. Does not implicitly {@link kvorum.admin.v1.ContinuousBackup.verify|verify} messages.
+                 * @param message ContinuousBackup message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.IContinuousBackup, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ContinuousBackup message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ContinuousBackup
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.ContinuousBackup;
+            }
+
+            /** Properties of a RestorePoint. */
+            interface IRestorePoint {
+
+                /** RestorePoint index */
+                index?: (number|null);
+
+                /** RestorePoint timeMs */
+                timeMs?: (number|null);
+            }
+
+            /** Represents a RestorePoint. */
+            class RestorePoint implements IRestorePoint {
+
+                /**
+                 * Constructs a new RestorePoint.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.IRestorePoint);
+
+                /** RestorePoint index. */
+                public index: number;
+
+                /** RestorePoint timeMs. */
+                public timeMs: number;
+
+                /**
+                 * Encodes the specified RestorePoint message. Does not implicitly {@link kvorum.admin.v1.RestorePoint.verify|verify} messages.
+                 * @param message RestorePoint message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.IRestorePoint, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a RestorePoint message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns RestorePoint
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.RestorePoint;
+            }
+
+            /** Properties of a RestoreGap. */
+            interface IRestoreGap {
+
+                /** RestoreGap after */
+                after?: (kvorum.admin.v1.IRestorePoint|null);
+
+                /** RestoreGap until */
+                until?: (kvorum.admin.v1.IRestorePoint|null);
+            }
+
+            /** Represents a RestoreGap. */
+            class RestoreGap implements IRestoreGap {
+
+                /**
+                 * Constructs a new RestoreGap.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.IRestoreGap);
+
+                /** RestoreGap after. */
+                public after?: (kvorum.admin.v1.IRestorePoint|null);
+
+                /** RestoreGap until. */
+                public until?: (kvorum.admin.v1.IRestorePoint|null);
+
+                /**
+                 * Encodes the specified RestoreGap message. Does not implicitly {@link kvorum.admin.v1.RestoreGap.verify|verify} messages.
+                 * @param message RestoreGap message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.IRestoreGap, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a RestoreGap message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns RestoreGap
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.RestoreGap;
+            }
+
+            /** Properties of a ProbeBackupTargetRequest. */
+            interface IProbeBackupTargetRequest {
+
+                /** ProbeBackupTargetRequest target */
+                target?: (string|null);
+
+                /** ProbeBackupTargetRequest probeId */
+                probeId?: (string|null);
+
+                /** ProbeBackupTargetRequest remove */
+                remove?: (boolean|null);
+            }
+
+            /** Represents a ProbeBackupTargetRequest. */
+            class ProbeBackupTargetRequest implements IProbeBackupTargetRequest {
+
+                /**
+                 * Constructs a new ProbeBackupTargetRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.IProbeBackupTargetRequest);
+
+                /** ProbeBackupTargetRequest target. */
+                public target: string;
+
+                /** ProbeBackupTargetRequest probeId. */
+                public probeId: string;
+
+                /** ProbeBackupTargetRequest remove. */
+                public remove: boolean;
+
+                /**
+                 * Encodes the specified ProbeBackupTargetRequest message. Does not implicitly {@link kvorum.admin.v1.ProbeBackupTargetRequest.verify|verify} messages.
+                 * @param message ProbeBackupTargetRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.IProbeBackupTargetRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ProbeBackupTargetRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ProbeBackupTargetRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.ProbeBackupTargetRequest;
+            }
+
+            /** Properties of a ProbeBackupTargetResponse. */
+            interface IProbeBackupTargetResponse {
+
+                /** ProbeBackupTargetResponse nodeIds */
+                nodeIds?: (string[]|null);
+            }
+
+            /** Represents a ProbeBackupTargetResponse. */
+            class ProbeBackupTargetResponse implements IProbeBackupTargetResponse {
+
+                /**
+                 * Constructs a new ProbeBackupTargetResponse.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.IProbeBackupTargetResponse);
+
+                /** ProbeBackupTargetResponse nodeIds. */
+                public nodeIds: string[];
+
+                /**
+                 * Encodes the specified ProbeBackupTargetResponse message. Does not implicitly {@link kvorum.admin.v1.ProbeBackupTargetResponse.verify|verify} messages.
+                 * @param message ProbeBackupTargetResponse message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.IProbeBackupTargetResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ProbeBackupTargetResponse message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ProbeBackupTargetResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.ProbeBackupTargetResponse;
+            }
+
+            /** Properties of a StartBackupRequest. */
+            interface IStartBackupRequest {
+
+                /** StartBackupRequest target */
+                target?: (string|null);
+
+                /** StartBackupRequest everyMs */
+                everyMs?: (number|null);
+
+                /** StartBackupRequest keepMs */
+                keepMs?: (number|null);
+
+                /** StartBackupRequest recipients */
+                recipients?: (string[]|null);
+            }
+
+            /** Represents a StartBackupRequest. */
+            class StartBackupRequest implements IStartBackupRequest {
+
+                /**
+                 * Constructs a new StartBackupRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.IStartBackupRequest);
+
+                /** StartBackupRequest target. */
+                public target: string;
+
+                /** StartBackupRequest everyMs. */
+                public everyMs: number;
+
+                /** StartBackupRequest keepMs. */
+                public keepMs: number;
+
+                /** StartBackupRequest recipients. */
+                public recipients: string[];
+
+                /**
+                 * Encodes the specified StartBackupRequest message. Does not implicitly {@link kvorum.admin.v1.StartBackupRequest.verify|verify} messages.
+                 * @param message StartBackupRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.IStartBackupRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a StartBackupRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns StartBackupRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.StartBackupRequest;
+            }
+
+            /** Properties of a StartBackupResponse. */
+            interface IStartBackupResponse {
+            }
+
+            /** Represents a StartBackupResponse. */
+            class StartBackupResponse implements IStartBackupResponse {
+
+                /**
+                 * Constructs a new StartBackupResponse.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.IStartBackupResponse);
+
+                /**
+                 * Encodes the specified StartBackupResponse message. Does not implicitly {@link kvorum.admin.v1.StartBackupResponse.verify|verify} messages.
+                 * @param message StartBackupResponse message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.IStartBackupResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a StartBackupResponse message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns StartBackupResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.StartBackupResponse;
+            }
+
+            /** Properties of a StopBackupRequest. */
+            interface IStopBackupRequest {
+            }
+
+            /** Represents a StopBackupRequest. */
+            class StopBackupRequest implements IStopBackupRequest {
+
+                /**
+                 * Constructs a new StopBackupRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.IStopBackupRequest);
+
+                /**
+                 * Encodes the specified StopBackupRequest message. Does not implicitly {@link kvorum.admin.v1.StopBackupRequest.verify|verify} messages.
+                 * @param message StopBackupRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.IStopBackupRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a StopBackupRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns StopBackupRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.StopBackupRequest;
+            }
+
+            /** Properties of a StopBackupResponse. */
+            interface IStopBackupResponse {
+            }
+
+            /** Represents a StopBackupResponse. */
+            class StopBackupResponse implements IStopBackupResponse {
+
+                /**
+                 * Constructs a new StopBackupResponse.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.IStopBackupResponse);
+
+                /**
+                 * Encodes the specified StopBackupResponse message. Does not implicitly {@link kvorum.admin.v1.StopBackupResponse.verify|verify} messages.
+                 * @param message StopBackupResponse message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.IStopBackupResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a StopBackupResponse message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns StopBackupResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.StopBackupResponse;
             }
 
             /** Properties of a Warning. */

@@ -771,6 +771,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {number|null} [clusterVersion] StatusResponse clusterVersion
                  * @property {number|null} [maxClusterVersion] StatusResponse maxClusterVersion
                  * @property {Array.<kvorum.admin.v1.IWarning>|null} [warnings] StatusResponse warnings
+                 * @property {kvorum.admin.v1.IContinuousBackup|null} [backup] StatusResponse backup
                  */
 
                 /**
@@ -990,6 +991,14 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 StatusResponse.prototype.warnings = $util.emptyArray;
 
+                /**
+                 * StatusResponse backup.
+                 * @member {kvorum.admin.v1.IContinuousBackup|null|undefined} backup
+                 * @memberof kvorum.admin.v1.StatusResponse
+                 * @instance
+                 */
+                StatusResponse.prototype.backup = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
@@ -1067,6 +1076,8 @@ export const kvorum = $root.kvorum = (() => {
                     if (message.warnings != null && message.warnings.length)
                         for (let i = 0; i < message.warnings.length; ++i)
                             $root.kvorum.admin.v1.Warning.encode(message.warnings[i], writer.uint32(/* id 40, wireType 2 =*/322).fork(), q + 1).ldelim();
+                    if (message.backup != null && Object.hasOwnProperty.call(message, "backup"))
+                        $root.kvorum.admin.v1.ContinuousBackup.encode(message.backup, writer.uint32(/* id 120, wireType 2 =*/962).fork(), q + 1).ldelim();
                     return writer;
                 };
 
@@ -1208,6 +1219,10 @@ export const kvorum = $root.kvorum = (() => {
                                 message.warnings.push($root.kvorum.admin.v1.Warning.decode(reader, reader.uint32(), undefined, long + 1));
                                 break;
                             }
+                        case 120: {
+                                message.backup = $root.kvorum.admin.v1.ContinuousBackup.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
                         default:
                             reader.skipType(tag & 7, long);
                             break;
@@ -1222,6 +1237,1161 @@ export const kvorum = $root.kvorum = (() => {
                 };
 
                 return StatusResponse;
+            })();
+
+            v1.ContinuousBackup = (function() {
+
+                /**
+                 * Properties of a ContinuousBackup.
+                 * @memberof kvorum.admin.v1
+                 * @interface IContinuousBackup
+                 * @property {string|null} [target] ContinuousBackup target
+                 * @property {number|null} [everyMs] ContinuousBackup everyMs
+                 * @property {number|null} [keepMs] ContinuousBackup keepMs
+                 * @property {boolean|null} [encrypted] ContinuousBackup encrypted
+                 * @property {kvorum.admin.v1.IRestorePoint|null} [restorable] ContinuousBackup restorable
+                 * @property {kvorum.admin.v1.IRestorePoint|null} [lastFull] ContinuousBackup lastFull
+                 * @property {string|null} [problem] ContinuousBackup problem
+                 * @property {number|null} [problemSinceMs] ContinuousBackup problemSinceMs
+                 * @property {Array.<kvorum.admin.v1.IRestoreGap>|null} [gaps] ContinuousBackup gaps
+                 */
+
+                /**
+                 * Constructs a new ContinuousBackup.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a ContinuousBackup.
+                 * @implements IContinuousBackup
+                 * @constructor
+                 * @param {kvorum.admin.v1.IContinuousBackup=} [properties] Properties to set
+                 */
+                function ContinuousBackup(properties) {
+                    this.gaps = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ContinuousBackup target.
+                 * @member {string} target
+                 * @memberof kvorum.admin.v1.ContinuousBackup
+                 * @instance
+                 */
+                ContinuousBackup.prototype.target = "";
+
+                /**
+                 * ContinuousBackup everyMs.
+                 * @member {number} everyMs
+                 * @memberof kvorum.admin.v1.ContinuousBackup
+                 * @instance
+                 */
+                ContinuousBackup.prototype.everyMs = 0;
+
+                /**
+                 * ContinuousBackup keepMs.
+                 * @member {number} keepMs
+                 * @memberof kvorum.admin.v1.ContinuousBackup
+                 * @instance
+                 */
+                ContinuousBackup.prototype.keepMs = 0;
+
+                /**
+                 * ContinuousBackup encrypted.
+                 * @member {boolean} encrypted
+                 * @memberof kvorum.admin.v1.ContinuousBackup
+                 * @instance
+                 */
+                ContinuousBackup.prototype.encrypted = false;
+
+                /**
+                 * ContinuousBackup restorable.
+                 * @member {kvorum.admin.v1.IRestorePoint|null|undefined} restorable
+                 * @memberof kvorum.admin.v1.ContinuousBackup
+                 * @instance
+                 */
+                ContinuousBackup.prototype.restorable = null;
+
+                /**
+                 * ContinuousBackup lastFull.
+                 * @member {kvorum.admin.v1.IRestorePoint|null|undefined} lastFull
+                 * @memberof kvorum.admin.v1.ContinuousBackup
+                 * @instance
+                 */
+                ContinuousBackup.prototype.lastFull = null;
+
+                /**
+                 * ContinuousBackup problem.
+                 * @member {string} problem
+                 * @memberof kvorum.admin.v1.ContinuousBackup
+                 * @instance
+                 */
+                ContinuousBackup.prototype.problem = "";
+
+                /**
+                 * ContinuousBackup problemSinceMs.
+                 * @member {number} problemSinceMs
+                 * @memberof kvorum.admin.v1.ContinuousBackup
+                 * @instance
+                 */
+                ContinuousBackup.prototype.problemSinceMs = 0;
+
+                /**
+                 * ContinuousBackup gaps.
+                 * @member {Array.<kvorum.admin.v1.IRestoreGap>} gaps
+                 * @memberof kvorum.admin.v1.ContinuousBackup
+                 * @instance
+                 */
+                ContinuousBackup.prototype.gaps = $util.emptyArray;
+
+                /**
+                 * Encodes the specified ContinuousBackup message. Does not implicitly {@link kvorum.admin.v1.ContinuousBackup.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.ContinuousBackup
+                 * @static
+                 * @param {kvorum.admin.v1.IContinuousBackup} message ContinuousBackup message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ContinuousBackup.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.target != null && Object.hasOwnProperty.call(message, "target"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.target);
+                    if (message.everyMs != null && Object.hasOwnProperty.call(message, "everyMs"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.everyMs);
+                    if (message.keepMs != null && Object.hasOwnProperty.call(message, "keepMs"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.keepMs);
+                    if (message.encrypted != null && Object.hasOwnProperty.call(message, "encrypted"))
+                        writer.uint32(/* id 4, wireType 0 =*/32).bool(message.encrypted);
+                    if (message.restorable != null && Object.hasOwnProperty.call(message, "restorable"))
+                        $root.kvorum.admin.v1.RestorePoint.encode(message.restorable, writer.uint32(/* id 5, wireType 2 =*/42).fork(), q + 1).ldelim();
+                    if (message.lastFull != null && Object.hasOwnProperty.call(message, "lastFull"))
+                        $root.kvorum.admin.v1.RestorePoint.encode(message.lastFull, writer.uint32(/* id 6, wireType 2 =*/50).fork(), q + 1).ldelim();
+                    if (message.problem != null && Object.hasOwnProperty.call(message, "problem"))
+                        writer.uint32(/* id 7, wireType 2 =*/58).string(message.problem);
+                    if (message.problemSinceMs != null && Object.hasOwnProperty.call(message, "problemSinceMs"))
+                        writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.problemSinceMs);
+                    if (message.gaps != null && message.gaps.length)
+                        for (let i = 0; i < message.gaps.length; ++i)
+                            $root.kvorum.admin.v1.RestoreGap.encode(message.gaps[i], writer.uint32(/* id 9, wireType 2 =*/74).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ContinuousBackup message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.ContinuousBackup
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.ContinuousBackup} ContinuousBackup
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ContinuousBackup.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.ContinuousBackup();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.target = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.everyMs = $number(reader.uint64());
+                                break;
+                            }
+                        case 3: {
+                                message.keepMs = $number(reader.uint64());
+                                break;
+                            }
+                        case 4: {
+                                message.encrypted = reader.bool();
+                                break;
+                            }
+                        case 5: {
+                                message.restorable = $root.kvorum.admin.v1.RestorePoint.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 6: {
+                                message.lastFull = $root.kvorum.admin.v1.RestorePoint.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 7: {
+                                message.problem = reader.string();
+                                break;
+                            }
+                        case 8: {
+                                message.problemSinceMs = $number(reader.uint64());
+                                break;
+                            }
+                        case 9: {
+                                if (!(message.gaps && message.gaps.length))
+                                    message.gaps = [];
+                                message.gaps.push($root.kvorum.admin.v1.RestoreGap.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ContinuousBackup;
+            })();
+
+            v1.RestorePoint = (function() {
+
+                /**
+                 * Properties of a RestorePoint.
+                 * @memberof kvorum.admin.v1
+                 * @interface IRestorePoint
+                 * @property {number|null} [index] RestorePoint index
+                 * @property {number|null} [timeMs] RestorePoint timeMs
+                 */
+
+                /**
+                 * Constructs a new RestorePoint.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a RestorePoint.
+                 * @implements IRestorePoint
+                 * @constructor
+                 * @param {kvorum.admin.v1.IRestorePoint=} [properties] Properties to set
+                 */
+                function RestorePoint(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * RestorePoint index.
+                 * @member {number} index
+                 * @memberof kvorum.admin.v1.RestorePoint
+                 * @instance
+                 */
+                RestorePoint.prototype.index = 0;
+
+                /**
+                 * RestorePoint timeMs.
+                 * @member {number} timeMs
+                 * @memberof kvorum.admin.v1.RestorePoint
+                 * @instance
+                 */
+                RestorePoint.prototype.timeMs = 0;
+
+                /**
+                 * Encodes the specified RestorePoint message. Does not implicitly {@link kvorum.admin.v1.RestorePoint.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.RestorePoint
+                 * @static
+                 * @param {kvorum.admin.v1.IRestorePoint} message RestorePoint message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                RestorePoint.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.index != null && Object.hasOwnProperty.call(message, "index"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.index);
+                    if (message.timeMs != null && Object.hasOwnProperty.call(message, "timeMs"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.timeMs);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a RestorePoint message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.RestorePoint
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.RestorePoint} RestorePoint
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                RestorePoint.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.RestorePoint();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.index = $number(reader.uint64());
+                                break;
+                            }
+                        case 2: {
+                                message.timeMs = $number(reader.uint64());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return RestorePoint;
+            })();
+
+            v1.RestoreGap = (function() {
+
+                /**
+                 * Properties of a RestoreGap.
+                 * @memberof kvorum.admin.v1
+                 * @interface IRestoreGap
+                 * @property {kvorum.admin.v1.IRestorePoint|null} [after] RestoreGap after
+                 * @property {kvorum.admin.v1.IRestorePoint|null} [until] RestoreGap until
+                 */
+
+                /**
+                 * Constructs a new RestoreGap.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a RestoreGap.
+                 * @implements IRestoreGap
+                 * @constructor
+                 * @param {kvorum.admin.v1.IRestoreGap=} [properties] Properties to set
+                 */
+                function RestoreGap(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * RestoreGap after.
+                 * @member {kvorum.admin.v1.IRestorePoint|null|undefined} after
+                 * @memberof kvorum.admin.v1.RestoreGap
+                 * @instance
+                 */
+                RestoreGap.prototype.after = null;
+
+                /**
+                 * RestoreGap until.
+                 * @member {kvorum.admin.v1.IRestorePoint|null|undefined} until
+                 * @memberof kvorum.admin.v1.RestoreGap
+                 * @instance
+                 */
+                RestoreGap.prototype.until = null;
+
+                /**
+                 * Encodes the specified RestoreGap message. Does not implicitly {@link kvorum.admin.v1.RestoreGap.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.RestoreGap
+                 * @static
+                 * @param {kvorum.admin.v1.IRestoreGap} message RestoreGap message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                RestoreGap.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.after != null && Object.hasOwnProperty.call(message, "after"))
+                        $root.kvorum.admin.v1.RestorePoint.encode(message.after, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                    if (message.until != null && Object.hasOwnProperty.call(message, "until"))
+                        $root.kvorum.admin.v1.RestorePoint.encode(message.until, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a RestoreGap message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.RestoreGap
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.RestoreGap} RestoreGap
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                RestoreGap.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.RestoreGap();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.after = $root.kvorum.admin.v1.RestorePoint.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 2: {
+                                message.until = $root.kvorum.admin.v1.RestorePoint.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return RestoreGap;
+            })();
+
+            v1.ProbeBackupTargetRequest = (function() {
+
+                /**
+                 * Properties of a ProbeBackupTargetRequest.
+                 * @memberof kvorum.admin.v1
+                 * @interface IProbeBackupTargetRequest
+                 * @property {string|null} [target] ProbeBackupTargetRequest target
+                 * @property {string|null} [probeId] ProbeBackupTargetRequest probeId
+                 * @property {boolean|null} [remove] ProbeBackupTargetRequest remove
+                 */
+
+                /**
+                 * Constructs a new ProbeBackupTargetRequest.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a ProbeBackupTargetRequest.
+                 * @implements IProbeBackupTargetRequest
+                 * @constructor
+                 * @param {kvorum.admin.v1.IProbeBackupTargetRequest=} [properties] Properties to set
+                 */
+                function ProbeBackupTargetRequest(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ProbeBackupTargetRequest target.
+                 * @member {string} target
+                 * @memberof kvorum.admin.v1.ProbeBackupTargetRequest
+                 * @instance
+                 */
+                ProbeBackupTargetRequest.prototype.target = "";
+
+                /**
+                 * ProbeBackupTargetRequest probeId.
+                 * @member {string} probeId
+                 * @memberof kvorum.admin.v1.ProbeBackupTargetRequest
+                 * @instance
+                 */
+                ProbeBackupTargetRequest.prototype.probeId = "";
+
+                /**
+                 * ProbeBackupTargetRequest remove.
+                 * @member {boolean} remove
+                 * @memberof kvorum.admin.v1.ProbeBackupTargetRequest
+                 * @instance
+                 */
+                ProbeBackupTargetRequest.prototype.remove = false;
+
+                /**
+                 * Encodes the specified ProbeBackupTargetRequest message. Does not implicitly {@link kvorum.admin.v1.ProbeBackupTargetRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.ProbeBackupTargetRequest
+                 * @static
+                 * @param {kvorum.admin.v1.IProbeBackupTargetRequest} message ProbeBackupTargetRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ProbeBackupTargetRequest.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.target != null && Object.hasOwnProperty.call(message, "target"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.target);
+                    if (message.probeId != null && Object.hasOwnProperty.call(message, "probeId"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.probeId);
+                    if (message.remove != null && Object.hasOwnProperty.call(message, "remove"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).bool(message.remove);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ProbeBackupTargetRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.ProbeBackupTargetRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.ProbeBackupTargetRequest} ProbeBackupTargetRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ProbeBackupTargetRequest.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.ProbeBackupTargetRequest();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.target = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.probeId = reader.string();
+                                break;
+                            }
+                        case 3: {
+                                message.remove = reader.bool();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ProbeBackupTargetRequest;
+            })();
+
+            v1.ProbeBackupTargetResponse = (function() {
+
+                /**
+                 * Properties of a ProbeBackupTargetResponse.
+                 * @memberof kvorum.admin.v1
+                 * @interface IProbeBackupTargetResponse
+                 * @property {Array.<string>|null} [nodeIds] ProbeBackupTargetResponse nodeIds
+                 */
+
+                /**
+                 * Constructs a new ProbeBackupTargetResponse.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a ProbeBackupTargetResponse.
+                 * @implements IProbeBackupTargetResponse
+                 * @constructor
+                 * @param {kvorum.admin.v1.IProbeBackupTargetResponse=} [properties] Properties to set
+                 */
+                function ProbeBackupTargetResponse(properties) {
+                    this.nodeIds = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ProbeBackupTargetResponse nodeIds.
+                 * @member {Array.<string>} nodeIds
+                 * @memberof kvorum.admin.v1.ProbeBackupTargetResponse
+                 * @instance
+                 */
+                ProbeBackupTargetResponse.prototype.nodeIds = $util.emptyArray;
+
+                /**
+                 * Encodes the specified ProbeBackupTargetResponse message. Does not implicitly {@link kvorum.admin.v1.ProbeBackupTargetResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.ProbeBackupTargetResponse
+                 * @static
+                 * @param {kvorum.admin.v1.IProbeBackupTargetResponse} message ProbeBackupTargetResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ProbeBackupTargetResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.nodeIds != null && message.nodeIds.length)
+                        for (let i = 0; i < message.nodeIds.length; ++i)
+                            writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeIds[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ProbeBackupTargetResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.ProbeBackupTargetResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.ProbeBackupTargetResponse} ProbeBackupTargetResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ProbeBackupTargetResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.ProbeBackupTargetResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                if (!(message.nodeIds && message.nodeIds.length))
+                                    message.nodeIds = [];
+                                message.nodeIds.push(reader.string());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ProbeBackupTargetResponse;
+            })();
+
+            v1.StartBackupRequest = (function() {
+
+                /**
+                 * Properties of a StartBackupRequest.
+                 * @memberof kvorum.admin.v1
+                 * @interface IStartBackupRequest
+                 * @property {string|null} [target] StartBackupRequest target
+                 * @property {number|null} [everyMs] StartBackupRequest everyMs
+                 * @property {number|null} [keepMs] StartBackupRequest keepMs
+                 * @property {Array.<string>|null} [recipients] StartBackupRequest recipients
+                 */
+
+                /**
+                 * Constructs a new StartBackupRequest.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a StartBackupRequest.
+                 * @implements IStartBackupRequest
+                 * @constructor
+                 * @param {kvorum.admin.v1.IStartBackupRequest=} [properties] Properties to set
+                 */
+                function StartBackupRequest(properties) {
+                    this.recipients = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * StartBackupRequest target.
+                 * @member {string} target
+                 * @memberof kvorum.admin.v1.StartBackupRequest
+                 * @instance
+                 */
+                StartBackupRequest.prototype.target = "";
+
+                /**
+                 * StartBackupRequest everyMs.
+                 * @member {number} everyMs
+                 * @memberof kvorum.admin.v1.StartBackupRequest
+                 * @instance
+                 */
+                StartBackupRequest.prototype.everyMs = 0;
+
+                /**
+                 * StartBackupRequest keepMs.
+                 * @member {number} keepMs
+                 * @memberof kvorum.admin.v1.StartBackupRequest
+                 * @instance
+                 */
+                StartBackupRequest.prototype.keepMs = 0;
+
+                /**
+                 * StartBackupRequest recipients.
+                 * @member {Array.<string>} recipients
+                 * @memberof kvorum.admin.v1.StartBackupRequest
+                 * @instance
+                 */
+                StartBackupRequest.prototype.recipients = $util.emptyArray;
+
+                /**
+                 * Encodes the specified StartBackupRequest message. Does not implicitly {@link kvorum.admin.v1.StartBackupRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.StartBackupRequest
+                 * @static
+                 * @param {kvorum.admin.v1.IStartBackupRequest} message StartBackupRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                StartBackupRequest.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.target != null && Object.hasOwnProperty.call(message, "target"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.target);
+                    if (message.everyMs != null && Object.hasOwnProperty.call(message, "everyMs"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.everyMs);
+                    if (message.keepMs != null && Object.hasOwnProperty.call(message, "keepMs"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.keepMs);
+                    if (message.recipients != null && message.recipients.length)
+                        for (let i = 0; i < message.recipients.length; ++i)
+                            writer.uint32(/* id 4, wireType 2 =*/34).string(message.recipients[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a StartBackupRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.StartBackupRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.StartBackupRequest} StartBackupRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                StartBackupRequest.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.StartBackupRequest();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.target = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.everyMs = $number(reader.uint64());
+                                break;
+                            }
+                        case 3: {
+                                message.keepMs = $number(reader.uint64());
+                                break;
+                            }
+                        case 4: {
+                                if (!(message.recipients && message.recipients.length))
+                                    message.recipients = [];
+                                message.recipients.push(reader.string());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return StartBackupRequest;
+            })();
+
+            v1.StartBackupResponse = (function() {
+
+                /**
+                 * Properties of a StartBackupResponse.
+                 * @memberof kvorum.admin.v1
+                 * @interface IStartBackupResponse
+                 */
+
+                /**
+                 * Constructs a new StartBackupResponse.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a StartBackupResponse.
+                 * @implements IStartBackupResponse
+                 * @constructor
+                 * @param {kvorum.admin.v1.IStartBackupResponse=} [properties] Properties to set
+                 */
+                function StartBackupResponse(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Encodes the specified StartBackupResponse message. Does not implicitly {@link kvorum.admin.v1.StartBackupResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.StartBackupResponse
+                 * @static
+                 * @param {kvorum.admin.v1.IStartBackupResponse} message StartBackupResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                StartBackupResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    return writer;
+                };
+
+                /**
+                 * Decodes a StartBackupResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.StartBackupResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.StartBackupResponse} StartBackupResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                StartBackupResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.StartBackupResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return StartBackupResponse;
+            })();
+
+            v1.StopBackupRequest = (function() {
+
+                /**
+                 * Properties of a StopBackupRequest.
+                 * @memberof kvorum.admin.v1
+                 * @interface IStopBackupRequest
+                 */
+
+                /**
+                 * Constructs a new StopBackupRequest.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a StopBackupRequest.
+                 * @implements IStopBackupRequest
+                 * @constructor
+                 * @param {kvorum.admin.v1.IStopBackupRequest=} [properties] Properties to set
+                 */
+                function StopBackupRequest(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Encodes the specified StopBackupRequest message. Does not implicitly {@link kvorum.admin.v1.StopBackupRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.StopBackupRequest
+                 * @static
+                 * @param {kvorum.admin.v1.IStopBackupRequest} message StopBackupRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                StopBackupRequest.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    return writer;
+                };
+
+                /**
+                 * Decodes a StopBackupRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.StopBackupRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.StopBackupRequest} StopBackupRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                StopBackupRequest.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.StopBackupRequest();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return StopBackupRequest;
+            })();
+
+            v1.StopBackupResponse = (function() {
+
+                /**
+                 * Properties of a StopBackupResponse.
+                 * @memberof kvorum.admin.v1
+                 * @interface IStopBackupResponse
+                 */
+
+                /**
+                 * Constructs a new StopBackupResponse.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a StopBackupResponse.
+                 * @implements IStopBackupResponse
+                 * @constructor
+                 * @param {kvorum.admin.v1.IStopBackupResponse=} [properties] Properties to set
+                 */
+                function StopBackupResponse(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Encodes the specified StopBackupResponse message. Does not implicitly {@link kvorum.admin.v1.StopBackupResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.StopBackupResponse
+                 * @static
+                 * @param {kvorum.admin.v1.IStopBackupResponse} message StopBackupResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                StopBackupResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    return writer;
+                };
+
+                /**
+                 * Decodes a StopBackupResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.StopBackupResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.StopBackupResponse} StopBackupResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                StopBackupResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.StopBackupResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return StopBackupResponse;
             })();
 
             v1.Warning = (function() {

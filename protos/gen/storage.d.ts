@@ -86,6 +86,12 @@ export namespace kvorum {
 
                 /** Command removeBlobs */
                 removeBlobs?: (kvorum.storage.v1.IRemoveBlobs|null);
+
+                /** Command setBackup */
+                setBackup?: (kvorum.storage.v1.ISetBackup|null);
+
+                /** Command recordBackup */
+                recordBackup?: (kvorum.storage.v1.IRecordBackup|null);
             }
 
             /** Represents a Command. */
@@ -172,8 +178,14 @@ export namespace kvorum {
                 /** Command removeBlobs. */
                 public removeBlobs?: (kvorum.storage.v1.IRemoveBlobs|null);
 
+                /** Command setBackup. */
+                public setBackup?: (kvorum.storage.v1.ISetBackup|null);
+
+                /** Command recordBackup. */
+                public recordBackup?: (kvorum.storage.v1.IRecordBackup|null);
+
                 /** Command kind. */
-                public kind?: ("atomic"|"openSession"|"closeSession"|"sweepSessions"|"expireEntries"|"enqueuingAtomic"|"createDatabase"|"dropDatabase"|"clearDatabase"|"createToken"|"revokeToken"|"queueAtomic"|"settleMessages"|"changeDeadLetters"|"rejectMessages"|"endQueueTimers"|"reportingAtomic"|"separateCommits"|"raiseClusterVersion"|"reclaimRanges"|"beginBlob"|"writeBlob"|"abortBlob"|"removeBlobs");
+                public kind?: ("atomic"|"openSession"|"closeSession"|"sweepSessions"|"expireEntries"|"enqueuingAtomic"|"createDatabase"|"dropDatabase"|"clearDatabase"|"createToken"|"revokeToken"|"queueAtomic"|"settleMessages"|"changeDeadLetters"|"rejectMessages"|"endQueueTimers"|"reportingAtomic"|"separateCommits"|"raiseClusterVersion"|"reclaimRanges"|"beginBlob"|"writeBlob"|"abortBlob"|"removeBlobs"|"setBackup"|"recordBackup");
 
                 /**
                  * Encodes the specified Command message. Does not implicitly {@link kvorum.storage.v1.Command.verify|verify} messages.
@@ -741,6 +753,444 @@ export namespace kvorum {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.BlobResult;
+            }
+
+            /** Properties of a SetBackup. */
+            interface ISetBackup {
+
+                /** SetBackup setting */
+                setting?: (kvorum.storage.v1.IBackupSetting|null);
+            }
+
+            /** Represents a SetBackup. */
+            class SetBackup implements ISetBackup {
+
+                /**
+                 * Constructs a new SetBackup.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.storage.v1.ISetBackup);
+
+                /** SetBackup setting. */
+                public setting?: (kvorum.storage.v1.IBackupSetting|null);
+
+                /**
+                 * Encodes the specified SetBackup message. Does not implicitly {@link kvorum.storage.v1.SetBackup.verify|verify} messages.
+                 * @param message SetBackup message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.storage.v1.ISetBackup, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a SetBackup message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns SetBackup
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.SetBackup;
+            }
+
+            /** Properties of a BackupSet. */
+            interface IBackupSet {
+            }
+
+            /** Represents a BackupSet. */
+            class BackupSet implements IBackupSet {
+
+                /**
+                 * Constructs a new BackupSet.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.storage.v1.IBackupSet);
+
+                /**
+                 * Encodes the specified BackupSet message. Does not implicitly {@link kvorum.storage.v1.BackupSet.verify|verify} messages.
+                 * @param message BackupSet message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.storage.v1.IBackupSet, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a BackupSet message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns BackupSet
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.BackupSet;
+            }
+
+            /** Properties of a RecordBackup. */
+            interface IRecordBackup {
+
+                /** RecordBackup term */
+                term?: (number|null);
+
+                /** RecordBackup setAt */
+                setAt?: (number|null);
+
+                /** RecordBackup progress */
+                progress?: (kvorum.storage.v1.IBackupProgress|null);
+            }
+
+            /** Represents a RecordBackup. */
+            class RecordBackup implements IRecordBackup {
+
+                /**
+                 * Constructs a new RecordBackup.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.storage.v1.IRecordBackup);
+
+                /** RecordBackup term. */
+                public term: number;
+
+                /** RecordBackup setAt. */
+                public setAt: number;
+
+                /** RecordBackup progress. */
+                public progress?: (kvorum.storage.v1.IBackupProgress|null);
+
+                /**
+                 * Encodes the specified RecordBackup message. Does not implicitly {@link kvorum.storage.v1.RecordBackup.verify|verify} messages.
+                 * @param message RecordBackup message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.storage.v1.IRecordBackup, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a RecordBackup message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns RecordBackup
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.RecordBackup;
+            }
+
+            /** Properties of a BackupState. */
+            interface IBackupState {
+
+                /** BackupState setting */
+                setting?: (kvorum.storage.v1.IBackupSetting|null);
+
+                /** BackupState setAt */
+                setAt?: (number|null);
+
+                /** BackupState progress */
+                progress?: (kvorum.storage.v1.IBackupProgress|null);
+            }
+
+            /** Represents a BackupState. */
+            class BackupState implements IBackupState {
+
+                /**
+                 * Constructs a new BackupState.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.storage.v1.IBackupState);
+
+                /** BackupState setting. */
+                public setting?: (kvorum.storage.v1.IBackupSetting|null);
+
+                /** BackupState setAt. */
+                public setAt: number;
+
+                /** BackupState progress. */
+                public progress?: (kvorum.storage.v1.IBackupProgress|null);
+
+                /**
+                 * Encodes the specified BackupState message. Does not implicitly {@link kvorum.storage.v1.BackupState.verify|verify} messages.
+                 * @param message BackupState message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.storage.v1.IBackupState, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a BackupState message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns BackupState
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.BackupState;
+            }
+
+            /** Properties of a BackupSetting. */
+            interface IBackupSetting {
+
+                /** BackupSetting target */
+                target?: (string|null);
+
+                /** BackupSetting everyMs */
+                everyMs?: (number|null);
+
+                /** BackupSetting keepMs */
+                keepMs?: (number|null);
+
+                /** BackupSetting recipients */
+                recipients?: (string[]|null);
+            }
+
+            /** Represents a BackupSetting. */
+            class BackupSetting implements IBackupSetting {
+
+                /**
+                 * Constructs a new BackupSetting.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.storage.v1.IBackupSetting);
+
+                /** BackupSetting target. */
+                public target: string;
+
+                /** BackupSetting everyMs. */
+                public everyMs: number;
+
+                /** BackupSetting keepMs. */
+                public keepMs: number;
+
+                /** BackupSetting recipients. */
+                public recipients: string[];
+
+                /**
+                 * Encodes the specified BackupSetting message. Does not implicitly {@link kvorum.storage.v1.BackupSetting.verify|verify} messages.
+                 * @param message BackupSetting message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.storage.v1.IBackupSetting, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a BackupSetting message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns BackupSetting
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.BackupSetting;
+            }
+
+            /** Properties of a BackupProgress. */
+            interface IBackupProgress {
+
+                /** BackupProgress clusterId */
+                clusterId?: (string|null);
+
+                /** BackupProgress shipped */
+                shipped?: (kvorum.storage.v1.IBackupPoint|null);
+
+                /** BackupProgress segmentStart */
+                segmentStart?: (number|null);
+
+                /** BackupProgress full */
+                full?: (kvorum.storage.v1.IBackupPoint|null);
+
+                /** BackupProgress fullTakenAtMs */
+                fullTakenAtMs?: (number|null);
+
+                /** BackupProgress gaps */
+                gaps?: (kvorum.storage.v1.IBackupGap[]|null);
+
+                /** BackupProgress hasUnstoredGap */
+                hasUnstoredGap?: (boolean|null);
+
+                /** BackupProgress problem */
+                problem?: (kvorum.storage.v1.IBackupProblem|null);
+            }
+
+            /** Represents a BackupProgress. */
+            class BackupProgress implements IBackupProgress {
+
+                /**
+                 * Constructs a new BackupProgress.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.storage.v1.IBackupProgress);
+
+                /** BackupProgress clusterId. */
+                public clusterId: string;
+
+                /** BackupProgress shipped. */
+                public shipped?: (kvorum.storage.v1.IBackupPoint|null);
+
+                /** BackupProgress segmentStart. */
+                public segmentStart: number;
+
+                /** BackupProgress full. */
+                public full?: (kvorum.storage.v1.IBackupPoint|null);
+
+                /** BackupProgress fullTakenAtMs. */
+                public fullTakenAtMs: number;
+
+                /** BackupProgress gaps. */
+                public gaps: kvorum.storage.v1.IBackupGap[];
+
+                /** BackupProgress hasUnstoredGap. */
+                public hasUnstoredGap: boolean;
+
+                /** BackupProgress problem. */
+                public problem?: (kvorum.storage.v1.IBackupProblem|null);
+
+                /**
+                 * Encodes the specified BackupProgress message. Does not implicitly {@link kvorum.storage.v1.BackupProgress.verify|verify} messages.
+                 * @param message BackupProgress message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.storage.v1.IBackupProgress, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a BackupProgress message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns BackupProgress
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.BackupProgress;
+            }
+
+            /** Properties of a BackupPoint. */
+            interface IBackupPoint {
+
+                /** BackupPoint index */
+                index?: (number|null);
+
+                /** BackupPoint timeMs */
+                timeMs?: (number|null);
+            }
+
+            /** Represents a BackupPoint. */
+            class BackupPoint implements IBackupPoint {
+
+                /**
+                 * Constructs a new BackupPoint.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.storage.v1.IBackupPoint);
+
+                /** BackupPoint index. */
+                public index: number;
+
+                /** BackupPoint timeMs. */
+                public timeMs: number;
+
+                /**
+                 * Encodes the specified BackupPoint message. Does not implicitly {@link kvorum.storage.v1.BackupPoint.verify|verify} messages.
+                 * @param message BackupPoint message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.storage.v1.IBackupPoint, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a BackupPoint message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns BackupPoint
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.BackupPoint;
+            }
+
+            /** Properties of a BackupGap. */
+            interface IBackupGap {
+
+                /** BackupGap after */
+                after?: (kvorum.storage.v1.IBackupPoint|null);
+
+                /** BackupGap until */
+                until?: (kvorum.storage.v1.IBackupPoint|null);
+            }
+
+            /** Represents a BackupGap. */
+            class BackupGap implements IBackupGap {
+
+                /**
+                 * Constructs a new BackupGap.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.storage.v1.IBackupGap);
+
+                /** BackupGap after. */
+                public after?: (kvorum.storage.v1.IBackupPoint|null);
+
+                /** BackupGap until. */
+                public until?: (kvorum.storage.v1.IBackupPoint|null);
+
+                /**
+                 * Encodes the specified BackupGap message. Does not implicitly {@link kvorum.storage.v1.BackupGap.verify|verify} messages.
+                 * @param message BackupGap message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.storage.v1.IBackupGap, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a BackupGap message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns BackupGap
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.BackupGap;
+            }
+
+            /** Properties of a BackupProblem. */
+            interface IBackupProblem {
+
+                /** BackupProblem message */
+                message?: (string|null);
+
+                /** BackupProblem sinceMs */
+                sinceMs?: (number|null);
+            }
+
+            /** Represents a BackupProblem. */
+            class BackupProblem implements IBackupProblem {
+
+                /**
+                 * Constructs a new BackupProblem.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.storage.v1.IBackupProblem);
+
+                /** BackupProblem message. */
+                public message: string;
+
+                /** BackupProblem sinceMs. */
+                public sinceMs: number;
+
+                /**
+                 * Encodes the specified BackupProblem message. Does not implicitly {@link kvorum.storage.v1.BackupProblem.verify|verify} messages.
+                 * @param message BackupProblem message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.storage.v1.IBackupProblem, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a BackupProblem message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns BackupProblem
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.BackupProblem;
             }
 
             /** Properties of an Origin. */
@@ -1398,6 +1848,9 @@ export namespace kvorum {
 
                 /** Result blob */
                 blob?: (kvorum.storage.v1.IBlobResult|null);
+
+                /** Result backupSet */
+                backupSet?: (kvorum.storage.v1.IBackupSet|null);
             }
 
             /** Represents a Result. */
@@ -1448,8 +1901,11 @@ export namespace kvorum {
                 /** Result blob. */
                 public blob?: (kvorum.storage.v1.IBlobResult|null);
 
+                /** Result backupSet. */
+                public backupSet?: (kvorum.storage.v1.IBackupSet|null);
+
                 /** Result kind. */
-                public kind?: ("committed"|"conflict"|"rejected"|"sessionOpened"|"sessionClosed"|"sessionRefused"|"sessionsSwept"|"entriesExpired"|"catalog"|"messagesSettled"|"deadLettersChanged"|"queueTimersEnded"|"blob");
+                public kind?: ("committed"|"conflict"|"rejected"|"sessionOpened"|"sessionClosed"|"sessionRefused"|"sessionsSwept"|"entriesExpired"|"catalog"|"messagesSettled"|"deadLettersChanged"|"queueTimersEnded"|"blob"|"backupSet");
 
                 /**
                  * Encodes the specified Result message. Does not implicitly {@link kvorum.storage.v1.Result.verify|verify} messages.

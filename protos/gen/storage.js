@@ -69,6 +69,8 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {kvorum.storage.v1.IWriteBlob|null} [writeBlob] Command writeBlob
                  * @property {kvorum.storage.v1.IAbortBlob|null} [abortBlob] Command abortBlob
                  * @property {kvorum.storage.v1.IRemoveBlobs|null} [removeBlobs] Command removeBlobs
+                 * @property {kvorum.storage.v1.ISetBackup|null} [setBackup] Command setBackup
+                 * @property {kvorum.storage.v1.IRecordBackup|null} [recordBackup] Command recordBackup
                  */
 
                 /**
@@ -286,17 +288,33 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Command.prototype.removeBlobs = null;
 
+                /**
+                 * Command setBackup.
+                 * @member {kvorum.storage.v1.ISetBackup|null|undefined} setBackup
+                 * @memberof kvorum.storage.v1.Command
+                 * @instance
+                 */
+                Command.prototype.setBackup = null;
+
+                /**
+                 * Command recordBackup.
+                 * @member {kvorum.storage.v1.IRecordBackup|null|undefined} recordBackup
+                 * @memberof kvorum.storage.v1.Command
+                 * @instance
+                 */
+                Command.prototype.recordBackup = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 /**
                  * Command kind.
-                 * @member {"atomic"|"openSession"|"closeSession"|"sweepSessions"|"expireEntries"|"enqueuingAtomic"|"createDatabase"|"dropDatabase"|"clearDatabase"|"createToken"|"revokeToken"|"queueAtomic"|"settleMessages"|"changeDeadLetters"|"rejectMessages"|"endQueueTimers"|"reportingAtomic"|"separateCommits"|"raiseClusterVersion"|"reclaimRanges"|"beginBlob"|"writeBlob"|"abortBlob"|"removeBlobs"|undefined} kind
+                 * @member {"atomic"|"openSession"|"closeSession"|"sweepSessions"|"expireEntries"|"enqueuingAtomic"|"createDatabase"|"dropDatabase"|"clearDatabase"|"createToken"|"revokeToken"|"queueAtomic"|"settleMessages"|"changeDeadLetters"|"rejectMessages"|"endQueueTimers"|"reportingAtomic"|"separateCommits"|"raiseClusterVersion"|"reclaimRanges"|"beginBlob"|"writeBlob"|"abortBlob"|"removeBlobs"|"setBackup"|"recordBackup"|undefined} kind
                  * @memberof kvorum.storage.v1.Command
                  * @instance
                  */
                 Object.defineProperty(Command.prototype, "kind", {
-                    get: $util.oneOfGetter($oneOfFields = ["atomic", "openSession", "closeSession", "sweepSessions", "expireEntries", "enqueuingAtomic", "createDatabase", "dropDatabase", "clearDatabase", "createToken", "revokeToken", "queueAtomic", "settleMessages", "changeDeadLetters", "rejectMessages", "endQueueTimers", "reportingAtomic", "separateCommits", "raiseClusterVersion", "reclaimRanges", "beginBlob", "writeBlob", "abortBlob", "removeBlobs"]),
+                    get: $util.oneOfGetter($oneOfFields = ["atomic", "openSession", "closeSession", "sweepSessions", "expireEntries", "enqueuingAtomic", "createDatabase", "dropDatabase", "clearDatabase", "createToken", "revokeToken", "queueAtomic", "settleMessages", "changeDeadLetters", "rejectMessages", "endQueueTimers", "reportingAtomic", "separateCommits", "raiseClusterVersion", "reclaimRanges", "beginBlob", "writeBlob", "abortBlob", "removeBlobs", "setBackup", "recordBackup"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -366,6 +384,10 @@ export const kvorum = $root.kvorum = (() => {
                         $root.kvorum.storage.v1.AbortBlob.encode(message.abortBlob, writer.uint32(/* id 104, wireType 2 =*/834).fork(), q + 1).ldelim();
                     if (message.removeBlobs != null && Object.hasOwnProperty.call(message, "removeBlobs"))
                         $root.kvorum.storage.v1.RemoveBlobs.encode(message.removeBlobs, writer.uint32(/* id 105, wireType 2 =*/842).fork(), q + 1).ldelim();
+                    if (message.setBackup != null && Object.hasOwnProperty.call(message, "setBackup"))
+                        $root.kvorum.storage.v1.SetBackup.encode(message.setBackup, writer.uint32(/* id 120, wireType 2 =*/962).fork(), q + 1).ldelim();
+                    if (message.recordBackup != null && Object.hasOwnProperty.call(message, "recordBackup"))
+                        $root.kvorum.storage.v1.RecordBackup.encode(message.recordBackup, writer.uint32(/* id 121, wireType 2 =*/970).fork(), q + 1).ldelim();
                     return writer;
                 };
 
@@ -501,6 +523,14 @@ export const kvorum = $root.kvorum = (() => {
                             }
                         case 105: {
                                 message.removeBlobs = $root.kvorum.storage.v1.RemoveBlobs.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 120: {
+                                message.setBackup = $root.kvorum.storage.v1.SetBackup.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 121: {
+                                message.recordBackup = $root.kvorum.storage.v1.RecordBackup.decode(reader, reader.uint32(), undefined, long + 1);
                                 break;
                             }
                         default:
@@ -2061,6 +2091,1217 @@ export const kvorum = $root.kvorum = (() => {
                 };
 
                 return BlobResult;
+            })();
+
+            v1.SetBackup = (function() {
+
+                /**
+                 * Properties of a SetBackup.
+                 * @memberof kvorum.storage.v1
+                 * @interface ISetBackup
+                 * @property {kvorum.storage.v1.IBackupSetting|null} [setting] SetBackup setting
+                 */
+
+                /**
+                 * Constructs a new SetBackup.
+                 * @memberof kvorum.storage.v1
+                 * @classdesc Represents a SetBackup.
+                 * @implements ISetBackup
+                 * @constructor
+                 * @param {kvorum.storage.v1.ISetBackup=} [properties] Properties to set
+                 */
+                function SetBackup(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * SetBackup setting.
+                 * @member {kvorum.storage.v1.IBackupSetting|null|undefined} setting
+                 * @memberof kvorum.storage.v1.SetBackup
+                 * @instance
+                 */
+                SetBackup.prototype.setting = null;
+
+                /**
+                 * Encodes the specified SetBackup message. Does not implicitly {@link kvorum.storage.v1.SetBackup.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.storage.v1.SetBackup
+                 * @static
+                 * @param {kvorum.storage.v1.ISetBackup} message SetBackup message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                SetBackup.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.setting != null && Object.hasOwnProperty.call(message, "setting"))
+                        $root.kvorum.storage.v1.BackupSetting.encode(message.setting, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a SetBackup message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.storage.v1.SetBackup
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.storage.v1.SetBackup} SetBackup
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                SetBackup.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.storage.v1.SetBackup();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.setting = $root.kvorum.storage.v1.BackupSetting.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return SetBackup;
+            })();
+
+            v1.BackupSet = (function() {
+
+                /**
+                 * Properties of a BackupSet.
+                 * @memberof kvorum.storage.v1
+                 * @interface IBackupSet
+                 */
+
+                /**
+                 * Constructs a new BackupSet.
+                 * @memberof kvorum.storage.v1
+                 * @classdesc Represents a BackupSet.
+                 * @implements IBackupSet
+                 * @constructor
+                 * @param {kvorum.storage.v1.IBackupSet=} [properties] Properties to set
+                 */
+                function BackupSet(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Encodes the specified BackupSet message. Does not implicitly {@link kvorum.storage.v1.BackupSet.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.storage.v1.BackupSet
+                 * @static
+                 * @param {kvorum.storage.v1.IBackupSet} message BackupSet message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                BackupSet.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    return writer;
+                };
+
+                /**
+                 * Decodes a BackupSet message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.storage.v1.BackupSet
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.storage.v1.BackupSet} BackupSet
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                BackupSet.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.storage.v1.BackupSet();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return BackupSet;
+            })();
+
+            v1.RecordBackup = (function() {
+
+                /**
+                 * Properties of a RecordBackup.
+                 * @memberof kvorum.storage.v1
+                 * @interface IRecordBackup
+                 * @property {number|null} [term] RecordBackup term
+                 * @property {number|null} [setAt] RecordBackup setAt
+                 * @property {kvorum.storage.v1.IBackupProgress|null} [progress] RecordBackup progress
+                 */
+
+                /**
+                 * Constructs a new RecordBackup.
+                 * @memberof kvorum.storage.v1
+                 * @classdesc Represents a RecordBackup.
+                 * @implements IRecordBackup
+                 * @constructor
+                 * @param {kvorum.storage.v1.IRecordBackup=} [properties] Properties to set
+                 */
+                function RecordBackup(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * RecordBackup term.
+                 * @member {number} term
+                 * @memberof kvorum.storage.v1.RecordBackup
+                 * @instance
+                 */
+                RecordBackup.prototype.term = 0;
+
+                /**
+                 * RecordBackup setAt.
+                 * @member {number} setAt
+                 * @memberof kvorum.storage.v1.RecordBackup
+                 * @instance
+                 */
+                RecordBackup.prototype.setAt = 0;
+
+                /**
+                 * RecordBackup progress.
+                 * @member {kvorum.storage.v1.IBackupProgress|null|undefined} progress
+                 * @memberof kvorum.storage.v1.RecordBackup
+                 * @instance
+                 */
+                RecordBackup.prototype.progress = null;
+
+                /**
+                 * Encodes the specified RecordBackup message. Does not implicitly {@link kvorum.storage.v1.RecordBackup.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.storage.v1.RecordBackup
+                 * @static
+                 * @param {kvorum.storage.v1.IRecordBackup} message RecordBackup message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                RecordBackup.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.term != null && Object.hasOwnProperty.call(message, "term"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.term);
+                    if (message.setAt != null && Object.hasOwnProperty.call(message, "setAt"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.setAt);
+                    if (message.progress != null && Object.hasOwnProperty.call(message, "progress"))
+                        $root.kvorum.storage.v1.BackupProgress.encode(message.progress, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a RecordBackup message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.storage.v1.RecordBackup
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.storage.v1.RecordBackup} RecordBackup
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                RecordBackup.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.storage.v1.RecordBackup();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.term = $number(reader.uint64());
+                                break;
+                            }
+                        case 2: {
+                                message.setAt = $number(reader.uint64());
+                                break;
+                            }
+                        case 3: {
+                                message.progress = $root.kvorum.storage.v1.BackupProgress.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return RecordBackup;
+            })();
+
+            v1.BackupState = (function() {
+
+                /**
+                 * Properties of a BackupState.
+                 * @memberof kvorum.storage.v1
+                 * @interface IBackupState
+                 * @property {kvorum.storage.v1.IBackupSetting|null} [setting] BackupState setting
+                 * @property {number|null} [setAt] BackupState setAt
+                 * @property {kvorum.storage.v1.IBackupProgress|null} [progress] BackupState progress
+                 */
+
+                /**
+                 * Constructs a new BackupState.
+                 * @memberof kvorum.storage.v1
+                 * @classdesc Represents a BackupState.
+                 * @implements IBackupState
+                 * @constructor
+                 * @param {kvorum.storage.v1.IBackupState=} [properties] Properties to set
+                 */
+                function BackupState(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * BackupState setting.
+                 * @member {kvorum.storage.v1.IBackupSetting|null|undefined} setting
+                 * @memberof kvorum.storage.v1.BackupState
+                 * @instance
+                 */
+                BackupState.prototype.setting = null;
+
+                /**
+                 * BackupState setAt.
+                 * @member {number} setAt
+                 * @memberof kvorum.storage.v1.BackupState
+                 * @instance
+                 */
+                BackupState.prototype.setAt = 0;
+
+                /**
+                 * BackupState progress.
+                 * @member {kvorum.storage.v1.IBackupProgress|null|undefined} progress
+                 * @memberof kvorum.storage.v1.BackupState
+                 * @instance
+                 */
+                BackupState.prototype.progress = null;
+
+                /**
+                 * Encodes the specified BackupState message. Does not implicitly {@link kvorum.storage.v1.BackupState.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.storage.v1.BackupState
+                 * @static
+                 * @param {kvorum.storage.v1.IBackupState} message BackupState message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                BackupState.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.setting != null && Object.hasOwnProperty.call(message, "setting"))
+                        $root.kvorum.storage.v1.BackupSetting.encode(message.setting, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                    if (message.setAt != null && Object.hasOwnProperty.call(message, "setAt"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.setAt);
+                    if (message.progress != null && Object.hasOwnProperty.call(message, "progress"))
+                        $root.kvorum.storage.v1.BackupProgress.encode(message.progress, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a BackupState message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.storage.v1.BackupState
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.storage.v1.BackupState} BackupState
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                BackupState.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.storage.v1.BackupState();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.setting = $root.kvorum.storage.v1.BackupSetting.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 2: {
+                                message.setAt = $number(reader.uint64());
+                                break;
+                            }
+                        case 3: {
+                                message.progress = $root.kvorum.storage.v1.BackupProgress.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return BackupState;
+            })();
+
+            v1.BackupSetting = (function() {
+
+                /**
+                 * Properties of a BackupSetting.
+                 * @memberof kvorum.storage.v1
+                 * @interface IBackupSetting
+                 * @property {string|null} [target] BackupSetting target
+                 * @property {number|null} [everyMs] BackupSetting everyMs
+                 * @property {number|null} [keepMs] BackupSetting keepMs
+                 * @property {Array.<string>|null} [recipients] BackupSetting recipients
+                 */
+
+                /**
+                 * Constructs a new BackupSetting.
+                 * @memberof kvorum.storage.v1
+                 * @classdesc Represents a BackupSetting.
+                 * @implements IBackupSetting
+                 * @constructor
+                 * @param {kvorum.storage.v1.IBackupSetting=} [properties] Properties to set
+                 */
+                function BackupSetting(properties) {
+                    this.recipients = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * BackupSetting target.
+                 * @member {string} target
+                 * @memberof kvorum.storage.v1.BackupSetting
+                 * @instance
+                 */
+                BackupSetting.prototype.target = "";
+
+                /**
+                 * BackupSetting everyMs.
+                 * @member {number} everyMs
+                 * @memberof kvorum.storage.v1.BackupSetting
+                 * @instance
+                 */
+                BackupSetting.prototype.everyMs = 0;
+
+                /**
+                 * BackupSetting keepMs.
+                 * @member {number} keepMs
+                 * @memberof kvorum.storage.v1.BackupSetting
+                 * @instance
+                 */
+                BackupSetting.prototype.keepMs = 0;
+
+                /**
+                 * BackupSetting recipients.
+                 * @member {Array.<string>} recipients
+                 * @memberof kvorum.storage.v1.BackupSetting
+                 * @instance
+                 */
+                BackupSetting.prototype.recipients = $util.emptyArray;
+
+                /**
+                 * Encodes the specified BackupSetting message. Does not implicitly {@link kvorum.storage.v1.BackupSetting.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.storage.v1.BackupSetting
+                 * @static
+                 * @param {kvorum.storage.v1.IBackupSetting} message BackupSetting message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                BackupSetting.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.target != null && Object.hasOwnProperty.call(message, "target"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.target);
+                    if (message.everyMs != null && Object.hasOwnProperty.call(message, "everyMs"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.everyMs);
+                    if (message.keepMs != null && Object.hasOwnProperty.call(message, "keepMs"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.keepMs);
+                    if (message.recipients != null && message.recipients.length)
+                        for (let i = 0; i < message.recipients.length; ++i)
+                            writer.uint32(/* id 4, wireType 2 =*/34).string(message.recipients[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a BackupSetting message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.storage.v1.BackupSetting
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.storage.v1.BackupSetting} BackupSetting
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                BackupSetting.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.storage.v1.BackupSetting();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.target = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.everyMs = $number(reader.uint64());
+                                break;
+                            }
+                        case 3: {
+                                message.keepMs = $number(reader.uint64());
+                                break;
+                            }
+                        case 4: {
+                                if (!(message.recipients && message.recipients.length))
+                                    message.recipients = [];
+                                message.recipients.push(reader.string());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return BackupSetting;
+            })();
+
+            v1.BackupProgress = (function() {
+
+                /**
+                 * Properties of a BackupProgress.
+                 * @memberof kvorum.storage.v1
+                 * @interface IBackupProgress
+                 * @property {string|null} [clusterId] BackupProgress clusterId
+                 * @property {kvorum.storage.v1.IBackupPoint|null} [shipped] BackupProgress shipped
+                 * @property {number|null} [segmentStart] BackupProgress segmentStart
+                 * @property {kvorum.storage.v1.IBackupPoint|null} [full] BackupProgress full
+                 * @property {number|null} [fullTakenAtMs] BackupProgress fullTakenAtMs
+                 * @property {Array.<kvorum.storage.v1.IBackupGap>|null} [gaps] BackupProgress gaps
+                 * @property {boolean|null} [hasUnstoredGap] BackupProgress hasUnstoredGap
+                 * @property {kvorum.storage.v1.IBackupProblem|null} [problem] BackupProgress problem
+                 */
+
+                /**
+                 * Constructs a new BackupProgress.
+                 * @memberof kvorum.storage.v1
+                 * @classdesc Represents a BackupProgress.
+                 * @implements IBackupProgress
+                 * @constructor
+                 * @param {kvorum.storage.v1.IBackupProgress=} [properties] Properties to set
+                 */
+                function BackupProgress(properties) {
+                    this.gaps = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * BackupProgress clusterId.
+                 * @member {string} clusterId
+                 * @memberof kvorum.storage.v1.BackupProgress
+                 * @instance
+                 */
+                BackupProgress.prototype.clusterId = "";
+
+                /**
+                 * BackupProgress shipped.
+                 * @member {kvorum.storage.v1.IBackupPoint|null|undefined} shipped
+                 * @memberof kvorum.storage.v1.BackupProgress
+                 * @instance
+                 */
+                BackupProgress.prototype.shipped = null;
+
+                /**
+                 * BackupProgress segmentStart.
+                 * @member {number} segmentStart
+                 * @memberof kvorum.storage.v1.BackupProgress
+                 * @instance
+                 */
+                BackupProgress.prototype.segmentStart = 0;
+
+                /**
+                 * BackupProgress full.
+                 * @member {kvorum.storage.v1.IBackupPoint|null|undefined} full
+                 * @memberof kvorum.storage.v1.BackupProgress
+                 * @instance
+                 */
+                BackupProgress.prototype.full = null;
+
+                /**
+                 * BackupProgress fullTakenAtMs.
+                 * @member {number} fullTakenAtMs
+                 * @memberof kvorum.storage.v1.BackupProgress
+                 * @instance
+                 */
+                BackupProgress.prototype.fullTakenAtMs = 0;
+
+                /**
+                 * BackupProgress gaps.
+                 * @member {Array.<kvorum.storage.v1.IBackupGap>} gaps
+                 * @memberof kvorum.storage.v1.BackupProgress
+                 * @instance
+                 */
+                BackupProgress.prototype.gaps = $util.emptyArray;
+
+                /**
+                 * BackupProgress hasUnstoredGap.
+                 * @member {boolean} hasUnstoredGap
+                 * @memberof kvorum.storage.v1.BackupProgress
+                 * @instance
+                 */
+                BackupProgress.prototype.hasUnstoredGap = false;
+
+                /**
+                 * BackupProgress problem.
+                 * @member {kvorum.storage.v1.IBackupProblem|null|undefined} problem
+                 * @memberof kvorum.storage.v1.BackupProgress
+                 * @instance
+                 */
+                BackupProgress.prototype.problem = null;
+
+                /**
+                 * Encodes the specified BackupProgress message. Does not implicitly {@link kvorum.storage.v1.BackupProgress.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.storage.v1.BackupProgress
+                 * @static
+                 * @param {kvorum.storage.v1.IBackupProgress} message BackupProgress message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                BackupProgress.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.clusterId != null && Object.hasOwnProperty.call(message, "clusterId"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
+                    if (message.shipped != null && Object.hasOwnProperty.call(message, "shipped"))
+                        $root.kvorum.storage.v1.BackupPoint.encode(message.shipped, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                    if (message.segmentStart != null && Object.hasOwnProperty.call(message, "segmentStart"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.segmentStart);
+                    if (message.full != null && Object.hasOwnProperty.call(message, "full"))
+                        $root.kvorum.storage.v1.BackupPoint.encode(message.full, writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
+                    if (message.fullTakenAtMs != null && Object.hasOwnProperty.call(message, "fullTakenAtMs"))
+                        writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.fullTakenAtMs);
+                    if (message.gaps != null && message.gaps.length)
+                        for (let i = 0; i < message.gaps.length; ++i)
+                            $root.kvorum.storage.v1.BackupGap.encode(message.gaps[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), q + 1).ldelim();
+                    if (message.hasUnstoredGap != null && Object.hasOwnProperty.call(message, "hasUnstoredGap"))
+                        writer.uint32(/* id 7, wireType 0 =*/56).bool(message.hasUnstoredGap);
+                    if (message.problem != null && Object.hasOwnProperty.call(message, "problem"))
+                        $root.kvorum.storage.v1.BackupProblem.encode(message.problem, writer.uint32(/* id 8, wireType 2 =*/66).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a BackupProgress message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.storage.v1.BackupProgress
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.storage.v1.BackupProgress} BackupProgress
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                BackupProgress.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.storage.v1.BackupProgress();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.clusterId = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.shipped = $root.kvorum.storage.v1.BackupPoint.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 3: {
+                                message.segmentStart = $number(reader.uint64());
+                                break;
+                            }
+                        case 4: {
+                                message.full = $root.kvorum.storage.v1.BackupPoint.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 5: {
+                                message.fullTakenAtMs = $number(reader.uint64());
+                                break;
+                            }
+                        case 6: {
+                                if (!(message.gaps && message.gaps.length))
+                                    message.gaps = [];
+                                message.gaps.push($root.kvorum.storage.v1.BackupGap.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
+                        case 7: {
+                                message.hasUnstoredGap = reader.bool();
+                                break;
+                            }
+                        case 8: {
+                                message.problem = $root.kvorum.storage.v1.BackupProblem.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return BackupProgress;
+            })();
+
+            v1.BackupPoint = (function() {
+
+                /**
+                 * Properties of a BackupPoint.
+                 * @memberof kvorum.storage.v1
+                 * @interface IBackupPoint
+                 * @property {number|null} [index] BackupPoint index
+                 * @property {number|null} [timeMs] BackupPoint timeMs
+                 */
+
+                /**
+                 * Constructs a new BackupPoint.
+                 * @memberof kvorum.storage.v1
+                 * @classdesc Represents a BackupPoint.
+                 * @implements IBackupPoint
+                 * @constructor
+                 * @param {kvorum.storage.v1.IBackupPoint=} [properties] Properties to set
+                 */
+                function BackupPoint(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * BackupPoint index.
+                 * @member {number} index
+                 * @memberof kvorum.storage.v1.BackupPoint
+                 * @instance
+                 */
+                BackupPoint.prototype.index = 0;
+
+                /**
+                 * BackupPoint timeMs.
+                 * @member {number} timeMs
+                 * @memberof kvorum.storage.v1.BackupPoint
+                 * @instance
+                 */
+                BackupPoint.prototype.timeMs = 0;
+
+                /**
+                 * Encodes the specified BackupPoint message. Does not implicitly {@link kvorum.storage.v1.BackupPoint.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.storage.v1.BackupPoint
+                 * @static
+                 * @param {kvorum.storage.v1.IBackupPoint} message BackupPoint message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                BackupPoint.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.index != null && Object.hasOwnProperty.call(message, "index"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.index);
+                    if (message.timeMs != null && Object.hasOwnProperty.call(message, "timeMs"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.timeMs);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a BackupPoint message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.storage.v1.BackupPoint
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.storage.v1.BackupPoint} BackupPoint
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                BackupPoint.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.storage.v1.BackupPoint();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.index = $number(reader.uint64());
+                                break;
+                            }
+                        case 2: {
+                                message.timeMs = $number(reader.uint64());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return BackupPoint;
+            })();
+
+            v1.BackupGap = (function() {
+
+                /**
+                 * Properties of a BackupGap.
+                 * @memberof kvorum.storage.v1
+                 * @interface IBackupGap
+                 * @property {kvorum.storage.v1.IBackupPoint|null} [after] BackupGap after
+                 * @property {kvorum.storage.v1.IBackupPoint|null} [until] BackupGap until
+                 */
+
+                /**
+                 * Constructs a new BackupGap.
+                 * @memberof kvorum.storage.v1
+                 * @classdesc Represents a BackupGap.
+                 * @implements IBackupGap
+                 * @constructor
+                 * @param {kvorum.storage.v1.IBackupGap=} [properties] Properties to set
+                 */
+                function BackupGap(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * BackupGap after.
+                 * @member {kvorum.storage.v1.IBackupPoint|null|undefined} after
+                 * @memberof kvorum.storage.v1.BackupGap
+                 * @instance
+                 */
+                BackupGap.prototype.after = null;
+
+                /**
+                 * BackupGap until.
+                 * @member {kvorum.storage.v1.IBackupPoint|null|undefined} until
+                 * @memberof kvorum.storage.v1.BackupGap
+                 * @instance
+                 */
+                BackupGap.prototype.until = null;
+
+                /**
+                 * Encodes the specified BackupGap message. Does not implicitly {@link kvorum.storage.v1.BackupGap.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.storage.v1.BackupGap
+                 * @static
+                 * @param {kvorum.storage.v1.IBackupGap} message BackupGap message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                BackupGap.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.after != null && Object.hasOwnProperty.call(message, "after"))
+                        $root.kvorum.storage.v1.BackupPoint.encode(message.after, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                    if (message.until != null && Object.hasOwnProperty.call(message, "until"))
+                        $root.kvorum.storage.v1.BackupPoint.encode(message.until, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a BackupGap message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.storage.v1.BackupGap
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.storage.v1.BackupGap} BackupGap
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                BackupGap.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.storage.v1.BackupGap();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.after = $root.kvorum.storage.v1.BackupPoint.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 2: {
+                                message.until = $root.kvorum.storage.v1.BackupPoint.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return BackupGap;
+            })();
+
+            v1.BackupProblem = (function() {
+
+                /**
+                 * Properties of a BackupProblem.
+                 * @memberof kvorum.storage.v1
+                 * @interface IBackupProblem
+                 * @property {string|null} [message] BackupProblem message
+                 * @property {number|null} [sinceMs] BackupProblem sinceMs
+                 */
+
+                /**
+                 * Constructs a new BackupProblem.
+                 * @memberof kvorum.storage.v1
+                 * @classdesc Represents a BackupProblem.
+                 * @implements IBackupProblem
+                 * @constructor
+                 * @param {kvorum.storage.v1.IBackupProblem=} [properties] Properties to set
+                 */
+                function BackupProblem(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * BackupProblem message.
+                 * @member {string} message
+                 * @memberof kvorum.storage.v1.BackupProblem
+                 * @instance
+                 */
+                BackupProblem.prototype.message = "";
+
+                /**
+                 * BackupProblem sinceMs.
+                 * @member {number} sinceMs
+                 * @memberof kvorum.storage.v1.BackupProblem
+                 * @instance
+                 */
+                BackupProblem.prototype.sinceMs = 0;
+
+                /**
+                 * Encodes the specified BackupProblem message. Does not implicitly {@link kvorum.storage.v1.BackupProblem.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.storage.v1.BackupProblem
+                 * @static
+                 * @param {kvorum.storage.v1.IBackupProblem} message BackupProblem message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                BackupProblem.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.message != null && Object.hasOwnProperty.call(message, "message"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.message);
+                    if (message.sinceMs != null && Object.hasOwnProperty.call(message, "sinceMs"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.sinceMs);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a BackupProblem message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.storage.v1.BackupProblem
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.storage.v1.BackupProblem} BackupProblem
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                BackupProblem.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.storage.v1.BackupProblem();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.message = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.sinceMs = $number(reader.uint64());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return BackupProblem;
             })();
 
             v1.Origin = (function() {
@@ -3802,6 +5043,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {kvorum.storage.v1.IDeadLettersChanged|null} [deadLettersChanged] Result deadLettersChanged
                  * @property {kvorum.storage.v1.IQueueTimersEnded|null} [queueTimersEnded] Result queueTimersEnded
                  * @property {kvorum.storage.v1.IBlobResult|null} [blob] Result blob
+                 * @property {kvorum.storage.v1.IBackupSet|null} [backupSet] Result backupSet
                  */
 
                 /**
@@ -3923,17 +5165,25 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Result.prototype.blob = null;
 
+                /**
+                 * Result backupSet.
+                 * @member {kvorum.storage.v1.IBackupSet|null|undefined} backupSet
+                 * @memberof kvorum.storage.v1.Result
+                 * @instance
+                 */
+                Result.prototype.backupSet = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 /**
                  * Result kind.
-                 * @member {"committed"|"conflict"|"rejected"|"sessionOpened"|"sessionClosed"|"sessionRefused"|"sessionsSwept"|"entriesExpired"|"catalog"|"messagesSettled"|"deadLettersChanged"|"queueTimersEnded"|"blob"|undefined} kind
+                 * @member {"committed"|"conflict"|"rejected"|"sessionOpened"|"sessionClosed"|"sessionRefused"|"sessionsSwept"|"entriesExpired"|"catalog"|"messagesSettled"|"deadLettersChanged"|"queueTimersEnded"|"blob"|"backupSet"|undefined} kind
                  * @memberof kvorum.storage.v1.Result
                  * @instance
                  */
                 Object.defineProperty(Result.prototype, "kind", {
-                    get: $util.oneOfGetter($oneOfFields = ["committed", "conflict", "rejected", "sessionOpened", "sessionClosed", "sessionRefused", "sessionsSwept", "entriesExpired", "catalog", "messagesSettled", "deadLettersChanged", "queueTimersEnded", "blob"]),
+                    get: $util.oneOfGetter($oneOfFields = ["committed", "conflict", "rejected", "sessionOpened", "sessionClosed", "sessionRefused", "sessionsSwept", "entriesExpired", "catalog", "messagesSettled", "deadLettersChanged", "queueTimersEnded", "blob", "backupSet"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -3979,6 +5229,8 @@ export const kvorum = $root.kvorum = (() => {
                         $root.kvorum.storage.v1.QueueTimersEnded.encode(message.queueTimersEnded, writer.uint32(/* id 62, wireType 2 =*/498).fork(), q + 1).ldelim();
                     if (message.blob != null && Object.hasOwnProperty.call(message, "blob"))
                         $root.kvorum.storage.v1.BlobResult.encode(message.blob, writer.uint32(/* id 100, wireType 2 =*/802).fork(), q + 1).ldelim();
+                    if (message.backupSet != null && Object.hasOwnProperty.call(message, "backupSet"))
+                        $root.kvorum.storage.v1.BackupSet.encode(message.backupSet, writer.uint32(/* id 120, wireType 2 =*/962).fork(), q + 1).ldelim();
                     return writer;
                 };
 
@@ -4066,6 +5318,10 @@ export const kvorum = $root.kvorum = (() => {
                             }
                         case 100: {
                                 message.blob = $root.kvorum.storage.v1.BlobResult.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 120: {
+                                message.backupSet = $root.kvorum.storage.v1.BackupSet.decode(reader, reader.uint32(), undefined, long + 1);
                                 break;
                             }
                         default:

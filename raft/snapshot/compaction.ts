@@ -35,6 +35,8 @@ export type LogUse = {
   readonly durable: LogIndex;
   /** The last index of the snapshot being sent; its receiver continues from there. */
   readonly sending: LogIndex | undefined;
+  /** The entries after this index must stay, however large the log is. The caller bounds that. */
+  readonly kept?: LogIndex | undefined;
   /** Match indexes of the reachable peers that catch up from the log. */
   readonly peers: readonly LogIndex[];
 };
@@ -51,7 +53,7 @@ export function compactionTarget(use: LogUse, config: CompactionConfig): LogInde
   const mayPin = use.sizeBytes < config.pinBytesMax;
   const pinned = use.peers.filter((match) => mayPin && use.applied - match <= config.pinEntriesMax);
   if (mayPin && use.sending !== undefined) pinned.push(use.sending);
-  const target = Math.min(use.durable, use.applied - trailing, ...pinned);
+  const target = Math.min(use.durable, use.applied - trailing, use.kept ?? Infinity, ...pinned);
   // Each compaction costs an fsync, so skip small ones.
   const worth = Math.max(1, Math.floor(held / 8));
   return target - use.base >= worth ? asLogIndex(target) : undefined;

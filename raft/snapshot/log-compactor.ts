@@ -20,6 +20,7 @@ type Deps = {
   readonly peers: () => readonly PeerStatus[];
   /** The last index of the snapshot being sent. */
   readonly sendingIndex: () => LogIndex | undefined;
+  readonly keptIndex: () => LogIndex | undefined;
   readonly membershipAt: (index: LogIndex) => IndexedMembership;
   readonly onCompacted: (index: LogIndex) => void;
   readonly onFailed: (error: unknown) => void;
@@ -38,6 +39,10 @@ export class LogCompactor {
   onApplied(applied: LogIndex): void {
     if (applied < this.#checkAt) return;
     this.#checkAt = applied + Math.min(checkEntriesMax, this.#deps.config.compactAfterEntries);
+    this.check();
+  }
+
+  check(): void {
     if (this.#running === undefined) this.#compactIfDue();
   }
 
@@ -54,6 +59,7 @@ export class LogCompactor {
         applied: stateMachine.lastApplied,
         durable: stateMachine.durableIndex,
         sending: this.#deps.sendingIndex(),
+        kept: this.#deps.keptIndex(),
         peers: this.#pinningPeers().map(({ matchIndex }) => matchIndex),
       },
       config,

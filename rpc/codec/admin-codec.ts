@@ -5,6 +5,7 @@ import { kvorum } from '../../protos/gen/admin.js';
 import type { Role as NodeRole } from '../../raft/index.ts';
 import type {
   AdminChange,
+  BackupStatus,
   ChangeResult,
   ChangeRequest,
   ClusterMembers,
@@ -43,7 +44,7 @@ const portMax = 65_535;
 
 export function encodeStatus(status: NodeStatus): Uint8Array {
   const { role, clusterId, leaderId, members, membership, divergence, clock, ...others } = status;
-  const { diskRoom, warnings = [], ...same } = others;
+  const { diskRoom, backup, warnings = [], ...same } = others;
   return wire.StatusResponse.encode({
     ...same,
     clusterId: clusterId ?? '',
@@ -57,7 +58,21 @@ export function encodeStatus(status: NodeStatus): Uint8Array {
       diskRoom: { freeBytes: diskRoom.freeBytes, low: diskRoom.isLow },
     }),
     ...(membership !== undefined && { membership: encodeMembership(membership) }),
+    ...(backup !== undefined && { backup: encodeBackup(backup) }),
   }).finish();
+}
+
+function encodeBackup(backup: BackupStatus): kvorum.admin.v1.IContinuousBackup {
+  const { isEncrypted, restorable, lastFull, problem, gaps, ...same } = backup;
+  return {
+    ...same,
+    encrypted: isEncrypted,
+    restorable: restorable ?? null,
+    lastFull: lastFull ?? null,
+    problem: problem?.message ?? '',
+    problemSinceMs: problem?.sinceMs ?? 0,
+    gaps: gaps.map(({ after, until }) => ({ after, until: until ?? null })),
+  };
 }
 
 function encodeDivergence({

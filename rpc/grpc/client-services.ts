@@ -7,10 +7,12 @@ import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { CallAccess, CallGuard, RequiredAccess, Outlet } from '../../service/index.ts';
 import type { AdminPort, ChangesPort, Gateway, NodeWarning, WatchPort } from '../../api/index.ts';
+import type { ContinuousBackupPort } from '../../api/index.ts';
 import { AdminService } from './admin-service.ts';
 import { BlobService } from './blob-service.ts';
 import type { CatalogService } from './catalog-service.ts';
 import { ChangesService } from './changes-service.ts';
+import { continuousBackupMethods } from './continuous-backup-service.ts';
 import {
   DatabaseNotFoundError,
   DeadlineExceededError,
@@ -50,6 +52,8 @@ export type ClientServicesDeps = {
   readonly guard: CallGuard;
   /** Absent: Status is served, but membership calls fail. */
   readonly admin?: AdminPort;
+  /** Absent: the calls for continuous backup are not served. */
+  readonly continuousBackup?: ContinuousBackupPort;
   /** Added to the node's status. */
   readonly warnings?: () => readonly NodeWarning[];
   /** Absent: the database and token calls are not served. */
@@ -174,6 +178,9 @@ export class ClientServices {
     const admin = new AdminService(this.#deps);
     return {
       Status: this.#status((request) => admin.status(request)),
+      ...continuousBackupMethods(this.#deps.continuousBackup, (handle) =>
+        this.#strictlyAdministrative(handle),
+      ),
       Members: this.#administrative((request) => admin.members(request)),
       ChangeMembership: this.#administrative(
         async (request, deadline) => await admin.changeMembership(request, deadline),

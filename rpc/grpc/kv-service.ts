@@ -224,6 +224,7 @@ function encodeResult(result: CommandResult): Uint8Array {
     case 'sessionRefused':
       throw toSessionError(result.reason);
     case 'sessionsSwept':
+    case 'backupSet':
     case 'entriesExpired':
     case 'messagesSettled':
     case 'deadLettersChanged':

@@ -209,6 +209,7 @@ function toWriteResponse(result: CommandResult): HttpResponse {
     case 'sessionClosed':
     case 'sessionRefused':
     case 'sessionsSwept':
+    case 'backupSet':
     case 'entriesExpired':
     case 'messagesSettled':
     case 'deadLettersChanged':

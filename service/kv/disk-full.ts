@@ -24,6 +24,7 @@ export function storesMore(command: ClientCommand): boolean {
     case 'abortBlob':
     case 'settleMessages':
     case 'changeDeadLetters':
+    case 'setBackup':
     case 'dropDatabase':
     case 'revokeToken':
       return false;

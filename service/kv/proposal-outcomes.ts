@@ -51,6 +51,7 @@ export function decodeForwarded(bytes: Uint8Array): ClientCommand | KvorumError 
   if (command instanceof KvorumError) return command;
   const isInternal =
     command.kind === 'sweepSessions' ||
+    command.kind === 'recordBackup' ||
     command.kind === 'expireEntries' ||
     command.kind === 'rejectMessages' ||
     command.kind === 'endQueueTimers' ||

@@ -19,6 +19,7 @@ export function formatResult({ result }: Applied): string {
     case 'sessionRefused':
       return `refused by the session: ${result.reason}`;
     case 'sessionClosed':
+    case 'backupSet':
     case 'deadLettersChanged':
     case 'queueTimersEnded':
       return result.kind;

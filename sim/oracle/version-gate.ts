@@ -12,6 +12,8 @@ const kindsOfVersion2: ReadonlySet<string> = new Set([
   'abortBlob',
   'setBlob',
   'removeBlobs',
+  'setBackup',
+  'recordBackup',
 ]);
 
 export class VersionGate {

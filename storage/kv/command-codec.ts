@@ -5,6 +5,7 @@
 import { asNodeId, asTerm } from '../../base/brand.ts';
 import { assertNever, invariant } from '../../base/invariant.ts';
 import { kvorum } from '../../protos/gen/storage.js';
+import { decodeBackupCommand, encodeBackupCommand } from './backup/backup-codec.ts';
 import {
   decodeBlobCommand,
   decodeBlobResult,
@@ -76,6 +77,9 @@ export function encodeCommand(command: Command): Uint8Array {
     case 'rejectMessages':
     case 'endQueueTimers':
       return encode(command.origin, encodeQueueCommand(command));
+    case 'setBackup':
+    case 'recordBackup':
+      return encode(command.origin, encodeBackupCommand(command));
     case 'reclaimRanges':
       return encode(undefined, { reclaimRanges: encodeReclaim(command) });
     case 'beginBlob':
@@ -183,6 +187,9 @@ export function decodeCommand(bytes: Uint8Array): Command {
     return { kind: 'expireEntries', term, indexKeys: expireEntries.indexKeys ?? [] };
   }
   if (message.reclaimRanges) return decodeReclaim(message.reclaimRanges);
+  const backupCommand = decodeBackupCommand(message);
+  if (backupCommand?.kind === 'recordBackup') return backupCommand;
+  if (backupCommand !== undefined) return { ...backupCommand, ...origin };
   const blobCommand = decodeBlobCommand(message);
   if (blobCommand?.kind === 'removeBlobs') return blobCommand;
   if (blobCommand !== undefined) return { ...blobCommand, ...origin };
@@ -263,6 +270,8 @@ export function encodeCommandResult(result: CommandResult): Uint8Array {
       return wire.Result.encode({ sessionOpened: { session: result.session } }).finish();
     case 'sessionClosed':
       return wire.Result.encode({ sessionClosed: {} }).finish();
+    case 'backupSet':
+      return wire.Result.encode({ backupSet: {} }).finish();
     case 'sessionRefused':
       return wire.Result.encode({
         sessionRefused: { reason: numberByRefusal[result.reason] },
@@ -306,6 +315,7 @@ export function decodeCommandResult(bytes: Uint8Array): CommandResult {
   if (sessionsSwept) return { kind: 'sessionsSwept', count: decodeCount(sessionsSwept.count) };
   const { entriesExpired } = result;
   if (entriesExpired) return { kind: 'entriesExpired', count: decodeCount(entriesExpired.count) };
+  if (result.backupSet) return { kind: 'backupSet' };
   if (result.blob) return decodeBlobResult(result.blob);
   if (result.catalog) return decodeCatalogResult(result.catalog);
   const queueResult = decodeQueueResult(result);

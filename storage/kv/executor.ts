@@ -6,6 +6,7 @@ import type { WallMs } from '../../base/brand.ts';
 import { assertNever } from '../../base/invariant.ts';
 import type { AtomicOutcome } from './atomic.ts';
 import { databaseNotFound, executeAtomic, rejected } from './atomic.ts';
+import { BackupRecord } from './backup/backup-record.ts';
 import { Blobs } from './blobs/blobs.ts';
 import type { Catalog } from './catalog/catalog.ts';
 import type { ClusterVersion } from './cluster-version.ts';
@@ -47,6 +48,7 @@ export class Executor {
   readonly sessions: Sessions;
   readonly expiries: Expiries;
   readonly blobs: Blobs;
+  readonly backup: BackupRecord;
   readonly #find: FindRecord;
   readonly #separateWrites: EncodedWrites;
 
@@ -58,6 +60,7 @@ export class Executor {
     this.sessions = new Sessions({ find, index: state.sessionIndex });
     this.expiries = new Expiries({ find, count: state.expiringCount });
     this.blobs = new Blobs({ find, count: state.blobCount });
+    this.backup = new BackupRecord(find);
     this.#find = find;
     this.#separateWrites = separateWrites;
   }
@@ -85,6 +88,10 @@ export class Executor {
         return this.sessions.sweep(command.term, at);
       case 'raiseClusterVersion':
         return this.version.raise(command, at);
+      case 'setBackup':
+        return this.backup.set(command, at);
+      case 'recordBackup':
+        return this.backup.record(command, at);
       case 'expireEntries': {
         const { result, writes } = this.expiries.expire(command, at);
         const all = joinWrites(writes, this.blobs.track(writes.keys(), at.now));

@@ -41,6 +41,7 @@ const resultNumbers = {
   deadLettersChanged: 61,
   queueTimersEnded: 62,
   blob: 100,
+  backupSet: 120,
 } as const satisfies Record<CommandResult['kind'], number>;
 
 /** As of log index 0. */

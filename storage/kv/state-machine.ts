@@ -24,6 +24,7 @@ import type { CheckpointMark } from './memtable/checkpoint-mark.ts';
 import { CheckpointTiming } from './memtable/checkpoint-timing.ts';
 import type { CheckpointBounds } from './memtable/checkpoint-timing.ts';
 import type { ChangeReads } from './changes/change-log.ts';
+import type { BackupState } from './model/backup.ts';
 import type { Applied, InternalCommand } from './model/command.ts';
 import type { ClearingStep } from './catalog/database-clearing.ts';
 import { findClearingStep } from './catalog/database-clearing.ts';
@@ -174,6 +175,11 @@ export class KvStateMachine implements StateMachine<Applied> {
   /** The cluster version as of `lastApplied` (N-6). */
   get clusterVersion(): number {
     return this.#state.clusterVersion;
+  }
+
+  /** Undefined while continuous backup is off. */
+  get backup(): BackupState | undefined {
+    return this.#state.executor.backup.state;
   }
 
   get format(): StateFormat {

@@ -1,4 +1,6 @@
 /** An in-memory client that serves fixed entries, records requests and can be made to fail. */
+import { vi } from 'vitest';
+import type { ContinuousBackupClient } from '../../client/core/index.ts';
 import { once } from 'node:events';
 import { asLogIndex } from '../../base/brand.ts';
 import type { ChangeResult, ChangeRequest, ClusterMembers, TokenRequest } from '../../api/admin.ts';
@@ -24,6 +26,11 @@ type AtomicRequest = Parameters<KvClient['atomic']>[0];
 export class FakeClient implements KvClient, AdminCalls, CatalogCalls {
   readonly entries = new Map<string, ClientEntry>();
   readonly writes: AtomicRequest[] = [];
+  readonly continuousBackup = {
+    probe: vi.fn<ContinuousBackupClient['probe']>(),
+    start: vi.fn<ContinuousBackupClient['start']>(),
+    stop: vi.fn<ContinuousBackupClient['stop']>(),
+  };
   /** How many of `writes` were exactly-once. */
   exactlyOnceWrites = 0;
   readonly lists: ListRequest[] = [];

@@ -23,6 +23,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   'storage/engine': ['storage', 'storage/disk', 'base'],
   'storage/kv': ['storage', 'storage/engine', 'raft', 'base', 'protos/gen'],
   backup: ['storage', 'raft', 'base'],
+  'backup/continuous': ['backup', 'service', 'base'],
   api: ['storage', 'raft', 'base'],
   net: ['base'],
   service: ['api', 'storage', 'raft', 'base'],
@@ -36,6 +37,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   chaos: ['launcher', 'client', 'client/core', 'api', 'sim', 'storage', 'base'],
   cmd: [
     'backup',
+    'backup/continuous',
     'chaos',
     'launcher',
     'tagged-json',

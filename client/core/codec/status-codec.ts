@@ -2,7 +2,8 @@
 import { asLogIndex, asTerm, isClusterId, isCount, isNodeId } from '../../../base/brand.ts';
 import type { NodeId } from '../../../base/brand.ts';
 import { kvorum } from '../../../protos/gen/admin.js';
-import type { MembershipStatus, MemberStatus, NodeStatus, MemberRole } from '../../../api/index.ts';
+import type { BackupPoint } from '../../../storage/index.ts';
+import type { BackupStatus, MembershipStatus, MemberStatus, NodeStatus, MemberRole } from '../../../api/index.ts';
 
 const wire = kvorum.admin.v1;
 const { Role, StatusRequest, StatusResponse } = wire;
@@ -59,6 +60,7 @@ export function decodeStatusResponse(bytes: Uint8Array): NodeStatus {
         message: message ?? '',
       })),
     }),
+    ...(response.backup && { backup: decodeBackup(response.backup) }),
     ...(diskRoom && {
       diskRoom: { freeBytes: requireCount(diskRoom.freeBytes ?? 0), isLow: diskRoom.low ?? false },
     }),
@@ -68,6 +70,27 @@ export function decodeStatusResponse(bytes: Uint8Array): NodeStatus {
       logBaseIndex: asLogIndex(requireCount(logBaseIndex ?? 0)),
     }),
   };
+}
+
+function decodeBackup(backup: kvorum.admin.v1.IContinuousBackup): BackupStatus {
+  const { restorable, lastFull, problem, problemSinceMs, gaps } = backup;
+  return {
+    target: backup.target ?? '',
+    everyMs: requireCount(backup.everyMs ?? 0),
+    keepMs: requireCount(backup.keepMs ?? 0),
+    isEncrypted: backup.encrypted ?? false,
+    restorable: restorable ? decodePoint(restorable) : undefined,
+    lastFull: lastFull ? decodePoint(lastFull) : undefined,
+    problem: problem ? { message: problem, sinceMs: requireCount(problemSinceMs ?? 0) } : undefined,
+    gaps: (gaps ?? []).map(({ after, until }) => ({
+      after: decodePoint(after ?? {}),
+      until: until ? decodePoint(until) : undefined,
+    })),
+  };
+}
+
+function decodePoint({ index, timeMs }: kvorum.admin.v1.IRestorePoint): BackupPoint {
+  return { index: asLogIndex(requireCount(index ?? 0)), timeMs: requireCount(timeMs ?? 0) };
 }
 
 /** Fields that an older node omits default to "nothing found". */

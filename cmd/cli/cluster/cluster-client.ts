@@ -4,6 +4,7 @@ import {
   AdminClient,
   CatalogClient,
   ClusterPin,
+  ContinuousBackupClient,
   KvorumClient,
   QueueClient,
 } from '../../../client/core/index.ts';
@@ -34,6 +35,7 @@ export class ClusterClient implements KvClient, AdminCalls, CatalogCalls {
   readonly #client: KvorumClient;
   readonly #admin: AdminClient;
   readonly #catalog: CatalogClient;
+  readonly continuousBackup: ContinuousBackupClient;
   readonly queues: QueueClient;
   readonly blobs: KvClient['blobs'];
   /** Clients for status calls to members that are not among the endpoints. */
@@ -49,6 +51,9 @@ export class ClusterClient implements KvClient, AdminCalls, CatalogCalls {
     this.blobs = this.#client.blobs;
     this.#admin = new AdminClient(options, deps);
     this.#catalog = new CatalogClient(this.#admin);
+    this.continuousBackup = new ContinuousBackupClient(
+      (endpoint) => new AdminClient(endpoint ? { ...options, endpoints: [endpoint] } : options, deps),
+    );
     this.queues = new QueueClient(options, { ...deps, admin: this.#admin });
   }
 

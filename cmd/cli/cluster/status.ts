@@ -1,7 +1,8 @@
 /** The `status` command: shows the status of every member in one table. */
-import type { MemberStatus, NodeWarning } from '../../../api/index.ts';
+import type { BackupStatus, MemberStatus, NodeWarning } from '../../../api/index.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import type { ExitCode } from '../../exit-codes.ts';
+import { backupToJson, describeBackup } from '../backup/continuous-status.ts';
 import type { KvClient } from '../client-port.ts';
 import { explainMissingLeader, viewCluster } from './cluster-view.ts';
 import type { ClusterView, MemberView } from './cluster-view.ts';
@@ -10,12 +11,14 @@ import type { GlobalOptions } from '../global-options.ts';
 import { formatTable } from '../output.ts';
 import type { Output } from '../output.ts';
 
-export async function showStatus(context: {
-  readonly client: KvClient;
+type StatusContext = {
+  readonly client: Pick<KvClient, 'status'>;
   readonly output: Output;
   readonly options: GlobalOptions;
-}): Promise<ExitCode> {
-  const { client, output, options } = context;
+};
+
+/** Throws unless at least one node responds. */
+export async function findCluster({ client, output, options }: StatusContext): Promise<ClusterView> {
   const view = await viewCluster(client, options.endpoints);
   for (const reason of view.foreign ?? []) output.note(reason);
   if (view.members.length === 0) {
@@ -26,6 +29,12 @@ export async function showStatus(context: {
       { exitCode: exitCodes.unavailable, code: 'UNAVAILABLE' },
     );
   }
+  return view;
+}
+
+export async function showStatus(context: StatusContext): Promise<ExitCode> {
+  const { output, options } = context;
+  const view = await findCluster(context);
   await output.printResult(formatView(view, options), toJson(view));
   if (view.leader !== undefined) return exitCodes.done;
   throw new CommandError(explainMissingLeader(view), {
@@ -47,8 +56,15 @@ export function formatView(view: ClusterView, options: { readonly color: boolean
     formatTable(header, rows, options),
     ...cutOff,
     ...describeUpgrade(view),
+    ...describeBackup(backupOf(view)),
     ...warnings,
   ].join('\n');
+}
+
+/** Without a leader, the node that has applied the most knows best. */
+function backupOf({ leader, members }: ClusterView): BackupStatus | undefined {
+  const statuses = members.flatMap(({ status }) => status ?? []);
+  return (leader ?? statuses.toSorted((a, b) => b.appliedIndex - a.appliedIndex)[0])?.backup;
 }
 
 function warningsOf({
@@ -194,6 +210,7 @@ function toJson(view: ClusterView): unknown {
     toleratedFailures: Math.max(0, view.toleratedFailures),
     underWay: describePendingChanges(view),
     warnings: warningsOf(view),
+    backup: backupToJson(backupOf(view)),
     members: view.members.map((member) => ({
       name: member.name,
       grpcAddress: member.grpcAddress,

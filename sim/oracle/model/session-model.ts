@@ -54,6 +54,8 @@ export class SessionModel {
       case 'sweepSessions':
         return handled(`${term === command.term ? this.#sweep() : 0} sessions swept`);
       case 'raiseClusterVersion':
+      case 'setBackup':
+      case 'recordBackup':
       case 'expireEntries':
       case 'settleMessages':
       case 'changeDeadLetters':

@@ -3,6 +3,7 @@
  * fixed in the command before it is proposed (N-1).
  */
 import type { Term } from '../../../base/brand.ts';
+import type { RecordBackupCommand, SetBackupCommand } from './backup.ts';
 import type { BlobCommand, BlobResult, RemoveBlobsCommand } from './blob.ts';
 import type { KeyText } from './keyspace.ts';
 import type { CatalogCommand, CatalogResult, ClearDatabaseCommand } from './catalog-command.ts';
@@ -124,6 +125,7 @@ export type ClientCommand =
       readonly database?: number;
       readonly origin?: Origin;
     }
+  | SetBackupCommand
   | QueueCommand
   | BlobCommand
   | CatalogCommand;
@@ -142,6 +144,7 @@ export type InternalCommand =
     ))
   | ClearDatabaseCommand
   | ReclaimRangesCommand
+  | RecordBackupCommand
   | RemoveBlobsCommand
   | RaiseClusterVersionCommand;
 
@@ -179,6 +182,7 @@ export type CommandResult =
   | AtomicResult
   | { readonly kind: 'sessionOpened'; readonly session: number }
   | { readonly kind: 'sessionClosed' }
+  | { readonly kind: 'backupSet' }
   | { readonly kind: 'sessionRefused'; readonly reason: SessionRefusal }
   | { readonly kind: 'sessionsSwept'; readonly count: number }
   | { readonly kind: 'entriesExpired'; readonly count: number }

@@ -7,6 +7,6 @@ export { defaultDatabaseId } from './database-id.ts';
 export { decodeKey, encodeKey } from './key-codec.ts';
 export type { KeyPart } from './key-codec.ts';
 export { encodeCursor, resolveSelector, selectorOfRange } from './selector.ts';
-export { formatVersionstamp, versionstampsUpTo } from './versionstamp.ts';
+export { formatVersionstamp, versionstampAt, versionstampsUpTo } from './versionstamp.ts';
 export { latestClusterVersion } from './version.ts';
 export { inlineBlob, inlineChunkKeys, uploadedBlob } from './blob.ts';

@@ -74,6 +74,9 @@ export const metaExpiringKey = `${prefix.meta}expiring`;
 /** The number of uploaded blobs; absent if 0. */
 export const metaBlobsKey = `${prefix.meta}blobs`;
 
+/** The setting and progress of continuous backup; absent while it is off. */
+export const metaBackupKey = `${prefix.meta}backup`;
+
 /** See blobs/blob-record.ts. */
 export const blobsPrefix = prefix.blobs;
 

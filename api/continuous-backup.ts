@@ -1,0 +1,41 @@
+/** Continuous backup: the operator's calls, and what a node reports about it. */
+import type { MonotonicMs } from '../base/brand.ts';
+import type { BackupGap, BackupPoint, BackupProblem, BackupSetting } from '../storage/index.ts';
+
+export const backupLimits = {
+  targetCharactersMax: 1024,
+  recipientsMax: 16,
+  /** For the time between full backups, and for the retention. */
+  periodMsMin: 1000,
+} as const;
+
+/** As of this node's applied state. */
+export type BackupStatus = {
+  readonly target: string;
+  readonly everyMs: number;
+  readonly keepMs: number;
+  readonly isEncrypted: boolean;
+  /** The newest point that the target is known to hold. */
+  readonly restorable: BackupPoint | undefined;
+  readonly lastFull: BackupPoint | undefined;
+  readonly problem: BackupProblem | undefined;
+  readonly gaps: readonly BackupGap[];
+};
+
+/** A small object that a node writes to a target. Nodes that see each other's probes share the target. */
+export type BackupProbe = {
+  readonly target: string;
+  /** 16 hex digits, the same for all nodes of one trial. */
+  readonly id: string;
+  /** Removes the node's probe afterwards. */
+  readonly removes: boolean;
+};
+
+/** Every method throws `KvorumError`. */
+export interface ContinuousBackupPort {
+  /** Writes this node's probe. Returns the ids of the nodes whose probes it sees. */
+  probe(probe: BackupProbe, deadline: MonotonicMs): Promise<readonly string[]>;
+  /** Tries the target from this node, then commits the setting. */
+  start(setting: BackupSetting, deadline: MonotonicMs): Promise<void>;
+  stop(deadline: MonotonicMs): Promise<void>;
+}

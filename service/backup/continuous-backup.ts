@@ -1,0 +1,174 @@
+/**
+ * Continuous backup on one node: serves the operator's calls, runs a `Shipper` while the node leads, and tells
+ * compaction which entries to keep. Every node keeps them, because any may have to ship them after a failover.
+ */
+import { BackupTargetError } from '../../api/index.ts';
+import type { BackupProbe, BackupStatus, ContinuousBackupPort, Gateway } from '../../api/index.ts';
+import type { ClusterId, LogIndex, MonotonicMs, NodeId, Term } from '../../base/brand.ts';
+import type { LogStore, RaftNode } from '../../raft/index.ts';
+import type { BackupSetting, DiskStatus, KvStateMachine } from '../../storage/index.ts';
+import { describeBackup, progressOf } from './progress.ts';
+import type { BackupRepository, OpenBackupRepository } from './repository.ts';
+import { Shipper } from './shipper.ts';
+import type { ShipperDeps, ShipperLimits } from './shipper.ts';
+import { StoreCalls } from './store-calls.ts';
+
+export type BackupLimits = ShipperLimits & {
+  /** A node keeps unshipped entries until its log has this size, or half that of its free disk space. */
+  readonly keptBytesMax: number;
+  /** Bounds the memory of the log's index, 8 bytes per entry, and the time to read the log at start-up. */
+  readonly keptEntriesMax: number;
+};
+
+const defaultLimits: BackupLimits = {
+  intervalMs: 1000,
+  backoffMsMax: 15_000,
+  segmentBytesMax: 8 * 1024 * 1024,
+  segmentEntriesMax: 65_536,
+  timeoutMs: 30_000,
+  keptBytesMax: 2 * 1024 * 1024 * 1024,
+  keptEntriesMax: 10_000_000,
+};
+
+/** A probe ends this long before its caller's deadline, so that the caller learns the cause. */
+const responseMs = 250;
+
+export type ContinuousBackupDeps = Pick<ShipperDeps, 'clock' | 'logger'> & {
+  readonly openRepository: OpenBackupRepository | undefined;
+  readonly clusterId: ClusterId;
+  readonly nodeId: NodeId;
+  readonly limits: Partial<BackupLimits> | undefined;
+  readonly log: ShipperDeps['log'] & Pick<LogStore, 'sizeBytes'>;
+  readonly stateMachine: KvStateMachine;
+  readonly node: () => Pick<RaftNode<unknown>, 'leaderTerm' | 'proposeInternal'>;
+  readonly gateway: Pick<Gateway, 'write'>;
+  readonly disk: () => DiskStatus;
+  readonly onFatal: (error: unknown) => void;
+};
+
+type Place = Pick<BackupSetting, 'target' | 'recipients'>;
+
+type Running = {
+  readonly term: Term;
+  readonly setAt: LogIndex;
+  readonly shipper: Shipper;
+  readonly abort: AbortController;
+};
+
+export class ContinuousBackup implements ContinuousBackupPort {
+  readonly #deps: ContinuousBackupDeps;
+  readonly #limits: BackupLimits;
+  readonly #calls: StoreCalls;
+  #running: Running | undefined;
+  /** The setting whose libraries are loaded. */
+  #loaded: LogIndex | undefined;
+  #isClosed = false;
+
+  constructor(deps: ContinuousBackupDeps) {
+    this.#deps = deps;
+    this.#limits = { ...defaultLimits, ...deps.limits };
+    this.#calls = new StoreCalls(deps.clock);
+  }
+
+  /** Undefined while continuous backup is off. */
+  get status(): BackupStatus | undefined {
+    const { stateMachine, clusterId } = this.#deps;
+    return stateMachine.backup && describeBackup(stateMachine.backup, clusterId);
+  }
+
+  /** The index after which the log must be kept. Undefined if there is none, or if that would exceed a limit. */
+  get keptIndex(): LogIndex | undefined {
+    const { stateMachine, log, clusterId, disk } = this.#deps;
+    const { backup, lastApplied } = stateMachine;
+    if (backup === undefined) return undefined;
+    const index = progressOf(backup, clusterId).shipped?.index ?? this.#running?.shipper.shippedIndex;
+    const { keptBytesMax, keptEntriesMax } = this.#limits;
+    if (index === undefined || lastApplied - index > keptEntriesMax) return undefined;
+    const { freeBytes = Infinity, isLow } = disk();
+    return isLow || log.sizeBytes >= Math.min(keptBytesMax, freeBytes / 2) ? undefined : index;
+  }
+
+  /** Starts or ends the shipper. Call when the node's role changes, and after it has applied entries. */
+  update(): void {
+    const { stateMachine, node, clusterId, onFatal } = this.#deps;
+    this.#loadLibraries();
+    const term = this.#isClosed ? undefined : node().leaderTerm;
+    // A new leader knows the latest setting and progress only once it has applied an entry of its term.
+    const state = term === stateMachine.lastAppliedTerm ? stateMachine.backup : undefined;
+    if (this.#running?.term === term && this.#running?.setAt === state?.setAt) return;
+    this.#running?.abort.abort();
+    this.#running = undefined;
+    if (term === undefined || state === undefined) return;
+    const { setting, setAt } = state;
+    const abort = new AbortController();
+    const shipper = new Shipper(setting, progressOf(state, clusterId), {
+      ...this.#deps,
+      term,
+      setAt,
+      limits: this.#limits,
+      calls: this.#calls,
+      openRepository: async () => await this.#open(setting),
+      signal: abort.signal,
+    });
+    this.#running = { term, setAt, shipper, abort };
+    shipper.run().catch(onFatal);
+  }
+
+  /** Does not wait for the store. The next leader ships what is left. */
+  close(): void {
+    this.#isClosed = true;
+    this.update();
+  }
+
+  async probe({ target, id, removes }: BackupProbe, deadline: MonotonicMs): Promise<string[]> {
+    const name = `${id}-${this.#deps.nodeId}`;
+    const names = await this.#probe({ target, recipients: [] }, { name, removes }, deadline);
+    return names.flatMap((each) => (each.startsWith(`${id}-`) ? each.slice(id.length + 1) : []));
+  }
+
+  async start(setting: BackupSetting, deadline: MonotonicMs): Promise<void> {
+    const { gateway, nodeId } = this.#deps;
+    await this.#probe(setting, { name: nodeId, removes: true }, deadline);
+    await gateway.write({ kind: 'setBackup', setting }, { deadline });
+  }
+
+  async stop(deadline: MonotonicMs): Promise<void> {
+    await this.#deps.gateway.write({ kind: 'setBackup', setting: undefined }, { deadline });
+  }
+
+  async #probe(
+    place: Place,
+    probe: { readonly name: string; readonly removes: boolean },
+    deadline: MonotonicMs,
+  ): Promise<readonly string[]> {
+    const timeoutMs = Math.max(0, deadline - this.#deps.clock.monotonic() - responseMs);
+    return await this.#calls.run(place.target, { timeoutMs }, async (signal) => {
+      const repository = await this.#open(place);
+      try {
+        return await repository.probe(probe, signal);
+      } finally {
+        repository.close();
+      }
+    });
+  }
+
+  /** Loading the S3 client blocks for long enough that a new leader could lose its term, so followers do it too. */
+  #loadLibraries(): void {
+    const { backup } = this.#deps.stateMachine;
+    if (backup === undefined || backup.setAt === this.#loaded) return;
+    this.#loaded = backup.setAt;
+    this.#open(backup.setting).then(
+      (repository) => repository.close(),
+      // The shipper reports the cause if this node leads.
+      () => undefined,
+    );
+  }
+
+  async #open({ target, recipients }: Place): Promise<BackupRepository> {
+    const { openRepository, clusterId, stateMachine, clock } = this.#deps;
+    if (openRepository === undefined) {
+      throw new BackupTargetError('an embedded node takes no backups; start it with kvorum');
+    }
+    return await openRepository({ target, recipients, clusterId, stateMachine, clock });
+  }
+}

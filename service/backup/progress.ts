@@ -1,0 +1,81 @@
+/** The steps by which the progress of continuous backup changes, as pure functions. */
+import type { BackupStatus } from '../../api/index.ts';
+import { asLogIndex } from '../../base/brand.ts';
+import type { BackupPoint, BackupProgress, BackupState } from '../../storage/index.ts';
+import type { StoredObject } from './repository.ts';
+
+/** Older gaps are recorded only in the target. */
+const gapsMax = 16;
+
+const beginning: BackupPoint = { index: asLogIndex(0), timeMs: 0 };
+
+/** Returns the progress that this cluster has made, which is none after a recovery. */
+export function progressOf({ progress }: BackupState, clusterId: string): BackupProgress {
+  if (progress?.clusterId === clusterId) return progress;
+  return {
+    clusterId,
+    shipped: undefined,
+    segmentStart: 0,
+    full: undefined,
+    fullTakenAtMs: 0,
+    gaps: [],
+    hasUnstoredGap: false,
+    problem: undefined,
+  };
+}
+
+export function describeBackup(state: BackupState, clusterId: string): BackupStatus {
+  const { target, everyMs, keepMs, recipients } = state.setting;
+  const { shipped, full, gaps, problem } = progressOf(state, clusterId);
+  const logEnd = shipped ?? gaps.at(-1)?.after ?? beginning;
+  return {
+    target,
+    everyMs,
+    keepMs,
+    isEncrypted: recipients.length > 0,
+    restorable: logEnd.index > (full?.index ?? 0) ? logEnd : full,
+    lastFull: full,
+    problem,
+    gaps,
+  };
+}
+
+/** The log in the target ends at `after`, and cannot be continued. */
+export function withOpenGap(progress: BackupProgress, after: BackupPoint): BackupProgress {
+  const gaps = [...progress.gaps, { after, until: undefined }].slice(-gapsMax);
+  return { ...progress, shipped: undefined, gaps };
+}
+
+/** The full backup at `full` starts a new unbroken log. */
+export function withClosedGap(progress: BackupProgress, full: BackupPoint): BackupProgress {
+  const last = progress.gaps.at(-1);
+  if (last === undefined || last.until !== undefined) return progress;
+  const gaps = progress.gaps.with(-1, { after: last.after, until: full });
+  return { ...progress, gaps, hasUnstoredGap: true };
+}
+
+/**
+ * Corrects a new leader's progress by what the target holds: its full backups, and its segments from `segmentStart` on.
+ * It holds more if the old leader could not record its last segments, and less if it was emptied or is not shared.
+ */
+export function reconcile(
+  progress: BackupProgress,
+  stored: { readonly fulls: readonly StoredObject[]; readonly segments: readonly StoredObject[] },
+): BackupProgress {
+  let { shipped, segmentStart } = progress;
+  if (shipped === undefined) return progress;
+  const recorded = shipped.index;
+  const newest = stored.fulls.at(-1)?.last;
+  const newestIndex = newest?.index ?? 0;
+  let isStored = newestIndex >= recorded;
+  for (const { first, last } of stored.segments) {
+    if (first > shipped.index + 1 || last.index < shipped.index) continue;
+    isStored ||= first <= recorded;
+    shipped = last;
+    segmentStart = first;
+  }
+  if (isStored && newestIndex >= (progress.full?.index ?? 0)) {
+    return { ...progress, shipped, segmentStart };
+  }
+  return withOpenGap({ ...progress, full: newest }, newest ?? beginning);
+}

@@ -1,0 +1,57 @@
+/** The port through which a node reaches this cluster's folder of a backup repository. */
+import type { ClusterId } from '../../base/brand.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Entry } from '../../raft/index.ts';
+import type { BackupPoint, BackupSetting, KvStateMachine } from '../../storage/index.ts';
+
+/** What the name of a stored object tells. */
+export type StoredObject = {
+  readonly name: string;
+  /** The first entry of a segment or a gap, or the index of a full backup. */
+  readonly first: number;
+  /** A segment's last entry, the state in a full backup, or the state that closed a gap. */
+  readonly last: BackupPoint;
+};
+
+export type Listing = {
+  /** `full` leaves out backups of single databases. */
+  readonly kind: 'full' | 'log' | 'gap';
+  /** The lowest `first` to list. */
+  readonly from: number;
+  readonly countMax: number;
+};
+
+/** Consecutive committed entries. A node knows only recent state hashes, so a backlog has none. */
+export type LogSegment = { readonly entries: readonly Entry[]; readonly hash: string | undefined };
+
+export type ClosedGap = { readonly after: BackupPoint; readonly until: BackupPoint };
+
+/**
+ * An object appears whole or not at all, and is durable once its call resolves. A call rejects with the cause, and
+ * should do so soon after its signal aborts.
+ */
+export interface BackupRepository {
+  /** Sorted by `first`. */
+  list(listing: Listing, signal: AbortSignal): Promise<readonly StoredObject[]>;
+  putSegment(segment: LogSegment, signal: AbortSignal): Promise<void>;
+  /** Stores the state as it is in this turn. Calls `onProgress` whenever the store has taken more of it. */
+  putFull(signal: AbortSignal, onProgress: () => void): Promise<void>;
+  putGap(gap: ClosedGap, signal: AbortSignal): Promise<void>;
+  /** Succeeds if the object is already gone. */
+  remove(name: string, signal: AbortSignal): Promise<void>;
+  /** Writes the probe `name` and returns the names of all probes. With `removes`, then removes its own. */
+  probe(
+    probe: { readonly name: string; readonly removes: boolean },
+    signal: AbortSignal,
+  ): Promise<readonly string[]>;
+  close(): void;
+}
+
+export type RepositoryPlace = Pick<BackupSetting, 'target' | 'recipients'> & {
+  readonly clusterId: ClusterId;
+  readonly stateMachine: KvStateMachine;
+  readonly clock: Clock;
+};
+
+/** Sends nothing. Rejects if the target or a recipient is malformed. */
+export type OpenBackupRepository = (place: RepositoryPlace) => Promise<BackupRepository>;

@@ -1,0 +1,73 @@
+/**
+ * Puts a time limit on calls to a backup store. A call that outlives its abort, such as a write to a hung network file
+ * system, holds one of the threads that the log needs too. So no other call starts until it has ended.
+ */
+import { BackupTargetError } from '../../api/index.ts';
+import type { Clock, Timer } from '../../base/clock.ts';
+import { InvariantError } from '../../base/invariant.ts';
+import { CorruptionError } from '../../storage/index.ts';
+
+/** A cause is replicated and shown on one line. */
+const causeCharactersMax = 500;
+
+export type CallLimits = {
+  /** The call fails after this long without progress. */
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal;
+};
+
+/** `onProgress` restarts the time limit. */
+export type StoreCall<Result> = (signal: AbortSignal, onProgress: () => void) => Promise<Result>;
+
+export class StoreCalls {
+  readonly #clock: Clock;
+  /** The targets of the calls that have timed out and not ended. */
+  readonly #overdue = new Map<AbortController, string>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Rejects with `BackupTargetError`, unless the cause is a bug or damage on this node. */
+  async run<Result>(target: string, limits: CallLimits, call: StoreCall<Result>): Promise<Result> {
+    const { timeoutMs, signal } = limits;
+    if (signal?.aborted === true || [...this.#overdue.values()].includes(target)) {
+      throw noResponse(target);
+    }
+    const abort = new AbortController();
+    let timer: Timer | undefined;
+    return await new Promise<Result>((resolve, reject) => {
+      const abandon = (): void => {
+        abort.abort();
+        reject(noResponse(target));
+      };
+      const onProgress = (): void => {
+        if (abort.signal.aborted) return;
+        timer?.cancel();
+        timer = this.#clock.after(timeoutMs, () => {
+          this.#overdue.set(abort, target);
+          abandon();
+        });
+      };
+      onProgress();
+      signal?.addEventListener('abort', abandon);
+      call(abort.signal, onProgress)
+        .finally(() => {
+          timer?.cancel();
+          signal?.removeEventListener('abort', abandon);
+          this.#overdue.delete(abort);
+        })
+        .then(resolve, (error: unknown) => reject(asTargetError(error)));
+    });
+  }
+}
+
+function noResponse(target: string): BackupTargetError {
+  return new BackupTargetError(`${target} does not respond`);
+}
+
+function asTargetError(error: unknown): Error {
+  if (error instanceof InvariantError || error instanceof CorruptionError) return error;
+  const cause = error instanceof Error ? error.message : String(error);
+  return new BackupTargetError(cause.replaceAll(/\p{Cc}+/gu, ' ').slice(0, causeCharactersMax));
+}

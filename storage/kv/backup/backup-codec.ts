@@ -1,0 +1,122 @@
+/** Encodes the commands and the stored record of continuous backup as protos/storage.proto. */
+import { asLogIndex, asTerm } from '../../../base/brand.ts';
+import { kvorum } from '../../../protos/gen/storage.js';
+import { CorruptionError } from '../../errors.ts';
+import { decodeCount, encodeCount } from '../codec-fields.ts';
+import type {
+  BackupPoint,
+  BackupProgress,
+  BackupSetting,
+  BackupState,
+  RecordBackupCommand,
+  SetBackupCommand,
+} from '../model/backup.ts';
+import type { RecordText } from '../model/record.ts';
+
+const wire = kvorum.storage.v1;
+
+type BackupCommand = SetBackupCommand | RecordBackupCommand;
+
+export function encodeBackupCommand(command: BackupCommand): kvorum.storage.v1.ICommand {
+  if (command.kind === 'setBackup') {
+    return { setBackup: { setting: command.setting ? encodeSetting(command.setting) : null } };
+  }
+  const { term, setAt, progress } = command;
+  return { recordBackup: { term, setAt, progress: encodeProgress(progress) } };
+}
+
+/** Returns undefined for a command of another kind. */
+export function decodeBackupCommand({
+  setBackup,
+  recordBackup,
+}: kvorum.storage.v1.ICommand): BackupCommand | undefined {
+  if (setBackup) {
+    const { setting } = setBackup;
+    return { kind: 'setBackup', setting: setting ? decodeSetting(setting) : undefined };
+  }
+  if (!recordBackup) return undefined;
+  return {
+    kind: 'recordBackup',
+    term: asTerm(decodeCount(recordBackup.term)),
+    setAt: asLogIndex(decodeCount(recordBackup.setAt)),
+    progress: decodeProgress(recordBackup.progress ?? {}),
+  };
+}
+
+export function encodeBackupState({ setting, setAt, progress }: BackupState): RecordText {
+  const bytes = wire.BackupState.encode({
+    setting: encodeSetting(setting),
+    setAt,
+    progress: progress ? encodeProgress(progress) : null,
+  }).finish();
+  return Buffer.from(bytes).toString('base64url');
+}
+
+/** Throws `CorruptionError` if the record is malformed. */
+export function decodeBackupState(record: RecordText): BackupState {
+  try {
+    const { setting, setAt, progress } = wire.BackupState.decode(Buffer.from(record, 'base64url'));
+    if (!setting) throw new Error('it has no setting');
+    return {
+      setting: decodeSetting(setting),
+      setAt: asLogIndex(decodeCount(setAt)),
+      progress: progress ? decodeProgress(progress) : undefined,
+    };
+  } catch (error) {
+    throw new CorruptionError('the stored state of continuous backup is malformed', {
+      cause: error,
+    });
+  }
+}
+
+function encodeSetting(setting: BackupSetting): kvorum.storage.v1.IBackupSetting {
+  return {
+    target: setting.target,
+    everyMs: encodeCount(setting.everyMs),
+    keepMs: encodeCount(setting.keepMs),
+    recipients: [...setting.recipients],
+  };
+}
+
+function decodeSetting(setting: kvorum.storage.v1.IBackupSetting): BackupSetting {
+  return {
+    target: setting.target ?? '',
+    everyMs: decodeCount(setting.everyMs),
+    keepMs: decodeCount(setting.keepMs),
+    recipients: setting.recipients ?? [],
+  };
+}
+
+function encodeProgress(progress: BackupProgress): kvorum.storage.v1.IBackupProgress {
+  const { shipped, full, gaps, problem, ...same } = progress;
+  return {
+    ...same,
+    shipped: shipped ?? null,
+    full: full ?? null,
+    gaps: gaps.map(({ after, until }) => ({ after, until: until ?? null })),
+    problem: problem ?? null,
+  };
+}
+
+function decodeProgress(progress: kvorum.storage.v1.IBackupProgress): BackupProgress {
+  const { shipped, full, gaps, problem } = progress;
+  return {
+    clusterId: progress.clusterId ?? '',
+    shipped: shipped ? decodePoint(shipped) : undefined,
+    segmentStart: decodeCount(progress.segmentStart),
+    full: full ? decodePoint(full) : undefined,
+    fullTakenAtMs: decodeCount(progress.fullTakenAtMs),
+    gaps: (gaps ?? []).map(({ after, until }) => ({
+      after: decodePoint(after ?? {}),
+      until: until ? decodePoint(until) : undefined,
+    })),
+    hasUnstoredGap: progress.hasUnstoredGap ?? false,
+    problem: problem
+      ? { message: problem.message ?? '', sinceMs: decodeCount(problem.sinceMs) }
+      : undefined,
+  };
+}
+
+function decodePoint({ index, timeMs }: kvorum.storage.v1.IBackupPoint): BackupPoint {
+  return { index: asLogIndex(decodeCount(index)), timeMs: decodeCount(timeMs) };
+}

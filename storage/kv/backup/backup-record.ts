@@ -1,0 +1,60 @@
+/** Executes the commands of continuous backup, whose whole state is one record, and mirrors that record in memory. */
+import type { LogIndex } from '../../../base/brand.ts';
+import type { Effects, FindRecord, Writes } from '../effects.ts';
+import { noWrites } from '../effects.ts';
+import type { BackupState, RecordBackupCommand, SetBackupCommand } from '../model/backup.ts';
+import { metaBackupKey } from '../model/keyspace.ts';
+import type { ApplyPosition } from '../session/sessions.ts';
+import { decodeBackupState, encodeBackupState } from './backup-codec.ts';
+
+export class BackupRecord {
+  readonly #find: FindRecord;
+  /** Loaded on first use, so that a damaged record does not prevent salvaging. */
+  #loaded: { readonly state: BackupState | undefined } | undefined;
+
+  constructor(find: FindRecord) {
+    this.#find = find;
+  }
+
+  /** Undefined while continuous backup is off. */
+  get state(): BackupState | undefined {
+    if (this.#loaded === undefined) {
+      const record = this.#find(metaBackupKey);
+      this.#loaded = { state: record === undefined ? undefined : decodeBackupState(record) };
+    }
+    return this.#loaded.state;
+  }
+
+  set(command: SetBackupCommand, { index }: ApplyPosition): Effects {
+    const writes = this.#store(stateAfter(this.state, command, index));
+    return { result: { kind: 'backupSet' }, writes };
+  }
+
+  record({ term, setAt, progress }: RecordBackupCommand, at: ApplyPosition): Effects {
+    const { state } = this;
+    const isCurrent = term === at.term && state?.setAt === setAt;
+    return { result: undefined, writes: isCurrent ? this.#store({ ...state, progress }) : noWrites };
+  }
+
+  #store(state: BackupState | undefined): Writes {
+    if (state === this.state) return noWrites;
+    this.#loaded = { state };
+    return new Map([[metaBackupKey, state && encodeBackupState(state)]]);
+  }
+}
+
+/** In the same target the log goes on without a gap. New recipients get a full backup that they can read. */
+function stateAfter(
+  before: BackupState | undefined,
+  { setting }: SetBackupCommand,
+  setAt: LogIndex,
+): BackupState | undefined {
+  if (setting === undefined) return undefined;
+  if (before?.setting.target !== setting.target) return { setting, setAt, progress: undefined };
+  const { setting: old, progress } = before;
+  if (old.recipients.join() !== setting.recipients.join()) {
+    return { setting, setAt, progress: progress && { ...progress, fullTakenAtMs: 0 } };
+  }
+  const isSame = old.everyMs === setting.everyMs && old.keepMs === setting.keepMs;
+  return isSame ? before : { setting, setAt, progress };
+}

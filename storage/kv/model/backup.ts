@@ -1,0 +1,67 @@
+/** The replicated state of continuous backup, and the commands that change it. They need cluster version 2. */
+import type { LogIndex, Term } from '../../../base/brand.ts';
+import type { Origin } from './origin.ts';
+
+/** Holds no secret: each node takes the store's credentials from its own environment. */
+export type BackupSetting = {
+  /** An absolute directory or an s3:// URL. */
+  readonly target: string;
+  /** The time between two full backups. */
+  readonly everyMs: number;
+  /** How far back a restore can go. */
+  readonly keepMs: number;
+  /** Public age keys. If there are none, backups are not encrypted. */
+  readonly recipients: readonly string[];
+};
+
+/** The state after a log entry, and its log time. */
+export type BackupPoint = { readonly index: LogIndex; readonly timeMs: number };
+
+/** The points between `after` and `until` cannot be restored. `until` is the full backup that closed the gap. */
+export type BackupGap = { readonly after: BackupPoint; readonly until: BackupPoint | undefined };
+
+/** Why the leader cannot use the target, and since when. */
+export type BackupProblem = { readonly message: string; readonly sinceMs: number };
+
+/** What the target is known to hold. It may hold more. */
+export type BackupProgress = {
+  /** The cluster that made this progress. A recovered cluster has another id, and starts afresh. */
+  readonly clusterId: string;
+  /** The end of an unbroken log that starts at a full backup. Undefined before the first one, and during a gap. */
+  readonly shipped: BackupPoint | undefined;
+  /** The first index of the segment that ends at `shipped`, where a new leader starts its listing. */
+  readonly segmentStart: number;
+  /** The newest full backup. */
+  readonly full: BackupPoint | undefined;
+  /** The wall time at which it began, which on an idle cluster is later than its log time. 0 if another is due. */
+  readonly fullTakenAtMs: number;
+  /** Oldest first. Only the last may be open. */
+  readonly gaps: readonly BackupGap[];
+  /** The last gap is closed, but its record is not in the target yet. */
+  readonly hasUnstoredGap: boolean;
+  readonly problem: BackupProblem | undefined;
+};
+
+export type BackupState = {
+  readonly setting: BackupSetting;
+  /** The index of the entry that made the setting. */
+  readonly setAt: LogIndex;
+  readonly progress: BackupProgress | undefined;
+};
+
+/** Turns continuous backup on, changes its setting, or turns it off. */
+export type SetBackupCommand = {
+  readonly kind: 'setBackup';
+  readonly setting: BackupSetting | undefined;
+  readonly origin?: Origin;
+};
+
+/** Proposed by the leader of `term`; ignored in an entry of another term (X-7), or if the setting has changed. */
+export type RecordBackupCommand = {
+  readonly kind: 'recordBackup';
+  readonly term: Term;
+  readonly setAt: LogIndex;
+  readonly progress: BackupProgress;
+  /** Never forwarded. */
+  readonly origin?: never;
+};
