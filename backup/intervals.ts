@@ -100,3 +100,27 @@ export function planRestore(
 function endOf({ last, savedAt }: FullObject): LogPoint {
   return { index: last.index, time: asWallMs(Math.max(last.time, savedAt)) };
 }
+
+/**
+ * Returns the runs of entries that a later segment needs, and that neither a segment, a full backup nor the record of a
+ * gap accounts for. What lies before the oldest full backup is left over from retention.
+ */
+export function findMissingEntries(
+  objects: readonly RepositoryObject[],
+): readonly { readonly first: number; readonly last: number }[] {
+  const startOf = (object: RepositoryObject): number =>
+    object.kind === 'full' ? object.last.index : object.first.index;
+  const chain = objects
+    .filter((object) => object.kind !== 'full' || object.database === undefined)
+    .toSorted((a, b) => startOf(a) - startOf(b));
+  const missing: { first: number; last: number }[] = [];
+  let reached = 0;
+  let hasBegun = false;
+  for (const object of chain) {
+    if (hasBegun && object.kind === 'log' && object.first.index > reached + 1)
+      missing.push({ first: reached + 1, last: object.first.index - 1 });
+    hasBegun ||= object.kind === 'full';
+    reached = Math.max(reached, object.last.index);
+  }
+  return missing;
+}

@@ -59,6 +59,18 @@ export async function listRepository(
   return objects.toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
+export function byCluster(
+  objects: readonly RepositoryObject[],
+): ReadonlyMap<ClusterId, readonly RepositoryObject[]> {
+  const clusters = new Map<ClusterId, RepositoryObject[]>();
+  for (const object of objects) {
+    const own = clusters.get(object.clusterId) ?? [];
+    own.push(object);
+    clusters.set(object.clusterId, own);
+  }
+  return clusters;
+}
+
 const fullPattern = /^(\d{16})-([\dT.]+Z)-([\dT.]+Z)(?:@([a-z0-9._-]+))?\.kvbackup(?:\.age)?$/;
 const rangePattern = /^(\d{16})-(\d{16})-([\dT.]+Z)-([\dT.]+Z)(\.kvlog(?:\.age)?)?$/;
 

@@ -8,7 +8,7 @@ import { describeProtos, descriptionTypes } from './describe-protos.mjs';
 
 const root = join(import.meta.dirname, '..');
 const bin = join(root, 'node_modules', '.bin');
-const publicNames = ['kv', 'queue', 'admin', 'health'];
+const publicNames = ['kv', 'queue', 'admin', 'backup', 'health'];
 const names = [...publicNames, 'reflection', 'raft', 'storage'];
 const options = [
   '--target=static-module',

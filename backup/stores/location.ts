@@ -2,6 +2,9 @@
 import { realpath, stat } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { BackupError } from '../errors.ts';
+import { ByteReader } from '../format/byte-reader.ts';
+import { ageMagic } from '../format/encryption.ts';
+import { magic } from '../format/frames.ts';
 import { DirectoryStore, explain, ignoreMissing } from './directory-store.ts';
 import type { Environment } from './s3-store.ts';
 import type { Store } from './store.ts';
@@ -43,6 +46,24 @@ export async function openLocation(text: string, environment: Environment): Prom
   } catch (error) {
     throw explain(error, `cannot open ${text}`);
   }
+}
+
+/** Throws if a save to `text` would replace something other than an archive or an empty file. */
+export async function requireReplaceable(text: string): Promise<void> {
+  const found = isUrl(text) ? undefined : await stat(text).catch(() => undefined);
+  if (found === undefined || found.isDirectory()) return;
+  if (!found.isFile())
+    throw new BackupError(
+      'INVALID_ARGUMENT',
+      `${text} is not a regular file; use - and redirect it`,
+    );
+  const input = new ByteReader(new DirectoryStore(dirname(text)).get(basename(text)));
+  const start = await input.read(ageMagic.length).finally(async () => await input.close());
+  if (start.length === 0 || start.equals(ageMagic) || start.indexOf(magic) === 0) return;
+  throw new BackupError(
+    'INVALID_ARGUMENT',
+    `${text} exists and is not a backup; choose another name`,
+  );
 }
 
 function isUrl(text: string): boolean {

@@ -8,6 +8,8 @@
  */
 export { AdminClient } from './admin-client.ts';
 export { backoffMsMax, firstBackoffMs } from './attempt.ts';
+export { streamBackup } from './backup-stream.ts';
+export type { BackupRequest } from './backup-stream.ts';
 export { BlobClient } from './blob-client.ts';
 export type { BlobPart } from './blob-client.ts';
 export { isNonGrpcServer } from './call-failures.ts';

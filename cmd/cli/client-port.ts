@@ -4,6 +4,7 @@
  */
 import type { NodeId } from '../../base/brand.ts';
 import type {
+  BackupRequest,
   ChangesEvent,
   ChannelOptions,
   ClientEntry,
@@ -103,6 +104,8 @@ export interface KvClient {
   readonly blobs: Pick<KvorumClient['blobs'], 'upload' | 'read'>;
   /** Returns the status of the node at `endpoint`, without failover. */
   status(endpoint: string): Promise<NodeStatus>;
+  /** Yields a full backup from the node at `endpoint`, without failover. */
+  streamBackup(endpoint: string, request: BackupRequest): AsyncIterable<Uint8Array>;
   close(): void;
 }
 

@@ -4,6 +4,7 @@
  * The data directory is locked first, so that two processes never share it. The client ports open last, so that no client
  * is served by a node that does not take part in its cluster yet.
  */
+import { openFullBackup } from '../../backup/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
@@ -152,6 +153,8 @@ async function compose(
       changes,
       queues,
       guard: access,
+      openBackup: (database) =>
+        openFullBackup(parts.stores.stateMachine, { clusterId, clock, database }),
       warnings,
       admin,
       continuousBackup: parts.backup,

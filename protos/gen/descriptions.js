@@ -632,6 +632,21 @@ export const describedFiles = [
   ]
  },
  {
+  "name": "kvorum_backup_v1.proto",
+  "descriptor": "ChZrdm9ydW1fYmFja3VwX3YxLnByb3RvEhBrdm9ydW0uYmFja3VwLnYxIh8KC1NhdmVSZXF1ZXN0EhAKCGRhdGFiYXNlGAEgASgJIhwKDFNhdmVSZXNwb25zZRIMCgRkYXRhGAEgASgMMlEKBkJhY2t1cBJHCgRTYXZlEh0ua3ZvcnVtLmJhY2t1cC52MS5TYXZlUmVxdWVzdBoeLmt2b3J1bS5iYWNrdXAudjEuU2F2ZVJlc3BvbnNlMAFiBnByb3RvMw==",
+  "services": [
+   "kvorum.backup.v1.Backup"
+  ],
+  "symbols": [
+   "kvorum.backup.v1.Backup",
+   "kvorum.backup.v1.Backup.Save",
+   "kvorum.backup.v1.SaveRequest",
+   "kvorum.backup.v1.SaveRequest.database",
+   "kvorum.backup.v1.SaveResponse",
+   "kvorum.backup.v1.SaveResponse.data"
+  ]
+ },
+ {
   "name": "grpc_health_v1.proto",
   "descriptor": "ChRncnBjX2hlYWx0aF92MS5wcm90bxIOZ3JwYy5oZWFsdGgudjEiJQoSSGVhbHRoQ2hlY2tSZXF1ZXN0Eg8KB3NlcnZpY2UYASABKAkihQEKE0hlYWx0aENoZWNrUmVzcG9uc2USHQoGc3RhdHVzGAEgASgOMg1TZXJ2aW5nU3RhdHVzIk8KDVNlcnZpbmdTdGF0dXMSCwoHVU5LTk9XThAAEgsKB1NFUlZJTkcQARIPCgtOT1RfU0VSVklORxACEhMKD1NFUlZJQ0VfVU5LTk9XThADIhMKEUhlYWx0aExpc3RSZXF1ZXN0InsKEkhlYWx0aExpc3RSZXNwb25zZRIfCghzdGF0dXNlcxgBIAMoCzINU3RhdHVzZXNFbnRyeRpECg1TdGF0dXNlc0VudHJ5EgsKA2tleRgBIAEoCRIiCgV2YWx1ZRgCIAEoCzITSGVhbHRoQ2hlY2tSZXNwb25zZToCOAEy/QEKBkhlYWx0aBJQCgVDaGVjaxIiLmdycGMuaGVhbHRoLnYxLkhlYWx0aENoZWNrUmVxdWVzdBojLmdycGMuaGVhbHRoLnYxLkhlYWx0aENoZWNrUmVzcG9uc2USUgoFV2F0Y2gSIi5ncnBjLmhlYWx0aC52MS5IZWFsdGhDaGVja1JlcXVlc3QaIy5ncnBjLmhlYWx0aC52MS5IZWFsdGhDaGVja1Jlc3BvbnNlMAESTQoETGlzdBIhLmdycGMuaGVhbHRoLnYxLkhlYWx0aExpc3RSZXF1ZXN0GiIuZ3JwYy5oZWFsdGgudjEuSGVhbHRoTGlzdFJlc3BvbnNlYgZwcm90bzM=",
   "services": [

@@ -9,6 +9,7 @@ import type { CallAccess, CallGuard, RequiredAccess, Outlet } from '../../servic
 import type { AdminPort, ChangesPort, Gateway, NodeWarning, WatchPort } from '../../api/index.ts';
 import type { ContinuousBackupPort } from '../../api/index.ts';
 import { AdminService } from './admin-service.ts';
+import { BackupService, type OpenBackup } from './backup-service.ts';
 import { BlobService } from './blob-service.ts';
 import type { CatalogService } from './catalog-service.ts';
 import { ChangesService } from './changes-service.ts';
@@ -44,6 +45,8 @@ export type ClientServicesDeps = {
   readonly callerClock?: Clock;
   /** Absent: Watch is not served. */
   readonly watch?: WatchPort;
+  /** Absent: the Backup service is not served. */
+  readonly openBackup?: OpenBackup;
   /** Absent: Changes is not served. */
   readonly changes?: ChangesPort;
   /** Absent: the Queue service is not served. */
@@ -84,6 +87,7 @@ const expiredBelowMs = 2;
 
 export const kvServiceName = 'kvorum.kv.v1.KV';
 const queueServiceName = 'kvorum.queue.v1.Queue';
+const backupServiceName = 'kvorum.backup.v1.Backup';
 const adminServiceName = 'kvorum.admin.v1.Admin';
 
 export class ClientServices {
@@ -112,6 +116,7 @@ export class ClientServices {
     const services = {
       [kvServiceName]: this.#kvMethods(kv),
       [queueServiceName]: this.#queueMethods(),
+      [backupServiceName]: this.#backupMethods(),
       [adminServiceName]: this.#adminMethods(),
     };
     this.handlers = new Map(
@@ -211,6 +216,23 @@ export class ClientServices {
       RetryDeadLetters: change(true),
       PurgeDeadLetters: change(false),
     };
+  }
+
+  #backupMethods(): Readonly<Record<string, MethodHandler>> {
+    const { openBackup, guard } = this.#deps;
+    if (openBackup === undefined) return {};
+    const backups = new BackupService({ ...this.#deps, openBackup });
+    const save = async (call: ServerCall, request: Uint8Array): Promise<void> => {
+      const deadline = this.#deadlineOf(call);
+      if (guard.admit(call.head, 'admin') === undefined)
+        await this.#admitAfterCatchUp(call, 'admin', deadline);
+      const checkAccess = (): void => void guard.admit(call.head, 'admin', true);
+      await backups.save(call, request, { deadline, checkAccess });
+    };
+    const handle = (call: ServerCall, request: Uint8Array): void => {
+      save(call, request).catch((error: unknown) => call.fail(this.toFailure(error)));
+    };
+    return { Save: { kind: 'single', handle } };
   }
 
   /** Decodes no message before the client is authorized. */

@@ -243,6 +243,11 @@ export class FakeClient implements KvClient, AdminCalls, CatalogCalls {
     return this.tokenList;
   }
 
+  /** Tests of backups replace it. */
+  streamBackup: KvClient['streamBackup'] = () => {
+    throw new Error('the test did not expect a backup');
+  };
+
   close(): void {
     this.isClosed = true;
   }

@@ -27,7 +27,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   api: ['storage', 'raft', 'base'],
   net: ['base'],
   service: ['api', 'storage', 'raft', 'base'],
-  rpc: ['service', 'net', 'api', 'storage', 'raft', 'base', 'protos/gen'],
+  rpc: ['backup', 'service', 'net', 'api', 'storage', 'raft', 'base', 'protos/gen'],
   node: ['rpc', 'service', 'net', 'api', 'storage', 'raft', 'base'],
   'client/core': ['rpc', 'net', 'api', 'storage', 'storage/kv', 'base', 'protos/gen'],
   client: ['client/core', 'node', 'net', 'storage/kv', 'base'],

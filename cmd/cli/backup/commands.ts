@@ -2,10 +2,76 @@
 import { Command } from 'commander';
 import type { RunBackup } from './context.ts';
 import { startCommand, stopCommand } from './continuous-commands.ts';
+import { encryptToOption, identityOption } from './key-options.ts';
+
+const saveHelp = `
+A target is a file, a directory (existing, or written with a final slash), s3://BUCKET/PREFIX,
+or - for standard output. A directory or prefix collects many backups. S3 uses the usual AWS_*
+variables. With --db, only that database is saved.
+
+Examples:
+  kvorum backup save today.kvbackup
+  kvorum backup save s3://backups/kvorum --encrypt-to age1…
+  kvorum backup save shop.kvbackup --db shop`;
+
+const sourceHelp = 'file, directory, s3://BUCKET/PREFIX, or - for standard input';
+
+type Identity = { readonly identity?: readonly string[] };
 
 export function backupCommand(run: RunBackup): Command {
   const backup = new Command('backup').description('save, verify, list and restore backups');
-  const commands: readonly ((run: RunBackup) => Command)[] = [startCommand, stopCommand];
+  const commands = [saveCommand, listCommand, verifyCommand, keygenCommand, startCommand, stopCommand];
   for (const declare of commands) backup.addCommand(declare(run));
   return backup;
+}
+
+function saveCommand(run: RunBackup): Command {
+  return new Command('save')
+    .description('save a consistent backup of the running cluster')
+    .argument('<target>', 'file, directory, s3://BUCKET/PREFIX, or - for standard output')
+    .addOption(encryptToOption())
+    .addHelpText('after', saveHelp)
+    .action(
+      async (target: string, raw: { readonly encryptTo?: readonly string[] }, command: Command) => {
+        const { saveBackup } = await import('./save.ts');
+        await run(
+          command,
+          async (context) => await saveBackup(context, target, raw.encryptTo ?? []),
+        );
+      },
+    );
+}
+
+function listCommand(run: RunBackup): Command {
+  return inspectCommand(run, 'list').description('show the backups and what they can restore');
+}
+
+function verifyCommand(run: RunBackup): Command {
+  return inspectCommand(run, 'verify').description(
+    'check every byte of a backup, without a cluster',
+  );
+}
+
+function inspectCommand(run: RunBackup, name: 'list' | 'verify'): Command {
+  return new Command(name)
+    .argument('<source>', sourceHelp)
+    .addOption(identityOption())
+    .action(async (source: string, raw: Identity, command: Command) => {
+      const { inspectBackup, list, verify } = await import('./inspect.ts');
+      const inspect = name === 'list' ? list : verify;
+      await run(
+        command,
+        async (context) => await inspectBackup(context, { ...raw, source }, inspect),
+      );
+    });
+}
+
+function keygenCommand(run: RunBackup): Command {
+  return new Command('keygen')
+    .description('create a key for encrypted backups, and print its public part')
+    .argument('<file>', 'new file for the private key')
+    .action(async (file: string, _: unknown, command: Command) => {
+      const { makeKey } = await import('./keygen.ts');
+      await run(command, async (context) => await makeKey(context, file));
+    });
 }

@@ -1,5 +1,12 @@
 /** Reads the places and keys that `backup` commands are given. */
-import { BackupError, isIdentity, isRecipient, openLocation } from '../../../backup/index.ts';
+import { once } from 'node:events';
+import {
+  BackupError,
+  isIdentity,
+  isRecipient,
+  openLocation,
+  requireReplaceable,
+} from '../../../backup/index.ts';
 import type { Bytes, Location, Store } from '../../../backup/index.ts';
 import { expandHome } from '../../input/path.ts';
 import { readTextFile } from '../../input/text.ts';
@@ -15,7 +22,10 @@ export async function openSource(text: string, io: CommandIo): Promise<Location>
 
 /** Like `openSource`, with `-` for standard output. */
 export async function openTarget(text: string, io: CommandIo): Promise<Location> {
-  if (text !== '-') return await openLocation(expandHome(text), io.environment);
+  if (text !== '-') {
+    await requireReplaceable(expandHome(text));
+    return await openLocation(expandHome(text), io.environment);
+  }
   if (io.stdoutIsTerminal) throw new UsageError('"-" writes a backup to a pipe, not a terminal');
   return { kind: 'archive', store: standardStreams('standard output', io), name: text };
 }
@@ -24,16 +34,32 @@ function standardStreams(name: string, io: CommandIo): Store {
   const refuse = (): never => {
     throw new UsageError(`${name} is not a repository`);
   };
-  const put = async (_: string, content: Bytes): Promise<void> => {
+  const put = async (_: string, content: Bytes, signal?: AbortSignal): Promise<void> => {
     for await (const chunk of content) {
       // A closed pipe is a failure here: the reader does not have the backup.
-      await io.writeOut(chunk).catch((error: unknown) => {
+      const written = io.writeOut(chunk).catch((error: unknown) => {
         throw new BackupError('IO', `${name} did not take the whole backup`, error);
       });
+      await untilAborted(written, signal);
     }
   };
   const get = (): Bytes => io.streamStdin();
   return { locate: () => name, put, get, list: refuse, delete: refuse, close: () => undefined };
+}
+
+/** Stops waiting for work that cannot be cancelled, such as a read from a pipe. */
+export async function untilAborted<Result>(
+  work: Promise<Result>,
+  signal: AbortSignal | undefined,
+): Promise<Result> {
+  if (signal === undefined) return await work;
+  const settled = new AbortController();
+  const aborted = signal.aborted
+    ? Promise.resolve()
+    : once(signal, 'abort', { signal: settled.signal });
+  await Promise.race([work, aborted]).finally(() => settled.abort());
+  signal.throwIfAborted();
+  return await work;
 }
 
 /** Reads `--encrypt-to`: public keys, or files of them. A key file stands for the public key in its comment. */

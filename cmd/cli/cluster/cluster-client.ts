@@ -3,10 +3,12 @@ import type { Clock } from '../../../base/clock.ts';
 import {
   AdminClient,
   CatalogClient,
+  Channel,
   ClusterPin,
   ContinuousBackupClient,
   KvorumClient,
   QueueClient,
+  streamBackup,
 } from '../../../client/core/index.ts';
 import type { DatabaseEntry } from '../../../client/core/index.ts';
 import type { ChangeRequest, NodeStatus, TokenRequest } from '../../../api/index.ts';
@@ -104,6 +106,13 @@ export class ClusterClient implements KvClient, AdminCalls, CatalogCalls {
       first.then(onEnd, onEnd);
     });
     return await first;
+  }
+
+  streamBackup(
+    ...[endpoint, request]: Parameters<KvClient['streamBackup']>
+  ): AsyncIterable<Uint8Array> {
+    const channel = new Channel(endpoint, this.#options, { clock: this.#clock, pin: this.#pin });
+    return streamBackup(channel, request, this.#clock);
   }
 
   async members(): ReturnType<AdminCalls['members']> {

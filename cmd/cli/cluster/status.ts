@@ -188,7 +188,7 @@ function formatSkew(ms: number): string {
   return `${(ms / 1000).toFixed(1)} s`;
 }
 
-function formatBytes(bytes: number): string {
+export function formatBytes(bytes: number): string {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
   let amount = bytes;
   let unit = 0;

@@ -69,7 +69,7 @@ export class StateRecords {
     yield* database === undefined
       ? scan({ start: '\0', end: changeLogPrefix }, ([key]) => isReplicatedKey(key))
       : databaseRecords(database, scan);
-    await this.#tables.advance(Infinity);
+    while (!(await this.#tables.advance(tableCheckRatio * batchBytes))) yield [];
     this.#requireOpen();
   }
 
@@ -93,6 +93,10 @@ export class StateRecords {
         );
         yield keep === undefined ? records : records.filter((record) => keep(record));
       }
+    } catch (error) {
+      // The engine's iterator fails in its own way if it is closed during a read.
+      this.#requireOpen();
+      throw error;
     } finally {
       await scan.close();
     }

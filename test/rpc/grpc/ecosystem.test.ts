@@ -154,6 +154,7 @@ describe('reflection', () => {
           { name: 'kvorum.kv.v1.KV' },
           { name: 'kvorum.queue.v1.Queue' },
           { name: 'kvorum.admin.v1.Admin' },
+          { name: 'kvorum.backup.v1.Backup' },
           { name: 'grpc.health.v1.Health' },
         ],
       },

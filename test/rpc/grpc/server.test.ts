@@ -295,6 +295,7 @@ describe.each(['own', 'library'] as const)('the client port, served by %j', (kin
               { name: 'kvorum.kv.v1.KV' },
               { name: 'kvorum.queue.v1.Queue' },
               { name: 'kvorum.admin.v1.Admin' },
+              { name: 'kvorum.backup.v1.Backup' },
               { name: 'grpc.health.v1.Health' },
             ],
           },
