@@ -34,7 +34,9 @@ export async function detachState(
     await forEachRecord(engine, prefix, (key) => keys.push(key));
   }
   const deletes = keys.map((key) => ({ kind: 'delete', key }) as const);
-  await engine.write([...deletes, ...putMark(engine, { ...mark, index })]);
+  // The new index may be one at which nodes compare hashes. A node that joins later knows only `compared` for it.
+  const hash = { chain: mark.hash.chain, compared: mark.hash.chain };
+  await engine.write([...deletes, ...putMark(engine, { ...mark, index, hash })]);
   return index;
 }
 
