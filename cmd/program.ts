@@ -46,6 +46,8 @@ import { benchHelp, exitCodeHelp, chaosHelp, simHelp, statusHelp, upHelp } from 
 import { setupCommands } from './init/commands.ts';
 import { hasGarbledArgument } from './input/arguments.ts';
 import { expandHome } from './input/path.ts';
+import { recoverCommand, resetAdminCommand } from './recover/commands.ts';
+import type { OfflineContext } from './recover/context.ts';
 import { startCommand } from './serve/start-command.ts';
 import { start } from './serve/start.ts';
 import { readTlsTrust } from './config/tls-files.ts';
@@ -244,6 +246,12 @@ class ProgramRun {
     };
   }
 
+  readonly #offlineContext = (command: Command): OfflineContext => {
+    const { io, clock, randomBytes } = this.#deps;
+    const options = readGlobalOptions(command.optsWithGlobals<RawGlobalOptions>(), io);
+    return { io, clock, randomBytes, options, output: new Output(io, options, decodeStoredKey) };
+  };
+
   #clusterCommands(): readonly Command[] {
     const { io, clock } = this.#deps;
     const onSending = this.#onSending('cluster');
@@ -253,7 +261,7 @@ class ProgramRun {
         async (context, options) => await action({ ...context, io, clock, onSending }, options),
       );
     };
-    return [membersCommand(runWithCluster), clusterCommand(runWithCluster)];
+    return [membersCommand(runWithCluster), clusterCommand(runWithCluster).addCommand(recoverCommand(this.#offlineContext))];
   }
 
   #catalogCommands(): readonly Command[] {
@@ -267,7 +275,7 @@ class ProgramRun {
         how,
       );
     };
-    return [databaseCommand(runWithCatalog), tokenCommand(runWithCatalog)];
+    return [databaseCommand(runWithCatalog), tokenCommand(runWithCatalog).addCommand(resetAdminCommand(this.#offlineContext))];
   }
 
   #queueCommand(): Command {

@@ -23,6 +23,7 @@ import {
   makePrivate,
   openIdentity,
   requireLevelClosed,
+  requireStartable,
   replaceFile,
   setStateAside,
   stateDirectory,
@@ -35,13 +36,18 @@ import { isSeeded } from './seed.ts';
 const startTableBytesMax = 128 * 1024 * 1024;
 /** The entries that a node creates in its directory. */
 const ownNames: ReadonlySet<string> = new Set([
+  'admin-reset',
+  'before-recovery',
   'damaged',
   'founding',
   'identity',
   'lock',
   'peers',
+  'recovered',
+  'recovery',
   'second-cluster',
   'state',
+  'superseded',
   'wal',
 ]);
 
@@ -101,6 +107,7 @@ export class DataDirectory {
     const { directory } = where;
     await disk.makeDirectory(directory);
     opened.add(await lockDirectory(directory, disk));
+    await requireStartable(directory, disk);
     const paths = await makePrivate(directory, ownNames);
     if (paths.length > 0) logger.warn({ paths }, 'could not make the data directory private');
     const isSalvaged = await isSalvaging(directory, disk);

@@ -13,3 +13,8 @@ export type { NodeParts } from './node.ts';
 export { OpenResources } from './open-resources.ts';
 export type { Admission, NodeObserver, NodeSettings, RaftTransport } from './ports.ts';
 export { isSeeded, openEngines, requireEmptyDirectory, seedDataDirectory } from './seed.ts';
+export { chooseSource, isMajority } from './recover/ranking.ts';
+export type { Source } from './recover/ranking.ts';
+export { reseedFrom } from './recover/reseed.ts';
+export { inspectSurvivor, lockSurvivor } from './recover/survivor.ts';
+export type { Survivor } from './recover/survivor.ts';

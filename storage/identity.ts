@@ -88,6 +88,13 @@ export async function openIdentity(
   return await storeIdentity(disk, directory, { ...found, incarnation: found.incarnation + 1 });
 }
 
+/** Reads the identity of a stopped node without counting a start. Throws `CorruptionError` if it is damaged. */
+export async function readIdentity(directory: string, disk: Disk): Promise<Identity | undefined> {
+  const path = `${directory}/${NAME}`;
+  const bytes = await disk.read(path);
+  return bytes && decodeIdentity(path, bytes);
+}
+
 /**
  * Durably makes the node a member of a cluster. The new log holds `first` as committed entry 1, or is empty if the node
  * joins an existing cluster. Idempotent. Throws `WrongOwnerError` if the node belongs to another cluster.

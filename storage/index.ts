@@ -34,6 +34,24 @@ export type { OpenStores } from './open-stores.ts';
 export { readPeerStarts, storePeerStarts } from './peer-starts.ts';
 export type { PeerStart, PeerStarts } from './peer-starts.ts';
 export { isSalvaging, isStateDamage, listDamagedStates, setStateAside } from './repair.ts';
+export {
+  beginSwap,
+  discardRecoveryWork,
+  finishSwap,
+  isSuperseded,
+  isSwapping,
+  keptDirectory,
+  markSuperseded,
+  readRecoveryRecord,
+  recoveryWorkDirectory,
+  requireStartable,
+  storeRecoveryRecord,
+  supersededError,
+} from './recovery-files.ts';
+export type { RecoveryRecord } from './recovery-files.ts';
+export { readIdentity } from './identity.ts';
+export { openReadOnlyLog } from './wal/read-only-log.ts';
+export type { ReadOnlyLog } from './wal/read-only-log.ts';
 export { Scrub } from './scrub.ts';
 export {
   ENTRY_FIELDS_BYTES,

@@ -182,7 +182,7 @@ function readTls(reader: SettingReader): TlsFiles | undefined {
   return certPath === undefined || keyPath === undefined ? undefined : { certPath, keyPath };
 }
 
-function readPeerSecurity(
+export function readPeerSecurity(
   reader: SettingReader,
 ): Pick<NodeConfig, 'peerCredentialPaths' | 'peerAcceptsClearText'> {
   const secretPath = reader.readPath('cluster-secret-file');
@@ -208,7 +208,7 @@ function readPeerSecurity(
 }
 
 /** `HOST` has the default port, and `:PORT` means every interface. */
-function readListener(reader: SettingReader, name: keyof typeof defaultPorts): Address | undefined {
+export function readListener(reader: SettingReader, name: keyof typeof defaultPorts): Address | undefined {
   const port = defaultPorts[name];
   return reader.read(
     name,

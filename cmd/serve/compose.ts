@@ -24,6 +24,7 @@ import {
 import { NodeDisk } from '../../storage/index.ts';
 import { formatAddress } from '../input/address.ts';
 import type { NodeConfig } from '../config/config.ts';
+import { NodeRecovery } from '../recover/node-recovery.ts';
 import { startAccess } from './node-access.ts';
 import { renewClientCertificate, startPeerSecurity } from './node-credentials.ts';
 import type { RenewedCredentials } from './node-credentials.ts';
@@ -83,6 +84,9 @@ async function compose(
 
   const wasMember = dataDir.identity.clusterId !== undefined || dataDir.isSeeded;
   const security = startPeerSecurity(config, { clock, logger, opened, onRenewed: deps.onRenewed });
+  const dialer = networkDialer(security, { clock, logger });
+  const trustsCallers = !config.peerAcceptsClearText;
+  const recovery = await NodeRecovery.open({ ...deps, dataDir, trustsCallers, dialer, opened });
   const admission = admissionOf(config);
   /** Undefined until clients can connect. */
   let listening: KvorumServer | undefined;
@@ -99,10 +103,10 @@ async function compose(
       dataDir,
       opened,
       stats: systemStats,
-      dialer: networkDialer(security, { clock, logger }),
+      dialer,
       listen: async (service) => {
         const options = { address: formatAddress(config.peer), security };
-        const peerServer = await PeerServer.open(options, { service, clock, logger });
+        const peerServer = await PeerServer.open(options, { service, recovery: recovery.handlers, clock, logger });
         opened.add(() => peerServer.close());
         await refuseSecondCluster(dataDir);
       },
@@ -111,7 +115,9 @@ async function compose(
         return await openBackupRepository(place, deps.environment ?? {});
       },
       onHealthChange: () => listening?.reportHealth(),
-      onOtherCluster: (handshake) => secondCluster.onCall(handshake),
+      onOtherCluster: (handshake) => {
+ if (!recovery.onCall(handshake)) secondCluster.onCall(handshake);
+ },
     },
   );
   const { clusterId, node, gateway, streams, admin, hello } = parts;
@@ -124,7 +130,7 @@ async function compose(
     hello,
     onFatal,
   });
-  if (admission.kind === 'join' && wasMember) {
+  if (admission.kind === 'join' && wasMember && !recovery.isRecovered) {
     const { membership } = node.status();
     await requireSameCluster(
       { clusterId, members: admission.members, membership, nodeId },
@@ -136,8 +142,9 @@ async function compose(
     ...deps,
     parts,
     opened,
-    secondCluster,
+    otherClusters: [secondCluster, recovery],
   });
+  recovery.start(parts, catalog);
   const callers = new Callers(access);
   const server = await KvorumServer.open(
     {

@@ -13,7 +13,6 @@ import { findOutdatedAddresses } from './address-warning.ts';
 import type { NodeConfig } from '../config/config.ts';
 import { clientConnectionsWithin, readDescriptorLimit } from './descriptor-limit.ts';
 import { findOpenPorts, logWarnings } from './node-warnings.ts';
-import type { SecondClusterWatch } from './second-cluster.ts';
 import { TokenKeeper } from './token-keeper.ts';
 import type { FileToken } from './token-keeper.ts';
 
@@ -26,7 +25,8 @@ export type NodeAccessDeps = {
   readonly random: Random;
   readonly logger: Logger;
   readonly opened: OpenResources;
-  readonly secondCluster: Pick<SecondClusterWatch, 'warning'>;
+  /** Each warns while it meets nodes of another cluster. */
+  readonly otherClusters: readonly { readonly warning: NodeWarning | undefined }[];
 };
 
 export type NodeAccess = {
@@ -40,7 +40,7 @@ export type NodeAccess = {
 
 export function startAccess(
   config: NodeConfig,
-  { parts, clock, random, logger, opened, secondCluster }: NodeAccessDeps,
+  { parts, clock, random, logger, opened, otherClusters }: NodeAccessDeps,
 ): NodeAccess {
   const { clusterId, gateway } = parts;
   const reads = (): CatalogReads => parts.stores.stateMachine.catalog;
@@ -78,10 +78,9 @@ export function startAccess(
       grpcOpen: access.isOpen,
       clientClearText: config.tls === undefined,
     });
-    const { warning } = secondCluster;
     const listed = parts.node.status().membership.members.get(nodeId);
     return [
-      ...(warning === undefined ? [] : [warning]),
+      ...otherClusters.flatMap(({ warning }) => warning ?? []),
       ...open,
       ...findOutdatedAddresses(config, listed),
     ];

@@ -31,8 +31,7 @@ export async function start(
   },
 ): Promise<number> {
   const { io } = deps;
-  const path = given.configPath ?? (io.environment['KVORUM_CONFIG'] || undefined);
-  const file = path === undefined ? undefined : await readConfigFile(io, path);
+  const file = await findConfigFile(given.configPath, io);
   const resolved = resolveNodeConfig({ flags: given.flags, environment: io.environment, file });
   const { tlsFiles, peerCredentialPaths: paths } = resolved;
   const tls = await load(tlsFiles && tlsIdentityFiles(tlsFiles), io);
@@ -83,10 +82,13 @@ function formatOrigins(origins: readonly SettingOrigin[]): string {
     .join('');
 }
 
-async function readConfigFile(
+/** Reads the file of `--config`, or else of KVORUM_CONFIG. */
+export async function findConfigFile(
+  given: string | undefined,
   io: CommandIo,
-  path: string,
-): Promise<{ readonly path: string; readonly text: string }> {
+): Promise<{ readonly path: string; readonly text: string } | undefined> {
+  const path = given ?? (io.environment['KVORUM_CONFIG'] || undefined);
+  if (path === undefined) return undefined;
   try {
     return { path, text: await readTextFile(path, io) };
   } catch (error) {

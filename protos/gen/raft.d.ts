@@ -9,6 +9,208 @@ export namespace kvorum {
         /** Namespace v1. */
         namespace v1 {
 
+            /** Properties of a LineageRequest. */
+            interface ILineageRequest {
+            }
+
+            /** Represents a LineageRequest. */
+            class LineageRequest implements ILineageRequest {
+
+                /**
+                 * Constructs a new LineageRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.raft.v1.ILineageRequest);
+
+                /**
+                 * Encodes the specified LineageRequest message. Does not implicitly {@link kvorum.raft.v1.LineageRequest.verify|verify} messages.
+                 * @param message LineageRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.raft.v1.ILineageRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a LineageRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns LineageRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.raft.v1.LineageRequest;
+            }
+
+            /** Properties of a ClusterLineage. */
+            interface IClusterLineage {
+
+                /** ClusterLineage clusterId */
+                clusterId?: (string|null);
+
+                /** ClusterLineage formerClusterIds */
+                formerClusterIds?: (string[]|null);
+            }
+
+            /** Represents a ClusterLineage. */
+            class ClusterLineage implements IClusterLineage {
+
+                /**
+                 * Constructs a new ClusterLineage.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.raft.v1.IClusterLineage);
+
+                /** ClusterLineage clusterId. */
+                public clusterId: string;
+
+                /** ClusterLineage formerClusterIds. */
+                public formerClusterIds: string[];
+
+                /**
+                 * Encodes the specified ClusterLineage message. Does not implicitly {@link kvorum.raft.v1.ClusterLineage.verify|verify} messages.
+                 * @param message ClusterLineage message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.raft.v1.IClusterLineage, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ClusterLineage message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ClusterLineage
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.raft.v1.ClusterLineage;
+            }
+
+            /** Properties of a SupersedeResponse. */
+            interface ISupersedeResponse {
+            }
+
+            /** Represents a SupersedeResponse. */
+            class SupersedeResponse implements ISupersedeResponse {
+
+                /**
+                 * Constructs a new SupersedeResponse.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.raft.v1.ISupersedeResponse);
+
+                /**
+                 * Encodes the specified SupersedeResponse message. Does not implicitly {@link kvorum.raft.v1.SupersedeResponse.verify|verify} messages.
+                 * @param message SupersedeResponse message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.raft.v1.ISupersedeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a SupersedeResponse message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns SupersedeResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.raft.v1.SupersedeResponse;
+            }
+
+            /** Properties of a ResetAdminRequest. */
+            interface IResetAdminRequest {
+
+                /** ResetAdminRequest hash */
+                hash?: (string|null);
+
+                /** ResetAdminRequest revokesOthers */
+                revokesOthers?: (boolean|null);
+
+                /** ResetAdminRequest timeoutMs */
+                timeoutMs?: (number|null);
+            }
+
+            /** Represents a ResetAdminRequest. */
+            class ResetAdminRequest implements IResetAdminRequest {
+
+                /**
+                 * Constructs a new ResetAdminRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.raft.v1.IResetAdminRequest);
+
+                /** ResetAdminRequest hash. */
+                public hash: string;
+
+                /** ResetAdminRequest revokesOthers. */
+                public revokesOthers: boolean;
+
+                /** ResetAdminRequest timeoutMs. */
+                public timeoutMs: number;
+
+                /**
+                 * Encodes the specified ResetAdminRequest message. Does not implicitly {@link kvorum.raft.v1.ResetAdminRequest.verify|verify} messages.
+                 * @param message ResetAdminRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.raft.v1.IResetAdminRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ResetAdminRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ResetAdminRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.raft.v1.ResetAdminRequest;
+            }
+
+            /** Properties of a ResetAdminResponse. */
+            interface IResetAdminResponse {
+
+                /** ResetAdminResponse id */
+                id?: (string|null);
+
+                /** ResetAdminResponse otherIds */
+                otherIds?: (string[]|null);
+            }
+
+            /** Represents a ResetAdminResponse. */
+            class ResetAdminResponse implements IResetAdminResponse {
+
+                /**
+                 * Constructs a new ResetAdminResponse.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.raft.v1.IResetAdminResponse);
+
+                /** ResetAdminResponse id. */
+                public id: string;
+
+                /** ResetAdminResponse otherIds. */
+                public otherIds: string[];
+
+                /**
+                 * Encodes the specified ResetAdminResponse message. Does not implicitly {@link kvorum.raft.v1.ResetAdminResponse.verify|verify} messages.
+                 * @param message ResetAdminResponse message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.raft.v1.IResetAdminResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ResetAdminResponse message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ResetAdminResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.raft.v1.ResetAdminResponse;
+            }
+
             /** Properties of a HelloRequest. */
             interface IHelloRequest {
 

@@ -38,6 +38,579 @@ export const kvorum = $root.kvorum = (() => {
              */
             const v1 = {};
 
+            v1.LineageRequest = (function() {
+
+                /**
+                 * Properties of a LineageRequest.
+                 * @memberof kvorum.raft.v1
+                 * @interface ILineageRequest
+                 */
+
+                /**
+                 * Constructs a new LineageRequest.
+                 * @memberof kvorum.raft.v1
+                 * @classdesc Represents a LineageRequest.
+                 * @implements ILineageRequest
+                 * @constructor
+                 * @param {kvorum.raft.v1.ILineageRequest=} [properties] Properties to set
+                 */
+                function LineageRequest(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Encodes the specified LineageRequest message. Does not implicitly {@link kvorum.raft.v1.LineageRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.raft.v1.LineageRequest
+                 * @static
+                 * @param {kvorum.raft.v1.ILineageRequest} message LineageRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                LineageRequest.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    return writer;
+                };
+
+                /**
+                 * Decodes a LineageRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.raft.v1.LineageRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.raft.v1.LineageRequest} LineageRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                LineageRequest.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.raft.v1.LineageRequest();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return LineageRequest;
+            })();
+
+            v1.ClusterLineage = (function() {
+
+                /**
+                 * Properties of a ClusterLineage.
+                 * @memberof kvorum.raft.v1
+                 * @interface IClusterLineage
+                 * @property {string|null} [clusterId] ClusterLineage clusterId
+                 * @property {Array.<string>|null} [formerClusterIds] ClusterLineage formerClusterIds
+                 */
+
+                /**
+                 * Constructs a new ClusterLineage.
+                 * @memberof kvorum.raft.v1
+                 * @classdesc Represents a ClusterLineage.
+                 * @implements IClusterLineage
+                 * @constructor
+                 * @param {kvorum.raft.v1.IClusterLineage=} [properties] Properties to set
+                 */
+                function ClusterLineage(properties) {
+                    this.formerClusterIds = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ClusterLineage clusterId.
+                 * @member {string} clusterId
+                 * @memberof kvorum.raft.v1.ClusterLineage
+                 * @instance
+                 */
+                ClusterLineage.prototype.clusterId = "";
+
+                /**
+                 * ClusterLineage formerClusterIds.
+                 * @member {Array.<string>} formerClusterIds
+                 * @memberof kvorum.raft.v1.ClusterLineage
+                 * @instance
+                 */
+                ClusterLineage.prototype.formerClusterIds = $util.emptyArray;
+
+                /**
+                 * Encodes the specified ClusterLineage message. Does not implicitly {@link kvorum.raft.v1.ClusterLineage.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.raft.v1.ClusterLineage
+                 * @static
+                 * @param {kvorum.raft.v1.IClusterLineage} message ClusterLineage message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ClusterLineage.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.clusterId != null && Object.hasOwnProperty.call(message, "clusterId"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
+                    if (message.formerClusterIds != null && message.formerClusterIds.length)
+                        for (let i = 0; i < message.formerClusterIds.length; ++i)
+                            writer.uint32(/* id 2, wireType 2 =*/18).string(message.formerClusterIds[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ClusterLineage message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.raft.v1.ClusterLineage
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.raft.v1.ClusterLineage} ClusterLineage
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ClusterLineage.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.raft.v1.ClusterLineage();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.clusterId = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                if (!(message.formerClusterIds && message.formerClusterIds.length))
+                                    message.formerClusterIds = [];
+                                message.formerClusterIds.push(reader.string());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ClusterLineage;
+            })();
+
+            v1.SupersedeResponse = (function() {
+
+                /**
+                 * Properties of a SupersedeResponse.
+                 * @memberof kvorum.raft.v1
+                 * @interface ISupersedeResponse
+                 */
+
+                /**
+                 * Constructs a new SupersedeResponse.
+                 * @memberof kvorum.raft.v1
+                 * @classdesc Represents a SupersedeResponse.
+                 * @implements ISupersedeResponse
+                 * @constructor
+                 * @param {kvorum.raft.v1.ISupersedeResponse=} [properties] Properties to set
+                 */
+                function SupersedeResponse(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Encodes the specified SupersedeResponse message. Does not implicitly {@link kvorum.raft.v1.SupersedeResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.raft.v1.SupersedeResponse
+                 * @static
+                 * @param {kvorum.raft.v1.ISupersedeResponse} message SupersedeResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                SupersedeResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    return writer;
+                };
+
+                /**
+                 * Decodes a SupersedeResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.raft.v1.SupersedeResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.raft.v1.SupersedeResponse} SupersedeResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                SupersedeResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.raft.v1.SupersedeResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return SupersedeResponse;
+            })();
+
+            v1.ResetAdminRequest = (function() {
+
+                /**
+                 * Properties of a ResetAdminRequest.
+                 * @memberof kvorum.raft.v1
+                 * @interface IResetAdminRequest
+                 * @property {string|null} [hash] ResetAdminRequest hash
+                 * @property {boolean|null} [revokesOthers] ResetAdminRequest revokesOthers
+                 * @property {number|null} [timeoutMs] ResetAdminRequest timeoutMs
+                 */
+
+                /**
+                 * Constructs a new ResetAdminRequest.
+                 * @memberof kvorum.raft.v1
+                 * @classdesc Represents a ResetAdminRequest.
+                 * @implements IResetAdminRequest
+                 * @constructor
+                 * @param {kvorum.raft.v1.IResetAdminRequest=} [properties] Properties to set
+                 */
+                function ResetAdminRequest(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ResetAdminRequest hash.
+                 * @member {string} hash
+                 * @memberof kvorum.raft.v1.ResetAdminRequest
+                 * @instance
+                 */
+                ResetAdminRequest.prototype.hash = "";
+
+                /**
+                 * ResetAdminRequest revokesOthers.
+                 * @member {boolean} revokesOthers
+                 * @memberof kvorum.raft.v1.ResetAdminRequest
+                 * @instance
+                 */
+                ResetAdminRequest.prototype.revokesOthers = false;
+
+                /**
+                 * ResetAdminRequest timeoutMs.
+                 * @member {number} timeoutMs
+                 * @memberof kvorum.raft.v1.ResetAdminRequest
+                 * @instance
+                 */
+                ResetAdminRequest.prototype.timeoutMs = 0;
+
+                /**
+                 * Encodes the specified ResetAdminRequest message. Does not implicitly {@link kvorum.raft.v1.ResetAdminRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.raft.v1.ResetAdminRequest
+                 * @static
+                 * @param {kvorum.raft.v1.IResetAdminRequest} message ResetAdminRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ResetAdminRequest.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.hash != null && Object.hasOwnProperty.call(message, "hash"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.hash);
+                    if (message.revokesOthers != null && Object.hasOwnProperty.call(message, "revokesOthers"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).bool(message.revokesOthers);
+                    if (message.timeoutMs != null && Object.hasOwnProperty.call(message, "timeoutMs"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.timeoutMs);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ResetAdminRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.raft.v1.ResetAdminRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.raft.v1.ResetAdminRequest} ResetAdminRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ResetAdminRequest.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.raft.v1.ResetAdminRequest();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.hash = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.revokesOthers = reader.bool();
+                                break;
+                            }
+                        case 3: {
+                                message.timeoutMs = reader.uint32();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ResetAdminRequest;
+            })();
+
+            v1.ResetAdminResponse = (function() {
+
+                /**
+                 * Properties of a ResetAdminResponse.
+                 * @memberof kvorum.raft.v1
+                 * @interface IResetAdminResponse
+                 * @property {string|null} [id] ResetAdminResponse id
+                 * @property {Array.<string>|null} [otherIds] ResetAdminResponse otherIds
+                 */
+
+                /**
+                 * Constructs a new ResetAdminResponse.
+                 * @memberof kvorum.raft.v1
+                 * @classdesc Represents a ResetAdminResponse.
+                 * @implements IResetAdminResponse
+                 * @constructor
+                 * @param {kvorum.raft.v1.IResetAdminResponse=} [properties] Properties to set
+                 */
+                function ResetAdminResponse(properties) {
+                    this.otherIds = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ResetAdminResponse id.
+                 * @member {string} id
+                 * @memberof kvorum.raft.v1.ResetAdminResponse
+                 * @instance
+                 */
+                ResetAdminResponse.prototype.id = "";
+
+                /**
+                 * ResetAdminResponse otherIds.
+                 * @member {Array.<string>} otherIds
+                 * @memberof kvorum.raft.v1.ResetAdminResponse
+                 * @instance
+                 */
+                ResetAdminResponse.prototype.otherIds = $util.emptyArray;
+
+                /**
+                 * Encodes the specified ResetAdminResponse message. Does not implicitly {@link kvorum.raft.v1.ResetAdminResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.raft.v1.ResetAdminResponse
+                 * @static
+                 * @param {kvorum.raft.v1.IResetAdminResponse} message ResetAdminResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ResetAdminResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.id != null && Object.hasOwnProperty.call(message, "id"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                    if (message.otherIds != null && message.otherIds.length)
+                        for (let i = 0; i < message.otherIds.length; ++i)
+                            writer.uint32(/* id 2, wireType 2 =*/18).string(message.otherIds[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ResetAdminResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.raft.v1.ResetAdminResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.raft.v1.ResetAdminResponse} ResetAdminResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ResetAdminResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.raft.v1.ResetAdminResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.id = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                if (!(message.otherIds && message.otherIds.length))
+                                    message.otherIds = [];
+                                message.otherIds.push(reader.string());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ResetAdminResponse;
+            })();
+
             v1.HelloRequest = (function() {
 
                 /**

@@ -145,6 +145,16 @@ export class CatalogService {
     throw new TokenNotFoundError(`there is no token with the id ${id}; it may have been revoked`);
   }
 
+  /** Revokes the token unless it is already gone. */
+  async ensureRevoked(id: string, deadline: MonotonicMs): Promise<void> {
+    await this.#write({ kind: 'revokeToken', id }, deadline);
+  }
+
+  async adminTokenIds(deadline: MonotonicMs): Promise<readonly string[]> {
+    const tokens = await this.#read(deadline, (catalog) => catalog.tokensAfter('', Infinity));
+    return tokens.filter(({ tokenKind }) => tokenKind === 'admin').map(({ id }) => id);
+  }
+
   async listTokens(request: Uint8Array, deadline: MonotonicMs): Promise<Uint8Array> {
     const after = decodeListTokens(request);
     return await this.#read(deadline, (catalog) => {

@@ -28,6 +28,9 @@ export const peerMethods = {
   forward: '/kvorum.raft.v1.Peer/Forward',
   snapshot: '/kvorum.raft.v1.Peer/InstallSnapshot',
   dispatch: '/kvorum.raft.v1.Peer/Dispatch',
+  lineage: '/kvorum.raft.v1.Peer/Lineage',
+  supersede: '/kvorum.raft.v1.Peer/Supersede',
+  resetAdmin: '/kvorum.raft.v1.Peer/ResetAdmin',
 } as const;
 
 /** Why a stream ended. `refused`: the peer rejected it deliberately, so a prompt retry is useless. */

@@ -9,6 +9,8 @@ import { peerMethods } from './channel.ts';
 import { PeerProtocolError, PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
 import { PeerGate } from './gate.ts';
 import type { PeerSecurity } from './keyring.ts';
+import { recoveryMethods } from './recovery-calls.ts';
+import type { RecoveryHandlers } from './recovery-calls.ts';
 import { decisionBytesMax } from './service.ts';
 import type { PeerService, StreamSession, StreamSink } from './service.ts';
 import { grpcCodes } from '../codec/status.ts';
@@ -59,9 +61,9 @@ export class PeerServer {
   /** Listens at `address` (host:port). */
   static async open(
     options: { readonly address: string; readonly security: PeerSecurity },
-    deps: { readonly service: PeerService; readonly clock: Clock; readonly logger: Logger },
+    deps: { readonly service: PeerService; readonly recovery?: RecoveryHandlers; readonly clock: Clock; readonly logger: Logger },
   ): Promise<PeerServer> {
-    const { service, clock, logger } = deps;
+    const { service, recovery, clock, logger } = deps;
     const handlers = new Map<string, MethodHandler>([
       [peerMethods.hello, unary(() => service.hello())],
       [peerMethods.adopt, unary(async (request) => await service.adopt(request))],
@@ -71,6 +73,9 @@ export class PeerServer {
       [peerMethods.snapshot, stream((sink) => service.snapshot(sink))],
       [peerMethods.dispatch, stream((sink) => service.dispatch(sink))],
     ]);
+    for (const [method, handler] of recovery === undefined ? [] : recoveryMethods(recovery)) {
+      handlers.set(method, unary(handler));
+    }
     const load = { calls: 0, requestBytes: 0, responseBytes: 0 };
     const protocol = new GrpcProtocol({ handlers, refusal });
     const http2 = new Http2Server({ bounds, load }, { protocol, clock });

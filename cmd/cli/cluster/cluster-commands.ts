@@ -51,7 +51,7 @@ export function membersCommand(runWithCluster: RunWithCluster): Command {
 
 export function clusterCommand(runWithCluster: RunWithCluster): Command {
   const cluster = new Command('cluster')
-    .description('add, replace and remove members, and transfer leadership')
+    .description('add, replace and remove members, transfer leadership, and recover from a lost majority')
     .addHelpText('after', clusterHelp);
   for (const command of [
     addCommand(runWithCluster),

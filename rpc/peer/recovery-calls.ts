@@ -1,0 +1,103 @@
+/** Both sides of the peer port's calls for the way back from a disaster: Lineage, Supersede and ResetAdmin. */
+import { isClusterId } from '../../base/brand.ts';
+import type { ClusterId } from '../../base/brand.ts';
+import type { Clock } from '../../base/clock.ts';
+import { PeerProtocolError } from '../../api/index.ts';
+import { kvorum } from '../../protos/gen/raft.js';
+import { peerMethods } from './channel.ts';
+import type { CallPeer } from './channel.ts';
+import { decodeWire } from './codec/raft-codec.ts';
+
+const wire = kvorum.raft.v1;
+
+const lineageTimeoutMs = 2000;
+/** The callee may make Lineage calls of its own. */
+const supersedeTimeoutMs = 2 * lineageTimeoutMs;
+
+/** A cluster, and the clusters that it was recovered from. */
+export type Lineage = { readonly clusterId: ClusterId; readonly formerClusterIds: readonly ClusterId[] };
+
+export type AdminReset = {
+  /** SHA-256 of the new token, 64 hex digits. */
+  readonly hash: string;
+  readonly revokesOthers: boolean;
+  /** How long the node may wait for a leader. */
+  readonly timeoutMs: number;
+};
+
+export type AdminResetResult = {
+  readonly id: string;
+  /** The other admin tokens, which are revoked if that was requested. */
+  readonly otherIds: readonly string[];
+};
+
+/** Each throws `PeerUnreachableError` if a retry may help, and `PeerRefusedError` if not. */
+export type RecoveryHandlers = {
+  readonly lineage: () => Lineage;
+  readonly supersede: (successor: Lineage) => Promise<void>;
+  readonly resetAdmin: (request: AdminReset) => Promise<AdminResetResult>;
+};
+
+/** Returns the handlers as functions over bytes, by method. */
+export function recoveryMethods(
+  handlers: RecoveryHandlers,
+): ReadonlyMap<string, (request: Uint8Array) => Uint8Array | Promise<Uint8Array>> {
+  const supersede = async (request: Uint8Array): Promise<Uint8Array> => {
+    await handlers.supersede(decodeLineage(request));
+    return wire.SupersedeResponse.encode({}).finish();
+  };
+  const resetAdmin = async (request: Uint8Array): Promise<Uint8Array> => {
+    const { hash, revokesOthers, timeoutMs } = decodeWire(() => wire.ResetAdminRequest.decode(new Uint8Array(request)));
+    if (!/^[0-9a-f]{64}$/.test(hash)) throw new PeerProtocolError('invalid token hash');
+    const { id, otherIds } = await handlers.resetAdmin({ hash, revokesOthers, timeoutMs });
+    return wire.ResetAdminResponse.encode({ id, otherIds: [...otherIds] }).finish();
+  };
+  return new Map<string, (request: Uint8Array) => Uint8Array | Promise<Uint8Array>>([
+    [peerMethods.lineage, () => encodeLineage(handlers.lineage())],
+    [peerMethods.supersede, supersede],
+    [peerMethods.resetAdmin, resetAdmin],
+  ]);
+}
+
+/** The calls throw as `CallPeer` does. Release 0.1.0 lacks them, and so counts as unreachable. */
+export class RecoveryCalls {
+  readonly #callPeer: CallPeer;
+  readonly #clock: Clock;
+
+  constructor(callPeer: CallPeer, clock: Clock) {
+    this.#callPeer = callPeer;
+    this.#clock = clock;
+  }
+
+  async lineage(address: string): Promise<Lineage> {
+    const bytes = wire.LineageRequest.encode({}).finish();
+    const call = { address, method: peerMethods.lineage, bytes, timeoutMs: lineageTimeoutMs };
+    return decodeLineage(await this.#callPeer(call, this.#clock));
+  }
+
+  async supersede(address: string, successor: Lineage): Promise<void> {
+    const bytes = encodeLineage(successor);
+    await this.#callPeer({ address, method: peerMethods.supersede, bytes, timeoutMs: supersedeTimeoutMs }, this.#clock);
+  }
+
+  async resetAdmin(address: string, request: AdminReset): Promise<AdminResetResult> {
+    const bytes = wire.ResetAdminRequest.encode(request).finish();
+    // The margin lets the node's own error arrive, which says more than a timeout.
+    const timeoutMs = request.timeoutMs + lineageTimeoutMs;
+    const reply = await this.#callPeer({ address, method: peerMethods.resetAdmin, bytes, timeoutMs }, this.#clock);
+    const { id, otherIds } = decodeWire(() => wire.ResetAdminResponse.decode(new Uint8Array(reply)));
+    return { id, otherIds };
+  }
+}
+
+function encodeLineage({ clusterId, formerClusterIds }: Lineage): Uint8Array {
+  return wire.ClusterLineage.encode({ clusterId, formerClusterIds: [...formerClusterIds] }).finish();
+}
+
+function decodeLineage(bytes: Uint8Array): Lineage {
+  const { clusterId, formerClusterIds } = decodeWire(() => wire.ClusterLineage.decode(new Uint8Array(bytes)));
+  if (!isClusterId(clusterId) || !formerClusterIds.every((id) => isClusterId(id))) {
+    throw new PeerProtocolError('invalid cluster id');
+  }
+  return { clusterId, formerClusterIds };
+}
