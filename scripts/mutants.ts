@@ -4,6 +4,7 @@ import { fail } from './lib/report.ts';
 import { delegateTo, runScenario } from './lib/runner.ts';
 
 const core = delegateTo(() => {
+  // oxlint-disable-next-line node/no-process-env -- the child inherits it
   const env = { ...process.env, ALL_MUTANTS: '1' };
   const { status } = spawnSync('npx', ['vitest', 'run', 'test/raft/mutants.slow.test.ts'], {
     env,

@@ -3,7 +3,7 @@
 type Class = { readonly prototype: object };
 
 /** Turns the record that Deno stores for a host object back into that object, by the record's `type`. */
-export type HostDeserializers = Readonly<Record<string, (record: unknown) => unknown>>;
+type HostDeserializers = Readonly<Record<string, (record: unknown) => unknown>>;
 
 /** The serializer behind Deno's own KV. */
 type DenoSerializer = {

@@ -26,5 +26,11 @@ export function declareBench(command: Command): Command {
     .option('--duration <time>', 'how long to measure', '10s')
     .option('--warmup <time>', 'how long to run before measuring', '2s')
     .option('--connections <n>', 'connections per node', '4')
-    .addOption(choiceOption('--target <which>', 'send requests to the leader, or spread them over all endpoints', benchTargets).default('leader'));
+    .addOption(
+      choiceOption(
+        '--target <which>',
+        'send requests to the leader, or spread them over all endpoints',
+        benchTargets,
+      ).default('leader'),
+    );
 }

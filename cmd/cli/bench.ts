@@ -90,7 +90,12 @@ async function requestHeaders({ io, global }: BenchContext): Promise<readonly Fi
 
 /** Throws one `UsageError` that lists every invalid option. */
 function readBenchOptions(raw: RawBenchOptions): BenchOptions {
-  const { 'value-size': valueBytes, duration, warmup, ...others } = valuesOf({
+  const {
+    'value-size': valueBytes,
+    duration,
+    warmup,
+    ...others
+  } = valuesOf({
     workload: parseChoice(raw.workload, workloadNames),
     target: parseChoice(raw.target, benchTargets),
     concurrency: parseInteger(raw.concurrency, { min: 1, max: concurrencyMax }),

@@ -1,12 +1,7 @@
 /** Actions of the `db` and `token` commands. A token is printed only once, when it is created. */
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
-import {
-  generateToken,
-  findTokenProblem,
-  hashToken,
-  readTokenFile,
-} from '../access-token.ts';
+import { generateToken, findTokenProblem, hashToken, readTokenFile } from '../access-token.ts';
 import type { RandomBytes } from '../access-token.ts';
 import type { CatalogCalls } from './client-port.ts';
 import type { CommandIo } from './command-io.ts';
@@ -104,10 +99,7 @@ export async function createToken(
       '--admin cannot be combined with --read-only or --db: an admin token has full access',
     );
   }
-  const given =
-    tokenFile === undefined
-      ? undefined
-      : await readTokenFile(tokenFile, io);
+  const given = tokenFile === undefined ? undefined : await readTokenFile(tokenFile, io);
   const problem = given === undefined ? undefined : findTokenProblem(given);
   if (problem !== undefined) throw new UsageError(`${tokenFile ?? ''}: ${problem}`);
   const token = given ?? generateToken(randomBytes);

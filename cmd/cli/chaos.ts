@@ -100,11 +100,15 @@ function commandOf(raw: RawChaosOptions, seed: number): string {
 /** Throws one `UsageError` that lists every invalid option. */
 function readOptions(raw: RawChaosOptions, randomSeed: number) {
   const seed = parseInteger(raw.seed ?? String(randomSeed), { max: seedMax });
-  const directory = resolve(expandHome(raw.dir ?? `kvorum-chaos-${'value' in seed ? seed.value : randomSeed}`));
+  const directory = resolve(
+    expandHome(raw.dir ?? `kvorum-chaos-${'value' in seed ? seed.value : randomSeed}`),
+  );
   const flags = valuesOf({
     minutes: parseDecimal(raw.minutes ?? minutesDefault, { min: minutesMin, max: minutesMax }),
     seed,
-    dir: existsSync(directory) ? { problem: `${directory} already exists; choose a new directory` } : { value: directory },
+    dir: existsSync(directory)
+      ? { problem: `${directory} already exists; choose a new directory` }
+      : { value: directory },
     nodes: parseInteger(raw.nodes, { min: nodesMin, max: nodesMax }),
     clients: parseInteger(raw.clients, { min: 1, max: clientsMax }),
     'bulk-mib': parseInteger(raw.bulkMib ?? bulkMiBDefault, { min: 1, max: bulkMiBMax }),

@@ -26,7 +26,7 @@ import type { AtomicResult, Check, Mutation } from '../../storage/index.ts';
 export type { ChangesEvent, ClientEntry };
 
 export const consistencies = ['strong', 'eventual'] as const;
-export type Consistency = (typeof consistencies)[number];
+type Consistency = (typeof consistencies)[number];
 
 /** The bounds apply only to eventual reads. */
 export type ReadOptions = {

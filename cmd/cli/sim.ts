@@ -45,7 +45,9 @@ function readSimOptions(raw: RawSimOptions): RunChoice {
     seed: parseInteger(raw.seed, { max: seedMax }),
     seconds: parseDecimal(raw.seconds, { max: secondsMax }),
     faults: attempt(() => parseFaults(tidyList(raw.faults))),
-    skip: attempt(() => raw.skip === undefined ? new Set<number>() : parseNumbers(tidyList(raw.skip))),
+    skip: attempt(() =>
+      raw.skip === undefined ? new Set<number>() : parseNumbers(tidyList(raw.skip)),
+    ),
   });
   return { seed, seconds, faults: { without: faults, skip } };
 }

@@ -32,7 +32,8 @@ export function describeUsageError(error: CommanderError, program: Command): Fai
 function findOtherSpelling(words: readonly string[]): string | undefined {
   for (const typed of [words.slice(0, 2).join(' '), words[0] ?? '']) {
     const found = otherSpellings.find(([pattern]) => pattern.test(typed));
-    if (found !== undefined) return `unknown command '${typed}'; use kvorum ${typed.replace(...found)}`;
+    if (found !== undefined)
+      return `unknown command '${typed}'; use kvorum ${typed.replace(...found)}`;
   }
   return undefined;
 }
@@ -69,7 +70,9 @@ export function requireKnownCommand({ command }: { readonly command: Command }):
 }
 
 export function formatFailure(failure: Failure, args: readonly string[]): string {
-  return wantsJson(args) ? `${JSON.stringify({ error: failure })}\n` : `error: ${failure.message}\n`;
+  return wantsJson(args)
+    ? `${JSON.stringify({ error: failure })}\n`
+    : `error: ${failure.message}\n`;
 }
 
 /** Scans the raw arguments, because the format is needed even if parsing failed. */
@@ -80,4 +83,3 @@ function wantsJson(args: readonly string[]): boolean {
       (arg.startsWith('--output=') || args[position - 1] === '--output'),
   );
 }
-

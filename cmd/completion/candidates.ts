@@ -36,8 +36,11 @@ function findCandidates(program: Command, before: readonly string[], current: st
   const isOption = takesOptions && current.startsWith('-');
   if (pending !== undefined && (pending.required || !isOption)) return valuesOfOption(pending);
   if (!isOption) return operandsOf(command, operands);
-  if (current.includes('=')) return valuesOfOption(findValueOption(command, current.replace(/=.*/s, '')));
-  return optionsOf(command).flatMap(({ long, description }) => long === undefined ? [] : [{ word: long, description }]);
+  if (current.includes('='))
+    return valuesOfOption(findValueOption(command, current.replace(/=.*/s, '')));
+  return optionsOf(command).flatMap(({ long, description }) =>
+    long === undefined ? [] : [{ word: long, description }],
+  );
 }
 
 /** Includes the global options, once each. */
@@ -49,7 +52,8 @@ function optionsOf(command: Command): readonly Option[] {
 
 function findValueOption(command: Command, flag: string): Option | undefined {
   return optionsOf(command).find(
-    ({ long, short, required, optional }) => (long === flag || short === flag) && (required || optional),
+    ({ long, short, required, optional }) =>
+      (long === flag || short === flag) && (required || optional),
   );
 }
 

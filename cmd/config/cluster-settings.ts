@@ -94,7 +94,10 @@ function readAdvertised(
 }
 
 /** Returns undefined if the node does not join, or if `join` is invalid, in which case a problem is recorded. */
-export function readJoin(reader: SettingReader, ownAddress: Address | undefined): JoinConfig | undefined {
+export function readJoin(
+  reader: SettingReader,
+  ownAddress: Address | undefined,
+): JoinConfig | undefined {
   const members = reader.read('join', parsePeers);
   const learner = reader.read('learner', parseBoolean, byDefault('false')) ?? false;
   const replaces = reader.read('replace', parseMember);

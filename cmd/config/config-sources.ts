@@ -44,15 +44,23 @@ export class SettingReader {
   constructor(sources: ConfigSources, known: readonly string[]) {
     const { file } = sources;
     const { settings, problems } =
-      file === undefined ? { settings: new Map(), problems: [] } : parseConfigFile(file.text, known);
+      file === undefined
+        ? { settings: new Map(), problems: [] }
+        : parseConfigFile(file.text, known);
     this.#sources = sources;
     this.#file = settings;
-    this.#problems = problems.map(({ line, problem }) => `file ${file?.path}, line ${line}: ${problem}`);
+    this.#problems = problems.map(
+      ({ line, problem }) => `file ${file?.path}, line ${line}: ${problem}`,
+    );
   }
 
   /** Returns undefined if the setting is unset, or if it is invalid, in which case a problem is recorded. */
   read<T>(name: string, parse: (text: string) => Parsed<T>, fallback?: Fallback): T | undefined {
-    return this.#read(name, this.#find(name) ?? (fallback && foundIn(fallback.source, fallback.text)), parse);
+    return this.#read(
+      name,
+      this.#find(name) ?? (fallback && foundIn(fallback.source, fallback.text)),
+      parse,
+    );
   }
 
   /** Like `read`, for a file or directory. The origin shows the path with `~` expanded. */
@@ -62,7 +70,9 @@ export class SettingReader {
       found !== undefined && 'value' in found.text
         ? { ...found, text: { value: expandHome(found.text.value) } }
         : found;
-    return this.#read(name, expanded, (value) => value.trim() === '' ? { problem: 'must not be empty' } : { value });
+    return this.#read(name, expanded, (value) =>
+      value.trim() === '' ? { problem: 'must not be empty' } : { value },
+    );
   }
 
   /** True if any source sets `name`, even to an invalid value. */
@@ -75,7 +85,9 @@ export class SettingReader {
     for (const name of names.filter((each) => !this.has(each))) {
       const [blank] = this.#candidates(name);
       if (blank === undefined) continue;
-      this.report(`${name} (${blank.place}): is empty, so the node would ${consequence}; set it or remove it`);
+      this.report(
+        `${name} (${blank.place}): is empty, so the node would ${consequence}; set it or remove it`,
+      );
     }
   }
 
@@ -92,7 +104,11 @@ export class SettingReader {
     return this.#origins;
   }
 
-  #read<T>(name: string, found: Found | undefined, parse: (text: string) => Parsed<T>): T | undefined {
+  #read<T>(
+    name: string,
+    found: Found | undefined,
+    parse: (text: string) => Parsed<T>,
+  ): T | undefined {
     if (found === undefined) {
       this.#origins.push({ name, value: '', source: 'not set' });
       return undefined;
@@ -119,7 +135,9 @@ export class SettingReader {
     const source = `file ${this.#sources.file?.path}`;
     return [
       ...(fromEnvironment === undefined ? [] : [foundIn(variable, fromEnvironment)]),
-      ...(fromFile === undefined ? [] : [{ text: fromFile.text, source, place: `${source}, line ${fromFile.line}` }]),
+      ...(fromFile === undefined
+        ? []
+        : [{ text: fromFile.text, source, place: `${source}, line ${fromFile.line}` }]),
     ];
   }
 }

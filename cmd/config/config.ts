@@ -99,7 +99,11 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
   const http = readListener(reader, 'http');
   const tlsFiles = readTls(reader);
   const grpc = readListener(reader, 'grpc');
-  const grpcServer = reader.read('grpc-server', (text) => parseChoice(text, grpcServers), byDefault('own'));
+  const grpcServer = reader.read(
+    'grpc-server',
+    (text) => parseChoice(text, grpcServers),
+    byDefault('own'),
+  );
   const peer = readListener(reader, 'peer');
   for (const [setting, value] of Object.entries({ name, data })) {
     if (value === undefined && !reader.has(setting)) {
@@ -112,15 +116,39 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
   const join = readJoin(reader, advertised?.peer);
   checkListeners(reader, { http, grpc, peer });
   const { electionTimeoutMs, heartbeatMs } = readTimes(reader);
-  const clockSkewMsMax = reader.read('max-clock-skew', (text) => parseDuration(text, ranges.clockSkewMs), byDefault('10s'));
-  const compactAfterEntries = reader.read('compact-after', (text) => parseInteger(text, ranges.compactAfter), byDefault('100000'));
-  const changeLogBytesMax = reader.read('change-log-size', (text) => parseSize(text, ranges.changeLogBytes), byDefault('256MiB'));
-  const changeLogAgeMsMax = reader.read('change-log-age', (text) => parseDuration(text, ranges.changeLogAgeMs), byDefault('24h'));
-  const maxClusterVersion = reader.read('max-cluster-version', (text) => parseInteger(text, ranges.clusterVersion), byDefault(String(latestClusterVersion)));
+  const clockSkewMsMax = reader.read(
+    'max-clock-skew',
+    (text) => parseDuration(text, ranges.clockSkewMs),
+    byDefault('10s'),
+  );
+  const compactAfterEntries = reader.read(
+    'compact-after',
+    (text) => parseInteger(text, ranges.compactAfter),
+    byDefault('100000'),
+  );
+  const changeLogBytesMax = reader.read(
+    'change-log-size',
+    (text) => parseSize(text, ranges.changeLogBytes),
+    byDefault('256MiB'),
+  );
+  const changeLogAgeMsMax = reader.read(
+    'change-log-age',
+    (text) => parseDuration(text, ranges.changeLogAgeMs),
+    byDefault('24h'),
+  );
+  const maxClusterVersion = reader.read(
+    'max-cluster-version',
+    (text) => parseInteger(text, ranges.clusterVersion),
+    byDefault(String(latestClusterVersion)),
+  );
   const tokenFile = reader.readPath('token-file');
   const adminTokenFile = reader.readPath('admin-token-file');
   reader.refuseBlank(['admin-token-file'], 'accept gRPC calls without a token');
-  const logLevel = reader.read('log-level', (text) => parseChoice(text, logLevels), byDefault('info'));
+  const logLevel = reader.read(
+    'log-level',
+    (text) => parseChoice(text, logLevels),
+    byDefault('info'),
+  );
 
   const { problems, origins } = reader;
   if (

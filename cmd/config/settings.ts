@@ -154,4 +154,3 @@ export const nodeSettings: readonly {
     choices: logLevels,
   },
 ];
-

@@ -26,7 +26,12 @@ export function suggest(word: string, names: readonly string[]): string {
   const typed = fold(word).slice(0, 64);
   const [best] = names
     .map((name) => ({ name, edits: countEdits(typed, fold(name)) }))
-    .filter(({ name, edits }) => edits <= Math.min(2, name.length / 2) || typed.startsWith(fold(name)) || (typed.length > 3 && fold(name).includes(typed)))
+    .filter(
+      ({ name, edits }) =>
+        edits <= Math.min(2, name.length / 2) ||
+        typed.startsWith(fold(name)) ||
+        (typed.length > 3 && fold(name).includes(typed)),
+    )
     .toSorted((a, b) => a.edits - b.edits);
   return best === undefined ? '' : `; did you mean ${best.name}?`;
 }

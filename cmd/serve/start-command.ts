@@ -10,7 +10,9 @@ export function startCommand(run: (given: StartArguments) => Promise<void>): Com
   const command = new Command('start').description('start one node').allowUnknownOption();
   const settings = nodeSettings.map(({ name, argument, description, choices }) => {
     const flags = `--${name} ${argument}`;
-    return choices === undefined ? new Option(flags, description) : choiceOption(flags, description, choices);
+    return choices === undefined
+      ? new Option(flags, description)
+      : choiceOption(flags, description, choices);
   });
   for (const option of settings) command.addOption(option);
   return command

@@ -15,12 +15,12 @@ import { suggest } from '../input/choice.ts';
 import { readTextFile } from '../input/text.ts';
 
 export type StartArguments = {
-    readonly flags: ReadonlyMap<string, string>;
-    readonly configPath: string | undefined;
-    readonly printConfig: false | 'table' | 'json';
-    /** Unrecognized command-line arguments. */
-    readonly excess: readonly string[];
-  };
+  readonly flags: ReadonlyMap<string, string>;
+  readonly configPath: string | undefined;
+  readonly printConfig: false | 'table' | 'json';
+  /** Unrecognized command-line arguments. */
+  readonly excess: readonly string[];
+};
 
 export async function start(
   given: StartArguments,

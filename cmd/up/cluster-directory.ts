@@ -55,7 +55,9 @@ export class ClusterDirectory {
    */
   loadOrCreateToken(requested: string | undefined, draw: () => string): string {
     const path = tokenPathIn(this.#path);
-    const kept = existsSync(path) ? valueOf(path, decodeLeniently(readFileSync(path))).trim() : undefined;
+    const kept = existsSync(path)
+      ? valueOf(path, decodeLeniently(readFileSync(path))).trim()
+      : undefined;
     const token = requested ?? kept ?? draw();
     if (token === kept) return token;
     makeDirectory(this.#path);

@@ -62,5 +62,9 @@ test('a deleted range that no selector can express is a resync', async () => {
   } as unknown as Transport;
   const calls = new Calls({ timeoutMs: 1000 }, { transport, clock: new ManualClock() });
   const { value } = await changesOf(calls, { prefix: [] }, { rangeDeletes: true }).next();
-  expect(value).toEqual({ kind: 'resync', reason: 'rangeDeleted', versionstamp: '00000000000000070000' });
+  expect(value).toEqual({
+    kind: 'resync',
+    reason: 'rangeDeleted',
+    versionstamp: '00000000000000070000',
+  });
 });

@@ -95,7 +95,10 @@ test('a blob is stored, given an expiry, read back and deleted with its range', 
   const watcher = spawn(process.execPath, [program, ...watch, '--endpoint', endpoints()]);
   const [line] = (await once(watcher.stdout, 'data')) as unknown[];
   watcher.kill();
-  expect(JSON.parse(String(line))).toMatchObject({ resync: 'rangeDeleted', range: { prefix: ['blobs'] } });
+  expect(JSON.parse(String(line))).toMatchObject({
+    resync: 'rangeDeleted',
+    range: { prefix: ['blobs'] },
+  });
 });
 
 test('every node accepts a value of the maximum size', async () => {

@@ -7,7 +7,12 @@ import type { LogIndex, NodeId } from '../../../base/brand.ts';
 import { pause } from '../../../base/clock.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { KvorumError } from '../../../base/errors.ts';
-import type { AdminChange, ChangeResult, ChangeRequest, ClusterMembers } from '../../../api/index.ts';
+import type {
+  AdminChange,
+  ChangeResult,
+  ChangeRequest,
+  ClusterMembers,
+} from '../../../api/index.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import type { ExitCode } from '../../exit-codes.ts';
 import { parseAddress } from '../../input/address.ts';
@@ -105,7 +110,11 @@ async function confirmChange(
 }
 
 /** Warns of a mistyped address. It is no error, because the leader may reach hosts that this machine cannot. */
-async function previewChecked({ io }: ClusterContext, change: AdminChange, view: ClusterMembers): Promise<string> {
+async function previewChecked(
+  { io }: ClusterContext,
+  change: AdminChange,
+  view: ClusterMembers,
+): Promise<string> {
   const preview = previewChange(change, view);
   if (change.kind !== 'add' && change.kind !== 'replace') return preview;
   const target = change.kind === 'add' ? change.peerAddress : change.replacement;

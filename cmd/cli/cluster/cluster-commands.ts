@@ -181,7 +181,8 @@ async function run(
 
 function readOptions({ dryRun, yes, force, wait }: RawChangeOptions): ChangeOptions {
   const text = typeof wait === 'string' ? wait : defaultWait;
-  const waitMs = wait === false ? undefined : valueOf('--wait', parseDuration(text, { max: dayMs }));
+  const waitMs =
+    wait === false ? undefined : valueOf('--wait', parseDuration(text, { max: dayMs }));
   return { dryRun: dryRun ?? false, yes: yes ?? false, force: force ?? false, waitMs };
 }
 

@@ -17,7 +17,13 @@ export type RawReadOptions = {
 
 export function withReadOptions(command: Command): Command {
   return command
-    .addOption(choiceOption('--consistency <level>', 'consistency of the read; strong by default', consistencies))
+    .addOption(
+      choiceOption(
+        '--consistency <level>',
+        'consistency of the read; strong by default',
+        consistencies,
+      ),
+    )
     .option('--max-staleness <age>', 'eventual read that is at most this stale, such as 500ms')
     .option(
       '--at-least <versionstamp>',

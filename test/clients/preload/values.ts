@@ -9,7 +9,7 @@ type Database = {
 
 export const writers = ['deno', 'npm', 'kvorum in Deno', 'kvorum in Node'] as const;
 
-export const values = {
+const values = {
   plain: { text: '€', numbers: [1.5, 2n ** 70n], map: new Map([[new Date(0), new Set([/a/])]]) },
   bytes: Uint8Array.of(1, 2),
   views: { doubles: Float64Array.of(0.5), salt: Buffer.from('salt') },

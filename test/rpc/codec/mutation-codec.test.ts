@@ -20,13 +20,11 @@ test('the mutations without a value arrive as they were sent', () => {
   );
   const expiring = fc.record({ expiry }, { requiredKeys: [] });
   const mutation = fc.oneof(
-    fc
-      .tuple(bound, bound)
-      .map(([start, rest]): Mutation => ({
-        kind: 'deleteRange',
-        key: start,
-        end: Buffer.concat([start, rest]),
-      })),
+    fc.tuple(bound, bound).map(([start, rest]): Mutation => ({
+      kind: 'deleteRange',
+      key: start,
+      end: Buffer.concat([start, rest]),
+    })),
     expiring.map((fields): Mutation => ({ kind: 'setExpiry', key, ...fields })),
     fc
       .tuple(count, fc.nat(2 ** 28), expiring)

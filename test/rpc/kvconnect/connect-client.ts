@@ -57,7 +57,10 @@ const noWatches: WatchPort = {
 
 export const noServices = {
   handlers: new Map(),
-  toFailure: (error: unknown) => ({ code: 2, message: String(error) }),
+  toFailure: (error: unknown): { code: number; message: string } => ({
+    code: 2,
+    message: String(error),
+  }),
 };
 
 export function makeHandler(deps: {

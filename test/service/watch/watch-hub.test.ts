@@ -369,7 +369,7 @@ test('a watch with a gap gets at most one state per gap, and gets it immediately
 
 test('watches of the same keys share one read, and others do not', async () => {
   const { gateway, write, open, settled } = await setUp();
-  const read = gateway.state.get;
+  const read = gateway.state.get.bind(gateway.state);
   let reads = 0;
   gateway.state.get = (...key) => {
     reads += 1;
@@ -544,7 +544,7 @@ test.each<[string, Fault, string]>([
   [
     'keys that are read from two states',
     ({ gateway }) => {
-      const { get } = gateway.state;
+      const get = gateway.state.get.bind(gateway.state);
       const old = new Map<string, ReturnType<typeof get>>();
       let count = 0;
       gateway.state.get = (database, key) => {

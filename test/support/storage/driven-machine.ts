@@ -1,7 +1,7 @@
 /** A state machine that a test drives command by command, with a log time that the test advances. */
 import { asTerm, asWallMs } from '../../../base/brand.ts';
 import type { EngineDirectory } from '../../../storage/engine/engine-directory.ts';
-import type { Command, Mutation } from '../../../storage/kv/model/command.ts';
+import type { Command, CommandResult, Mutation } from '../../../storage/kv/model/command.ts';
 import type { KvStateMachine } from '../../../storage/kv/state-machine.ts';
 import { immediateClock } from '../immediate-clock.ts';
 import { atomic, entryOf, openMachine } from './kv-fixture.ts';
@@ -20,14 +20,14 @@ export class DrivenMachine {
   }
 
   /** Opens `directory` at cluster version 2. */
-  static async open(directory: EngineDirectory = new MemoryDirectory()) {
+  static async open(directory: EngineDirectory = new MemoryDirectory()): Promise<DrivenMachine> {
     const driven = new DrivenMachine(await openMachine(directory, immediateClock), directory);
     if (driven.machine.lastApplied === 0)
       driven.apply({ kind: 'raiseClusterVersion', term, version: 2 });
     return driven;
   }
 
-  apply(command: Command) {
+  apply(command: Command): CommandResult | undefined {
     const entry = {
       ...entryOf(this.machine.lastApplied + 1, command),
       stampedAt: asWallMs(this.now),
@@ -35,12 +35,12 @@ export class DrivenMachine {
     return this.machine.apply([entry])[0]?.result;
   }
 
-  commit(...mutations: readonly Mutation[]) {
+  commit(...mutations: readonly Mutation[]): CommandResult | undefined {
     return this.apply(atomic({ mutations }));
   }
 
   /** Uploads the chunks and returns the blob's id. */
-  upload(chunks: readonly Uint8Array[], database = 0) {
+  upload(chunks: readonly Uint8Array[], database = 0): number {
     this.apply({ kind: 'beginBlob', database });
     const blob: number = this.machine.lastApplied;
     for (const [chunk, data] of chunks.entries())
@@ -49,7 +49,7 @@ export class DrivenMachine {
   }
 
   /** Returns the commands that a leader would propose now. */
-  async findCleanup() {
+  async findCleanup(): Promise<Command[]> {
     const wall = asWallMs(this.now);
     const found = [
       await this.machine.findExpiry(wall, term),
@@ -61,13 +61,13 @@ export class DrivenMachine {
   }
 
   /** Applies cleanup commands until there are none. */
-  async cleanUp() {
+  async cleanUp(): Promise<void> {
     for (let found = await this.findCleanup(); found.length > 0; found = await this.findCleanup()) {
       for (const command of found) this.apply(command);
     }
   }
 
-  async restart() {
+  async restart(): Promise<void> {
     await this.machine.close();
     if (!(this.directory instanceof MemoryDirectory))
       throw new Error('only a memory directory reopens');
@@ -76,7 +76,7 @@ export class DrivenMachine {
   }
 
   /** Returns the engine's keys in the given key spaces, after a checkpoint. */
-  async storedKeys(spaces: string) {
+  async storedKeys(spaces: string): Promise<string[]> {
     await this.machine.checkpoint();
     const snapshot = this.directory.engine.snapshot();
     const iterator = snapshot.iterate({ start: '', end: '\x7f', reverse: false });

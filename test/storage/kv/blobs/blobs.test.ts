@@ -8,7 +8,10 @@ import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts'
 import { atomic, bytesValue, setOf } from '../../../support/storage/kv-fixture.ts';
 
 const key = encodeKey(['file']);
-const chunks = [Uint8Array.from({ length: 3000 }, (_, at) => at), Uint8Array.of(0xff, 0, 0x80)];
+const chunks = [
+  Uint8Array.from({ length: 3000 }, (_, at) => at),
+  Uint8Array.of(0xff, 0, 0x80),
+] as const;
 const setBlob = (blob: number, bytes = 3003): Mutation => ({ kind: 'setBlob', key, blob, bytes });
 
 async function withBlob() {
@@ -55,20 +58,22 @@ test('chunks may come in any order and twice, but not with other bytes or beyond
   const blob = driven.upload([]);
   const write = (chunk: number, data: Uint8Array) =>
     driven.apply({ kind: 'writeBlob', database: 0, blob, chunk, data });
-  expect(write(1, chunks[1]!)).toMatchObject({ outcome: 'done' });
-  expect(driven.commit(setBlob(blob, 3))).toMatchObject({
-    message: expect.stringContaining('1 of 2 chunks'),
-  });
+  expect(write(1, chunks[1])).toMatchObject({ outcome: 'done' });
+  expect(driven.commit(setBlob(blob, 3))).toHaveProperty(
+    'message',
+    expect.stringContaining('1 of 2 chunks'),
+  );
   expect(write(1, Uint8Array.of(1))).toMatchObject({ outcome: 'chunkDiffers' });
   expect(write(uploadedBlob.chunksMax, Uint8Array.of(1))).toMatchObject({ outcome: 'tooLarge' });
   expect(write(0, new Uint8Array(uploadedBlob.chunkBytesMax + 1))).toMatchObject({
     outcome: 'tooLarge',
   });
-  for (const chunk of [0, 1, 0])
-    expect(write(chunk, chunks[chunk]!)).toMatchObject({ outcome: 'done' });
-  expect(driven.commit(setBlob(blob, 4000))).toMatchObject({
-    message: expect.stringContaining('3003 of 4000 bytes'),
-  });
+  for (const chunk of [0, 1, 0] as const)
+    expect(write(chunk, chunks[chunk])).toMatchObject({ outcome: 'done' });
+  expect(driven.commit(setBlob(blob, 4000))).toHaveProperty(
+    'message',
+    expect.stringContaining('3003 of 4000 bytes'),
+  );
   expect(driven.commit(setBlob(blob))?.kind).toBe('committed');
   expect(write(2, Uint8Array.of(1))).toMatchObject({ outcome: 'notFound' });
 });
@@ -101,9 +106,9 @@ test('an upload that is aborted or stays idle leaves nothing, and a write keeps 
   expect(await driven.storedKeys('b')).toEqual([]);
   const blob = driven.upload(chunks);
   driven.now += uploadedBlob.idleMs;
-  const [removal] = await driven.findCleanup();
+  const removals = await driven.findCleanup();
   driven.apply({ kind: 'writeBlob', database: 0, blob, chunk: 0, data: new Uint8Array() });
-  driven.apply(removal!);
+  expect(removals.map((removal) => driven.apply(removal))).toHaveLength(1);
   expect(driven.machine.blobCount).toBe(1);
   driven.now += uploadedBlob.idleMs;
   await driven.cleanUp();
@@ -172,7 +177,7 @@ test('an inline blob keeps its chunks in step with its expiry, and loses them to
   const chunkKey = ['file', 'kvorum.blob', 0];
   driven.commit(setOf(['file'], bytesValue(1)), setOf(chunkKey, bytesValue(2)));
   driven.commit({ kind: 'setExpiry', key, expiry: { kind: 'at', ms: 2 ** 45 } });
-  const { versionstamp } = driven.machine.get(0, key)!;
+  const versionstamp = driven.machine.get(0, key)?.versionstamp;
   expect(driven.machine.get(0, encodeKey(chunkKey))).toMatchObject({
     versionstamp,
     expiresAt: 2 ** 45,

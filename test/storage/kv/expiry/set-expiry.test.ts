@@ -15,9 +15,9 @@ test('an entry keeps its value, gets a new versionstamp, and expires only by its
   const driven = await DrivenMachine.open();
   driven.commit({ kind: 'set', key, value: bytesValue(7), expiry: { kind: 'in', ms: 10 } });
   const result = driven.commit(setExpiry({ kind: 'in', ms: 50 }));
-  const entry = driven.machine.get(0, key)!;
-  expect(result).toEqual({ kind: 'committed', versionstamp: entry.versionstamp });
-  expect([[...entry.value.bytes], entry.expiresAt]).toEqual([[7], driven.now + 50]);
+  const entry = driven.machine.get(0, key);
+  expect(result).toEqual({ kind: 'committed', versionstamp: entry?.versionstamp });
+  expect([entry?.value.bytes[0], entry?.expiresAt]).toEqual([7, driven.now + 50]);
   driven.now += 49;
   await driven.cleanUp();
   driven.commit(setExpiry());

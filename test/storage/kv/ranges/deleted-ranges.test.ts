@@ -76,11 +76,11 @@ test('a deletion takes its place among the mutations of its commit', async () =>
 test('reclamation spares a key that was set after the leader scanned, and does nothing in another term', async () => {
   const driven = await filled(5);
   driven.commit(deleteRange(0, 5));
-  const [command] = await driven.findCleanup();
-  driven.apply({ ...command, term: asTerm(2) } as Command);
+  const commands = await driven.findCleanup();
+  for (const command of commands) driven.apply({ ...command, term: asTerm(2) } as Command);
   expect(driven.machine.tombstoneCount).toBe(1);
   driven.commit(set(3, 9));
-  driven.apply(command!);
+  for (const command of commands) driven.apply(command);
   expect([await list(driven), driven.machine.tombstoneCount]).toEqual([[[3, 9]], 0]);
 });
 
