@@ -2,7 +2,7 @@
 
 /** More than the largest bigint that fits in a value. */
 const bigintDigitsMax = 160_000;
-const decimal = /^[+-]?(?=\.?\d)(?<whole>\d*)(?:\.(?<fraction>\d*))?(?<exponent>e[+-]?\d+)?$/i;
+const decimal = /^[+-]?(?=\.?\d)(?<whole>\d*)(?:\.(?<fraction>\d*))?(?:e(?<exponent>[+-]?\d+))?$/i;
 
 /** The inverse of `parseNumber`. Keeps the sign of zero and of NaN, because keys differ by it. */
 export function formatNumber(value: number): string {
@@ -18,19 +18,30 @@ export function parseNumber(text: string): number {
   if (text === '-NaN') return Buffer.from('fff8000000000000', 'hex').readDoubleBE(0);
   const value = Number(text);
   if (/^(?:[+-]?Infinity|NaN)$/.test(text)) return value;
-  const { whole, fraction = '', exponent } = decimal.exec(text)?.groups ?? {};
+  const { whole, fraction = '', exponent = '0' } = decimal.exec(text)?.groups ?? {};
   if (whole === undefined) throw new RangeError('is not a number');
   if (!Number.isFinite(value)) throw new RangeError('is too large for a number');
   if (value === 0 && /[1-9]/.test(whole + fraction)) {
     throw new RangeError('is too close to zero for a number');
   }
   const size = Math.abs(value);
-  // JavaScript prints a large double with zeros in place of its last digits, and that text must read back.
-  const isExact = (): boolean => BigInt(whole) === BigInt(size) || whole === String(size);
-  if (exponent === undefined && size > Number.MAX_SAFE_INTEGER && !isExact()) {
+  if (
+    size > Number.MAX_SAFE_INTEGER &&
+    !keepsDigits(size, whole + fraction, whole.length + Number(exponent))
+  ) {
     throw new RangeError('has too many digits for a JSON number; write it as a bigint or a string');
   }
   return value;
+}
+
+/** Whether the integer `size` has the `digits` that stand before the decimal point, which is at `point`. */
+function keepsDigits(size: number, digits: string, point: number): boolean {
+  const written = digits.slice(0, point).replace(/^0+/, '');
+  const significant = (text: string): string => text.replace(/e.*|\./g, '').replace(/0+$/, '');
+  // The shortest text, which JavaScript prints, must read back, as must the double rounded to the written digits.
+  const rounded = size.toPrecision(Math.min(written.length, 100));
+  const forms = [String(size), rounded, String(BigInt(size))];
+  return forms.map(significant).includes(significant(written));
 }
 
 export function parseBigint(text: string): bigint {

@@ -11,10 +11,10 @@ export type FileInput = { readFile(path: string, bytesMax: number): Promise<Uint
 
 /**
  * Decodes exactly, or not at all: a legacy encoding cannot be told from its bytes. Drops the byte order mark and keeps
- * line ends. A problem never quotes the text.
+ * line ends. A problem never quotes the text. If the text may contain NUL, UTF-16 needs its byte order mark.
  */
-export function decodeText(bytes: Uint8Array): Parsed<string> {
-  const encoding = detectEncoding(bytes);
+export function decodeText(bytes: Uint8Array, { allowsNul = false } = {}): Parsed<string> {
+  const encoding = detectEncoding(bytes, allowsNul);
   if (encoding === 'utf-32') return { problem: 'is encoded as UTF-32; save it as UTF-8' };
   try {
     return { value: new TextDecoder(encoding, { fatal: true }).decode(bytes) };
@@ -45,12 +45,15 @@ export function decodeLeniently(bytes: Uint8Array): Parsed<string> {
   return { value: text.replaceAll(/\r\n?/g, '\n').replaceAll(/^\uFEFF/gm, '') };
 }
 
-function detectEncoding(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' | 'utf-32' {
+function detectEncoding(
+  bytes: Uint8Array,
+  allowsNul = false,
+): 'utf-8' | 'utf-16le' | 'utf-16be' | 'utf-32' {
   const start = Buffer.from(bytes.subarray(0, 4)).toString('hex');
   if (start === 'fffe0000' || start === '0000feff') return 'utf-32';
   if (start.startsWith('fffe')) return 'utf-16le';
   if (start.startsWith('feff')) return 'utf-16be';
-  if (bytes.length < 4 || bytes.length % 2 !== 0 || !bytes.includes(0)) return 'utf-8';
+  if (allowsNul || bytes.length < 4 || bytes.length % 2 !== 0 || !bytes.includes(0)) return 'utf-8';
   // Without a mark, UTF-16 shows in its Latin letters: one of their two bytes is zero, always on the same side.
   let lead = 0;
   for (let at = 0; at < bytes.length; at += 2) {

@@ -7,6 +7,8 @@ const unixSecondsMax = 1e11;
 const date = String.raw`(?<year>\d{4})[-/]?(?<month>\d\d)[-/]?(?<day>\d\d)`;
 const clock = String.raw`(?<hour>\d\d):?(?<minute>\d\d)(?::?(?<second>\d\d)(?:[.,](?<fraction>\d+))?)?`;
 const zone = String.raw`(?<zone>Z|UTC|GMT|(?<sign>[+-])(?<zoneHour>\d\d)(?::?(?<zoneMinute>\d\d))?)`;
+/** A date and time as 12 or 14 digits. As Unix time it would be before 1977 or after the year 2500. */
+const compactTime = /^(?:19|20)\d\d(?:0[1-9]|1[0-2])[0-3]\d[0-2]\d(?:\d\d){1,2}(?:\.\d+)?$/;
 const isoTime = new RegExp(String.raw`^${date}(?:(?:T|\s+)${clock}\s*${zone}?)?$`, 'i');
 
 /**
@@ -15,6 +17,11 @@ const isoTime = new RegExp(String.raw`^${date}(?:(?:T|\s+)${clock}\s*${zone}?)?$
  */
 export function parseTime(text: string): Parsed<number> {
   const trimmed = text.trim();
+  if (compactTime.test(trimmed)) {
+    return {
+      problem: `"${text}" is ambiguous; write a date as in 2030-01-31T18:00:00Z, or Unix time as @${trimmed}`,
+    };
+  }
   // Eight digits are a date: as Unix time they would be in the 1970s.
   if (/^@?\d+(?:\.\d+)?$/.test(trimmed) && !/^(?:19|20)\d{6}$/.test(trimmed)) {
     const number = Number(trimmed.replace('@', ''));

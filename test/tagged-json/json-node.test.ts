@@ -65,6 +65,9 @@ test('every printed number reads back', () => {
 test.each([
   ['9007199254740993', 'too many digits'],
   ['-9007199254740993.0', 'too many digits'],
+  ['9.007199254740993e15', 'too many digits'],
+  ['90071992547409930e-1', 'too many digits'],
+  ['1.2345678901234567890123e22', 'too many digits'],
   ['1e400', 'too large'],
   ['1e-400', 'too close to zero'],
   ['.', 'is not a number'],
@@ -72,9 +75,18 @@ test.each([
   expect(() => parseNumber(text)).toThrow(problem);
 });
 
-test.each(['0.12345678901234567', '9007199254740992', '18446744073709551616', '1e23', '0e-400'])(
-  'the number %s is accepted',
-  (text) => {
-    expect(parseNumber(text)).toBe(Number(text));
-  },
-);
+test.each([
+  '0.12345678901234567',
+  '9007199254740992',
+  '18446744073709551616',
+  '1e23',
+  '0e-400',
+  '6.022e23',
+  '6.0220E+23',
+  '0.001e26',
+  '1.8446744073709551616e19',
+  '9.9999999999999992e22',
+  '9007199254740992.4',
+])('the number %s is accepted', (text) => {
+  expect(parseNumber(text)).toBe(Number(text));
+});

@@ -63,7 +63,8 @@ export async function readMessage(
 
 async function readText(text: string, type: ValueType, input: ValueInput): Promise<string> {
   if (text !== '-') return text;
-  const content = valueOf('standard input', decodeText(await input.readStdin(inputBytesMax)));
+  const bytes = await input.readStdin(inputBytesMax);
+  const content = valueOf('standard input', decodeText(bytes, { allowsNul: type === 'text' }));
   // Errors in JSON count its lines from the first.
   return type === 'text' || type === 'json' ? content : content.trim();
 }

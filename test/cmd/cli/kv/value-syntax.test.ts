@@ -58,6 +58,8 @@ describe('values from files and standard input', () => {
     const io = new FakeIo();
     io.readStdin = async () => await Promise.resolve(Buffer.from('\uFEFFné', 'utf16le'));
     expect(deserialize((await read('-', 'text', io)).bytes)).toBe('né');
+    io.readStdin = async () => await Promise.resolve(Buffer.from('a\0b\0'));
+    expect(deserialize((await read('-', 'text', io)).bytes)).toBe('a\0b\0');
     io.readStdin = async () => await Promise.resolve(Buffer.from('né', 'latin1'));
     await expect(read('-', 'text', io)).rejects.toThrow('standard input: line 1 is not UTF-8');
   });
