@@ -1,11 +1,12 @@
 /** Embedded nodes in data directories. A process runs one node per directory, which all its opens share. */
+import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
 import type { InProcessServer } from '../rpc/index.ts';
 import { NodeEndedError } from '../api/index.ts';
 import type { CorruptionError, Disk } from '../storage/index.ts';
-import { isStateDamage, NodeDisk, realPathOf } from '../storage/index.ts';
+import { isStateDamage, LockedError, NodeDisk, realPathOf } from '../storage/index.ts';
 import { DataDirectory } from './data-directory.ts';
 import type { DataDirectoryDeps } from './data-directory.ts';
 import { systemStats } from './disk-usage.ts';
@@ -38,12 +39,30 @@ export async function openEmbeddedNode(path: string, deps: EmbeddedDeps): Promis
   while (inProcess.get(directory)?.stopped !== undefined) await inProcess.get(directory)?.stopped;
   const node = inProcess.get(directory) ?? new SharedNode(directory, { clock, random, disk });
   inProcess.set(directory, node);
-  return await node.join(log);
+  const joined = await node.join(log);
+  if (node.lockFile === lockFileOf(directory)) return joined;
+  // The node writes to files that no later open would find.
+  await joined.close();
+  throw new LockedError(
+    `${directory} was removed or replaced while this process has it open; close that database first`,
+  );
+}
+
+export function isDataDirectory(path: string): boolean {
+  return existsSync(`${path}/identity`);
+}
+
+/** Identifies the lock file, whose inode number cannot be reused while a node holds it open. */
+function lockFileOf(directory: string): string | undefined {
+  const stats = statSync(`${directory}/lock/LOCK`, { bigint: true, throwIfNoEntry: false });
+  return stats && `${stats.dev}-${stats.ino}`;
 }
 
 class SharedNode {
   /** Set as soon as the node starts to stop. Resolves when it has left `inProcess`; never rejects. */
   stopped: Promise<void> | undefined;
+  /** The `lockFileOf` the directory in which the node started. */
+  lockFile: string | undefined;
   readonly #where: { readonly directory: string; readonly name: string };
   readonly #deps: Omit<DataDirectoryDeps, 'opened'>;
   readonly #users = new Set<{ readonly log: EmbeddedLog | undefined }>();
@@ -102,6 +121,7 @@ class SharedNode {
       if (isOpen) this.#stop(isStateDamage(cause) ? cause : undefined);
     };
     const dataDir = await DataDirectory.open(this.#where, deps);
+    this.lockFile = lockFileOf(this.#where.directory);
     const server = await startServices({}, { ...deps, dataDir, stats: systemStats, end });
     isOpen = true;
     return server;

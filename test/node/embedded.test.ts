@@ -200,3 +200,15 @@ test('damage found at run time is repaired for the next open', async () => {
   await third.close();
   expect(String(error)).toMatch(/open it again.*runbook/);
 }, 30_000);
+
+test('a directory that was removed while open is not shared', async () => {
+  const first = await openEmbeddedNode(directory, deps);
+  // A node that is still starting would fail by itself on the missing files.
+  const client = clientOf(first);
+  await client.atomic(write);
+  client.close();
+  rmSync(directory, { recursive: true });
+  await expect(openEmbeddedNode(directory, deps)).rejects.toMatchObject({ code: 'LOCKED' });
+  await first.close();
+  await (await openEmbeddedNode(directory, deps)).close();
+});
