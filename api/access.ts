@@ -32,6 +32,8 @@ export interface AccessControl {
     database: DatabaseChoice,
     hasCaughtUp?: boolean,
   ): Access | 'denied' | undefined;
+  /** For a token that `authenticate` accepts: returns true if it opens every database. */
+  isAdmin(token: string): boolean;
   /** True if this node's state is at most `catalogAgeMsMax` old. */
   readonly isCurrent: boolean;
   /** Changes identity whenever the access granted by any token may have changed. */

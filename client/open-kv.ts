@@ -70,7 +70,9 @@ export async function openKv(target: KvTarget): Promise<Kv> {
   const options = resolveTarget(target);
   const hold = new ProcessHold();
   return await hold.until(
-    'path' in options ? openDirectory(options, hold) : openCluster(options, urlsOf(target), hold),
+    'path' in options
+      ? openDirectory(options, target, hold)
+      : openCluster(options, urlsOf(target), hold),
   );
 }
 
@@ -88,7 +90,14 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
   const named = list === '' ? undefined : list.split(',').map((one) => parseEndpoint(one.trim()));
   const isDefault = urlsOf(env('DENO_KV_DEFAULT_PATH') ?? '')?.[0]?.href === urls[0]?.href;
   const hold = new ProcessHold();
-  const wanted = { urls, named, isDefault, token, timeoutMs: timeoutMsDefault };
+  const wanted = {
+    urls,
+    named,
+    isDefault,
+    token,
+    allowsAnyPath: true,
+    timeoutMs: timeoutMsDefault,
+  };
   const route = await hold.until(findRoute(wanted, new SystemClock({ isBackground: true })));
   if (route.kind !== 'route') return undefined;
   const claims = { timeoutMs, ...(token !== undefined && { token }) };
@@ -128,7 +137,7 @@ async function openCluster(
 }
 
 async function followRoute(
-  { endpoints, pin, database, mayBePrefix = false }: Route,
+  { endpoints, pin, database }: Route,
   options: Omit<OpenKvOptions, 'endpoints'>,
   deps: ConnectDeps,
 ): Promise<Kv> {
@@ -137,13 +146,7 @@ async function followRoute(
   if ((options.database ?? database) !== database) {
     throw new TypeError(`the URL names the database ${database}, but the options name another`);
   }
-  try {
-    return await connect({ ...target, database }, { ...deps, pin });
-  } catch (error) {
-    const isMissing = error instanceof KvorumCallError && error.code === 'DATABASE_NOT_FOUND';
-    if (!isMissing || !mayBePrefix) throw error;
-    return await connect(target, { ...deps, pin });
-  }
+  return await connect({ ...target, database }, { ...deps, pin });
 }
 
 function noRouteError(found: NoRoute, endpoint: string): Error {
@@ -160,13 +163,16 @@ function noRouteError(found: NoRoute, endpoint: string): Error {
 
 async function openDirectory(
   { path, log, ...options }: OpenPathOptions,
+  given: KvTarget,
   hold: ProcessHold,
 ): Promise<Kv> {
   // Imported lazily, so that a client of a cluster loads no server code.
-  const { openEmbeddedNode, openMemoryNode } = await import('../node/index.ts');
+  const { isDataDirectory, openEmbeddedNode, openMemoryNode } = await import('../node/index.ts');
   const clock = new SystemClock({ isBackground: true });
   const deps = { clock, random: new SystemRandom(), log };
-  const node = await (path === memoryPath ? openMemoryNode(deps) : openEmbeddedNode(path, deps));
+  // In version 0.1.0, `{ path: ':memory:' }` created a directory, whose data must stay reachable.
+  const inMemory = given === memoryPath || (path === memoryPath && !isDataDirectory(path));
+  const node = await (inMemory ? openMemoryNode(deps) : openEmbeddedNode(path, deps));
   const dial = async (): Promise<ReturnType<typeof node.connect>> =>
     await Promise.resolve(node.connect());
   try {

@@ -28,7 +28,7 @@ export type OpenKvOptions = CommonOptions & {
 export type OpenPathOptions = CommonOptions & {
   /**
    * The data directory, created if missing.
-   * Only one process can open it at a time. `:memory:` is no directory, but a private database in memory.
+   * Only one process can open it at a time. `:memory:` is a private database in memory, unless such a directory exists.
    */
   readonly path: string;
   /** Receives the node's log lines and must not throw. Default: no logging. */

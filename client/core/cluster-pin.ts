@@ -27,8 +27,10 @@ export class UnservedEndpointError extends ConnectError {
 type PinOptions = {
   /** The cluster, if the client has learned it elsewhere. Every gRPC endpoint must then report it. */
   readonly known?: { readonly clusterId: string; readonly endpoint: string };
-  /** Vetoes a server by the cluster id that it reports, if any. */
-  readonly accepts?: (clusterId: string | undefined) => boolean;
+  /** The `known` cluster may have members of version 0.1.0, which need not report it. */
+  readonly mayHaveOldMembers?: boolean;
+  /** Vetoes a server by what it reports, if anything, unless it belongs to the pinned cluster. */
+  readonly accepts?: (identity: Partial<Identity>) => boolean;
   /** Called when a configured endpoint responds in plain HTTP. */
   readonly onWebServer?: () => void;
 };
@@ -44,7 +46,7 @@ export class ClusterPin {
     this.#configured = new Set(endpoints);
     this.#options = options;
     this.#pinned = options.known;
-    this.#allMembersIdentify = options.known !== undefined;
+    this.#allMembersIdentify = options.known !== undefined && options.mayHaveOldMembers !== true;
   }
 
   /** Adds the cluster id, which each node checks: a proxy may route each call to another node. */
@@ -106,7 +108,7 @@ export class ClusterPin {
 
   /** An unidentified server is used only if the user configured it and the cluster may still have 0.1.0 members. */
   #mayTrust(endpoint: string): boolean {
-    const isAccepted = this.#options.accepts?.(undefined) ?? true;
+    const isAccepted = this.#options.accepts?.({}) ?? true;
     return isAccepted && this.#configured.has(endpoint) && !this.#allMembersIdentify;
   }
 
@@ -120,7 +122,7 @@ export class ClusterPin {
       );
     }
     const { clusterId, clusterVersion } = identity;
-    if (this.#options.accepts?.(clusterId) === false) {
+    if (this.#pinned === undefined && this.#options.accepts?.(identity) === false) {
       throw new ForeignEndpointError(`${endpoint} belongs to another cluster than the URL`);
     }
     if (this.#configured.has(endpoint)) this.#pinned ??= { clusterId, endpoint };
@@ -137,7 +139,11 @@ export class ClusterPin {
   }
 }
 
-type Identity = { readonly clusterId: string; readonly clusterVersion?: number | null };
+export type Identity = {
+  readonly clusterId: string;
+  readonly clusterVersion?: number | null;
+  readonly httpPort?: number | null;
+};
 type Callee = {
   readonly endpoint: string;
   readonly connection: Connection;

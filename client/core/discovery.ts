@@ -18,13 +18,19 @@ export type Discovery =
   | {
       readonly kind: 'node';
       readonly clusterId: string;
+      readonly clusterVersion: number;
       readonly database: string | undefined;
       readonly dataPath: string | undefined;
     }
   /** It responds as version 0.1.0 does, which neither identifies itself nor serves calls at the URL. */
   | { readonly kind: 'oldNode'; readonly databaseId: string }
-  /** Another server, or a refusal. `status` is absent if it does not speak HTTP/2. */
-  | { readonly kind: 'other'; readonly reason: string; readonly status?: number }
+  /** Another server, or a refusal. `status` is absent if it does not speak HTTP/2. Version 0.1.0 refuses without a token. */
+  | {
+      readonly kind: 'other';
+      readonly reason: string;
+      readonly status?: number;
+      readonly isOldNode?: boolean;
+    }
   /** Nothing responds, or only a proxy that reaches nothing. `isFinal`: waiting will not help. */
   | { readonly kind: 'silent'; readonly reason: string; readonly isFinal: boolean };
 
@@ -32,13 +38,15 @@ type DiscoveryOptions = {
   readonly token?: string | undefined;
   readonly tls?: TlsTrust | undefined;
   readonly connectMs: number;
+  /** Asks the node to ignore a path that cannot be a name, as the preload of version 0.1.0 did. */
+  readonly allowsAnyPath?: boolean;
 };
 
 type Response = { readonly status: number; readonly text: string };
 
 export async function discover(
   url: URL,
-  { token, tls, connectMs }: DiscoveryOptions,
+  { token, tls, connectMs, allowsAnyPath = false }: DiscoveryOptions,
   clock: Clock,
 ): Promise<Discovery> {
   let session: ClientHttp2Session | undefined;
@@ -50,14 +58,17 @@ export async function discover(
       ':method': 'POST',
       ':path': url.pathname + url.search,
       'content-type': 'application/json',
-      'kvorum-identify': '1',
+      'kvorum-identify': allowsAnyPath ? 'any-path' : '1',
       ...(token !== undefined && { authorization: `Bearer ${token}` }),
     };
     const found = interpret(url, await request(session, headers, '{"supportedVersions":[1,2,3]}'));
-    if (found.kind !== 'oldNode') return found;
-    // Any server may send such metadata, but this probe is Kvorum's.
+    const lacksToken = found.kind === 'other' && found.status === 401 && token === undefined;
+    if (found.kind !== 'oldNode' && !lacksToken) return found;
+    // Any server may send such a response, but this probe is Kvorum's.
     const probe = await request(session, { ':path': new URL('livez', url).pathname });
-    return probe.text === 'ok\n' ? found : anotherServer(url);
+    const isOldNode = probe.text === 'ok\n';
+    if (found.kind === 'other') return { ...found, isOldNode };
+    return isOldNode ? found : anotherServer(url);
   } catch (error) {
     if (!(error instanceof ConnectError)) throw error;
     if (error instanceof NotHttp2Error) return { kind: 'other', reason: error.message };
@@ -110,7 +121,9 @@ function interpret(url: URL, { status, text }: Response): Discovery {
     path.endsWith('v2') && URL.canParse(path, url.href) && new URL(path, url).origin === url.origin;
   if (dataPath !== undefined && !isLocal(dataPath)) return anotherServer(url);
   if (clusterId !== undefined && isClusterId(clusterId)) {
-    return { kind: 'node', clusterId, database: textAt(metadata, 'kvorum', 'database'), dataPath };
+    const clusterVersion = Number(valueAt(metadata, 'kvorum', 'clusterVersion'));
+    const database = textAt(metadata, 'kvorum', 'database');
+    return { kind: 'node', clusterId, clusterVersion, database, dataPath };
   }
   const databaseId = textAt(metadata, 'databaseId');
   return dataPath === undefined || databaseId === undefined || /^[0-]+$/.test(databaseId)
@@ -130,8 +143,13 @@ function parseJson(text: string): unknown {
   }
 }
 
-function textAt(json: unknown, ...path: readonly string[]): string | undefined {
+function valueAt(json: unknown, ...path: readonly string[]): unknown {
   let value = json;
   for (const name of path) value = Reflect.get(new Object(value), name);
+  return value;
+}
+
+function textAt(json: unknown, ...path: readonly string[]): string | undefined {
+  const value = valueAt(json, ...path);
   return typeof value === 'string' ? value : undefined;
 }

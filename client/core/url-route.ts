@@ -11,6 +11,7 @@ import { defaultDatabaseId } from '../../storage/kv/model/index.ts';
 import { backoffMsMax, firstBackoffMs } from './attempt.ts';
 import { Channel } from './channel.ts';
 import { ClusterPin } from './cluster-pin.ts';
+import type { Identity } from './cluster-pin.ts';
 import { discover } from './discovery.ts';
 import type { Discovery } from './discovery.ts';
 import { mayDial } from './permission.ts';
@@ -28,6 +29,8 @@ export type RouteOptions = {
   readonly named?: readonly string[] | undefined;
   /** The user meant `named` for these URLs. */
   readonly isDefault?: boolean;
+  /** See `discover`. */
+  readonly allowsAnyPath?: boolean;
   readonly token?: string | undefined;
   readonly tls?: TlsTrust | undefined;
   /** How long to wait for a server. */
@@ -39,8 +42,6 @@ export type Route = {
   readonly endpoints: readonly string[];
   readonly pin: ClusterPin;
   readonly database?: string | undefined;
-  /** No node could say whether `database` is a name or the end of a proxy's path prefix. */
-  readonly mayBePrefix?: boolean;
 };
 
 export type NoRoute = Extract<Discovery, { readonly kind: 'other' | 'silent' }>;
@@ -67,8 +68,8 @@ class Router {
   readonly #clock: Clock;
   /** The gRPC endpoints that may be tried. */
   readonly #grpc: readonly string[];
-  /** The URL is that of a node in `#grpc`, so no proxy is in between. */
-  readonly #isNodeUrl: boolean;
+  /** `#grpc` has the port after the URL's, where a node with that URL would listen by default. */
+  readonly #hasNextPort: boolean;
 
   constructor(url: URL, options: RouteOptions, clock: Clock) {
     this.#url = url;
@@ -81,7 +82,7 @@ class Router {
         (url.protocol === 'http:' || endpoint.startsWith('https://')) &&
         mayDial(parseEndpoint(endpoint)),
     );
-    this.#isNodeUrl = this.#isListed(grpcEndpointOf(url, 1));
+    this.#hasNextPort = this.#isListed(grpcEndpointOf(url, 1));
   }
 
   async route(connectMs: number): Promise<Route | NoRoute> {
@@ -94,22 +95,25 @@ class Router {
     if (found.kind === 'silent') return (await this.#standIn()) ?? found;
     // A gRPC listener responds with 415. An old node does not say who it is without a token, which gRPC may not need.
     const isListener = found.status === 415 && this.#isListed(grpcEndpointOf(this.#url, 0));
-    const lacksToken = found.status === 401 && this.#options.token === undefined;
-    if (isListener) return (await this.#viaGrpc(new ClusterPin(this.#grpc))) ?? found;
-    return (lacksToken && this.#isNodeUrl ? await this.#standIn() : undefined) ?? found;
+    const isOurs = isListener || (found.isOldNode === true && this.#isMeant);
+    return (isOurs ? await this.#viaGrpc(new ClusterPin(this.#grpc)) : undefined) ?? found;
   }
 
   async #toNode(node: Extract<Discovery, { readonly kind: 'node' }>): Promise<Route | NoRoute> {
-    const { clusterId, database, dataPath } = node;
-    const pin = new ClusterPin(this.#grpc, { known: { clusterId, endpoint: this.#url.href } });
+    const { clusterId, clusterVersion, database, dataPath } = node;
+    const known = { clusterId, endpoint: this.#url.href };
+    const strict = new ClusterPin(this.#grpc, { known });
+    // During an upgrade, a named node may be unable to identify itself. It serves for failover, but never comes first.
+    const mayHaveOldMembers = clusterVersion < 2 && this.#options.named !== undefined;
+    const pin = new ClusterPin(this.#grpc, { known, mayHaveOldMembers });
     if (dataPath === undefined) {
       const reason = `${this.#url.href} needs a token: open it with { endpoints: [url], token }`;
-      const route = await this.#viaGrpc(pin);
-      return route ? { ...route, database } : { kind: 'other', reason, status: 401 };
+      const route = await this.#viaGrpc(strict);
+      return route ? { ...route, pin, database } : { kind: 'other', reason, status: 401 };
     }
     const urls = new Set([this.#url, ...this.#options.urls]);
     const web = [...urls].map((url) => new URL(dataPath, url).href);
-    const first = await this.#firstReachable(pin, probeMs.optional);
+    const first = await this.#firstReachable(strict, probeMs.optional);
     // A named node that is down now may be back when it is needed. A guessed port is given up.
     const grpc = first === undefined && this.#options.named === undefined ? [] : this.#grpc;
     const ordered = first === undefined ? [...web, ...grpc] : [first, ...grpc, ...web];
@@ -121,7 +125,7 @@ class Router {
    * only endpoints that are meant for this URL are used.
    */
   async #toOldNode(databaseId: string): Promise<Route | NoRoute> {
-    const accepts = (clusterId: string | undefined): boolean =>
+    const accepts = ({ clusterId }: Partial<Identity>): boolean =>
       clusterId !== undefined && isClusterId(clusterId) && databaseId[14] === '8'
         ? defaultDatabaseId(clusterId) === databaseId
         : this.#isMeant;
@@ -130,15 +134,20 @@ class Router {
     return route ?? { kind: 'other', reason };
   }
 
-  /** Uses the gRPC endpoints in place of a URL that does not respond, if they are meant for it. */
+  /**
+   * Uses the gRPC endpoints in place of a URL that does not respond: the default URL, or one whose port a node reports as
+   * its HTTP port. The end of the path must then be a database, because a proxy's prefix looks like a missing one.
+   */
   async #standIn(): Promise<Route | undefined> {
-    const route = this.#isMeant ? await this.#viaGrpc(new ClusterPin(this.#grpc)) : undefined;
-    const [, marker, database] = /(\/db)?\/([^/]+)\/?$/.exec(this.#url.pathname) ?? [];
-    return route && { ...route, database, mayBePrefix: marker === undefined && !this.#isNodeUrl };
+    if (!this.#isMeant) return undefined;
+    const accepts = ({ httpPort }: Partial<Identity>): boolean =>
+      this.#options.isDefault === true || httpPort === endpointOf(this.#url).port;
+    const route = await this.#viaGrpc(new ClusterPin(this.#grpc, { accepts }));
+    return route && { ...route, database: /([^/]+)\/*$/.exec(this.#url.pathname)?.[1] };
   }
 
   get #isMeant(): boolean {
-    return this.#isNodeUrl || this.#options.isDefault === true;
+    return this.#hasNextPort || this.#options.isDefault === true;
   }
 
   async #viaGrpc(pin: ClusterPin): Promise<Route | undefined> {

@@ -149,6 +149,7 @@ async function compose(
   const server = await KvorumServer.open(
     {
       address: formatAddress(config.grpc),
+      httpPort: config.http.port,
       tls: config.tls,
       drainMs,
       grpcServer: config.grpcServer,

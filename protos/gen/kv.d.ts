@@ -49,6 +49,9 @@ export namespace kvorum {
 
                 /** IdentifyResponse clusterVersion */
                 clusterVersion?: (number|null);
+
+                /** IdentifyResponse httpPort */
+                httpPort?: (number|null);
             }
 
             /** Represents an IdentifyResponse. */
@@ -65,6 +68,9 @@ export namespace kvorum {
 
                 /** IdentifyResponse clusterVersion. */
                 public clusterVersion: number;
+
+                /** IdentifyResponse httpPort. */
+                public httpPort: number;
 
                 /**
                  * Encodes the specified IdentifyResponse message. Does not implicitly {@link kvorum.kv.v1.IdentifyResponse.verify|verify} messages.

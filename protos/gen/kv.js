@@ -138,6 +138,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @interface IIdentifyResponse
                  * @property {string|null} [clusterId] IdentifyResponse clusterId
                  * @property {number|null} [clusterVersion] IdentifyResponse clusterVersion
+                 * @property {number|null} [httpPort] IdentifyResponse httpPort
                  */
 
                 /**
@@ -172,6 +173,14 @@ export const kvorum = $root.kvorum = (() => {
                 IdentifyResponse.prototype.clusterVersion = 0;
 
                 /**
+                 * IdentifyResponse httpPort.
+                 * @member {number} httpPort
+                 * @memberof kvorum.kv.v1.IdentifyResponse
+                 * @instance
+                 */
+                IdentifyResponse.prototype.httpPort = 0;
+
+                /**
                  * Encodes the specified IdentifyResponse message. Does not implicitly {@link kvorum.kv.v1.IdentifyResponse.verify|verify} messages.
                  * @function encode
                  * @memberof kvorum.kv.v1.IdentifyResponse
@@ -191,6 +200,8 @@ export const kvorum = $root.kvorum = (() => {
                         writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
                     if (message.clusterVersion != null && Object.hasOwnProperty.call(message, "clusterVersion"))
                         writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.clusterVersion);
+                    if (message.httpPort != null && Object.hasOwnProperty.call(message, "httpPort"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.httpPort);
                     return writer;
                 };
 
@@ -234,6 +245,10 @@ export const kvorum = $root.kvorum = (() => {
                             }
                         case 2: {
                                 message.clusterVersion = reader.uint32();
+                                break;
+                            }
+                        case 3: {
+                                message.httpPort = reader.uint32();
                                 break;
                             }
                         default:

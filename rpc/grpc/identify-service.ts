@@ -4,13 +4,17 @@ import type { Gateway } from '../../api/index.ts';
 import type { MethodHandler } from '../../net/index.ts';
 import { unreadResponses } from './open-responses.ts';
 
-export function identifyHandler(gateway: Pick<Gateway, 'status'>): MethodHandler {
+export function identifyHandler(gateway: Pick<Gateway, 'status'>, httpPort: number): MethodHandler {
   return {
     kind: 'single',
     isProbe: true,
     handle: (call) => {
       const { clusterId = '', clusterVersion = 1 } = gateway.status();
-      const response = kvorum.kv.v1.IdentifyResponse.encode({ clusterId, clusterVersion }).finish();
+      const response = kvorum.kv.v1.IdentifyResponse.encode({
+        clusterId,
+        clusterVersion,
+        httpPort,
+      }).finish();
       if (!call.tryRespond(response)) call.fail(unreadResponses);
     },
   };

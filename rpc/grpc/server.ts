@@ -18,6 +18,8 @@ import { reflectionHandlers } from './reflection-service.ts';
 export type KvorumServerOptions = {
   /** host:port to listen on; port 0 takes a free one. */
   readonly address: string;
+  /** The node's HTTP port, which `Identify` reports. */
+  readonly httpPort?: number;
   /** Absent: plaintext. */
   readonly tls?: TlsIdentity | undefined;
   /** How long `stop` waits for calls in flight before it aborts them. */
@@ -139,7 +141,10 @@ export class KvorumServer {
       ...this.#health.handlers,
       ...reflectionHandlers(this.#deps.clock),
       [`/${kvServiceName}/Pipeline`, pipelines.handler],
-      [`/${kvServiceName}/Identify`, identifyHandler(this.#deps.gateway)],
+      [
+        `/${kvServiceName}/Identify`,
+        identifyHandler(this.#deps.gateway, this.#options.httpPort ?? 0),
+      ],
       ...handlers,
     ]);
   }

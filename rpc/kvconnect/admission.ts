@@ -11,7 +11,7 @@ import type { DatabaseChoice } from '../../api/index.ts';
 import type { HttpAdmission, HttpHead, BufferedResponse } from '../http/http-port.ts';
 import type { Callers } from './callers.ts';
 import { toErrorResponse, errorResponse } from './failures.ts';
-import { databaseNameOf, dataPath, isWebCall } from './paths.ts';
+import { databaseNameOf, dataPath, hasIgnoredPath, isWebCall } from './paths.ts';
 
 /** The data path's endpoints, with the protocol version that introduced each. */
 const firstVersions: ReadonlyMap<string, 2 | 3> = new Map([
@@ -60,7 +60,7 @@ export function rejectPath(head: HttpHead): BufferedResponse | undefined {
   if (head.path === '/' || firstVersions.has(head.path)) {
     return head.method === 'POST' ? undefined : { status: 405, body: new Uint8Array() };
   }
-  const isServed = isWebCall(head) || databaseNameOf(head) !== undefined;
+  const isServed = isWebCall(head) || databaseNameOf(head) !== undefined || hasIgnoredPath(head);
   return isServed ? undefined : errorResponse(404, 'Resource not found.');
 }
 

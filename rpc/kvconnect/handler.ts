@@ -17,6 +17,7 @@ import { SharedBarrier } from '../../service/index.ts';
 import {
   bearerToken,
   databaseIdOf,
+  deniedDatabase,
   invalidToken,
   rejectPath,
   requireVersion,
@@ -26,8 +27,8 @@ import type { Caller, Callers } from './callers.ts';
 import { encodeCommitted, encodeConflict } from './datapath-encoder.ts';
 import { toErrorResponse } from './failures.ts';
 import * as limits from './limits.ts';
-import { encodeMetadata, negotiateVersion } from './metadata.ts';
-import { databaseNameOf, dataPath, isWebCall } from './paths.ts';
+import { encodeMetadata, negotiateVersion, type NodeIdentity } from './metadata.ts';
+import { databaseNameOf, dataPath, hasIgnoredPath, isWebCall } from './paths.ts';
 import { SnapshotReads } from './snapshot-reads.ts';
 import { TokenCheck } from './token-check.ts';
 import { serveWatch, type WatchDeps } from './watches.ts';
@@ -105,10 +106,7 @@ class KvConnect {
     const version = negotiateVersion(request.body);
     const { path, header } = request;
     const name = databaseNameOf(request);
-    const kvorum =
-      header('kvorum-identify') === undefined
-        ? undefined
-        : { clusterId: this.#deps.gateway.status().clusterId ?? '', database: name };
+    const kvorum = header('kvorum-identify') === undefined ? undefined : this.#identify(name);
     // Like `KV.Identify`, this needs no token, and says nothing about databases: it only repeats the name.
     if (kvorum !== undefined && header('authorization') === undefined) {
       return json(Buffer.from(JSON.stringify({ kvorum })));
@@ -117,12 +115,20 @@ class KvConnect {
       request,
       name === undefined ? undefined : { name },
       ({ token, access }) => {
+        // An admin token may have meant any database.
+        if (hasIgnoredPath(request) && this.#deps.callers.access.isAdmin(token))
+          throw deniedDatabase({ name: path });
         const { databaseId } = access;
         const now = this.#deps.clock.wall();
         const prefix = header('x-forwarded-prefix');
         return json(encodeMetadata({ version, databaseId, token, now, prefix, path, kvorum }));
       },
     );
+  }
+
+  #identify(database: string | undefined): NodeIdentity {
+    const { clusterId = '', clusterVersion = 1 } = this.#deps.gateway.status();
+    return { clusterId, clusterVersion, database };
   }
 
   #onDataPath(

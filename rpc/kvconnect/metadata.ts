@@ -43,7 +43,11 @@ function supportedVersions(body: Uint8Array): readonly unknown[] | undefined {
 }
 
 /** What a node adds for a client that sends the header `kvorum-identify`. `database` is the name in the path. */
-export type NodeIdentity = { readonly clusterId: string; readonly database: string | undefined };
+export type NodeIdentity = {
+  readonly clusterId: string;
+  readonly clusterVersion: number;
+  readonly database: string | undefined;
+};
 
 /** Unless asked for `kvorum`, emits only the properties that all clients know, because some reject others. */
 export function encodeMetadata(metadata: {

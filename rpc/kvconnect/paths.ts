@@ -21,6 +21,21 @@ export function databaseNameOf({ method, path, header }: HttpHead): string | und
 }
 
 /**
+ * Returns true if the preload asks to ignore a path that cannot be a name, such as `/databases/ID/connect`. A name is
+ * never ignored: the response would tell whether it exists, or a program would empty the wrong database.
+ */
+export function hasIgnoredPath({ method, path, header }: HttpHead): boolean {
+  const isAsked = method === 'POST' && header('kvorum-identify') === 'any-path';
+  return (
+    isAsked &&
+    header('authorization') !== undefined &&
+    path.startsWith('/') &&
+    path !== '/' &&
+    !namedPath.test(path)
+  );
+}
+
+/**
  * Returns the data path relative to the URL that the client opened, so that the client keeps its node or proxy and its
  * path prefix. `https://host/kv` without a final slash loses the prefix, unless the proxy sends `X-Forwarded-Prefix`.
  */

@@ -156,6 +156,10 @@ export class CatalogAccess implements AccessControl, CallGuard {
     return this.#deps.isCreating?.(sha256(token).toString('hex')) !== true;
   }
 
+  isAdmin(token: string): boolean {
+    return this.#findToken(token)?.tokenKind === 'admin';
+  }
+
   choose(
     token: string,
     choice: DatabaseChoice,
@@ -164,7 +168,7 @@ export class CatalogAccess implements AccessControl, CallGuard {
     const own = this.#lookUp(token);
     const found = this.#findDatabase(choice);
     if (own !== undefined && own.database === found?.number) return own;
-    if (this.#findToken(token)?.tokenKind !== 'admin') return 'denied';
+    if (!this.isAdmin(token)) return 'denied';
     if (found === undefined) return hasCaughtUp || this.#deps.hasLease() ? 'denied' : undefined;
     return { database: found.number, databaseId: found.id, isReadOnly: false };
   }

@@ -216,16 +216,30 @@ describe('KVORUM_ENDPOINT', () => {
     expect(await valueIn('default', 'ours')).toBe(1);
   });
 
-  test.each([
-    ['/shop', 'shop'],
-    ['/prefix/', 'default'],
-  ])('stands in for a default URL %s that does not respond', async (path, database) => {
+  test('stands in for a default URL that does not respond, if its path is a database', async () => {
     const [port] = await freePorts(1);
-    await using kv = await openPreloaded(
-      `http://127.0.0.1:${port}${path}`,
-      cluster.node('n1').endpoint,
+    const { endpoint } = cluster.node('n1');
+    await using kv = await openPreloaded(`http://127.0.0.1:${port}/shop`, endpoint);
+    await kv?.set(['stand-in'], 1);
+    expect(await valueIn('shop', 'stand-in')).toBe(1);
+    await expect(openPreloaded(`http://127.0.0.1:${port}/prefix/`, endpoint)).rejects.toMatchObject(
+      {
+        code: 'DATABASE_NOT_FOUND',
+      },
     );
-    await kv?.set(['stand-in'], path);
-    expect(await valueIn(database, 'stand-in')).toBe(path);
   });
+});
+
+test('the preload ignores a path that cannot be a name, if the token has one database', async () => {
+  const path = 'databases/some-id/connect';
+  const as = async (token: string, url: string) =>
+    await openUrl(url, { token, env: () => undefined });
+  for (const url of [`${direct}/${path}`, `${proxied}${path}`]) {
+    await using kv = await as(clusterToken, url);
+    await kv?.set(['any path'], url);
+    expect(await valueIn('default', 'any path')).toBe(url);
+    expect(await as(admin, url)).toBeUndefined();
+    await expect(open(url, clusterToken)).rejects.toMatchObject({ code: 'DATABASE_NOT_FOUND' });
+  }
+  expect(await as(clusterToken, `${direct}/shop`)).toBeUndefined();
 });

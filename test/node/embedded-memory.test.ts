@@ -1,4 +1,7 @@
-import { expect, test } from 'vitest';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
 import { openKv } from '../../client/open-kv.ts';
 
 test('each database in memory is private, and starts empty', async () => {
@@ -30,3 +33,17 @@ test('it keeps its entries across checkpoints and log compactions', async () => 
   }
   expect(found).toEqual(numbers.map((at) => [at, at % 256]));
 }, 30_000);
+
+test('the option `path` still opens an existing directory named :memory:', async () => {
+  const [home, directory] = [process.cwd(), mkdtempSync(join(tmpdir(), 'kvorum-memory-'))];
+  onTestFinished(() => {
+    process.chdir(home);
+    rmSync(directory, { recursive: true });
+  });
+  process.chdir(directory);
+  await using stored = await openKv('./:memory:');
+  await stored.set(['k'], 1);
+  await using byOption = await openKv({ path: ':memory:' });
+  await using byString = await openKv(':memory:');
+  expect([(await byOption.get(['k'])).value, (await byString.get(['k'])).value]).toEqual([1, null]);
+});

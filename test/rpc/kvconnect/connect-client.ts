@@ -34,6 +34,10 @@ export class FakeAccess implements AccessControl {
     return this.keptEpoch ?? {};
   }
 
+  isAdmin(): boolean {
+    return false;
+  }
+
   isRefusalFinal(_token: string, hasCaughtUp = false): boolean {
     return hasCaughtUp || this.isCurrent;
   }
