@@ -37,11 +37,14 @@ export function parseNumber(text: string): number {
 /** Whether the integer `size` has the `digits` that stand before the decimal point, which is at `point`. */
 function keepsDigits(size: number, digits: string, point: number): boolean {
   const written = digits.slice(0, point).replace(/^0+/, '');
-  const significant = (text: string): string => text.replace(/e.*|\./g, '').replace(/0+$/, '');
   // The shortest text, which JavaScript prints, must read back, as must the double rounded to the written digits.
   const rounded = size.toPrecision(Math.min(written.length, 100));
   const forms = [String(size), rounded, String(BigInt(size))];
   return forms.map(significant).includes(significant(written));
+}
+
+function significant(text: string): string {
+  return text.replace(/e.*|\./g, '').replace(/0+$/, '');
 }
 
 export function parseBigint(text: string): bigint {

@@ -79,6 +79,9 @@ async function openPreloaded(url: string, endpoint: string, isDefault = true) {
   return await openUrl(url, { token: admin, env });
 }
 
+const openAs = async (token: string, url: string) =>
+  await openUrl(url, { token, env: () => undefined });
+
 describe('a database in the path', () => {
   test.each([
     ['deno', () => `${proxied}db/shop/`, 'shop'],
@@ -232,14 +235,12 @@ describe('KVORUM_ENDPOINT', () => {
 
 test('the preload ignores a path that cannot be a name, if the token has one database', async () => {
   const path = 'databases/some-id/connect';
-  const as = async (token: string, url: string) =>
-    await openUrl(url, { token, env: () => undefined });
   for (const url of [`${direct}/${path}`, `${proxied}${path}`]) {
-    await using kv = await as(clusterToken, url);
+    await using kv = await openAs(clusterToken, url);
     await kv?.set(['any path'], url);
     expect(await valueIn('default', 'any path')).toBe(url);
-    expect(await as(admin, url)).toBeUndefined();
+    expect(await openAs(admin, url)).toBeUndefined();
     await expect(open(url, clusterToken)).rejects.toMatchObject({ code: 'DATABASE_NOT_FOUND' });
   }
-  expect(await as(clusterToken, `${direct}/shop`)).toBeUndefined();
+  expect(await openAs(clusterToken, `${direct}/shop`)).toBeUndefined();
 });

@@ -17,20 +17,22 @@ let before: number, http: number;
 beforeAll(async () => {
   const [first = 0, grpc = 0, third = 0] = await freePorts(4);
   [before, http] = [first, third];
-  expect(grpc).toBe(before + 1);
   const ports = { http: { host, port: http }, grpc: { host, port: grpc } };
   single = await SingleNode.start({ ...ports, maxClusterVersion: 1 });
 });
 afterAll(async () => await single[Symbol.asyncDispose]());
 
 async function route(url: string, options = {}) {
-  return await findRoute({ urls: [new URL(url)], timeoutMs: 0, ...options }, systemClock);
+  return await findRoute({ urls: [new URL(url)], timeoutMs: 10_000, ...options }, systemClock);
 }
 
 test('a node on the next port stands in only for the default URL', async () => {
   const url = `http://${host}:${before}`;
-  expect(await route(url)).toMatchObject({ kind: 'silent' });
-  expect(await route(url, { named: [single.endpoint] })).toMatchObject({ kind: 'silent' });
+  expect(single.config.grpc.port).toBe(before + 1);
+  expect(await route(url, { timeoutMs: 0 })).toMatchObject({ kind: 'silent' });
+  expect(await route(url, { named: [single.endpoint], timeoutMs: 0 })).toMatchObject({
+    kind: 'silent',
+  });
   expect(await route(url, { isDefault: true })).toMatchObject({ endpoints: [single.endpoint] });
 });
 
@@ -53,7 +55,7 @@ test.each([
     {},
     before,
   );
-  onTestFinished(async () => await server.close());
+  onTestFinished(() => server.close());
   expect(await route(`http://${host}:${before}`)).toMatchObject({ kind });
 });
 
@@ -71,7 +73,7 @@ test('the path of a silent default URL never falls back to the default database'
 
 test('below cluster version 2, a named node that cannot identify itself is a fallback', async () => {
   const old = await serveHttp2((stream) => respond(stream, [], { 'grpc-status': '12' }));
-  onTestFinished(async () => await old.close());
+  onTestFinished(() => old.close());
   const endpoint = `${host}:${old.port}`;
   const found = await route(`http://${host}:${http}`, { named: [endpoint, single.endpoint] });
   if (found.kind !== 'route') throw new Error(found.reason);
