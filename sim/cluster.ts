@@ -20,6 +20,7 @@ import { noProbe } from './node/probe.ts';
 import type { NodeProbe } from './node/probe.ts';
 import { MembershipView } from './membership-view.ts';
 import { streamOf } from './seeded-random.ts';
+import { BackupStore } from './world/backup-store.ts';
 import { Host } from './world/host.ts';
 import { noFaults, Network } from './world/network.ts';
 import type { Scheduler } from './world/scheduler.ts';
@@ -60,6 +61,7 @@ export class Cluster {
   /** All hosts, including spare ones that have not joined. */
   readonly allHosts: readonly Host[];
   readonly network: Network;
+  readonly backupStore: BackupStore;
   readonly view = new MembershipView();
   readonly #hosts: Host[];
   readonly #options: ClusterOptions;
@@ -98,6 +100,7 @@ export class Cluster {
     const members = this.#hosts.map(({ name, number }) => [name, peerAddressOf(number)] as const);
     this.#initialAdmission = { kind: 'bootstrap', initialCluster: new Map(members) };
     this.network = new Network(options.seed, { scheduler: deps.scheduler, hosts: this.allHosts });
+    this.backupStore = new BackupStore(deps.scheduler, streamOf(options.seed, 'backup store'));
     for (const host of this.allHosts) {
       host.onDeath = (reason) => this.#onDeath(host, reason);
       host.onRun = () => {
@@ -243,6 +246,7 @@ export class Cluster {
     const deps = {
       host,
       network: this.network,
+      backupStore: this.backupStore,
       random: streamOf(this.#options.seed, `core ${host.number} ${bootCount}`),
       logger: this.#loggerOf(host),
       probe: isRestored ? noProbe : this.#deps.probe,

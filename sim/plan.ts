@@ -3,6 +3,7 @@ import { defaultCoreConfig } from '../raft/index.ts';
 import type { CompactionConfig, CoreConfig } from '../raft/index.ts';
 import type { NodeProcessOptions } from './node/node-process.ts';
 import { between, chance, pick, streamOf } from './seeded-random.ts';
+import { drawBackupLimits } from './workload/backup-operator.ts';
 import type { SessionWriterOptions } from './workload/session-writer.ts';
 
 export type Plan = {
@@ -74,6 +75,7 @@ export function drawPlan(seed: number): Plan {
       checkpointIntervalMs: pick(random, [50, 300, 1000]),
       raftTransport: chance(random, 0.65) ? ('datagrams' as const) : ('streams' as const),
       isEngineBarrierOn: true,
+      backup: drawBackupLimits(seed),
     },
     clientCount: pick(random, [2, 4, 6]),
     thinkMs: pick(random, [100, 300, 900]),

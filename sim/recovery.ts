@@ -14,6 +14,7 @@ import type { ClientOracle } from './oracle/client-oracle.ts';
 import { findLeftovers } from './oracle/leftovers.ts';
 import { modelValue, splitModelKey, textOf } from './oracle/model/model-key.ts';
 import { between, chance, streamOf } from './seeded-random.ts';
+import type { BackupOperator } from './workload/backup-operator.ts';
 import type { ChangeReader } from './workload/change-reader.ts';
 import type { Client, User } from './workload/client.ts';
 import type { DatabaseOwner } from './workload/database-owner.ts';
@@ -117,6 +118,7 @@ export class Recovery {
       owner,
       tokenAdmin,
       queueUsers,
+      backups,
     }: {
       readonly clients: readonly User[];
       readonly watchers: readonly Watcher[];
@@ -124,6 +126,7 @@ export class Recovery {
       readonly owner: DatabaseOwner;
       readonly tokenAdmin: TokenAdmin;
       readonly queueUsers: QueueUsers;
+      readonly backups: BackupOperator;
     },
   ): Promise<void> {
     const { cluster, findings, oracle } = this.#deps;
@@ -147,7 +150,7 @@ export class Recovery {
     queueUsers.stop();
     const isQuiet = await this.#until(
       serviceMs,
-      () => owner.isDone && tokenAdmin.isDone && clients.every(({ isIdle }) => isIdle),
+      () => owner.isDone && tokenAdmin.isDone && backups.isDone && clients.every(({ isIdle }) => isIdle),
     );
     findings.require(isQuiet, 'liveness', () => 'clients never get a response');
     await this.#drain(queueUsers, healthy);
@@ -166,6 +169,7 @@ export class Recovery {
       'changes',
       () => 'a change reader never receives the last changes',
     );
+    await backups.checkEnd(async (holds) => await this.#until(serviceMs, holds));
   }
 
   /** Writes have stopped: an idle cluster must still clean up, and converge. Returns false after a violation. */

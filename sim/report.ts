@@ -26,7 +26,7 @@ export function describeStats(stats: RunStats): string {
     `${stats.committed} entries committed, ${stats.entriesExpired} entries expired`,
     `${stats.sessionRetries} session retries, ${stats.sessionRepeats} duplicates detected`,
     `${stats.sessionsExpired} rejected after expiry, ${stats.databases} databases`,
-    `${stats.rangesDeleted} ranges deleted, ${stats.blobsRead} blobs read`,
+    `${stats.rangesDeleted} ranges deleted, ${stats.blobsRead} blobs read, ${stats.segmentsShipped} segments shipped`,
     `${stats.messagesDelivered} messages delivered, ${stats.commitsStreamed} commits streamed`,
     `${stats.statesWatched} watched states, ${stats.viewsRead} views and ${stats.checked} operations checked`,
   ].join(', ');
@@ -56,6 +56,7 @@ export function statsFrom(valueOf: (name: keyof RunStats) => number): RunStats {
     commitsStreamed: valueOf('commitsStreamed'),
     rangesDeleted: valueOf('rangesDeleted'),
     blobsRead: valueOf('blobsRead'),
+    segmentsShipped: valueOf('segmentsShipped'),
   };
 }
 

@@ -23,6 +23,7 @@ import { drawPlan } from './plan.ts';
 import type { Plan } from './plan.ts';
 import { Recovery } from './recovery.ts';
 import { chance, streamOf, isWorkloadEnabled } from './seeded-random.ts';
+import { BackupOperator } from './workload/backup-operator.ts';
 import { drawChangeReaders } from './workload/change-reader.ts';
 import { Client } from './workload/client.ts';
 import type { User } from './workload/client.ts';
@@ -92,6 +93,8 @@ export type RunStats = {
   readonly rangesDeleted: number;
   /** Blobs that a client read to the end. */
   readonly blobsRead: number;
+  /** Log segments that reached the backup store. */
+  readonly segmentsShipped: number;
 };
 
 export type RunResult = {
@@ -120,6 +123,7 @@ class Run implements NodeProbe {
   readonly #stalls: StallChecker;
   readonly #quorums: QuorumChecker;
   readonly #progress: ProgressChecker;
+  readonly #backups: BackupOperator;
   readonly #logTimes = new LogTimeChecker(this.#findings);
   #protocol: ProtocolInvariants | undefined;
 
@@ -144,6 +148,7 @@ class Run implements NodeProbe {
         probe: this,
       },
     );
+    this.#backups = new BackupOperator(seed, this.#cluster, this.#findings);
     this.#stalls = new StallChecker(node.core.stallStepDownMs, this.#findings);
     this.#quorums = new QuorumChecker(node.core.electionTimeoutMs, this.#findings);
     this.#progress = new ProgressChecker(node.core.inflightMessagesMax, this.#findings);
@@ -200,10 +205,12 @@ class Run implements NodeProbe {
     queueUsers.start();
     const reader = new SlowReader(seed, deps);
     reader.start();
+    this.#backups.start();
     const faults = new FaultSchedule(seed, this.#options.faults, cluster);
     faults.start();
     await this.#runFor(seconds * 1000);
     faults.end();
+    this.#backups.stop();
     await this.#recover(script, {
       clients,
       watchers,
@@ -211,6 +218,7 @@ class Run implements NodeProbe {
       owner,
       tokenAdmin,
       queueUsers,
+      backups: this.#backups,
     });
     if (this.#findings.first === undefined) {
       this.#history.check(this.#findings, (write) => this.#oracle.indexOf(write));
@@ -241,6 +249,7 @@ class Run implements NodeProbe {
         commitsStreamed: changeReaders.reduce((sum, { count }) => sum + count, 0),
         rangesDeleted: model.deletedRangeCount,
         blobsRead: ranges.blobReader?.count ?? 0,
+        segmentsShipped: this.#backups.checker?.segmentCount ?? 0,
       },
       lastLines: this.#trace.last(),
     };
@@ -276,6 +285,7 @@ class Run implements NodeProbe {
 
   onSnapshotInstalled(host: Host, lastApplied: number): void {
     this.#protocol?.onSnapshotInstalled(host, lastApplied);
+    this.#backups.checker?.onSnapshotInstalled(lastApplied);
   }
 
   onSent(host: Host, envelope: Envelope): void {
@@ -292,6 +302,7 @@ class Run implements NodeProbe {
 
   onApplied(host: Host, entries: readonly Entry[], results: readonly Applied[]): void {
     this.#protocol?.onApplied(host, entries, results);
+    this.#backups.checker?.onApplied(host, entries, this.#cluster.processOn(host.number));
     entries.forEach((entry, position) => {
       this.#logTimes.onApplied(entry);
       const applied = results[position];

@@ -24,9 +24,10 @@ import {
   PeerTransport,
   WatchService,
 } from '../../rpc/index.ts';
-import type { RequestGateway } from '../../service/index.ts';
+import type { BackupLimits, RequestGateway } from '../../service/index.ts';
 import type { KvStateMachine, PeerStarts } from '../../storage/index.ts';
 import { SimEngine } from '../disk/sim-engine.ts';
+import type { BackupStore } from '../world/backup-store.ts';
 import type { Host } from '../world/host.ts';
 import type { Network, StreamSide } from '../world/network.ts';
 import { grpcAddressOf, nodeDirectory } from './addresses.ts';
@@ -52,6 +53,7 @@ const noStats = {
 export type NodeProcessOptions = {
   readonly core: CoreConfig;
   readonly compaction: CompactionConfig;
+  readonly backup: BackupLimits;
   readonly segmentBytes: number;
   readonly checkpointBytesMax: number;
   readonly checkpointIntervalMs: number;
@@ -63,6 +65,7 @@ export type NodeProcessOptions = {
 export type NodeProcessDeps = {
   readonly host: Host;
   readonly network: Network;
+  readonly backupStore: BackupStore;
   readonly random: Random;
   readonly logger: Logger;
   readonly probe: NodeProbe;
@@ -94,6 +97,7 @@ export class NodeProcess {
   readonly changes: ChangesService;
   readonly queues: QueueService;
   readonly catalog: CatalogService;
+  readonly backup: NodeParts['backup'];
   readonly stateMachine: KvStateMachine;
   /** Delivers Raft messages that were sent as datagrams. */
   readonly receive: NodeParts['receive'];
@@ -140,6 +144,7 @@ export class NodeProcess {
             : new PeerTransport(...args),
           deps,
         ),
+      openBackupRepository: async (place) => await Promise.resolve(deps.backupStore.open(host, place)),
       observer: {
         ...observerFor(host, deps.probe),
         onPeerStarts: (starts) => void (peerSide.starts = starts),
@@ -160,6 +165,7 @@ export class NodeProcess {
     this.nodeId = dataDir.identity.nodeId;
     this.incarnation = dataDir.identity.incarnation;
     this.stateMachine = parts.stores.stateMachine;
+    this.backup = parts.backup;
     this.receive = parts.receive;
     this.#parts = parts;
     this.#peerSide = peerSide;
@@ -275,7 +281,7 @@ function settingsOf(options: NodeProcessOptions, deps: NodeProcessDeps): NodeSet
     get maxClusterVersion() {
       return deps.maxClusterVersion();
     },
-    limits: { core, compaction, stateMachine, wal: { segmentBytes } },
+    limits: { core, compaction, stateMachine, backup: options.backup, wal: { segmentBytes } },
   };
 }
 

@@ -3,6 +3,7 @@
  * because the seed that catches a mutant changes with every change to the simulator or the node.
  */
 import type { SimMutant } from './apply-mutant.ts';
+import { backupMutants } from './backup-mutants.ts';
 import { rangeAndBlobMutants } from './range-and-blob-mutants.ts';
 
 export const simMutants: readonly SimMutant[] = [
@@ -509,4 +510,5 @@ export const simMutants: readonly SimMutant[] = [
     seedsMax: 400,
   },
   ...rangeAndBlobMutants,
+  ...backupMutants,
 ];

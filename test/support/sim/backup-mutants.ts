@@ -1,0 +1,40 @@
+/** The part of mutants.ts for continuous backup. */
+import type { SimMutant } from './apply-mutant.ts';
+
+export const backupMutants: readonly SimMutant[] = [
+  {
+    rule: 'backup: a segment counts as shipped although the store failed',
+    file: 'service/backup/shipper',
+    find: `await repository.putSegment(segment, signal)`,
+    replace: `await repository.putSegment(segment, signal).catch(() => undefined)`,
+    seedsMax: 80,
+  },
+  {
+    rule: 'backup: compaction ignores the shipped index',
+    file: 'raft/snapshot/compaction',
+    find: `use.kept ?? Infinity`,
+    replace: `Infinity`,
+    seedsMax: 80,
+  },
+  {
+    rule: 'backup: a gap is not recorded in the store',
+    file: 'service/backup/progress',
+    find: `hasUnstoredGap: true`,
+    replace: `hasUnstoredGap: false`,
+    seedsMax: 160,
+  },
+  {
+    rule: 'backup: progress entries are shipped for ever',
+    file: 'service/backup/shipper',
+    find: `entries.every(isProgress)`,
+    replace: `false`,
+    seedsMax: 40,
+  },
+  {
+    rule: 'backup: retention removes the log of the oldest point that it must keep',
+    file: 'service/backup/retention',
+    find: `.filter(({ last }) => last.index <= base)`,
+    replace: `.filter(({ first }) => first <= base)`,
+    seedsMax: 80,
+  },
+];
