@@ -56,3 +56,10 @@ describe('the compaction target', () => {
     expect(target(given)).toBe(expected);
   });
 });
+
+it('keeps the entries after the kept index, also in a log that no peer may pin', () => {
+  const [base, applied] = [asLogIndex(0), asLogIndex(2000)];
+  const use = { base, sizeBytes: 5e6, applied, durable: applied, sending: undefined, peers: [] };
+  expect(compactionTarget({ ...use, kept: asLogIndex(700) }, config)).toBe(700);
+  expect(compactionTarget({ ...use, kept: base }, config)).toBeUndefined();
+});

@@ -1,0 +1,163 @@
+/** One leading node for tests of continuous backup: a real state machine, with its log and its store in arrays. */
+import { asClusterId, asLogIndex, asNodeId, asTerm } from '../../../base/brand.ts';
+import { silentLogger } from '../../../base/logger.ts';
+import type { Entry } from '../../../raft/index.ts';
+import { ContinuousBackup } from '../../../service/index.ts';
+import type { BackupLimits, BackupRepository, StoredObject } from '../../../service/index.ts';
+import { encodeCommand, MemoryEngine } from '../../../storage/index.ts';
+import type { BackupSetting, DiskStatus, KvStateMachine } from '../../../storage/index.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
+import { atomic, bytesValue, openMachine, setOf } from '../../support/storage/kv-fixture.ts';
+
+export const hourMs = 3_600_000;
+const setting = { target: '/backups', everyMs: hourMs, keepMs: 24 * hourMs, recipients: [] };
+
+export class BackupNode {
+  readonly clock: ManualClock;
+  readonly machine: KvStateMachine;
+  readonly entries: Entry[] = [];
+  objects: (StoredObject & { readonly kind: string; readonly hash?: string | undefined })[] = [];
+  /** `hanging` ignores the abort signal, as a network file system does. */
+  store: 'up' | 'down' | 'hanging' = 'up';
+  callCount = 0;
+  readonly hung: (() => void)[] = [];
+  firstIndex = 1;
+  logBytes = 0;
+  disk: DiskStatus = { freeBytes: undefined, isLow: false };
+  backup: ContinuousBackup;
+  readonly #limits: Partial<BackupLimits>;
+  #term = 1;
+
+  /** Resolves once the first full backup is taken. */
+  static async start(
+    own: Partial<BackupSetting> = {},
+    limits: Partial<BackupLimits> = {},
+  ): Promise<BackupNode> {
+    const clock = new ManualClock();
+    const node = new BackupNode(clock, await openMachine(new MemoryEngine(), clock), limits);
+    node.#commit(
+      'internal',
+      encodeCommand({ kind: 'raiseClusterVersion', term: asTerm(1), version: 2 }),
+    );
+    node.set(own);
+    await clock.run();
+    return node;
+  }
+
+  private constructor(clock: ManualClock, machine: KvStateMachine, limits: Partial<BackupLimits>) {
+    this.clock = clock;
+    this.machine = machine;
+    this.#limits = limits;
+    this.backup = this.#open('a');
+  }
+
+  /** Undefined turns it off. */
+  set(own: Partial<BackupSetting> | undefined): void {
+    const command = { kind: 'setBackup', setting: own && { ...setting, ...own } } as const;
+    this.#commit('normal', encodeCommand(command));
+  }
+
+  /** Returns the index of the last write. */
+  write(count = 1): number {
+    const command = encodeCommand(atomic({ mutations: [setOf(['key'], bytesValue(1))] }));
+    for (let written = 0; written < count; written += 1) this.#commit('normal', command);
+    return this.entries.length;
+  }
+
+  /** A new process leads a new term, with the same state. */
+  failOver(clusterDigit = 'a'): void {
+    this.backup.close();
+    this.#term += 1;
+    this.backup = this.#open(clusterDigit);
+    this.#commit('leaderStart', new Uint8Array());
+  }
+
+  names(kind: string): string[] {
+    return this.objects.filter((object) => object.kind === kind).map(({ name }) => name);
+  }
+
+  #commit(kind: Entry['kind'], command: Uint8Array): void {
+    const index = asLogIndex(this.entries.length + 1);
+    const term = asTerm(this.#term);
+    const entry = { index, term, kind, stampedAt: this.clock.wall(), command, crc: 0 };
+    this.entries.push(entry);
+    this.machine.apply([entry]);
+    this.backup.update();
+  }
+
+  #open(clusterDigit: string): ContinuousBackup {
+    const live = <T>(get: () => T) => ({ get, enumerable: true });
+    const zero = asLogIndex(0);
+    const log = {
+      firstIndex: zero,
+      lastIndex: zero,
+      sizeBytes: 0,
+      termAt: (index: number) => this.entries[index - 1]?.term,
+      entries: ({ start, end }: { start: number; end: number }) =>
+        this.entries.slice(start - 1, end - 1),
+    };
+    return new ContinuousBackup({
+      clusterId: asClusterId(clusterDigit.repeat(32)),
+      nodeId: asNodeId('1'.repeat(16)),
+      limits: this.#limits,
+      log: Object.defineProperties(log, {
+        firstIndex: live(() => this.firstIndex),
+        lastIndex: live(() => this.entries.length),
+        sizeBytes: live(() => this.logBytes),
+      }),
+      stateMachine: this.machine,
+      node: () => ({
+        leaderTerm: asTerm(this.#term),
+        proposeInternal: (_, command, settle) =>
+          this.clock.soon(() => {
+            this.#commit('internal', command);
+            settle({ kind: 'committed', result: {} });
+          }),
+      }),
+      gateway: { write: async () => await Promise.reject(new Error('the setting was proposed')) },
+      disk: () => this.disk,
+      openRepository: async () => await Promise.resolve(this.#repository()),
+      clock: this.clock,
+      logger: silentLogger,
+      onFatal: (error) => {
+        throw error;
+      },
+    });
+  }
+
+  #repository(): BackupRepository {
+    const reach = async (): Promise<void> => {
+      this.callCount += 1;
+      if (this.store === 'hanging') await new Promise<void>((resolve) => this.hung.push(resolve));
+      if (this.store === 'down') throw new Error(`request ${this.callCount} was\nrefused`);
+    };
+    const put = async (kind: string, first: number, last: StoredObject['last'], hash?: string) => {
+      await reach();
+      this.objects.push({ kind, name: `${first}-${last.index}`, first, last, hash });
+    };
+    return {
+      list: async ({ kind, from }) => {
+        await reach();
+        const found = this.objects.filter((each) => each.kind === kind && each.first >= from);
+        return found
+          .toSorted((a, b) => a.first - b.first)
+          .map((each) => ({ ...each, name: `${kind} ${each.name}` }));
+      },
+      putSegment: async ({ entries, hash }) => {
+        const { index = asLogIndex(0), stampedAt: timeMs = 0 } = entries.at(-1) ?? {};
+        await put('log', entries[0]?.index ?? 0, { index, timeMs }, hash);
+      },
+      putFull: async () => {
+        const { lastApplied: index, now: timeMs } = this.machine;
+        await put('full', index, { index, timeMs });
+      },
+      putGap: async ({ after, until }) => await put('gap', after.index + 1, until),
+      remove: async (name) => {
+        await reach();
+        this.objects = this.objects.filter((each) => `${each.kind} ${each.name}` !== name);
+      },
+      probe: async ({ name }) => await reach().then(() => [name]),
+      close: () => undefined,
+    };
+  }
+}

@@ -1,0 +1,186 @@
+import { describe, expect, test } from 'vitest';
+import { asMonotonicMs } from '../../../base/brand.ts';
+import { BackupNode, hourMs } from './backup-node.ts';
+
+describe('shipping', () => {
+  test('a commit is restorable after a second, with the state hash at its end', async () => {
+    const node = await BackupNode.start();
+    expect(node.backup.status).toMatchObject({ restorable: { index: 2 }, lastFull: { index: 2 } });
+    const index = node.write(3);
+    const hash = node.machine.hashAt(node.machine.lastApplied);
+    await node.clock.advance(1000);
+    expect(node.backup.status?.restorable?.index).toBe(index);
+    expect(node.objects.at(-1)).toMatchObject({ first: 3, hash });
+  });
+
+  test('a backlog is shipped at once, in bounded segments', async () => {
+    const node = await BackupNode.start({}, { segmentEntriesMax: 10 });
+    node.write(24);
+    await node.clock.advance(1000);
+    expect(node.names('log').slice(0, 2)).toEqual(['3-12', '13-22']);
+    expect(node.backup.status?.restorable?.index).toBeGreaterThanOrEqual(27);
+  });
+
+  test('an idle cluster takes one more full backup, and then writes nothing', async () => {
+    const node = await BackupNode.start({ everyMs: 5000 });
+    node.write();
+    await node.clock.advance(7000);
+    expect(node.names('full')).toHaveLength(2);
+    const counts = [node.entries.length, node.objects.length];
+    await node.clock.advance(30_000);
+    expect([node.entries.length, node.objects.length]).toEqual(counts);
+  });
+
+  test('nothing is shipped or kept after a stop', async () => {
+    const node = await BackupNode.start();
+    node.set(undefined);
+    node.write();
+    await node.clock.advance(3000);
+    expect(node.names('log')).toEqual([]);
+    expect([node.backup.status, node.backup.keptIndex]).toEqual([undefined, undefined]);
+  });
+
+  test('new recipients get a full backup, and the log goes on', async () => {
+    const node = await BackupNode.start();
+    node.write();
+    node.set({ recipients: ['age1new'] });
+    await node.clock.advance(1000);
+    expect(node.names('full')).toEqual(['2-2', '5-5']);
+    expect(node.names('log')[0]).toMatch(/^3-/);
+    expect(node.backup.status).toMatchObject({ isEncrypted: true, gaps: [] });
+  });
+});
+
+describe('a store that fails', () => {
+  test('is reported once, retried with backoff, and caught up with', async () => {
+    const node = await BackupNode.start();
+    node.store = 'down';
+    const [index, calls] = [node.write(), node.callCount];
+    await node.clock.advance(60_000);
+    expect(node.backup.status).toMatchObject({
+      restorable: { index: 2 },
+      problem: { message: `request ${calls + 1} was refused` },
+    });
+    expect(node.callCount - calls).toBe(7);
+    expect(node.entries).toHaveLength(index + 1);
+    node.store = 'up';
+    await node.clock.advance(15_000);
+    expect(node.backup.status).toMatchObject({ problem: undefined, gaps: [] });
+    expect(node.backup.status?.restorable?.index).toBeGreaterThanOrEqual(index);
+  });
+
+  test('gets no further call while one hangs, also from a later setting', async () => {
+    const node = await BackupNode.start({}, { timeoutMs: 2000 });
+    node.store = 'hanging';
+    node.write();
+    await node.clock.advance(10_000);
+    node.set({ keepMs: hourMs });
+    await node.clock.advance(20_000);
+    expect(node.backup.status?.problem?.message).toBe('/backups does not respond');
+    expect(node.hung).toHaveLength(1);
+    node.store = 'up';
+    node.hung[0]?.();
+    await node.clock.advance(15_000);
+    expect(node.backup.status?.problem).toBeUndefined();
+  });
+
+  test('refuses a start with the cause, before the deadline', async () => {
+    const node = await BackupNode.start();
+    const setting = { target: '/other', everyMs: hourMs, keepMs: hourMs, recipients: [] };
+    node.store = 'hanging';
+    const starting = node.backup.start(setting, asMonotonicMs(node.clock.monotonic() + 1000));
+    const failure = starting.catch((error: unknown) => error);
+    await node.clock.advance(999);
+    expect(await failure).toMatchObject({
+      code: 'BACKUP_TARGET',
+      message: '/other does not respond',
+    });
+  });
+
+  test('holds compaction back within the limits', async () => {
+    const node = await BackupNode.start({}, { keptBytesMax: 1000, keptEntriesMax: 10 });
+    node.store = 'down';
+    node.logBytes = 999;
+    expect(node.backup.keptIndex).toBe(2);
+    node.logBytes = 1000;
+    expect(node.backup.keptIndex).toBeUndefined();
+    node.logBytes = 100;
+    node.disk = { freeBytes: 200, isLow: false };
+    expect(node.backup.keptIndex).toBeUndefined();
+    node.disk = { freeBytes: 5000, isLow: true };
+    expect(node.backup.keptIndex).toBeUndefined();
+    node.disk = { freeBytes: 5000, isLow: false };
+    expect(node.backup.keptIndex).toBe(2);
+    node.write(10);
+    expect(node.backup.keptIndex).toBeUndefined();
+  });
+
+  test('leaves a gap if the log is compacted, which a full backup closes', async () => {
+    const node = await BackupNode.start();
+    node.store = 'down';
+    node.firstIndex = node.write(5);
+    await node.clock.advance(3000);
+    expect(node.backup.status).toMatchObject({
+      restorable: { index: 2 },
+      gaps: [{ after: { index: 2 }, until: undefined }],
+    });
+    node.store = 'up';
+    await node.clock.advance(15_000);
+    const { gaps = [], lastFull, restorable } = node.backup.status ?? {};
+    expect(gaps[0]?.until).toEqual(lastFull);
+    expect(restorable).toEqual(lastFull);
+    expect(node.names('gap')).toEqual([`3-${lastFull?.index}`]);
+  });
+});
+
+describe('a new leader', () => {
+  test('continues after a segment that its predecessor could not record', async () => {
+    const node = await BackupNode.start();
+    const index = node.write(5);
+    const last = { index: node.machine.lastApplied, timeMs: node.machine.now };
+    node.objects.push({ kind: 'log', name: `3-${index}`, first: 3, last });
+    node.firstIndex = index;
+    node.failOver();
+    await node.clock.advance(1000);
+    expect(node.names('log')[1]).toMatch(new RegExp(`^${index + 1}-`));
+    expect(node.backup.status?.gaps).toEqual([]);
+  });
+
+  test.each(['log', 'full'])('starts over if the store has lost its %s objects', async (kind) => {
+    const node = await BackupNode.start();
+    node.write();
+    await node.clock.advance(1000);
+    node.objects = node.objects.filter((object) => object.kind !== kind);
+    node.failOver();
+    await node.clock.advance(1000);
+    const { gaps, lastFull } = node.backup.status ?? {};
+    expect(lastFull?.index).toBeGreaterThan(5);
+    expect(gaps).toMatchObject([{ after: { index: kind === 'log' ? 2 : 0 }, until: lastFull }]);
+  });
+
+  test('of a recovered cluster claims nothing of the old one, and begins with a full backup', async () => {
+    const node = await BackupNode.start();
+    node.objects = [];
+    node.failOver('b');
+    expect(node.backup.status).toMatchObject({ restorable: undefined, lastFull: undefined });
+    await node.clock.run();
+    expect(node.backup.status).toMatchObject({ restorable: { index: 4 }, gaps: [] });
+    expect(node.names('full')).toEqual(['4-4']);
+  });
+});
+
+test('retention keeps what restores the whole period, and always the newest full backup', async () => {
+  const node = await BackupNode.start({ everyMs: 3000, keepMs: 5000 });
+  for (let second = 0; second < 20; second += 1) {
+    node.write();
+    await node.clock.advance(1000);
+  }
+  const [oldest] = node.objects.filter(({ kind }) => kind === 'full');
+  const ageMs = node.clock.wall() - (oldest?.last.timeMs ?? 0);
+  expect(ageMs).toBeGreaterThanOrEqual(5000);
+  expect(ageMs).toBeLessThanOrEqual(5000 + 2 * 3000);
+  const [segment] = node.objects.filter(({ kind }) => kind === 'log');
+  expect(segment?.first).toBeLessThanOrEqual((oldest?.first ?? 0) + 1);
+  await node.clock.advance(20_000);
+  expect(node.objects).toMatchObject([{ kind: 'full', last: node.backup.status?.restorable }]);
+});

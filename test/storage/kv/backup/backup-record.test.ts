@@ -1,0 +1,90 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { asLogIndex, asTerm } from '../../../../base/brand.ts';
+import { clusterVersionOf, decodeCommand, encodeCommand } from '../../../../storage/index.ts';
+import type { Command } from '../../../../storage/index.ts';
+import {
+  decodeBackupState,
+  encodeBackupState,
+} from '../../../../storage/kv/backup/backup-codec.ts';
+import { BackupRecord } from '../../../../storage/kv/backup/backup-record.ts';
+import { progressOf } from '../../../../service/backup/progress.ts';
+
+const count = fc.maxSafeNat();
+const text = fc.string({ unit: 'grapheme' });
+const optional = <T>(value: fc.Arbitrary<T>) => fc.option(value, { nil: undefined });
+const point = fc.record({ index: count.map(asLogIndex), timeMs: count });
+const anySetting = fc.record({
+  target: text,
+  everyMs: count,
+  keepMs: count,
+  recipients: fc.array(text),
+});
+const anyProgress = fc.record({
+  clusterId: text,
+  shipped: optional(point),
+  segmentStart: count,
+  full: optional(point),
+  fullTakenAtMs: count,
+  gaps: fc.array(fc.record({ after: point, until: optional(point) })),
+  hasUnstoredGap: fc.boolean(),
+  problem: optional(fc.record({ message: text, sinceMs: count })),
+});
+
+test('the commands and the record decode to what was encoded', () => {
+  fc.assert(
+    fc.property(anySetting, anyProgress, count.map(asLogIndex), (setting, progress, setAt) => {
+      const commands: Command[] = [
+        { kind: 'setBackup', setting },
+        { kind: 'setBackup', setting: undefined },
+        { kind: 'recordBackup', term: asTerm(3), setAt, progress },
+      ];
+      expect(commands.map((command) => decodeCommand(encodeCommand(command)))).toEqual(commands);
+      const state = { setting, setAt, progress };
+      expect(decodeBackupState(encodeBackupState(state))).toEqual(state);
+    }),
+    { seed: 1, numRuns: 50 },
+  );
+});
+
+test('a malformed record is corruption', () => {
+  for (const record of ['', '____']) expect(() => decodeBackupState(record)).toThrow('malformed');
+});
+
+const setting = { target: '/a', everyMs: 1000, keepMs: 2000, recipients: [] };
+const at = (index: number) => ({ index, term: 1, now: 0 }) as Parameters<BackupRecord['set']>[1];
+const progress = progressOf({ setting, setAt: asLogIndex(1), progress: undefined }, 'id');
+
+function started(): BackupRecord {
+  const record = new BackupRecord(() => undefined);
+  record.set({ kind: 'setBackup', setting }, at(1));
+  record.record({ kind: 'recordBackup', term: asTerm(1), setAt: asLogIndex(1), progress }, at(2));
+  return record;
+}
+
+test('the setting needs cluster version 2', () => {
+  expect(clusterVersionOf({ kind: 'setBackup', setting })).toBe(2);
+});
+
+test('a repeated setting changes nothing, and only another target resets the progress', () => {
+  const record = started();
+  expect(record.set({ kind: 'setBackup', setting }, at(3)).writes.size).toBe(0);
+  const { writes } = record.set({ kind: 'setBackup', setting: { ...setting, keepMs: 1 } }, at(4));
+  expect(new BackupRecord((key) => writes.get(key)).state).toMatchObject({ setAt: 4, progress });
+  record.set({ kind: 'setBackup', setting: { ...setting, target: '/b' } }, at(5));
+  expect(record.state?.progress).toBeUndefined();
+});
+
+test.each([
+  [2, 1],
+  [1, 2],
+])('progress of term %i for the setting at %i is ignored', (term, setAt) => {
+  const record = started();
+  const late = {
+    term: asTerm(term),
+    setAt: asLogIndex(setAt),
+    progress: { ...progress, segmentStart: 9 },
+  };
+  expect(record.record({ kind: 'recordBackup', ...late }, at(3)).writes.size).toBe(0);
+  expect(record.state?.progress).toEqual(progress);
+});
