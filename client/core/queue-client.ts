@@ -98,6 +98,18 @@ export class QueueClient {
     }
   }
 
+  /** Yields all messages by due time, in pages. Each page is read from a snapshot of its own. */
+  async *pages(topic: string): AsyncGenerator<readonly kvorum.queue.v1.IMessage[]> {
+    for (let after: Uint8Array = new Uint8Array(); ;) {
+      const request = wire.PeekRequest.encode({ topic, after, limit: pageSize }).finish();
+      const { messages, more } = wire.PeekResponse.decode(await this.#read('Peek', request));
+      yield messages;
+      const last = messages.at(-1)?.delivery;
+      if (!more || !last) return;
+      after = last;
+    }
+  }
+
   /** Lists the queues that hold messages or have had dead letters. */
   async stats(): Promise<readonly QueueStats[]> {
     const found: QueueStats[] = [];

@@ -467,6 +467,9 @@ export namespace kvorum {
 
                 /** Message dueMs */
                 dueMs?: (number|null);
+
+                /** Message retries */
+                retries?: (kvorum.queue.v1.IRetries|null);
             }
 
             /** Represents a Message. */
@@ -496,6 +499,9 @@ export namespace kvorum {
                 /** Message dueMs. */
                 public dueMs: number;
 
+                /** Message retries. */
+                public retries?: (kvorum.queue.v1.IRetries|null);
+
                 /**
                  * Encodes the specified Message message. Does not implicitly {@link kvorum.queue.v1.Message.verify|verify} messages.
                  * @param message Message message or plain object to encode
@@ -513,6 +519,50 @@ export namespace kvorum {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.queue.v1.Message;
+            }
+
+            /** Properties of a Retries. */
+            interface IRetries {
+
+                /** Retries backoffMs */
+                backoffMs?: (number[]|null);
+
+                /** Retries keysIfUndelivered */
+                keysIfUndelivered?: (Uint8Array[]|null);
+            }
+
+            /** Represents a Retries. */
+            class Retries implements IRetries {
+
+                /**
+                 * Constructs a new Retries.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.queue.v1.IRetries);
+
+                /** Retries backoffMs. */
+                public backoffMs: number[];
+
+                /** Retries keysIfUndelivered. */
+                public keysIfUndelivered: Uint8Array[];
+
+                /**
+                 * Encodes the specified Retries message. Does not implicitly {@link kvorum.queue.v1.Retries.verify|verify} messages.
+                 * @param message Retries message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.queue.v1.IRetries, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Retries message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Retries
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.queue.v1.Retries;
             }
 
             /** Properties of a Settled. */

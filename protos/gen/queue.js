@@ -1299,6 +1299,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {Uint8Array|null} [payload] Message payload
                  * @property {Uint8Array|null} [enqueuedVersionstamp] Message enqueuedVersionstamp
                  * @property {number|null} [dueMs] Message dueMs
+                 * @property {kvorum.queue.v1.IRetries|null} [retries] Message retries
                  */
 
                 /**
@@ -1365,6 +1366,14 @@ export const kvorum = $root.kvorum = (() => {
                 Message.prototype.dueMs = 0;
 
                 /**
+                 * Message retries.
+                 * @member {kvorum.queue.v1.IRetries|null|undefined} retries
+                 * @memberof kvorum.queue.v1.Message
+                 * @instance
+                 */
+                Message.prototype.retries = null;
+
+                /**
                  * Encodes the specified Message message. Does not implicitly {@link kvorum.queue.v1.Message.verify|verify} messages.
                  * @function encode
                  * @memberof kvorum.queue.v1.Message
@@ -1392,6 +1401,8 @@ export const kvorum = $root.kvorum = (() => {
                         writer.uint32(/* id 5, wireType 2 =*/42).bytes(message.enqueuedVersionstamp);
                     if (message.dueMs != null && Object.hasOwnProperty.call(message, "dueMs"))
                         writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.dueMs);
+                    if (message.retries != null && Object.hasOwnProperty.call(message, "retries"))
+                        $root.kvorum.queue.v1.Retries.encode(message.retries, writer.uint32(/* id 7, wireType 2 =*/58).fork(), q + 1).ldelim();
                     return writer;
                 };
 
@@ -1453,6 +1464,10 @@ export const kvorum = $root.kvorum = (() => {
                                 message.dueMs = $number(reader.uint64());
                                 break;
                             }
+                        case 7: {
+                                message.retries = $root.kvorum.queue.v1.Retries.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
                         default:
                             reader.skipType(tag & 7, long);
                             break;
@@ -1467,6 +1482,150 @@ export const kvorum = $root.kvorum = (() => {
                 };
 
                 return Message;
+            })();
+
+            v1.Retries = (function() {
+
+                /**
+                 * Properties of a Retries.
+                 * @memberof kvorum.queue.v1
+                 * @interface IRetries
+                 * @property {Array.<number>|null} [backoffMs] Retries backoffMs
+                 * @property {Array.<Uint8Array>|null} [keysIfUndelivered] Retries keysIfUndelivered
+                 */
+
+                /**
+                 * Constructs a new Retries.
+                 * @memberof kvorum.queue.v1
+                 * @classdesc Represents a Retries.
+                 * @implements IRetries
+                 * @constructor
+                 * @param {kvorum.queue.v1.IRetries=} [properties] Properties to set
+                 */
+                function Retries(properties) {
+                    this.backoffMs = [];
+                    this.keysIfUndelivered = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Retries backoffMs.
+                 * @member {Array.<number>} backoffMs
+                 * @memberof kvorum.queue.v1.Retries
+                 * @instance
+                 */
+                Retries.prototype.backoffMs = $util.emptyArray;
+
+                /**
+                 * Retries keysIfUndelivered.
+                 * @member {Array.<Uint8Array>} keysIfUndelivered
+                 * @memberof kvorum.queue.v1.Retries
+                 * @instance
+                 */
+                Retries.prototype.keysIfUndelivered = $util.emptyArray;
+
+                /**
+                 * Encodes the specified Retries message. Does not implicitly {@link kvorum.queue.v1.Retries.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.queue.v1.Retries
+                 * @static
+                 * @param {kvorum.queue.v1.IRetries} message Retries message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Retries.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.backoffMs != null && message.backoffMs.length) {
+                        writer.uint32(/* id 1, wireType 2 =*/10).fork();
+                        for (let i = 0; i < message.backoffMs.length; ++i)
+                            writer.uint32(message.backoffMs[i]);
+                        writer.ldelim();
+                    }
+                    if (message.keysIfUndelivered != null && message.keysIfUndelivered.length)
+                        for (let i = 0; i < message.keysIfUndelivered.length; ++i)
+                            writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.keysIfUndelivered[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Retries message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.queue.v1.Retries
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.queue.v1.Retries} Retries
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Retries.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.queue.v1.Retries();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                if (!(message.backoffMs && message.backoffMs.length))
+                                    message.backoffMs = [];
+                                if ((tag & 7) === 2) {
+                                    let end2 = reader.uint32() + reader.pos;
+                                    if (end2 > reader.len)
+                                        throw RangeError("index out of range");
+                                    reader.len = end2;
+                                    while (reader.pos < end2)
+                                        message.backoffMs.push(reader.uint32());
+                                    if (reader.pos !== end2)
+                                        throw RangeError("index out of range");
+                                    reader.len = end;
+                                } else
+                                    message.backoffMs.push(reader.uint32());
+                                break;
+                            }
+                        case 2: {
+                                if (!(message.keysIfUndelivered && message.keysIfUndelivered.length))
+                                    message.keysIfUndelivered = [];
+                                message.keysIfUndelivered.push(reader.bytes());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Retries;
             })();
 
             v1.Settled = (function() {

@@ -118,7 +118,12 @@ export class QueueService {
     const messages = found.items.map(({ key, record }) => {
       const delivery = { key, attempts: attemptsOfMessage(record) };
       const bytes = encodeDelivery(delivery);
-      return toWireMessage({ ...delivery, bytes }, decodeQueuedMessage(record));
+      const message = decodeQueuedMessage(record);
+      const retries = {
+        backoffMs: message.backoffMs.slice(message.attempts),
+        keysIfUndelivered: [...message.keysIfUndelivered],
+      };
+      return Object.assign(toWireMessage({ ...delivery, bytes }, message), { retries });
     });
     return wire.PeekResponse.encode({ messages, more: found.hasMore }).finish();
   }

@@ -122,6 +122,8 @@ export type AtomicWrite = {
 export type EnqueueRequest = {
   readonly payload: Uint8Array;
   readonly delayMs: number;
+  /** A Unix time, instead of a delay. */
+  readonly deadlineMs?: number;
   readonly keysIfUndelivered: readonly Uint8Array[];
   readonly backoffMs?: readonly number[] | undefined;
   readonly topic: string;

@@ -4,7 +4,7 @@
  */
 export type { Expiry, Mutation, Value } from './command.ts';
 export { defaultDatabaseId } from './database-id.ts';
-export { decodeKey, encodeKey } from './key-codec.ts';
+export { decodeKey, encodeKey, validateKey } from './key-codec.ts';
 export type { KeyPart } from './key-codec.ts';
 export { encodeCursor, resolveSelector, selectorOfRange } from './selector.ts';
 export { formatVersionstamp, versionstampAt, versionstampsUpTo } from './versionstamp.ts';
