@@ -37,6 +37,7 @@ import type { RawChaosOptions } from './cli/chaos-options.ts';
 import { declareSim } from './cli/sim-options.ts';
 import type { RawSimOptions } from './cli/sim-options.ts';
 import { showStatus } from './cli/cluster/status.ts';
+import { transferCommands } from './cli/transfer/commands.ts';
 import { formatFailure, describeUsageError, requireKnownCommand } from './cli/usage-errors.ts';
 import { completionCommand, completionRequest } from './completion/command.ts';
 import { listCandidates } from './completion/candidates.ts';
@@ -158,6 +159,7 @@ class ProgramRun {
       ...this.#catalogCommands(),
       this.#kvCommand(),
       this.#queueCommand(),
+      ...transferCommands(this.#deps),
       this.#backupCommand(),
       this.#benchCommand(),
       this.#simCommand(),

@@ -22,6 +22,10 @@ await runScenario('bench', {
     'latency of deleting a prefix, and its cost to other clients',
     () => import('./bench/scenarios/delete-range.ts'),
   ],
+  import: [
+    'rate and memory of an import, compared with single puts',
+    () => import('./bench/scenarios/import.ts'),
+  ],
   'kv-connect': [
     'server CPU of KV Connect compared with gRPC',
     () => import('./bench/scenarios/kv-connect.ts'),

@@ -1,0 +1,140 @@
+/** Measures `kvorum import` against single puts, and how its time and memory grow with the size of the source. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { Command } from 'commander';
+
+import { openKv } from '../../../client/index.ts';
+import { kvorumProgram } from '../../../launcher/index.ts';
+import { encodeKey } from '../../../storage/kv/model/index.ts';
+import { writeFile, type Format, type Item } from '../../../transfer/index.ts';
+import { passOrMiss, print, progress, table } from '../../lib/report.ts';
+import { duration, integer } from '../../lib/runner.ts';
+import { BenchCluster, clock, valueBytes } from '../cluster.ts';
+import { Processes } from '../processes.ts';
+
+type Options = {
+  readonly entries: readonly number[];
+  readonly callers: number;
+  readonly duration: number;
+  readonly basePort?: number;
+};
+
+const formats = ['sqlite', 'ndjson'] as const;
+const ratioMin = 3;
+const pageEntries = 1000;
+const bytes = new Uint8Array(valueBytes).fill(7);
+/** Preloaded into the importing process, to print its peak memory in KiB. */
+const printPeak = `data:text/javascript,process.on('exit',()=>console.log(process.resourceUsage().maxRSS))`;
+
+async function* generate(entries: number): AsyncGenerator<readonly Item[]> {
+  for (let first = 0; first < entries; first += pageEntries) {
+    yield await Promise.resolve(
+      Array.from({ length: Math.min(pageEntries, entries - first) }, (_, at): Item => {
+        const key = encodeKey(['bench', first + at]);
+        return { kind: 'entry', key, value: { encoding: 'bytes', bytes }, expireAtMs: undefined };
+      }),
+    );
+  }
+}
+
+/** Each measurement has a new cluster. */
+async function withCluster<T>(
+  { basePort }: Options,
+  measure: (endpoints: readonly string[], processes: Processes) => Promise<T>,
+): Promise<T> {
+  await using processes = new Processes();
+  const cluster = new BenchCluster('kvorum', {
+    processes,
+    ...(basePort !== undefined && { basePort }),
+  });
+  await cluster.findLeader();
+  return await measure(cluster.endpoints, processes);
+}
+
+/** Returns puts per second, after a warm-up. */
+async function measurePuts(
+  endpoints: readonly string[],
+  { callers, duration: ms }: Options,
+): Promise<number> {
+  await using kv = await openKv({ endpoints });
+  let next = 0;
+  const load = async (): Promise<number> => {
+    const [before, startedAt] = [next, clock.monotonic()];
+    const caller = async (): Promise<void> => {
+      while (clock.monotonic() < startedAt + ms) await kv.set(['bench', next++], bytes);
+    };
+    await Promise.all(Array.from({ length: callers }, caller));
+    return ((next - before) * 1000) / (clock.monotonic() - startedAt);
+  };
+  await load();
+  return await load();
+}
+
+/** The time is that of the whole command, with its start and its validation. */
+async function measureImport(
+  format: Format,
+  entries: number,
+  options: Options,
+): Promise<{ readonly seconds: number; readonly mib: number }> {
+  return await withCluster(options, async (endpoints, processes) => {
+    const file = processes.folder('source');
+    await writeFile(file, generate(entries), { format, notes: new Set(), mayReplace: false });
+    const args = [
+      '--import',
+      printPeak,
+      kvorumProgram,
+      'import',
+      file,
+      '--endpoint',
+      endpoints.join(','),
+    ];
+    const startedAt = clock.monotonic();
+    const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+    let output = '';
+    child.stdout.on('data', (text: Buffer) => (output += text.toString()));
+    await once(child, 'close');
+    const [result, peakKib] = output.split('\n');
+    if (result !== `imported ${entries} entries`) throw new Error(`the import failed: ${output}`);
+    return { seconds: (clock.monotonic() - startedAt) / 1000, mib: Number(peakKib) / 1024 };
+  });
+}
+
+async function main(options: Options): Promise<void> {
+  progress('measuring single puts');
+  const putRate = await withCluster(
+    options,
+    async (endpoints) => await measurePuts(endpoints, options),
+  );
+  const rows: string[][] = [];
+  for (const format of formats) {
+    let first;
+    for (const entries of options.entries) {
+      progress(`importing ${entries} entries from ${format}`);
+      const { seconds, mib } = await measureImport(format, entries, options);
+      first ??= { seconds, mib };
+      const ratio = entries / seconds / putRate;
+      rows.push([
+        format,
+        String(entries),
+        (entries / seconds).toFixed(0),
+        `${ratio.toFixed(1)} ${passOrMiss(ratio >= ratioMin)}`,
+        `${seconds.toFixed(1)} (${(seconds / first.seconds).toFixed(1)}x)`,
+        `${mib.toFixed(0)} (${(mib / first.mib).toFixed(2)}x)`,
+      ]);
+    }
+  }
+  print(`single puts from ${options.callers} callers: ${putRate.toFixed(0)} a second`);
+  print(table(['format', 'entries', 'a second', 'against puts', 'seconds', 'peak MiB'], rows));
+}
+
+export const command = new Command()
+  .option(
+    '--entries <n,…>',
+    'sizes of the source',
+    (text) => text.split(',').map(integer(2)),
+    [1_000_000],
+  )
+  .option('--callers <n>', 'callers of single puts', integer(), 256)
+  .option('--duration <time>', 'of the single puts, and of their warm-up', duration, 10_000)
+  .option('--base-port <port>', 'start of the range of ports', integer())
+  .action(main);

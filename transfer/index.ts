@@ -1,0 +1,19 @@
+/**
+ * Moves data into and out of a database, as an ordinary client and in constant memory.
+ *
+ *   item                  entries and messages, which every format reads and writes in pages
+ *   ndjson/, sqlite/      the file formats; `source` and `target` open files, streams and URLs
+ *   kv-connect, database  live servers: any that Deno can open, and Kvorum
+ *   blobs                 blobs as entries, and back
+ *   import/               validates, batches and commits, and resumes where it was stopped
+ */
+export { isBlobPart } from './blobs.ts';
+export { openDatabase, readDatabase } from './database.ts';
+export type { Database } from './database.ts';
+export { TransferError } from './errors.ts';
+export { importItems } from './import/import.ts';
+export type { ImportCounts } from './import/marker.ts';
+export type { Format, Item } from './item.ts';
+export { openFile, openStream, openUrl } from './source.ts';
+export type { Source } from './source.ts';
+export { formatOfName, isReplaceable, writeFile, writeStream } from './target.ts';

@@ -1,0 +1,48 @@
+/** Writes a SQLite file that Deno and denokv open. */
+import { pathToFileURL } from 'node:url';
+import Sqlite from 'libsql';
+import { asBuffer, encodings, type Message, type Notes, type Pages } from '../item.ts';
+import { namedQueues, schema } from './schema.ts';
+
+/** `path` must be empty or absent, and is garbage after a failure. The caller syncs it. */
+export async function writeSqlite(path: string, pages: Pages, notes: Notes): Promise<void> {
+  const database = new Sqlite(pathToFileURL(path).href);
+  try {
+    database.exec(`pragma journal_mode = off; pragma synchronous = off; begin; ${schema}`);
+    const addEntry = database.prepare('insert into kv values (?, ?, ?, ?, 0, ?)');
+    const addMessage = database.prepare('insert into queue values (?, ?, ?, ?, ?)');
+    const addNamed = database.prepare(`insert into ${namedQueues} values (?, ?, ?, ?, ?, ?)`);
+    let lastVersion = 0n;
+    let messages = 0;
+    for await (const page of pages) {
+      for (const item of page) {
+        if (item.kind === 'entry') {
+          const { key, value, versionstamp, expireAtMs = -1 } = item;
+          const version = versionstamp === undefined ? 1n : asBuffer(versionstamp).readBigInt64BE();
+          if (version > lastVersion) lastVersion = version;
+          const encoding = encodings.indexOf(value.encoding);
+          addEntry.run([asBuffer(key), asBuffer(value.bytes), encoding, version, expireAtMs]);
+        } else if (item.topic === '') {
+          addMessage.run(toRow(item, messages++));
+        } else {
+          addNamed.run([...toRow(item, messages++), item.topic]);
+          notes.add(
+            `the messages of named queues are in the table ${namedQueues}, which Deno ignores and kvorum import reads`,
+          );
+        }
+      }
+    }
+    // Deno's next versionstamp follows this one.
+    database.exec(`insert into data_version values (0, ${lastVersion}, 0); commit`);
+  } finally {
+    database.close();
+  }
+}
+
+/** The id is a UUID that keeps the order of messages that are due at the same time. */
+function toRow(message: Message, number: number): unknown[] {
+  const { dueMs, payload, backoffMs, keysIfUndelivered } = message;
+  const id = `00000000-0000-4000-8000-${number.toString(16).padStart(12, '0')}`;
+  const keys = keysIfUndelivered.map((key) => [...key]);
+  return [dueMs, id, asBuffer(payload), JSON.stringify(backoffMs), JSON.stringify(keys)];
+}
