@@ -166,7 +166,8 @@ test('a dry run, and a run without confirmation, say what is at stake and change
 
 test('a recovery that crashes before any of its renames is finished by the next run', async () => {
   const before = filesOf(join(root, 'ahead'));
-  let halfSwapped = 0;
+  /** What a start says on a directory that is half replaced. */
+  const starts: string[] = [];
   for (let crashAt = 1, hasCrashed = true; hasCrashed; crashAt++) {
     const [stale, ahead] = [copyOf('stale'), copyOf('ahead')];
     let renames = 0;
@@ -186,8 +187,7 @@ test('a recovery that crashes before any of its renames is finished by the next 
       () => true,
     );
     if (['ready', 'installing'].some((stage) => existsSync(join(ahead, 'recovery', stage)))) {
-      halfSwapped += 1;
-      await expect(open(ahead, 'ahead')).rejects.toThrow('was interrupted');
+      starts.push(await open(ahead, 'ahead').then(() => 'started', String));
     }
     expect(await recover([stale, ahead])).toContain('--join 127.0.0.1:1\n');
     expect(readdirSync(ahead)).toEqual(['before-recovery', 'lock', 'recovered', 'state']);
@@ -196,7 +196,8 @@ test('a recovery that crashes before any of its renames is finished by the next 
     expect(await databasesOf(ahead)).toEqual(['db0', 'db1', 'db2']);
     await expect(open(stale, 'stale')).rejects.toThrow('was recovered without it');
   }
-  expect(halfSwapped).toBeGreaterThanOrEqual(6);
+  expect(starts.length).toBeGreaterThanOrEqual(6);
+  for (const start of starts) expect(start).toContain('was interrupted');
 }, 60_000);
 
 test.each([

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { asLogIndex, asNodeId, asTerm } from '../../../base/brand.ts';
 import { chooseSource, isMajority } from '../../../node/recover/ranking.ts';
