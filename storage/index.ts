@@ -97,7 +97,12 @@ export type { KeyPart } from './kv/model/key-codec.ts';
 export { encodeCursor, resolveSelector } from './kv/model/selector.ts';
 export type { SelectorOutcome } from './kv/model/selector.ts';
 export { KvStateMachine, stateMachineDefaults } from './kv/state-machine.ts';
-export { detachState, foundState } from './kv/seeded-state.ts';
+export { detachState, foundState, writeState } from './kv/seeded-state.ts';
+export { findLoadProblem } from './kv/load/load-checks.ts';
+export { decodeLoadAction, encodeLoadAction } from './kv/load/load-codec.ts';
+export { countOverdue, readForLoad } from './kv/load/load-source.ts';
+export type { LoadCommand } from './kv/model/catalog-load.ts';
+export type { EngineDirectory } from './engine/engine-directory.ts';
 export { startSweepers } from './kv/sweepers.ts';
 export type {
   Applied,

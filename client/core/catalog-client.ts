@@ -1,6 +1,7 @@
 /** Admin calls for databases and tokens, which any node serves. The caller picks the ids, so retries are safe. */
 import { kvorum } from '../../protos/gen/admin.js';
-import type { TokenKind } from '../../storage/index.ts';
+import { encodeLoadAction } from '../../storage/index.ts';
+import type { LoadCommand, TokenKind } from '../../storage/index.ts';
 import type { AdminClient } from './admin-client.ts';
 import { KvorumCallError } from './errors.ts';
 import { requireCount } from './codec/status-codec.ts';
@@ -53,6 +54,12 @@ export class CatalogClient {
   async dropDatabase(id: string): Promise<void> {
     const request = wire.DropDatabaseRequest.encode({ databaseId: id }).finish();
     await this.#remove('DropDatabase', request, 'DATABASE_NOT_FOUND');
+  }
+
+  /** Sends one step of a restore into a new database. */
+  async loadDatabase({ id, step, action }: Omit<LoadCommand, 'kind'>): Promise<void> {
+    const request = { databaseId: id, step, ...encodeLoadAction(action) };
+    await this.#callIdempotent('LoadDatabase', wire.LoadDatabaseRequest.encode(request).finish());
   }
 
   /** Lists all databases, including the default one, by name. */

@@ -1770,6 +1770,276 @@ export namespace kvorum {
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.DropDatabaseResponse;
             }
 
+            /** Properties of a LoadDatabaseRequest. */
+            interface ILoadDatabaseRequest {
+
+                /** LoadDatabaseRequest databaseId */
+                databaseId?: (string|null);
+
+                /** LoadDatabaseRequest step */
+                step?: (number|null);
+
+                /** LoadDatabaseRequest begin */
+                begin?: (kvorum.admin.v1.LoadDatabaseRequest.IBegin|null);
+
+                /** LoadDatabaseRequest records */
+                records?: (kvorum.admin.v1.LoadDatabaseRequest.IRecords|null);
+
+                /** LoadDatabaseRequest blobChunk */
+                blobChunk?: (kvorum.admin.v1.LoadDatabaseRequest.IBlobChunk|null);
+
+                /** LoadDatabaseRequest publish */
+                publish?: (kvorum.admin.v1.LoadDatabaseRequest.IPublish|null);
+            }
+
+            /** Represents a LoadDatabaseRequest. */
+            class LoadDatabaseRequest implements ILoadDatabaseRequest {
+
+                /**
+                 * Constructs a new LoadDatabaseRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.ILoadDatabaseRequest);
+
+                /** LoadDatabaseRequest databaseId. */
+                public databaseId: string;
+
+                /** LoadDatabaseRequest step. */
+                public step: number;
+
+                /** LoadDatabaseRequest begin. */
+                public begin?: (kvorum.admin.v1.LoadDatabaseRequest.IBegin|null);
+
+                /** LoadDatabaseRequest records. */
+                public records?: (kvorum.admin.v1.LoadDatabaseRequest.IRecords|null);
+
+                /** LoadDatabaseRequest blobChunk. */
+                public blobChunk?: (kvorum.admin.v1.LoadDatabaseRequest.IBlobChunk|null);
+
+                /** LoadDatabaseRequest publish. */
+                public publish?: (kvorum.admin.v1.LoadDatabaseRequest.IPublish|null);
+
+                /** LoadDatabaseRequest action. */
+                public action?: ("begin"|"records"|"blobChunk"|"publish");
+
+                /**
+                 * Encodes the specified LoadDatabaseRequest message. Does not implicitly {@link kvorum.admin.v1.LoadDatabaseRequest.verify|verify} messages.
+                 * @param message LoadDatabaseRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.ILoadDatabaseRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a LoadDatabaseRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns LoadDatabaseRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.LoadDatabaseRequest;
+            }
+
+            namespace LoadDatabaseRequest {
+
+                /** Properties of a Begin. */
+                interface IBegin {
+
+                    /** Begin name */
+                    name?: (string|null);
+                }
+
+                /** Represents a Begin. */
+                class Begin implements IBegin {
+
+                    /**
+                     * Constructs a new Begin.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: kvorum.admin.v1.LoadDatabaseRequest.IBegin);
+
+                    /** Begin name. */
+                    public name: string;
+
+                    /**
+                     * Encodes the specified Begin message. Does not implicitly {@link kvorum.admin.v1.LoadDatabaseRequest.Begin.verify|verify} messages.
+                     * @param message Begin message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    public static encode(message: kvorum.admin.v1.LoadDatabaseRequest.IBegin, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Begin message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns Begin
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.LoadDatabaseRequest.Begin;
+                }
+
+                /** Properties of a Records. */
+                interface IRecords {
+
+                    /** Records chunk */
+                    chunk?: (Uint8Array|null);
+                }
+
+                /** Represents a Records. */
+                class Records implements IRecords {
+
+                    /**
+                     * Constructs a new Records.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: kvorum.admin.v1.LoadDatabaseRequest.IRecords);
+
+                    /** Records chunk. */
+                    public chunk: Uint8Array;
+
+                    /**
+                     * Encodes the specified Records message. Does not implicitly {@link kvorum.admin.v1.LoadDatabaseRequest.Records.verify|verify} messages.
+                     * @param message Records message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    public static encode(message: kvorum.admin.v1.LoadDatabaseRequest.IRecords, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Records message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns Records
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.LoadDatabaseRequest.Records;
+                }
+
+                /** Properties of a BlobChunk. */
+                interface IBlobChunk {
+
+                    /** BlobChunk key */
+                    key?: (Uint8Array|null);
+
+                    /** BlobChunk number */
+                    number?: (number|null);
+
+                    /** BlobChunk data */
+                    data?: (Uint8Array|null);
+
+                    /** BlobChunk expiresAtMs */
+                    expiresAtMs?: (number|null);
+                }
+
+                /** Represents a BlobChunk. */
+                class BlobChunk implements IBlobChunk {
+
+                    /**
+                     * Constructs a new BlobChunk.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: kvorum.admin.v1.LoadDatabaseRequest.IBlobChunk);
+
+                    /** BlobChunk key. */
+                    public key: Uint8Array;
+
+                    /** BlobChunk number. */
+                    public number: number;
+
+                    /** BlobChunk data. */
+                    public data: Uint8Array;
+
+                    /** BlobChunk expiresAtMs. */
+                    public expiresAtMs: number;
+
+                    /**
+                     * Encodes the specified BlobChunk message. Does not implicitly {@link kvorum.admin.v1.LoadDatabaseRequest.BlobChunk.verify|verify} messages.
+                     * @param message BlobChunk message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    public static encode(message: kvorum.admin.v1.LoadDatabaseRequest.IBlobChunk, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a BlobChunk message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns BlobChunk
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.LoadDatabaseRequest.BlobChunk;
+                }
+
+                /** Properties of a Publish. */
+                interface IPublish {
+                }
+
+                /** Represents a Publish. */
+                class Publish implements IPublish {
+
+                    /**
+                     * Constructs a new Publish.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: kvorum.admin.v1.LoadDatabaseRequest.IPublish);
+
+                    /**
+                     * Encodes the specified Publish message. Does not implicitly {@link kvorum.admin.v1.LoadDatabaseRequest.Publish.verify|verify} messages.
+                     * @param message Publish message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    public static encode(message: kvorum.admin.v1.LoadDatabaseRequest.IPublish, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Publish message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns Publish
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.LoadDatabaseRequest.Publish;
+                }
+            }
+
+            /** Properties of a LoadDatabaseResponse. */
+            interface ILoadDatabaseResponse {
+            }
+
+            /** Represents a LoadDatabaseResponse. */
+            class LoadDatabaseResponse implements ILoadDatabaseResponse {
+
+                /**
+                 * Constructs a new LoadDatabaseResponse.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.ILoadDatabaseResponse);
+
+                /**
+                 * Encodes the specified LoadDatabaseResponse message. Does not implicitly {@link kvorum.admin.v1.LoadDatabaseResponse.verify|verify} messages.
+                 * @param message LoadDatabaseResponse message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.ILoadDatabaseResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a LoadDatabaseResponse message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns LoadDatabaseResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.LoadDatabaseResponse;
+            }
+
             /** Properties of a ListDatabasesRequest. */
             interface IListDatabasesRequest {
 

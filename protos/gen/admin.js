@@ -4897,6 +4897,752 @@ export const kvorum = $root.kvorum = (() => {
                 return DropDatabaseResponse;
             })();
 
+            v1.LoadDatabaseRequest = (function() {
+
+                /**
+                 * Properties of a LoadDatabaseRequest.
+                 * @memberof kvorum.admin.v1
+                 * @interface ILoadDatabaseRequest
+                 * @property {string|null} [databaseId] LoadDatabaseRequest databaseId
+                 * @property {number|null} [step] LoadDatabaseRequest step
+                 * @property {kvorum.admin.v1.LoadDatabaseRequest.IBegin|null} [begin] LoadDatabaseRequest begin
+                 * @property {kvorum.admin.v1.LoadDatabaseRequest.IRecords|null} [records] LoadDatabaseRequest records
+                 * @property {kvorum.admin.v1.LoadDatabaseRequest.IBlobChunk|null} [blobChunk] LoadDatabaseRequest blobChunk
+                 * @property {kvorum.admin.v1.LoadDatabaseRequest.IPublish|null} [publish] LoadDatabaseRequest publish
+                 */
+
+                /**
+                 * Constructs a new LoadDatabaseRequest.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a LoadDatabaseRequest.
+                 * @implements ILoadDatabaseRequest
+                 * @constructor
+                 * @param {kvorum.admin.v1.ILoadDatabaseRequest=} [properties] Properties to set
+                 */
+                function LoadDatabaseRequest(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * LoadDatabaseRequest databaseId.
+                 * @member {string} databaseId
+                 * @memberof kvorum.admin.v1.LoadDatabaseRequest
+                 * @instance
+                 */
+                LoadDatabaseRequest.prototype.databaseId = "";
+
+                /**
+                 * LoadDatabaseRequest step.
+                 * @member {number} step
+                 * @memberof kvorum.admin.v1.LoadDatabaseRequest
+                 * @instance
+                 */
+                LoadDatabaseRequest.prototype.step = 0;
+
+                /**
+                 * LoadDatabaseRequest begin.
+                 * @member {kvorum.admin.v1.LoadDatabaseRequest.IBegin|null|undefined} begin
+                 * @memberof kvorum.admin.v1.LoadDatabaseRequest
+                 * @instance
+                 */
+                LoadDatabaseRequest.prototype.begin = null;
+
+                /**
+                 * LoadDatabaseRequest records.
+                 * @member {kvorum.admin.v1.LoadDatabaseRequest.IRecords|null|undefined} records
+                 * @memberof kvorum.admin.v1.LoadDatabaseRequest
+                 * @instance
+                 */
+                LoadDatabaseRequest.prototype.records = null;
+
+                /**
+                 * LoadDatabaseRequest blobChunk.
+                 * @member {kvorum.admin.v1.LoadDatabaseRequest.IBlobChunk|null|undefined} blobChunk
+                 * @memberof kvorum.admin.v1.LoadDatabaseRequest
+                 * @instance
+                 */
+                LoadDatabaseRequest.prototype.blobChunk = null;
+
+                /**
+                 * LoadDatabaseRequest publish.
+                 * @member {kvorum.admin.v1.LoadDatabaseRequest.IPublish|null|undefined} publish
+                 * @memberof kvorum.admin.v1.LoadDatabaseRequest
+                 * @instance
+                 */
+                LoadDatabaseRequest.prototype.publish = null;
+
+                // OneOf field names bound to virtual getters and setters
+                let $oneOfFields;
+
+                /**
+                 * LoadDatabaseRequest action.
+                 * @member {"begin"|"records"|"blobChunk"|"publish"|undefined} action
+                 * @memberof kvorum.admin.v1.LoadDatabaseRequest
+                 * @instance
+                 */
+                Object.defineProperty(LoadDatabaseRequest.prototype, "action", {
+                    get: $util.oneOfGetter($oneOfFields = ["begin", "records", "blobChunk", "publish"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                /**
+                 * Encodes the specified LoadDatabaseRequest message. Does not implicitly {@link kvorum.admin.v1.LoadDatabaseRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.LoadDatabaseRequest
+                 * @static
+                 * @param {kvorum.admin.v1.ILoadDatabaseRequest} message LoadDatabaseRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                LoadDatabaseRequest.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.databaseId != null && Object.hasOwnProperty.call(message, "databaseId"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.databaseId);
+                    if (message.step != null && Object.hasOwnProperty.call(message, "step"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.step);
+                    if (message.begin != null && Object.hasOwnProperty.call(message, "begin"))
+                        $root.kvorum.admin.v1.LoadDatabaseRequest.Begin.encode(message.begin, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                    if (message.records != null && Object.hasOwnProperty.call(message, "records"))
+                        $root.kvorum.admin.v1.LoadDatabaseRequest.Records.encode(message.records, writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
+                    if (message.blobChunk != null && Object.hasOwnProperty.call(message, "blobChunk"))
+                        $root.kvorum.admin.v1.LoadDatabaseRequest.BlobChunk.encode(message.blobChunk, writer.uint32(/* id 5, wireType 2 =*/42).fork(), q + 1).ldelim();
+                    if (message.publish != null && Object.hasOwnProperty.call(message, "publish"))
+                        $root.kvorum.admin.v1.LoadDatabaseRequest.Publish.encode(message.publish, writer.uint32(/* id 6, wireType 2 =*/50).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a LoadDatabaseRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.LoadDatabaseRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.LoadDatabaseRequest} LoadDatabaseRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                LoadDatabaseRequest.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.LoadDatabaseRequest();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.databaseId = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.step = reader.uint32();
+                                break;
+                            }
+                        case 3: {
+                                message.begin = $root.kvorum.admin.v1.LoadDatabaseRequest.Begin.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 4: {
+                                message.records = $root.kvorum.admin.v1.LoadDatabaseRequest.Records.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 5: {
+                                message.blobChunk = $root.kvorum.admin.v1.LoadDatabaseRequest.BlobChunk.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 6: {
+                                message.publish = $root.kvorum.admin.v1.LoadDatabaseRequest.Publish.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                LoadDatabaseRequest.Begin = (function() {
+
+                    /**
+                     * Properties of a Begin.
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest
+                     * @interface IBegin
+                     * @property {string|null} [name] Begin name
+                     */
+
+                    /**
+                     * Constructs a new Begin.
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest
+                     * @classdesc Represents a Begin.
+                     * @implements IBegin
+                     * @constructor
+                     * @param {kvorum.admin.v1.LoadDatabaseRequest.IBegin=} [properties] Properties to set
+                     */
+                    function Begin(properties) {
+                        if (properties)
+                            for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    }
+
+                    /**
+                     * Begin name.
+                     * @member {string} name
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest.Begin
+                     * @instance
+                     */
+                    Begin.prototype.name = "";
+
+                    /**
+                     * Encodes the specified Begin message. Does not implicitly {@link kvorum.admin.v1.LoadDatabaseRequest.Begin.verify|verify} messages.
+                     * @function encode
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest.Begin
+                     * @static
+                     * @param {kvorum.admin.v1.LoadDatabaseRequest.IBegin} message Begin message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Begin.encode = function encode(message, writer, q) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (q === undefined)
+                            q = 0;
+                        if (q > $util.recursionLimit)
+                            throw Error("max depth exceeded");
+                        if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                            writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Begin message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest.Begin
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {kvorum.admin.v1.LoadDatabaseRequest.Begin} Begin
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Begin.decode = function decode(reader, length, error, long) {
+                        if (!(reader instanceof $Reader))
+                            reader = $readerOf(reader);
+                        if (long === undefined)
+                            long = 0;
+                        if (long > $Reader.recursionLimit)
+                            throw Error("maximum nesting depth exceeded");
+                        let end, message;
+                        if (length === undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = new $root.kvorum.admin.v1.LoadDatabaseRequest.Begin();
+                        while (reader.pos < end) {
+                            let tag = reader.uint32();
+                            if (tag === error)
+                                break;
+                            switch (tag >>> 3) {
+                            case 1: {
+                                    message.name = reader.string();
+                                    break;
+                                }
+                            default:
+                                reader.skipType(tag & 7, long);
+                                break;
+                            }
+                        }
+                        if (length !== undefined) {
+                            if (reader.pos !== end)
+                                throw RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        return message;
+                    };
+
+                    return Begin;
+                })();
+
+                LoadDatabaseRequest.Records = (function() {
+
+                    /**
+                     * Properties of a Records.
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest
+                     * @interface IRecords
+                     * @property {Uint8Array|null} [chunk] Records chunk
+                     */
+
+                    /**
+                     * Constructs a new Records.
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest
+                     * @classdesc Represents a Records.
+                     * @implements IRecords
+                     * @constructor
+                     * @param {kvorum.admin.v1.LoadDatabaseRequest.IRecords=} [properties] Properties to set
+                     */
+                    function Records(properties) {
+                        if (properties)
+                            for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    }
+
+                    /**
+                     * Records chunk.
+                     * @member {Uint8Array} chunk
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest.Records
+                     * @instance
+                     */
+                    Records.prototype.chunk = $util.newBuffer([]);
+
+                    /**
+                     * Encodes the specified Records message. Does not implicitly {@link kvorum.admin.v1.LoadDatabaseRequest.Records.verify|verify} messages.
+                     * @function encode
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest.Records
+                     * @static
+                     * @param {kvorum.admin.v1.LoadDatabaseRequest.IRecords} message Records message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Records.encode = function encode(message, writer, q) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (q === undefined)
+                            q = 0;
+                        if (q > $util.recursionLimit)
+                            throw Error("max depth exceeded");
+                        if (message.chunk != null && Object.hasOwnProperty.call(message, "chunk"))
+                            writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.chunk);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Records message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest.Records
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {kvorum.admin.v1.LoadDatabaseRequest.Records} Records
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Records.decode = function decode(reader, length, error, long) {
+                        if (!(reader instanceof $Reader))
+                            reader = $readerOf(reader);
+                        if (long === undefined)
+                            long = 0;
+                        if (long > $Reader.recursionLimit)
+                            throw Error("maximum nesting depth exceeded");
+                        let end, message;
+                        if (length === undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = new $root.kvorum.admin.v1.LoadDatabaseRequest.Records();
+                        while (reader.pos < end) {
+                            let tag = reader.uint32();
+                            if (tag === error)
+                                break;
+                            switch (tag >>> 3) {
+                            case 1: {
+                                    message.chunk = reader.bytes();
+                                    break;
+                                }
+                            default:
+                                reader.skipType(tag & 7, long);
+                                break;
+                            }
+                        }
+                        if (length !== undefined) {
+                            if (reader.pos !== end)
+                                throw RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        return message;
+                    };
+
+                    return Records;
+                })();
+
+                LoadDatabaseRequest.BlobChunk = (function() {
+
+                    /**
+                     * Properties of a BlobChunk.
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest
+                     * @interface IBlobChunk
+                     * @property {Uint8Array|null} [key] BlobChunk key
+                     * @property {number|null} [number] BlobChunk number
+                     * @property {Uint8Array|null} [data] BlobChunk data
+                     * @property {number|null} [expiresAtMs] BlobChunk expiresAtMs
+                     */
+
+                    /**
+                     * Constructs a new BlobChunk.
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest
+                     * @classdesc Represents a BlobChunk.
+                     * @implements IBlobChunk
+                     * @constructor
+                     * @param {kvorum.admin.v1.LoadDatabaseRequest.IBlobChunk=} [properties] Properties to set
+                     */
+                    function BlobChunk(properties) {
+                        if (properties)
+                            for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    }
+
+                    /**
+                     * BlobChunk key.
+                     * @member {Uint8Array} key
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest.BlobChunk
+                     * @instance
+                     */
+                    BlobChunk.prototype.key = $util.newBuffer([]);
+
+                    /**
+                     * BlobChunk number.
+                     * @member {number} number
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest.BlobChunk
+                     * @instance
+                     */
+                    BlobChunk.prototype.number = 0;
+
+                    /**
+                     * BlobChunk data.
+                     * @member {Uint8Array} data
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest.BlobChunk
+                     * @instance
+                     */
+                    BlobChunk.prototype.data = $util.newBuffer([]);
+
+                    /**
+                     * BlobChunk expiresAtMs.
+                     * @member {number} expiresAtMs
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest.BlobChunk
+                     * @instance
+                     */
+                    BlobChunk.prototype.expiresAtMs = 0;
+
+                    /**
+                     * Encodes the specified BlobChunk message. Does not implicitly {@link kvorum.admin.v1.LoadDatabaseRequest.BlobChunk.verify|verify} messages.
+                     * @function encode
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest.BlobChunk
+                     * @static
+                     * @param {kvorum.admin.v1.LoadDatabaseRequest.IBlobChunk} message BlobChunk message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    BlobChunk.encode = function encode(message, writer, q) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (q === undefined)
+                            q = 0;
+                        if (q > $util.recursionLimit)
+                            throw Error("max depth exceeded");
+                        if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+                            writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
+                        if (message.number != null && Object.hasOwnProperty.call(message, "number"))
+                            writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.number);
+                        if (message.data != null && Object.hasOwnProperty.call(message, "data"))
+                            writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.data);
+                        if (message.expiresAtMs != null && Object.hasOwnProperty.call(message, "expiresAtMs"))
+                            writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.expiresAtMs);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a BlobChunk message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest.BlobChunk
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {kvorum.admin.v1.LoadDatabaseRequest.BlobChunk} BlobChunk
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    BlobChunk.decode = function decode(reader, length, error, long) {
+                        if (!(reader instanceof $Reader))
+                            reader = $readerOf(reader);
+                        if (long === undefined)
+                            long = 0;
+                        if (long > $Reader.recursionLimit)
+                            throw Error("maximum nesting depth exceeded");
+                        let end, message;
+                        if (length === undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = new $root.kvorum.admin.v1.LoadDatabaseRequest.BlobChunk();
+                        while (reader.pos < end) {
+                            let tag = reader.uint32();
+                            if (tag === error)
+                                break;
+                            switch (tag >>> 3) {
+                            case 1: {
+                                    message.key = reader.bytes();
+                                    break;
+                                }
+                            case 2: {
+                                    message.number = reader.uint32();
+                                    break;
+                                }
+                            case 3: {
+                                    message.data = reader.bytes();
+                                    break;
+                                }
+                            case 4: {
+                                    message.expiresAtMs = $number(reader.uint64());
+                                    break;
+                                }
+                            default:
+                                reader.skipType(tag & 7, long);
+                                break;
+                            }
+                        }
+                        if (length !== undefined) {
+                            if (reader.pos !== end)
+                                throw RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        return message;
+                    };
+
+                    return BlobChunk;
+                })();
+
+                LoadDatabaseRequest.Publish = (function() {
+
+                    /**
+                     * Properties of a Publish.
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest
+                     * @interface IPublish
+                     */
+
+                    /**
+                     * Constructs a new Publish.
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest
+                     * @classdesc Represents a Publish.
+                     * @implements IPublish
+                     * @constructor
+                     * @param {kvorum.admin.v1.LoadDatabaseRequest.IPublish=} [properties] Properties to set
+                     */
+                    function Publish(properties) {
+                        if (properties)
+                            for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    }
+
+                    /**
+                     * Encodes the specified Publish message. Does not implicitly {@link kvorum.admin.v1.LoadDatabaseRequest.Publish.verify|verify} messages.
+                     * @function encode
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest.Publish
+                     * @static
+                     * @param {kvorum.admin.v1.LoadDatabaseRequest.IPublish} message Publish message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Publish.encode = function encode(message, writer, q) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (q === undefined)
+                            q = 0;
+                        if (q > $util.recursionLimit)
+                            throw Error("max depth exceeded");
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Publish message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof kvorum.admin.v1.LoadDatabaseRequest.Publish
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {kvorum.admin.v1.LoadDatabaseRequest.Publish} Publish
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Publish.decode = function decode(reader, length, error, long) {
+                        if (!(reader instanceof $Reader))
+                            reader = $readerOf(reader);
+                        if (long === undefined)
+                            long = 0;
+                        if (long > $Reader.recursionLimit)
+                            throw Error("maximum nesting depth exceeded");
+                        let end, message;
+                        if (length === undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = new $root.kvorum.admin.v1.LoadDatabaseRequest.Publish();
+                        while (reader.pos < end) {
+                            let tag = reader.uint32();
+                            if (tag === error)
+                                break;
+                            switch (tag >>> 3) {
+                            default:
+                                reader.skipType(tag & 7, long);
+                                break;
+                            }
+                        }
+                        if (length !== undefined) {
+                            if (reader.pos !== end)
+                                throw RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        return message;
+                    };
+
+                    return Publish;
+                })();
+
+                return LoadDatabaseRequest;
+            })();
+
+            v1.LoadDatabaseResponse = (function() {
+
+                /**
+                 * Properties of a LoadDatabaseResponse.
+                 * @memberof kvorum.admin.v1
+                 * @interface ILoadDatabaseResponse
+                 */
+
+                /**
+                 * Constructs a new LoadDatabaseResponse.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a LoadDatabaseResponse.
+                 * @implements ILoadDatabaseResponse
+                 * @constructor
+                 * @param {kvorum.admin.v1.ILoadDatabaseResponse=} [properties] Properties to set
+                 */
+                function LoadDatabaseResponse(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Encodes the specified LoadDatabaseResponse message. Does not implicitly {@link kvorum.admin.v1.LoadDatabaseResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.LoadDatabaseResponse
+                 * @static
+                 * @param {kvorum.admin.v1.ILoadDatabaseResponse} message LoadDatabaseResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                LoadDatabaseResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    return writer;
+                };
+
+                /**
+                 * Decodes a LoadDatabaseResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.LoadDatabaseResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.LoadDatabaseResponse} LoadDatabaseResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                LoadDatabaseResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.LoadDatabaseResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return LoadDatabaseResponse;
+            })();
+
             v1.ListDatabasesRequest = (function() {
 
                 /**

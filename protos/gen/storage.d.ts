@@ -92,6 +92,9 @@ export namespace kvorum {
 
                 /** Command recordBackup */
                 recordBackup?: (kvorum.storage.v1.IRecordBackup|null);
+
+                /** Command loadDatabase */
+                loadDatabase?: (kvorum.storage.v1.ILoadDatabase|null);
             }
 
             /** Represents a Command. */
@@ -184,8 +187,11 @@ export namespace kvorum {
                 /** Command recordBackup. */
                 public recordBackup?: (kvorum.storage.v1.IRecordBackup|null);
 
+                /** Command loadDatabase. */
+                public loadDatabase?: (kvorum.storage.v1.ILoadDatabase|null);
+
                 /** Command kind. */
-                public kind?: ("atomic"|"openSession"|"closeSession"|"sweepSessions"|"expireEntries"|"enqueuingAtomic"|"createDatabase"|"dropDatabase"|"clearDatabase"|"createToken"|"revokeToken"|"queueAtomic"|"settleMessages"|"changeDeadLetters"|"rejectMessages"|"endQueueTimers"|"reportingAtomic"|"separateCommits"|"raiseClusterVersion"|"reclaimRanges"|"beginBlob"|"writeBlob"|"abortBlob"|"removeBlobs"|"setBackup"|"recordBackup");
+                public kind?: ("atomic"|"openSession"|"closeSession"|"sweepSessions"|"expireEntries"|"enqueuingAtomic"|"createDatabase"|"dropDatabase"|"clearDatabase"|"createToken"|"revokeToken"|"queueAtomic"|"settleMessages"|"changeDeadLetters"|"rejectMessages"|"endQueueTimers"|"reportingAtomic"|"separateCommits"|"raiseClusterVersion"|"reclaimRanges"|"beginBlob"|"writeBlob"|"abortBlob"|"removeBlobs"|"setBackup"|"recordBackup"|"loadDatabase");
 
                 /**
                  * Encodes the specified Command message. Does not implicitly {@link kvorum.storage.v1.Command.verify|verify} messages.
@@ -248,6 +254,244 @@ export namespace kvorum {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.RaiseClusterVersion;
+            }
+
+            /** Properties of a LoadDatabase. */
+            interface ILoadDatabase {
+
+                /** LoadDatabase id */
+                id?: (Uint8Array|null);
+
+                /** LoadDatabase step */
+                step?: (number|null);
+
+                /** LoadDatabase begin */
+                begin?: (kvorum.storage.v1.LoadDatabase.IBegin|null);
+
+                /** LoadDatabase records */
+                records?: (kvorum.storage.v1.LoadDatabase.IRecords|null);
+
+                /** LoadDatabase blobChunk */
+                blobChunk?: (kvorum.storage.v1.LoadDatabase.IBlobChunk|null);
+
+                /** LoadDatabase publish */
+                publish?: (kvorum.storage.v1.LoadDatabase.IPublish|null);
+            }
+
+            /** Represents a LoadDatabase. */
+            class LoadDatabase implements ILoadDatabase {
+
+                /**
+                 * Constructs a new LoadDatabase.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.storage.v1.ILoadDatabase);
+
+                /** LoadDatabase id. */
+                public id: Uint8Array;
+
+                /** LoadDatabase step. */
+                public step: number;
+
+                /** LoadDatabase begin. */
+                public begin?: (kvorum.storage.v1.LoadDatabase.IBegin|null);
+
+                /** LoadDatabase records. */
+                public records?: (kvorum.storage.v1.LoadDatabase.IRecords|null);
+
+                /** LoadDatabase blobChunk. */
+                public blobChunk?: (kvorum.storage.v1.LoadDatabase.IBlobChunk|null);
+
+                /** LoadDatabase publish. */
+                public publish?: (kvorum.storage.v1.LoadDatabase.IPublish|null);
+
+                /** LoadDatabase action. */
+                public action?: ("begin"|"records"|"blobChunk"|"publish");
+
+                /**
+                 * Encodes the specified LoadDatabase message. Does not implicitly {@link kvorum.storage.v1.LoadDatabase.verify|verify} messages.
+                 * @param message LoadDatabase message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.storage.v1.ILoadDatabase, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a LoadDatabase message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns LoadDatabase
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.LoadDatabase;
+            }
+
+            namespace LoadDatabase {
+
+                /** Properties of a Begin. */
+                interface IBegin {
+
+                    /** Begin name */
+                    name?: (string|null);
+                }
+
+                /** Represents a Begin. */
+                class Begin implements IBegin {
+
+                    /**
+                     * Constructs a new Begin.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: kvorum.storage.v1.LoadDatabase.IBegin);
+
+                    /** Begin name. */
+                    public name: string;
+
+                    /**
+                     * Encodes the specified Begin message. Does not implicitly {@link kvorum.storage.v1.LoadDatabase.Begin.verify|verify} messages.
+                     * @param message Begin message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    public static encode(message: kvorum.storage.v1.LoadDatabase.IBegin, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Begin message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns Begin
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.LoadDatabase.Begin;
+                }
+
+                /** Properties of a Records. */
+                interface IRecords {
+
+                    /** Records chunk */
+                    chunk?: (Uint8Array|null);
+                }
+
+                /** Represents a Records. */
+                class Records implements IRecords {
+
+                    /**
+                     * Constructs a new Records.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: kvorum.storage.v1.LoadDatabase.IRecords);
+
+                    /** Records chunk. */
+                    public chunk: Uint8Array;
+
+                    /**
+                     * Encodes the specified Records message. Does not implicitly {@link kvorum.storage.v1.LoadDatabase.Records.verify|verify} messages.
+                     * @param message Records message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    public static encode(message: kvorum.storage.v1.LoadDatabase.IRecords, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Records message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns Records
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.LoadDatabase.Records;
+                }
+
+                /** Properties of a BlobChunk. */
+                interface IBlobChunk {
+
+                    /** BlobChunk key */
+                    key?: (Uint8Array|null);
+
+                    /** BlobChunk number */
+                    number?: (number|null);
+
+                    /** BlobChunk data */
+                    data?: (Uint8Array|null);
+
+                    /** BlobChunk expiresAtMs */
+                    expiresAtMs?: (number|null);
+                }
+
+                /** Represents a BlobChunk. */
+                class BlobChunk implements IBlobChunk {
+
+                    /**
+                     * Constructs a new BlobChunk.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: kvorum.storage.v1.LoadDatabase.IBlobChunk);
+
+                    /** BlobChunk key. */
+                    public key: Uint8Array;
+
+                    /** BlobChunk number. */
+                    public number: number;
+
+                    /** BlobChunk data. */
+                    public data: Uint8Array;
+
+                    /** BlobChunk expiresAtMs. */
+                    public expiresAtMs: number;
+
+                    /**
+                     * Encodes the specified BlobChunk message. Does not implicitly {@link kvorum.storage.v1.LoadDatabase.BlobChunk.verify|verify} messages.
+                     * @param message BlobChunk message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    public static encode(message: kvorum.storage.v1.LoadDatabase.IBlobChunk, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a BlobChunk message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns BlobChunk
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.LoadDatabase.BlobChunk;
+                }
+
+                /** Properties of a Publish. */
+                interface IPublish {
+                }
+
+                /** Represents a Publish. */
+                class Publish implements IPublish {
+
+                    /**
+                     * Constructs a new Publish.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: kvorum.storage.v1.LoadDatabase.IPublish);
+
+                    /**
+                     * Encodes the specified Publish message. Does not implicitly {@link kvorum.storage.v1.LoadDatabase.Publish.verify|verify} messages.
+                     * @param message Publish message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    public static encode(message: kvorum.storage.v1.LoadDatabase.IPublish, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Publish message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns Publish
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.LoadDatabase.Publish;
+                }
             }
 
             /** Properties of an OpenSession. */

@@ -71,6 +71,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {kvorum.storage.v1.IRemoveBlobs|null} [removeBlobs] Command removeBlobs
                  * @property {kvorum.storage.v1.ISetBackup|null} [setBackup] Command setBackup
                  * @property {kvorum.storage.v1.IRecordBackup|null} [recordBackup] Command recordBackup
+                 * @property {kvorum.storage.v1.ILoadDatabase|null} [loadDatabase] Command loadDatabase
                  */
 
                 /**
@@ -304,17 +305,25 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Command.prototype.recordBackup = null;
 
+                /**
+                 * Command loadDatabase.
+                 * @member {kvorum.storage.v1.ILoadDatabase|null|undefined} loadDatabase
+                 * @memberof kvorum.storage.v1.Command
+                 * @instance
+                 */
+                Command.prototype.loadDatabase = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 /**
                  * Command kind.
-                 * @member {"atomic"|"openSession"|"closeSession"|"sweepSessions"|"expireEntries"|"enqueuingAtomic"|"createDatabase"|"dropDatabase"|"clearDatabase"|"createToken"|"revokeToken"|"queueAtomic"|"settleMessages"|"changeDeadLetters"|"rejectMessages"|"endQueueTimers"|"reportingAtomic"|"separateCommits"|"raiseClusterVersion"|"reclaimRanges"|"beginBlob"|"writeBlob"|"abortBlob"|"removeBlobs"|"setBackup"|"recordBackup"|undefined} kind
+                 * @member {"atomic"|"openSession"|"closeSession"|"sweepSessions"|"expireEntries"|"enqueuingAtomic"|"createDatabase"|"dropDatabase"|"clearDatabase"|"createToken"|"revokeToken"|"queueAtomic"|"settleMessages"|"changeDeadLetters"|"rejectMessages"|"endQueueTimers"|"reportingAtomic"|"separateCommits"|"raiseClusterVersion"|"reclaimRanges"|"beginBlob"|"writeBlob"|"abortBlob"|"removeBlobs"|"setBackup"|"recordBackup"|"loadDatabase"|undefined} kind
                  * @memberof kvorum.storage.v1.Command
                  * @instance
                  */
                 Object.defineProperty(Command.prototype, "kind", {
-                    get: $util.oneOfGetter($oneOfFields = ["atomic", "openSession", "closeSession", "sweepSessions", "expireEntries", "enqueuingAtomic", "createDatabase", "dropDatabase", "clearDatabase", "createToken", "revokeToken", "queueAtomic", "settleMessages", "changeDeadLetters", "rejectMessages", "endQueueTimers", "reportingAtomic", "separateCommits", "raiseClusterVersion", "reclaimRanges", "beginBlob", "writeBlob", "abortBlob", "removeBlobs", "setBackup", "recordBackup"]),
+                    get: $util.oneOfGetter($oneOfFields = ["atomic", "openSession", "closeSession", "sweepSessions", "expireEntries", "enqueuingAtomic", "createDatabase", "dropDatabase", "clearDatabase", "createToken", "revokeToken", "queueAtomic", "settleMessages", "changeDeadLetters", "rejectMessages", "endQueueTimers", "reportingAtomic", "separateCommits", "raiseClusterVersion", "reclaimRanges", "beginBlob", "writeBlob", "abortBlob", "removeBlobs", "setBackup", "recordBackup", "loadDatabase"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -388,6 +397,8 @@ export const kvorum = $root.kvorum = (() => {
                         $root.kvorum.storage.v1.SetBackup.encode(message.setBackup, writer.uint32(/* id 120, wireType 2 =*/962).fork(), q + 1).ldelim();
                     if (message.recordBackup != null && Object.hasOwnProperty.call(message, "recordBackup"))
                         $root.kvorum.storage.v1.RecordBackup.encode(message.recordBackup, writer.uint32(/* id 121, wireType 2 =*/970).fork(), q + 1).ldelim();
+                    if (message.loadDatabase != null && Object.hasOwnProperty.call(message, "loadDatabase"))
+                        $root.kvorum.storage.v1.LoadDatabase.encode(message.loadDatabase, writer.uint32(/* id 130, wireType 2 =*/1042).fork(), q + 1).ldelim();
                     return writer;
                 };
 
@@ -533,6 +544,10 @@ export const kvorum = $root.kvorum = (() => {
                                 message.recordBackup = $root.kvorum.storage.v1.RecordBackup.decode(reader, reader.uint32(), undefined, long + 1);
                                 break;
                             }
+                        case 130: {
+                                message.loadDatabase = $root.kvorum.storage.v1.LoadDatabase.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
                         default:
                             reader.skipType(tag & 7, long);
                             break;
@@ -669,6 +684,660 @@ export const kvorum = $root.kvorum = (() => {
                 };
 
                 return RaiseClusterVersion;
+            })();
+
+            v1.LoadDatabase = (function() {
+
+                /**
+                 * Properties of a LoadDatabase.
+                 * @memberof kvorum.storage.v1
+                 * @interface ILoadDatabase
+                 * @property {Uint8Array|null} [id] LoadDatabase id
+                 * @property {number|null} [step] LoadDatabase step
+                 * @property {kvorum.storage.v1.LoadDatabase.IBegin|null} [begin] LoadDatabase begin
+                 * @property {kvorum.storage.v1.LoadDatabase.IRecords|null} [records] LoadDatabase records
+                 * @property {kvorum.storage.v1.LoadDatabase.IBlobChunk|null} [blobChunk] LoadDatabase blobChunk
+                 * @property {kvorum.storage.v1.LoadDatabase.IPublish|null} [publish] LoadDatabase publish
+                 */
+
+                /**
+                 * Constructs a new LoadDatabase.
+                 * @memberof kvorum.storage.v1
+                 * @classdesc Represents a LoadDatabase.
+                 * @implements ILoadDatabase
+                 * @constructor
+                 * @param {kvorum.storage.v1.ILoadDatabase=} [properties] Properties to set
+                 */
+                function LoadDatabase(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * LoadDatabase id.
+                 * @member {Uint8Array} id
+                 * @memberof kvorum.storage.v1.LoadDatabase
+                 * @instance
+                 */
+                LoadDatabase.prototype.id = $util.newBuffer([]);
+
+                /**
+                 * LoadDatabase step.
+                 * @member {number} step
+                 * @memberof kvorum.storage.v1.LoadDatabase
+                 * @instance
+                 */
+                LoadDatabase.prototype.step = 0;
+
+                /**
+                 * LoadDatabase begin.
+                 * @member {kvorum.storage.v1.LoadDatabase.IBegin|null|undefined} begin
+                 * @memberof kvorum.storage.v1.LoadDatabase
+                 * @instance
+                 */
+                LoadDatabase.prototype.begin = null;
+
+                /**
+                 * LoadDatabase records.
+                 * @member {kvorum.storage.v1.LoadDatabase.IRecords|null|undefined} records
+                 * @memberof kvorum.storage.v1.LoadDatabase
+                 * @instance
+                 */
+                LoadDatabase.prototype.records = null;
+
+                /**
+                 * LoadDatabase blobChunk.
+                 * @member {kvorum.storage.v1.LoadDatabase.IBlobChunk|null|undefined} blobChunk
+                 * @memberof kvorum.storage.v1.LoadDatabase
+                 * @instance
+                 */
+                LoadDatabase.prototype.blobChunk = null;
+
+                /**
+                 * LoadDatabase publish.
+                 * @member {kvorum.storage.v1.LoadDatabase.IPublish|null|undefined} publish
+                 * @memberof kvorum.storage.v1.LoadDatabase
+                 * @instance
+                 */
+                LoadDatabase.prototype.publish = null;
+
+                // OneOf field names bound to virtual getters and setters
+                let $oneOfFields;
+
+                /**
+                 * LoadDatabase action.
+                 * @member {"begin"|"records"|"blobChunk"|"publish"|undefined} action
+                 * @memberof kvorum.storage.v1.LoadDatabase
+                 * @instance
+                 */
+                Object.defineProperty(LoadDatabase.prototype, "action", {
+                    get: $util.oneOfGetter($oneOfFields = ["begin", "records", "blobChunk", "publish"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                /**
+                 * Encodes the specified LoadDatabase message. Does not implicitly {@link kvorum.storage.v1.LoadDatabase.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.storage.v1.LoadDatabase
+                 * @static
+                 * @param {kvorum.storage.v1.ILoadDatabase} message LoadDatabase message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                LoadDatabase.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.id != null && Object.hasOwnProperty.call(message, "id"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.id);
+                    if (message.step != null && Object.hasOwnProperty.call(message, "step"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.step);
+                    if (message.begin != null && Object.hasOwnProperty.call(message, "begin"))
+                        $root.kvorum.storage.v1.LoadDatabase.Begin.encode(message.begin, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                    if (message.records != null && Object.hasOwnProperty.call(message, "records"))
+                        $root.kvorum.storage.v1.LoadDatabase.Records.encode(message.records, writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
+                    if (message.blobChunk != null && Object.hasOwnProperty.call(message, "blobChunk"))
+                        $root.kvorum.storage.v1.LoadDatabase.BlobChunk.encode(message.blobChunk, writer.uint32(/* id 5, wireType 2 =*/42).fork(), q + 1).ldelim();
+                    if (message.publish != null && Object.hasOwnProperty.call(message, "publish"))
+                        $root.kvorum.storage.v1.LoadDatabase.Publish.encode(message.publish, writer.uint32(/* id 6, wireType 2 =*/50).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a LoadDatabase message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.storage.v1.LoadDatabase
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.storage.v1.LoadDatabase} LoadDatabase
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                LoadDatabase.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.storage.v1.LoadDatabase();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.id = reader.bytes();
+                                break;
+                            }
+                        case 2: {
+                                message.step = $number(reader.uint64());
+                                break;
+                            }
+                        case 3: {
+                                message.begin = $root.kvorum.storage.v1.LoadDatabase.Begin.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 4: {
+                                message.records = $root.kvorum.storage.v1.LoadDatabase.Records.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 5: {
+                                message.blobChunk = $root.kvorum.storage.v1.LoadDatabase.BlobChunk.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 6: {
+                                message.publish = $root.kvorum.storage.v1.LoadDatabase.Publish.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                LoadDatabase.Begin = (function() {
+
+                    /**
+                     * Properties of a Begin.
+                     * @memberof kvorum.storage.v1.LoadDatabase
+                     * @interface IBegin
+                     * @property {string|null} [name] Begin name
+                     */
+
+                    /**
+                     * Constructs a new Begin.
+                     * @memberof kvorum.storage.v1.LoadDatabase
+                     * @classdesc Represents a Begin.
+                     * @implements IBegin
+                     * @constructor
+                     * @param {kvorum.storage.v1.LoadDatabase.IBegin=} [properties] Properties to set
+                     */
+                    function Begin(properties) {
+                        if (properties)
+                            for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    }
+
+                    /**
+                     * Begin name.
+                     * @member {string} name
+                     * @memberof kvorum.storage.v1.LoadDatabase.Begin
+                     * @instance
+                     */
+                    Begin.prototype.name = "";
+
+                    /**
+                     * Encodes the specified Begin message. Does not implicitly {@link kvorum.storage.v1.LoadDatabase.Begin.verify|verify} messages.
+                     * @function encode
+                     * @memberof kvorum.storage.v1.LoadDatabase.Begin
+                     * @static
+                     * @param {kvorum.storage.v1.LoadDatabase.IBegin} message Begin message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Begin.encode = function encode(message, writer, q) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (q === undefined)
+                            q = 0;
+                        if (q > $util.recursionLimit)
+                            throw Error("max depth exceeded");
+                        if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                            writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Begin message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof kvorum.storage.v1.LoadDatabase.Begin
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {kvorum.storage.v1.LoadDatabase.Begin} Begin
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Begin.decode = function decode(reader, length, error, long) {
+                        if (!(reader instanceof $Reader))
+                            reader = $readerOf(reader);
+                        if (long === undefined)
+                            long = 0;
+                        if (long > $Reader.recursionLimit)
+                            throw Error("maximum nesting depth exceeded");
+                        let end, message;
+                        if (length === undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = new $root.kvorum.storage.v1.LoadDatabase.Begin();
+                        while (reader.pos < end) {
+                            let tag = reader.uint32();
+                            if (tag === error)
+                                break;
+                            switch (tag >>> 3) {
+                            case 1: {
+                                    message.name = reader.string();
+                                    break;
+                                }
+                            default:
+                                reader.skipType(tag & 7, long);
+                                break;
+                            }
+                        }
+                        if (length !== undefined) {
+                            if (reader.pos !== end)
+                                throw RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        return message;
+                    };
+
+                    return Begin;
+                })();
+
+                LoadDatabase.Records = (function() {
+
+                    /**
+                     * Properties of a Records.
+                     * @memberof kvorum.storage.v1.LoadDatabase
+                     * @interface IRecords
+                     * @property {Uint8Array|null} [chunk] Records chunk
+                     */
+
+                    /**
+                     * Constructs a new Records.
+                     * @memberof kvorum.storage.v1.LoadDatabase
+                     * @classdesc Represents a Records.
+                     * @implements IRecords
+                     * @constructor
+                     * @param {kvorum.storage.v1.LoadDatabase.IRecords=} [properties] Properties to set
+                     */
+                    function Records(properties) {
+                        if (properties)
+                            for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    }
+
+                    /**
+                     * Records chunk.
+                     * @member {Uint8Array} chunk
+                     * @memberof kvorum.storage.v1.LoadDatabase.Records
+                     * @instance
+                     */
+                    Records.prototype.chunk = $util.newBuffer([]);
+
+                    /**
+                     * Encodes the specified Records message. Does not implicitly {@link kvorum.storage.v1.LoadDatabase.Records.verify|verify} messages.
+                     * @function encode
+                     * @memberof kvorum.storage.v1.LoadDatabase.Records
+                     * @static
+                     * @param {kvorum.storage.v1.LoadDatabase.IRecords} message Records message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Records.encode = function encode(message, writer, q) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (q === undefined)
+                            q = 0;
+                        if (q > $util.recursionLimit)
+                            throw Error("max depth exceeded");
+                        if (message.chunk != null && Object.hasOwnProperty.call(message, "chunk"))
+                            writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.chunk);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Records message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof kvorum.storage.v1.LoadDatabase.Records
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {kvorum.storage.v1.LoadDatabase.Records} Records
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Records.decode = function decode(reader, length, error, long) {
+                        if (!(reader instanceof $Reader))
+                            reader = $readerOf(reader);
+                        if (long === undefined)
+                            long = 0;
+                        if (long > $Reader.recursionLimit)
+                            throw Error("maximum nesting depth exceeded");
+                        let end, message;
+                        if (length === undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = new $root.kvorum.storage.v1.LoadDatabase.Records();
+                        while (reader.pos < end) {
+                            let tag = reader.uint32();
+                            if (tag === error)
+                                break;
+                            switch (tag >>> 3) {
+                            case 1: {
+                                    message.chunk = reader.bytes();
+                                    break;
+                                }
+                            default:
+                                reader.skipType(tag & 7, long);
+                                break;
+                            }
+                        }
+                        if (length !== undefined) {
+                            if (reader.pos !== end)
+                                throw RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        return message;
+                    };
+
+                    return Records;
+                })();
+
+                LoadDatabase.BlobChunk = (function() {
+
+                    /**
+                     * Properties of a BlobChunk.
+                     * @memberof kvorum.storage.v1.LoadDatabase
+                     * @interface IBlobChunk
+                     * @property {Uint8Array|null} [key] BlobChunk key
+                     * @property {number|null} [number] BlobChunk number
+                     * @property {Uint8Array|null} [data] BlobChunk data
+                     * @property {number|null} [expiresAtMs] BlobChunk expiresAtMs
+                     */
+
+                    /**
+                     * Constructs a new BlobChunk.
+                     * @memberof kvorum.storage.v1.LoadDatabase
+                     * @classdesc Represents a BlobChunk.
+                     * @implements IBlobChunk
+                     * @constructor
+                     * @param {kvorum.storage.v1.LoadDatabase.IBlobChunk=} [properties] Properties to set
+                     */
+                    function BlobChunk(properties) {
+                        if (properties)
+                            for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    }
+
+                    /**
+                     * BlobChunk key.
+                     * @member {Uint8Array} key
+                     * @memberof kvorum.storage.v1.LoadDatabase.BlobChunk
+                     * @instance
+                     */
+                    BlobChunk.prototype.key = $util.newBuffer([]);
+
+                    /**
+                     * BlobChunk number.
+                     * @member {number} number
+                     * @memberof kvorum.storage.v1.LoadDatabase.BlobChunk
+                     * @instance
+                     */
+                    BlobChunk.prototype.number = 0;
+
+                    /**
+                     * BlobChunk data.
+                     * @member {Uint8Array} data
+                     * @memberof kvorum.storage.v1.LoadDatabase.BlobChunk
+                     * @instance
+                     */
+                    BlobChunk.prototype.data = $util.newBuffer([]);
+
+                    /**
+                     * BlobChunk expiresAtMs.
+                     * @member {number} expiresAtMs
+                     * @memberof kvorum.storage.v1.LoadDatabase.BlobChunk
+                     * @instance
+                     */
+                    BlobChunk.prototype.expiresAtMs = 0;
+
+                    /**
+                     * Encodes the specified BlobChunk message. Does not implicitly {@link kvorum.storage.v1.LoadDatabase.BlobChunk.verify|verify} messages.
+                     * @function encode
+                     * @memberof kvorum.storage.v1.LoadDatabase.BlobChunk
+                     * @static
+                     * @param {kvorum.storage.v1.LoadDatabase.IBlobChunk} message BlobChunk message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    BlobChunk.encode = function encode(message, writer, q) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (q === undefined)
+                            q = 0;
+                        if (q > $util.recursionLimit)
+                            throw Error("max depth exceeded");
+                        if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+                            writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
+                        if (message.number != null && Object.hasOwnProperty.call(message, "number"))
+                            writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.number);
+                        if (message.data != null && Object.hasOwnProperty.call(message, "data"))
+                            writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.data);
+                        if (message.expiresAtMs != null && Object.hasOwnProperty.call(message, "expiresAtMs"))
+                            writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.expiresAtMs);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a BlobChunk message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof kvorum.storage.v1.LoadDatabase.BlobChunk
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {kvorum.storage.v1.LoadDatabase.BlobChunk} BlobChunk
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    BlobChunk.decode = function decode(reader, length, error, long) {
+                        if (!(reader instanceof $Reader))
+                            reader = $readerOf(reader);
+                        if (long === undefined)
+                            long = 0;
+                        if (long > $Reader.recursionLimit)
+                            throw Error("maximum nesting depth exceeded");
+                        let end, message;
+                        if (length === undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = new $root.kvorum.storage.v1.LoadDatabase.BlobChunk();
+                        while (reader.pos < end) {
+                            let tag = reader.uint32();
+                            if (tag === error)
+                                break;
+                            switch (tag >>> 3) {
+                            case 1: {
+                                    message.key = reader.bytes();
+                                    break;
+                                }
+                            case 2: {
+                                    message.number = reader.uint32();
+                                    break;
+                                }
+                            case 3: {
+                                    message.data = reader.bytes();
+                                    break;
+                                }
+                            case 4: {
+                                    message.expiresAtMs = $number(reader.uint64());
+                                    break;
+                                }
+                            default:
+                                reader.skipType(tag & 7, long);
+                                break;
+                            }
+                        }
+                        if (length !== undefined) {
+                            if (reader.pos !== end)
+                                throw RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        return message;
+                    };
+
+                    return BlobChunk;
+                })();
+
+                LoadDatabase.Publish = (function() {
+
+                    /**
+                     * Properties of a Publish.
+                     * @memberof kvorum.storage.v1.LoadDatabase
+                     * @interface IPublish
+                     */
+
+                    /**
+                     * Constructs a new Publish.
+                     * @memberof kvorum.storage.v1.LoadDatabase
+                     * @classdesc Represents a Publish.
+                     * @implements IPublish
+                     * @constructor
+                     * @param {kvorum.storage.v1.LoadDatabase.IPublish=} [properties] Properties to set
+                     */
+                    function Publish(properties) {
+                        if (properties)
+                            for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    }
+
+                    /**
+                     * Encodes the specified Publish message. Does not implicitly {@link kvorum.storage.v1.LoadDatabase.Publish.verify|verify} messages.
+                     * @function encode
+                     * @memberof kvorum.storage.v1.LoadDatabase.Publish
+                     * @static
+                     * @param {kvorum.storage.v1.LoadDatabase.IPublish} message Publish message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Publish.encode = function encode(message, writer, q) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (q === undefined)
+                            q = 0;
+                        if (q > $util.recursionLimit)
+                            throw Error("max depth exceeded");
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Publish message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof kvorum.storage.v1.LoadDatabase.Publish
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {kvorum.storage.v1.LoadDatabase.Publish} Publish
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Publish.decode = function decode(reader, length, error, long) {
+                        if (!(reader instanceof $Reader))
+                            reader = $readerOf(reader);
+                        if (long === undefined)
+                            long = 0;
+                        if (long > $Reader.recursionLimit)
+                            throw Error("maximum nesting depth exceeded");
+                        let end, message;
+                        if (length === undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = new $root.kvorum.storage.v1.LoadDatabase.Publish();
+                        while (reader.pos < end) {
+                            let tag = reader.uint32();
+                            if (tag === error)
+                                break;
+                            switch (tag >>> 3) {
+                            default:
+                                reader.skipType(tag & 7, long);
+                                break;
+                            }
+                        }
+                        if (length !== undefined) {
+                            if (reader.pos !== end)
+                                throw RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        return message;
+                    };
+
+                    return Publish;
+                })();
+
+                return LoadDatabase;
             })();
 
             v1.OpenSession = (function() {

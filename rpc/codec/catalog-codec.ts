@@ -1,9 +1,9 @@
 /** The Admin messages about databases and tokens. Decoders throw `InvalidRequestError`. */
 import { kvorum } from '../../protos/gen/admin.js';
-import { isUuid } from '../../storage/index.ts';
-import type { Token, TokenKind } from '../../storage/index.ts';
+import { decodeLoadAction, findLoadProblem, isUuid } from '../../storage/index.ts';
+import type { LoadCommand, Token, TokenKind } from '../../storage/index.ts';
 import { decodeAdminMessage } from './admin-codec.ts';
-import { requireValid } from './wire.ts';
+import { decodeMessage, requireValid } from './wire.ts';
 import { tokenLabelCharactersMax } from '../../api/index.ts';
 import type { TokenRequest } from '../../api/index.ts';
 
@@ -29,10 +29,7 @@ export function decodeCreateDatabase(bytes: Uint8Array): {
   const { name, databaseId } = decodeAdminMessage(bytes, (source) =>
     wire.CreateDatabaseRequest.decode(source),
   );
-  requireValid(
-    isDatabaseName(name),
-    'The name of a database must be 1 to 64 characters of a-z, 0-9, ".", "_" and "-".',
-  );
+  requireDatabaseName(name);
   return { name, id: databaseId === '' ? undefined : requireUuid(databaseId) };
 }
 
@@ -48,6 +45,22 @@ export function decodeDropDatabase(bytes: Uint8Array): string {
 
 export function encodeDatabaseDropped(): Uint8Array {
   return wire.DropDatabaseResponse.encode({}).finish();
+}
+
+export function decodeLoadDatabase(bytes: Uint8Array): LoadCommand {
+  const request = decodeMessage(bytes, (source) => wire.LoadDatabaseRequest.decode(source));
+  const { step } = request;
+  const action = decodeLoadAction(request);
+  requireValid(action !== undefined, 'The step of the load has no action.');
+  requireValid((step === 0) === (action.kind === 'begin'), 'Step 0, and no other, begins a load.');
+  if (action.kind === 'begin') requireDatabaseName(action.name);
+  const problem = findLoadProblem(action);
+  requireValid(problem === undefined, () => `Step ${step} of the load is invalid: ${problem}.`);
+  return { kind: 'loadDatabase', id: requireUuid(request.databaseId), step, action };
+}
+
+export function encodeStepLoaded(): Uint8Array {
+  return wire.LoadDatabaseResponse.encode({}).finish();
 }
 
 /** Returns the name after which the list starts. */
@@ -124,8 +137,11 @@ export function encodeTokens(page: Page<Token>, nameOf: (database: number) => st
 
 export type Page<Item> = { readonly items: readonly Item[]; readonly hasMore: boolean };
 
-function isDatabaseName(name: string): boolean {
-  return /^[a-z0-9._-]{1,64}$/.test(name);
+function requireDatabaseName(name: string): void {
+  requireValid(
+    /^[a-z0-9._-]{1,64}$/.test(name),
+    'The name of a database must be 1 to 64 characters of a-z, 0-9, ".", "_" and "-".',
+  );
 }
 
 function requireUuid(id: string): string {

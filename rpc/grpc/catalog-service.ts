@@ -16,10 +16,12 @@ import {
   decodeDropDatabase,
   decodeListDatabases,
   decodeListTokens,
+  decodeLoadDatabase,
   decodeRevokeToken,
   encodeDatabaseCreated,
   encodeDatabaseDropped,
   encodeDatabases,
+  encodeStepLoaded,
   encodeTokenCreated,
   encodeTokenRevoked,
   encodeTokens,
@@ -88,6 +90,29 @@ export class CatalogService {
     const { outcome } = await this.#write({ kind: 'dropDatabase', id }, deadline);
     if (outcome === 'done') return encodeDatabaseDropped();
     throw new DatabaseNotFoundError(`there is no database with the id ${id}`);
+  }
+
+  async loadDatabase(request: Uint8Array, deadline: MonotonicMs): Promise<Uint8Array> {
+    const command = decodeLoadDatabase(request);
+    const { id, step, action } = command;
+    if (id === this.#defaultId) throw new AlreadyExistsError('the id belongs to another database');
+    const { outcome } = await this.#write(command, deadline);
+    switch (outcome) {
+      case 'done':
+        return encodeStepLoaded();
+      case 'exists':
+        throw new AlreadyExistsError('a database with this name or id already exists');
+      case 'notFound':
+        throw new DatabaseNotFoundError(
+          `no load of ${id} expects step ${step}; a load is dropped after a minute without a step`,
+        );
+      case 'limit':
+        throw action.kind === 'begin'
+          ? new CatalogFullError('the maximum number of databases is reached; drop some first')
+          : new InvalidRequestError('The chunks of a blob must be loaded in order.');
+      default:
+        return assertNever(outcome);
+    }
   }
 
   async listDatabases(request: Uint8Array, deadline: MonotonicMs): Promise<Uint8Array> {

@@ -282,6 +282,7 @@ export class ClientServices {
     return {
       CreateDatabase: strict(async (...call) => await catalog.createDatabase(...call)),
       DropDatabase: strict(async (...call) => await catalog.dropDatabase(...call)),
+      LoadDatabase: strict(async (...call) => await catalog.loadDatabase(...call)),
       ListDatabases: strict(async (...call) => await catalog.listDatabases(...call)),
       CreateToken: strict(async (...call) => await catalog.createToken(...call)),
       RevokeToken: strict(async (...call) => await catalog.revokeToken(...call)),

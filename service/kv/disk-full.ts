@@ -16,6 +16,7 @@ export function storesMore(command: ClientCommand): boolean {
     case 'beginBlob':
     case 'writeBlob':
     case 'createDatabase':
+    case 'loadDatabase':
     case 'createToken':
       return true;
     // Sessions expire automatically, and a client that deletes may need one.

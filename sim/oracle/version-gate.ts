@@ -11,6 +11,7 @@ const kindsOfVersion2: ReadonlySet<string> = new Set([
   'writeBlob',
   'abortBlob',
   'setBlob',
+  'loadDatabase',
   'removeBlobs',
   'setBackup',
   'recordBackup',

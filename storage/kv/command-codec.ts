@@ -13,6 +13,7 @@ import {
   encodeBlobResult,
 } from './blobs/blob-codec.ts';
 import { decodeCount, emptyBytes, encodeCount, unknown } from './codec-fields.ts';
+import { decodeLoad, encodeLoad } from './load/load-codec.ts';
 import { decodeMutation, encodeMutation } from './mutation-codec.ts';
 import { decodeReclaim, encodeReclaim } from './ranges/reclaim-codec.ts';
 import {
@@ -87,6 +88,8 @@ export function encodeCommand(command: Command): Uint8Array {
     case 'abortBlob':
     case 'removeBlobs':
       return encode(command.origin, encodeBlobCommand(command));
+    case 'loadDatabase':
+      return encode(command.origin, { loadDatabase: encodeLoad(command) });
     case 'createDatabase':
     case 'dropDatabase':
     case 'clearDatabase':
@@ -193,6 +196,7 @@ export function decodeCommand(bytes: Uint8Array): Command {
   const blobCommand = decodeBlobCommand(message);
   if (blobCommand?.kind === 'removeBlobs') return blobCommand;
   if (blobCommand !== undefined) return { ...blobCommand, ...origin };
+  if (message.loadDatabase) return { ...decodeLoad(message.loadDatabase), ...origin };
   const catalogCommand = decodeCatalogCommand(message);
   if (catalogCommand?.kind === 'clearDatabase') return catalogCommand;
   if (catalogCommand !== undefined) return { ...catalogCommand, ...origin };

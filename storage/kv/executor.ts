@@ -13,10 +13,11 @@ import type { ClusterVersion } from './cluster-version.ts';
 import type { Effects, FindRecord, Writes } from './effects.ts';
 import { joinWrites } from './effects.ts';
 import { Expiries } from './expiry/expiries.ts';
+import { executeLoad } from './load/load.ts';
 import type { EncodedWrites } from './memtable/encoded-writes.ts';
 import type { AtomicCommand, Command } from './model/command.ts';
 import type { KeyText } from './model/keyspace.ts';
-import { isUserDataKey } from './model/keyspace.ts';
+import { isUserDataKey, userDataPrefix } from './model/keyspace.ts';
 import { formatVersionstamp, versionstampAt } from './model/versionstamp.ts';
 import { withTimers } from './queue/queue-timers.ts';
 import { executeQueueCommand } from './queue/queues.ts';
@@ -118,6 +119,10 @@ export class Executor {
         });
         return { result, writes: this.#track(writes, at.now) };
       }
+      case 'loadDatabase': {
+ const { catalog, expiries, blobs } = this;
+ return executeLoad(command, at, { catalog, expiries, blobs, find: this.#find });
+ }
       case 'createDatabase':
       case 'dropDatabase':
       case 'clearDatabase':
@@ -171,11 +176,12 @@ export class Executor {
     return joinWrites(tracked, this.deletedRanges.trackSets(keys));
   }
 
-  /** Clients already know that a hidden record is gone, so its expiration is not reported. */
+  /** Clients already know that a hidden record is gone, and never saw a staged one, so neither expiration is reported. */
   #withoutHidden(effects: Effects): Effects {
-    if (this.deletedRanges.tombstones.length === 0) return effects;
+    const staged = [...this.catalog.staged.keys()].map((database) => userDataPrefix(database));
+    if (this.deletedRanges.tombstones.length + staged.length === 0) return effects;
     const isReported = ([key]: readonly [KeyText, unknown]): boolean =>
-      !isUserDataKey(key) || this.findVisible(key) !== undefined;
+      !isUserDataKey(key) || (this.findVisible(key) !== undefined && !staged.some((prefix) => key.startsWith(prefix)));
     const all = [...effects.writes];
     return {
       result: effects.result,

@@ -4,6 +4,7 @@ import { invariant } from '../../base/invariant.ts';
 import type { Membership } from '../../raft/index.ts';
 import type { Engine, EngineWrite } from '../engine/engine.ts';
 import { CheckedEngine } from './checked-engine.ts';
+import { format5ClusterVersion } from './format-migration.ts';
 import { putLookupMarker } from './lookup-marker.ts';
 import { journalOfSnapshot } from './memtable/apply-journal.ts';
 import type { CheckpointMark } from './memtable/checkpoint-mark.ts';
@@ -19,7 +20,22 @@ import {
 } from './model/keyspace.ts';
 import { forEachRecord } from './read/engine-scan.ts';
 import { noTotals } from './snapshot/snapshot-format.ts';
+import type { SnapshotRecord } from './snapshot/snapshot-format.ts';
 import { putSnapshotMarker } from './snapshot/snapshot-marker.ts';
+
+/** Fills an empty engine with the replicated records of a state. Until it resolves, the engine holds no valid state. */
+export async function writeState(
+  stored: Engine,
+  { mark, clusterVersion }: { readonly mark: CheckpointMark; readonly clusterVersion: number },
+  batches: AsyncIterable<readonly SnapshotRecord[]>,
+): Promise<void> {
+  const engine = new CheckedEngine(stored, metaAppliedKey);
+  if (clusterVersion >= format5ClusterVersion) engine.advanceTo('checked');
+  for await (const records of batches) {
+    await engine.write(records.map(([key, value]) => ({ kind: 'put', key, value })));
+  }
+  await engine.write(putMark(engine, mark));
+}
 
 /** Moves the state to the log index that `indexAfter` gives for its own, and drops what belongs to the old cluster. */
 export async function detachState(

@@ -351,6 +351,13 @@ export class KvStateMachine implements StateMachine<Applied> {
     return step === undefined ? undefined : { kind: 'clearDatabase', term, ...step };
   }
 
+  /** Returns a command that drops a staged database whose loader is silent at `wall`, if there is one. */
+  findAbandonedLoad(wall: WallMs, term: Term): InternalCommand | undefined {
+    const database = this.#state.executor.catalog.findAbandoned(laterOf(wall, this.now));
+    if (database === undefined) return undefined;
+    return { kind: 'clearDatabase', term, database, keys: [], isLast: false };
+  }
+
   /** The last entry whose effects survive a crash without the log. */
   get durableIndex(): LogIndex {
     return this.#state.checkpointed;

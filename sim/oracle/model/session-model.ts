@@ -62,6 +62,7 @@ export class SessionModel {
       case 'rejectMessages':
       case 'endQueueTimers':
       case 'createDatabase':
+      case 'loadDatabase':
       case 'dropDatabase':
       case 'clearDatabase':
       case 'createToken':

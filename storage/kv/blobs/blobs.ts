@@ -91,6 +91,30 @@ export class Blobs {
     return writes;
   }
 
+  /**
+   * For a staged database: appends a chunk to the blob that `key` owns, or to a new one. Returns the blob's size and the
+   * writes, which the caller must apply; undefined if `number` is not that of the next chunk.
+   */
+  append(
+    chunk: Pick<BlobRecord, 'database'> & {
+      readonly key: KeyText;
+      readonly number: number;
+      readonly data: Uint8Array;
+    },
+    at: ApplyPosition,
+  ): { readonly bytes: number; readonly writes: Writes } | undefined {
+    const { database, key, number, data } = chunk;
+    const id = findOwnedBlob(key, this.#find) ?? at.index;
+    const before = findBlobRecord(id, this.#find);
+    if (number !== (before?.chunkEnd ?? 0)) return undefined;
+    const writes: Changes = new Map([[ownerKey(key), String(id)]]);
+    if (data.length > 0) writes.set(chunkKey(id, number), textOfBytes(data));
+    const chunkEnd = number + Math.sign(data.length);
+    const size = { bytes: (before?.bytes ?? 0) + data.length, chunkCount: chunkEnd, chunkEnd };
+    this.#store(before, { id, state: 'owned', database, removeAt: 0, ...size }, writes);
+    return { bytes: size.bytes, writes };
+  }
+
   /** Returns the ids of the next blobs that are due for removal at `now`. */
   async findDue(now: WallMs, view: StateView): Promise<readonly number[]> {
     const scan = view.scanStored(dueTimers(now));

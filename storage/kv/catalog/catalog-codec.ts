@@ -131,8 +131,7 @@ export function isUuid(text: string): boolean {
   return /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/.test(text);
 }
 
-/** Formats 32 hex digits as a UUID. */
-function bytesOfUuid(uuid: string): Uint8Array {
+export function bytesOfUuid(uuid: string): Uint8Array {
   return bytesOfHex(uuid.replaceAll('-', ''), databaseIdBytes);
 }
 
@@ -145,7 +144,7 @@ function bytesOfHex(hex: string, byteCount: number): Uint8Array {
   return bytes;
 }
 
-function uuidOf(bytes: Bytes): string {
+export function uuidOf(bytes: Bytes): string {
   return formatUuid(hexOf(bytes, databaseIdBytes));
 }
 

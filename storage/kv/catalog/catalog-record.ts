@@ -2,6 +2,7 @@
  * Stored catalog records: space-separated ASCII. The decoders throw `CorruptionError` on malformed input.
  *
  *     database:          uuid  "live" | "dropped"  createdAt  name
+ *     staged database:   uuid  "staged"  createdAt  name  beganAt  nextStep  activeAt
  *     token:             "a" | "f" | "r"  database  createdAt  SHA-256 in hex  label in base64url (may be empty)
  *     retired token id:  log time of retirement
  *     counter:           number of the newest database
@@ -24,7 +25,14 @@ export type Database = {
   readonly createdAt: WallMs;
   /** A dropped database rejects writes while its data is being deleted. */
   readonly isDropped: boolean;
+  /** Set while the database is staged: being loaded, and invisible (model/catalog-load.ts). */
+  readonly load?: LoadProgress | undefined;
 };
+
+/** `beganAt` is a log index, and `activeAt` the log time of the last step. */
+type LoadProgress = { readonly beganAt: number; readonly nextStep: number; readonly activeAt: number };
+
+export type StagedDatabase = Database & { readonly load: LoadProgress };
 
 export type Token = {
   /** 16 hex digits. */
@@ -47,7 +55,9 @@ const kindOfLetter: ReadonlyMap<string, TokenKind> = new Map([
   ['r', 'readOnly'],
 ]);
 
-export function encodeDatabase({ id, isDropped, createdAt, name }: Database): RecordText {
+export function encodeDatabase({ id, isDropped, createdAt, name, load }: Database): RecordText {
+  if (load !== undefined)
+ return `${id} staged ${createdAt} ${name} ${load.beganAt} ${load.nextStep} ${load.activeAt}`;
   return `${id} ${isDropped ? 'dropped' : 'live'} ${createdAt} ${name}`;
 }
 
@@ -59,17 +69,19 @@ export function decodeDatabase(key: KeyText, text: RecordText): Database {
     id === undefined ||
     !isUuid(id) ||
     name === undefined ||
-    rest.length > 0 ||
-    (state !== 'live' && state !== 'dropped')
+    rest.length !== (state === 'staged' ? 3 : 0) ||
+    (state !== 'live' && state !== 'dropped' && state !== 'staged')
   ) {
     throw malformed('database');
   }
+  const [beganAt = 0, nextStep = 0, activeAt = 0] = rest.map((field) => decodeNumber(field));
   return {
     number: bytes.readUInt32BE(),
     id,
     name,
     createdAt: asWallMs(decodeNumber(createdAt)),
     isDropped: state === 'dropped',
+    ...(state === 'staged' && { load: { beganAt, nextStep, activeAt } }),
   };
 }
 

@@ -2,7 +2,8 @@
  * The cluster's databases and tokens: replicated state in key space `m`, mirrored in memory and maintained by apply.
  *
  * A dropped database keeps its number, but not its name, until the leader has deleted its data
- * (`ClearDatabaseCommand`). Apply rejects every write to it, so once it is empty it stays empty.
+ * (`ClearDatabaseCommand`). Apply rejects every write to it, so once it is empty it stays empty. A staged database
+ * (../load/) has a number too, but takes its name only when it is published.
  *
  * From cluster version 2, revoking a token retires every id under which a retry could recreate it: its own, the id
  * derived for token files, and the ids of duplicate creations. Retired ids stay in the engine forever, but not in
@@ -25,9 +26,10 @@ import {
   encodeToken,
   idOfSharedToken,
 } from './catalog-record.ts';
-import type { Database, Token } from './catalog-record.ts';
-import type { Effects } from '../effects.ts';
+import type { Database, StagedDatabase, Token } from './catalog-record.ts';
+import type { Effects, Writes } from '../effects.ts';
 import { noWrites } from '../effects.ts';
+import { loadIdleMs } from '../model/catalog-load.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import {
   databaseKey,
@@ -81,6 +83,8 @@ export class Catalog implements CatalogReads {
   readonly #databases = new Map<number, Database>();
   readonly #byId = new Map<string, number>();
   readonly #live = new Map<string, Database>();
+  /** By number. */
+  readonly #staged = new Map<number, StagedDatabase>();
   /** By id. Apply must not depend on the iteration order, which differs after a restart. */
   readonly #tokens = new Map<string, Token>();
   readonly #tokenByHash = new Map<string, Token>();
@@ -128,7 +132,7 @@ export class Catalog implements CatalogReads {
 
   find(number: number): Database | undefined {
     const database = this.#databases.get(number);
-    return database?.isDropped === false ? database : undefined;
+    return database?.isDropped === false && database.load === undefined ? database : undefined;
   }
 
   findById(id: string): Database | undefined {
@@ -152,6 +156,34 @@ export class Catalog implements CatalogReads {
   /** Returns true if the database accepts writes. */
   isLive(database: number): boolean {
     return database === 0 || this.find(database) !== undefined;
+  }
+
+  findStaged(id: string): StagedDatabase | undefined {
+    return this.#staged.get(this.#byId.get(id) ?? 0);
+  }
+
+  get staged(): ReadonlyMap<number, StagedDatabase> {
+    return this.#staged;
+  }
+
+  /** Returns the number of a staged database whose loader has been silent for too long at `now`. */
+  findAbandoned(now: number): number | undefined {
+    return [...this.#staged.values()].find((database) => isAbandoned(database, now))?.number;
+  }
+
+  stage(database: Pick<Database, 'id' | 'name'>, at: ApplyPosition): Effects {
+    return this.#createDatabase(database, at, { beganAt: at.index, nextStep: 1, activeAt: at.now });
+  }
+
+  countStep(database: StagedDatabase, { now }: ApplyPosition): Writes {
+    const { beganAt, nextStep } = database.load;
+    return this.#store({ ...database, load: { beganAt, nextStep: nextStep + 1, activeAt: now } });
+  }
+
+  publish(database: StagedDatabase): Effects {
+    const sameName = this.#live.get(database.name);
+    if (sameName !== undefined) return effectsOf('exists', sameName.id);
+    return effectsOf('done', database.id, this.#store({ ...database, load: undefined }));
   }
 
   /** Returns the lowest number of a dropped database that is not yet cleared. */
@@ -196,45 +228,33 @@ export class Catalog implements CatalogReads {
   }
 
   #createDatabase(
-    { id, name }: Extract<CatalogCommand, { kind: 'createDatabase' }>,
+    { id, name }: Pick<Database, 'id' | 'name'>,
     at: ApplyPosition,
+    load?: Database['load'],
   ): Effects {
     const same = this.#databases.get(this.#byId.get(id) ?? 0);
     if (same !== undefined) {
       // A retry after a drop must not report that the database was created.
-      return effectsOf(same.name === name && !same.isDropped ? 'done' : 'exists', id);
+      const isRetry = same.name === name && (same.load === undefined) === (load === undefined);
+      return effectsOf(isRetry && !same.isDropped ? 'done' : 'exists', id);
     }
     const sameName = this.#live.get(name);
     if (sameName !== undefined) return effectsOf('exists', sameName.id);
     if (name === defaultDatabaseName) return effectsOf('exists', '');
     if (this.#databases.size >= this.#limits.databasesMax) return effectsOf('limit', '');
     const number = this.#newest + 1;
-    const database = { number, id, name, createdAt: at.now, isDropped: false };
     this.#newest = number;
-    this.#putDatabase(database);
-    return effectsOf(
-      'done',
-      id,
-      new Map([
-        [databaseKey(number), encodeDatabase(database)],
-        [metaCatalogKey, encodeCounter(number)],
-      ]),
-    );
+    const database = { number, id, name, createdAt: at.now, isDropped: false };
+    const writes = this.#store({ ...database, ...(load && { load }) });
+    return effectsOf('done', id, writes.set(metaCatalogKey, encodeCounter(number)));
   }
 
   #dropDatabase(id: string): Effects {
     const database = this.#databases.get(this.#byId.get(id) ?? 0);
     if (database === undefined) return effectsOf('notFound', id);
     if (database.isDropped) return effectsOf('done', id);
-    const dropped = { ...database, isDropped: true };
-    this.#live.delete(database.name);
-    this.#databases.set(database.number, dropped);
-    this.#version += 1;
-    return effectsOf(
-      'done',
-      id,
-      new Map([[databaseKey(database.number), encodeDatabase(dropped)]]),
-    );
+    if (database.load === undefined) this.#live.delete(database.name);
+    return effectsOf('done', id, this.#store({ ...database, isDropped: true, load: undefined }));
   }
 
   #clearDatabase(
@@ -242,6 +262,8 @@ export class Catalog implements CatalogReads {
     at: ApplyPosition,
   ): Effects {
     const found = this.#databases.get(database);
+    if (term === at.term && found !== undefined && isAbandoned(found, at.now))
+ return this.#dropDatabase(found.id);
     if (term !== at.term || found?.isDropped !== true) return effectsOf('notFound', '');
     const writes = new Map<KeyText, RecordText | undefined>();
     const prefixes = databasePrefixes(database);
@@ -294,9 +316,20 @@ export class Catalog implements CatalogReads {
     return effectsOf('done', id, retired.set(tokenKey(id), undefined));
   }
 
+  #store(database: Database): Map<KeyText, RecordText> {
+    this.#putDatabase(database);
+    return new Map([[databaseKey(database.number), encodeDatabase(database)]]);
+  }
+
   #putDatabase(database: Database): void {
-    this.#databases.set(database.number, database);
-    this.#byId.set(database.id, database.number);
+    const { number, load } = database;
+    this.#databases.set(number, database);
+    this.#byId.set(database.id, number);
+    if (load !== undefined) {
+      this.#staged.set(number, { ...database, load });
+      return;
+    }
+    this.#staged.delete(number);
     if (!database.isDropped) this.#live.set(database.name, database);
     this.#version += 1;
   }
@@ -314,6 +347,10 @@ export class Catalog implements CatalogReads {
     if (token.tokenKind === 'admin') this.#adminCount -= 1;
     this.#version += 1;
   }
+}
+
+function isAbandoned({ load }: Database, now: number): boolean {
+  return load !== undefined && load.activeAt + loadIdleMs <= now;
 }
 
 /** Returns the writes that retire `ids`; none at cluster version 1. */

@@ -32,7 +32,10 @@ export type CatalogCommand =
     }
   | { readonly kind: 'revokeToken'; readonly id: string; readonly origin?: Origin };
 
-/** Proposed by the leader of `term`; ignored in an entry of another term (X-7). */
+/**
+ * Proposed by the leader of `term`; ignored in an entry of another term (X-7). For a staged database whose loader has
+ * gone silent, it only drops the database.
+ */
 export type ClearDatabaseCommand = {
   readonly kind: 'clearDatabase';
   readonly term: Term;

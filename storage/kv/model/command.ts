@@ -7,6 +7,7 @@ import type { RecordBackupCommand, SetBackupCommand } from './backup.ts';
 import type { BlobCommand, BlobResult, RemoveBlobsCommand } from './blob.ts';
 import type { KeyText } from './keyspace.ts';
 import type { CatalogCommand, CatalogResult, ClearDatabaseCommand } from './catalog-command.ts';
+import type { LoadCommand } from './catalog-load.ts';
 import type { InternalQueueCommand, QueueCommand, QueueResult } from './queue-command.ts';
 import type { Origin } from './origin.ts';
 
@@ -128,6 +129,7 @@ export type ClientCommand =
   | SetBackupCommand
   | QueueCommand
   | BlobCommand
+  | LoadCommand
   | CatalogCommand;
 
 /** Proposed by the leader of `term`; ignored in an entry of another term (X-7). */

@@ -1,0 +1,115 @@
+/** Checks a load step before it enters the log. Apply and every later read trust what it stores. */
+import { isCount } from '../../../base/brand.ts';
+import { CorruptionError } from '../../errors.ts';
+import { uploadedBlob } from '../model/blob.ts';
+import type { LoadAction } from '../model/catalog-load.ts';
+import { validateKey } from '../model/key-codec.ts';
+import type { KeyText } from '../model/keyspace.ts';
+import {
+  bytesOfText,
+  queuesPrefix,
+  queuesPrefixBytes,
+  userDataPrefix,
+  userDataPrefixBytes,
+} from '../model/keyspace.ts';
+import type { RecordText } from '../model/record.ts';
+import { decodeRecord } from '../model/record.ts';
+import {
+  deadLetterKey,
+  decodeQueueKey,
+  findTimerTarget,
+  isMessageKey,
+  isTopic,
+  numberOfDeadLetter,
+  queueSummaryKey,
+  reservationKey,
+} from '../queue/queue-keys.ts';
+import { decodeDeadLetter, decodeQueueSummary, decodeReservation } from '../queue/queue-records.ts';
+import type { QueuedMessage } from '../queue/queued-message.ts';
+import { decodeQueuedMessage } from '../queue/queued-message.ts';
+import { decodeChunk } from '../snapshot/snapshot-format.ts';
+
+/** Limits of one step, so that it never delays the entries after it. */
+export const loadRecordsMax = 1000;
+const chunkBytesMax = 1024 * 1024;
+
+/** What ordinary writes can store, as in api/limits.ts. A versionstamped key grows by 22 bytes. */
+const keyBytesMax = 2048 + 22;
+const valueBytesMax = 65_536;
+const listLengthMax = 10;
+/** Apply adds to times and counts, which must stay safe integers, and to attempts, which must fit in 32 bits. */
+const numberMax = 2 ** 52;
+const attemptsMax = 2 ** 31;
+
+/** Returns what is wrong with the step's content, if anything. */
+export function findLoadProblem(action: LoadAction): string | undefined {
+  if (action.kind === 'blobChunk') {
+    const { key, number, data, expiresAt } = action;
+    if (!isKey(key) || !isCount(expiresAt)) return 'the key or the deadline of a blob is invalid';
+    const fits = number < uploadedBlob.chunksMax && data.length <= uploadedBlob.chunkBytesMax;
+    return fits ? undefined : 'a blob or its chunk is too large';
+  }
+  if (action.kind !== 'records') return undefined;
+  if (action.chunk.length > chunkBytesMax) return `a step has at most ${chunkBytesMax} bytes`;
+  const decoded = decodeChunk(action.chunk);
+  if (typeof decoded === 'string' || decoded.kind !== 'records') return 'the records are malformed';
+  const { records } = decoded;
+  if (records.length > loadRecordsMax) return `a step has at most ${loadRecordsMax} records`;
+  const position = records.findIndex(([key, record]) => !isRecord(key, record));
+  return position === -1 ? undefined : `record ${position} is no valid entry or queue record`;
+}
+
+function isRecord(key: KeyText, record: RecordText): boolean {
+  try {
+    if (key.startsWith(userDataPrefix(0))) return isEntry(key, record);
+    return key.startsWith(queuesPrefix(0)) && isQueueRecord(key, record);
+  } catch (error) {
+    if (error instanceof CorruptionError) return false;
+    throw error;
+  }
+}
+
+function isKey(key: Uint8Array): boolean {
+  return key.length <= keyBytesMax && validateKey(key) === undefined;
+}
+
+function isEntry(key: KeyText, record: RecordText): boolean {
+  const { bytes, encoding } = decodeRecord(record).value;
+  const hasSize = encoding === 'le64' ? bytes.length === 8 : bytes.length <= valueBytesMax;
+  return hasSize && isKey(bytesOfText(key.slice(userDataPrefixBytes)));
+}
+
+function isQueueRecord(key: KeyText, record: RecordText): boolean {
+  if (key.length > keyBytesMax || !/^[\w ,-]+$/.test(record)) return false;
+  if (isMessageKey(key)) {
+    return decodeQueueKey(key).deadlineMs < numberMax && isMessage(decodeQueuedMessage(record));
+  }
+  const target = findTimerTarget(key);
+  const queue = target?.queue ?? { database: 0, topic: key.slice(queuesPrefixBytes + 1) };
+  if (!isTopic(queue.topic)) return false;
+  if (target === undefined) {
+    const counts = Object.values(decodeQueueSummary(record));
+    return key === queueSummaryKey(queue) && counts.every((count) => count < numberMax);
+  }
+  if (target.kind === 'reservation') {
+    const prefix = reservationKey(queue, new Uint8Array());
+    return key.startsWith(prefix) && decodeReservation(record).until < numberMax;
+  }
+  if (key.length !== deadLetterKey(queue, 0).length) return false;
+  const { diedAt, message } = decodeDeadLetter(record);
+  const number = numberOfDeadLetter(key);
+  const hasKey = number < numberMax && key === deadLetterKey(queue, number);
+  return hasKey && diedAt < numberMax && isMessage(message);
+}
+
+function isMessage(message: QueuedMessage): boolean {
+  const { attempts, payload, backoffMs, keysIfUndelivered, deduplicationKey } = message;
+  return (
+    attempts < attemptsMax &&
+    payload.length <= valueBytesMax &&
+    (deduplicationKey?.length ?? 0) <= keyBytesMax &&
+    Math.max(backoffMs.length, keysIfUndelivered.length) <= listLengthMax &&
+    backoffMs.every((waitMs) => waitMs < attemptsMax) &&
+    keysIfUndelivered.every((key) => isKey(key))
+  );
+}

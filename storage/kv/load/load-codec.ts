@@ -1,0 +1,48 @@
+/** The protobuf codec for model/catalog-load.ts; see command-codec.ts. The Admin service has the same fields. */
+import type { kvorum } from '../../../protos/gen/storage.js';
+import { bytesOfUuid, uuidOf } from '../catalog/catalog-codec.ts';
+import { decodeCount, emptyBytes, encodeCount, unknown } from '../codec-fields.ts';
+import type { LoadAction, LoadCommand } from '../model/catalog-load.ts';
+
+type WireLoad = kvorum.storage.v1.ILoadDatabase;
+type WireAction = Pick<WireLoad, 'begin' | 'records' | 'blobChunk' | 'publish'>;
+
+/** The caller adds the origin. */
+export function encodeLoad({ id, step, action }: LoadCommand): WireLoad {
+  return { id: bytesOfUuid(id), step: encodeCount(step), ...encodeLoadAction(action) };
+}
+
+export function decodeLoad(message: WireLoad): LoadCommand {
+  const action = decodeLoadAction(message);
+  if (action === undefined) throw unknown('a load step of an unknown kind');
+  return { kind: 'loadDatabase', id: uuidOf(message.id), step: decodeCount(message.step), action };
+}
+
+export function encodeLoadAction(action: LoadAction): WireAction {
+  switch (action.kind) {
+    case 'begin':
+      return { begin: { name: action.name } };
+    case 'records':
+      return { records: { chunk: action.chunk } };
+    case 'blobChunk': {
+      const { key, number, data, expiresAt } = action;
+      return { blobChunk: { key, number, data, expiresAtMs: expiresAt } };
+    }
+    case 'publish':
+      return { publish: {} };
+  }
+}
+
+export function decodeLoadAction(message: WireAction): LoadAction | undefined {
+  const { begin, records, blobChunk, publish } = message;
+  if (begin) return { kind: 'begin', name: begin.name ?? '' };
+  if (records) return { kind: 'records', chunk: records.chunk ?? emptyBytes };
+  if (!blobChunk) return publish ? { kind: 'publish' } : undefined;
+  return {
+    kind: 'blobChunk',
+    key: blobChunk.key ?? emptyBytes,
+    number: blobChunk.number ?? 0,
+    data: blobChunk.data ?? emptyBytes,
+    expiresAt: blobChunk.expiresAtMs ?? 0,
+  };
+}

@@ -1,0 +1,110 @@
+/** Reads a state that no longer changes, for a restore. */
+import { invariant } from '../../../base/invariant.ts';
+import { ownerKey } from '../blobs/blob-record.ts';
+import { decodeExpiryKey, expiryKey } from '../expiry/expiry-key.ts';
+import type { LoadAction } from '../model/catalog-load.ts';
+import {
+  asBuffer,
+  bytesOfText,
+  expiryPrefix,
+  queuesPrefix,
+  queuesPrefixBytes,
+  userDataPrefix,
+  userDataPrefixBytes,
+} from '../model/keyspace.ts';
+import type { ListedEntry, RangeScan } from '../read/range-scan.ts';
+import type { ReadView } from '../read/reader.ts';
+import { encodeRecords } from '../snapshot/snapshot-format.ts';
+import type { KvStateMachine } from '../state-machine.ts';
+import { loadRecordsMax } from './load-checks.ts';
+
+/** A page exceeds this by less than its last record. */
+const pageBytes = 256 * 1024;
+
+/** An action, and the number of entries that it adds. */
+export type LoadPart = { readonly action: LoadAction; readonly entries: number };
+
+/** Yields the actions that copy a database into a staged one: its visible entries, their blobs, and its queues. */
+export async function* readForLoad(
+  machine: KvStateMachine,
+  database: number,
+): AsyncGenerator<LoadPart> {
+  const view = machine.openView();
+  try {
+    const everything = { start: new Uint8Array(), end: Uint8Array.of(0xff), reverse: false };
+    for await (const page of pagesOf(view.scan({ database, ...everything }))) {
+      const chunk = encodeRecords(page.map(({ key, record }) => [userDataPrefix(0) + key, record]));
+      yield { action: { kind: 'records', chunk }, entries: page.length };
+    }
+    for await (const action of readBlobs(machine, view, database)) yield { action, entries: 0 };
+    const queues = { start: queuesPrefix(database), end: queuesPrefix(database + 1) };
+    for await (const page of pagesOf(view.scanStored(queues))) {
+      const chunk = encodeRecords(
+        page.map(({ key, record }) => [queuesPrefix(0) + key.slice(queuesPrefixBytes), record]),
+      );
+      yield { action: { kind: 'records', chunk }, entries: 0 };
+    }
+  } finally {
+    view.close();
+  }
+}
+
+/** Counts the visible entries whose deadline is at or before `wall`, in one database or in all. */
+export async function countOverdue(
+  machine: KvStateMachine,
+  wall: number,
+  only?: number,
+): Promise<number> {
+  const view = machine.openView();
+  const end = expiryKey({ dataKey: '', expiresAt: wall + 1, versionstamp: '' });
+  let count = 0;
+  try {
+    for await (const page of pagesOf(view.scanStored({ start: expiryPrefix, end }))) {
+      for (const { key } of page) {
+        const dataKey = asBuffer(bytesOfText(decodeExpiryKey(key).dataKey));
+        const database = dataKey.readUInt32BE(1);
+        const isLive = database === 0 || machine.catalog.find(database) !== undefined;
+        if (!isLive || database !== (only ?? database)) continue;
+        if (machine.get(database, dataKey.subarray(userDataPrefixBytes)) !== undefined) count += 1;
+      }
+    }
+    return count;
+  } finally {
+    view.close();
+  }
+}
+
+async function* readBlobs(
+  machine: KvStateMachine,
+  view: ReadView,
+  database: number,
+): AsyncGenerator<LoadAction> {
+  const [start, end] = [ownerKey(userDataPrefix(database)), ownerKey(userDataPrefix(database + 1))];
+  for await (const page of pagesOf(view.scanStored({ start, end }))) {
+    for (const owner of page) {
+      const key = bytesOfText(owner.key.slice(start.length));
+      const found = machine.findBlob(database, key);
+      if (found === undefined) continue;
+      const { expiresAt = 0 } = found.entry;
+      if (found.chunkCount === 0)
+        yield { kind: 'blobChunk', key, number: 0, data: new Uint8Array(), expiresAt };
+      for (let number = 0; number < found.chunkCount; number += 1) {
+        const data = machine.readBlobChunk(database, found.blob, number);
+        invariant(data !== undefined, 'an owned blob has all its chunks');
+        yield { kind: 'blobChunk', key, number, data, expiresAt };
+      }
+    }
+  }
+}
+
+async function* pagesOf(scan: RangeScan): AsyncGenerator<readonly ListedEntry[]> {
+  try {
+    for (;;) {
+      const page = await scan.next({ countMax: loadRecordsMax, bytesMax: pageBytes });
+      if (page.length === 0) return;
+      yield page;
+    }
+  } finally {
+    await scan.close();
+  }
+}

@@ -1,0 +1,115 @@
+/**
+ * Applies the steps that load a database (model/catalog-load.ts). Their content was checked before it was proposed
+ * (load-checks.ts). No client can reach a staged database, so watches and change feeds are not told of its writes.
+ */
+import { asLogIndex } from '../../../base/brand.ts';
+import type { Blobs } from '../blobs/blobs.ts';
+import type { Catalog } from '../catalog/catalog.ts';
+import type { StagedDatabase } from '../catalog/catalog-record.ts';
+import { unknown } from '../codec-fields.ts';
+import type { Effects, FindRecord, Writes } from '../effects.ts';
+import { joinWrites, noWrites } from '../effects.ts';
+import type { Expiries } from '../expiry/expiries.ts';
+import { encodeBlobHeader } from '../model/blob.ts';
+import type { CatalogOutcome } from '../model/catalog-command.ts';
+import type { LoadAction, LoadCommand } from '../model/catalog-load.ts';
+import type { KeyText } from '../model/keyspace.ts';
+import {
+  isUserDataKey,
+  queuesPrefix,
+  textOfBytes,
+  userDataPrefix,
+  userDataPrefixBytes,
+} from '../model/keyspace.ts';
+import type { RecordText } from '../model/record.ts';
+import { encodeRecord } from '../model/record.ts';
+import { formatVersionstamp, versionstampWithin } from '../model/versionstamp.ts';
+import { timerOf } from '../queue/queue-timers.ts';
+import type { ApplyPosition } from '../session/sessions.ts';
+import { decodeChunk } from '../snapshot/snapshot-format.ts';
+
+type LoadState = {
+  readonly catalog: Catalog;
+  readonly expiries: Expiries;
+  readonly blobs: Blobs;
+  readonly find: FindRecord;
+};
+
+/** No entry has this many commits, so no commit of any cluster has a versionstamp that ends like this. */
+const loadedOrder = 0xff_ff;
+
+export function executeLoad(command: LoadCommand, at: ApplyPosition, state: LoadState): Effects {
+  const { id, step, action } = command;
+  const { catalog } = state;
+  const end = (outcome: CatalogOutcome, unreported = noWrites): Effects => ({
+    result: { kind: 'catalog', outcome, id },
+    writes: noWrites,
+    unreported,
+  });
+  if (action.kind === 'begin') return catalog.stage({ id, name: action.name }, at);
+  const database = catalog.findStaged(id);
+  if (database === undefined) {
+    const isPublished = action.kind === 'publish' && catalog.findById(id) !== undefined;
+    return end(isPublished ? 'done' : 'notFound');
+  }
+  if (step < database.load.nextStep && action.kind !== 'publish') return end('done');
+  if (step !== database.load.nextStep) return end('notFound');
+  if (action.kind === 'publish') return catalog.publish(database);
+  const writes =
+    action.kind === 'records'
+      ? loadRecords(action.chunk, database, at, state)
+      : loadBlobChunk(action, database, at, state);
+  if (writes === undefined) return end('limit');
+  return end('done', joinWrites(writes, catalog.countStep(database, at)));
+}
+
+/** All entries get one versionstamp, as the chunks of an inline blob need that of their header. */
+function versionstampOf({ load }: StagedDatabase): string {
+  return formatVersionstamp(versionstampWithin(asLogIndex(load.beganAt + 1), loadedOrder));
+}
+
+function loadRecords(
+  chunk: Uint8Array,
+  database: StagedDatabase,
+  { now }: ApplyPosition,
+  { expiries, blobs, find }: LoadState,
+): Writes {
+  const decoded = decodeChunk(chunk);
+  if (typeof decoded === 'string' || decoded.kind !== 'records') throw unknown('malformed records');
+  const versionstamp = versionstampOf(database);
+  const [entries, queues] = [userDataPrefix(database.number), queuesPrefix(database.number)];
+  const writes = new Map<KeyText, RecordText | undefined>();
+  for (const [given, record] of decoded.records) {
+    const rest = given.slice(userDataPrefixBytes);
+    if (isUserDataKey(given)) {
+      const value = record.slice(1 + versionstamp.length);
+      writes.set(entries + rest, record.charAt(0) + versionstamp + value);
+      continue;
+    }
+    const key = queues + rest;
+    const before = writes.get(key) ?? find(key);
+    const [replaced, timer] = [before && timerOf(key, before), timerOf(key, record)];
+    if (replaced !== undefined) writes.set(replaced, undefined);
+    if (timer !== undefined) writes.set(timer, '');
+    writes.set(key, record);
+  }
+  return joinWrites(expiries.track(writes), blobs.track(writes.keys(), now));
+}
+
+/** Returns undefined if the chunk is not the blob's next. */
+function loadBlobChunk(
+  action: Extract<LoadAction, { readonly kind: 'blobChunk' }>,
+  database: StagedDatabase,
+  at: ApplyPosition,
+  { expiries, blobs }: LoadState,
+): Writes | undefined {
+  const expiresAt = action.expiresAt === 0 ? undefined : action.expiresAt;
+  // No reader will see this blob, and its earlier chunks may have been removed.
+  if (expiresAt !== undefined && expiresAt <= at.now) return noWrites;
+  const key = userDataPrefix(database.number) + textOfBytes(action.key);
+  const appended = blobs.append({ ...action, key, database: database.number }, at);
+  if (appended === undefined) return undefined;
+  const value = { bytes: encodeBlobHeader(appended.bytes), encoding: 'v8' } as const;
+  const header = encodeRecord(value, versionstampOf(database), expiresAt);
+  return joinWrites(expiries.track(new Map([[key, header]])), appended.writes);
+}

@@ -1,0 +1,36 @@
+/**
+ * Loading a database in steps, so that it appears whole or not at all. Needs cluster version 2.
+ *
+ *     begin --> staged --- records, blob chunks ---> staged --- publish ---> live
+ *                  \------------- dropDatabase, or idle -------------------> dropped
+ */
+import type { Origin } from './origin.ts';
+
+/** A staged database is dropped after this much log time without a step. Changing it changes the log format (N-6). */
+export const loadIdleMs = 60_000;
+
+export type LoadAction =
+  | { readonly kind: 'begin'; readonly name: string }
+  /** Entries and queue records in the encoding of a snapshot chunk, with the storage keys of database 0. */
+  | { readonly kind: 'records'; readonly chunk: Uint8Array }
+  /** Appends chunk `number` to the uploaded blob under the encoded `key`. Chunk 0 replaces a plain entry. */
+  | {
+      readonly kind: 'blobChunk';
+      readonly key: Uint8Array;
+      readonly number: number;
+      readonly data: Uint8Array;
+      /** Unix ms; 0 for none. */
+      readonly expiresAt: number;
+    }
+  | { readonly kind: 'publish' };
+
+/** The result is a `CatalogResult`. A step that was applied before succeeds again, and does nothing. */
+export type LoadCommand = {
+  readonly kind: 'loadDatabase';
+  /** The database's id: a lowercase UUID. */
+  readonly id: string;
+  /** 0 for `begin`, then one more for each step. */
+  readonly step: number;
+  readonly action: LoadAction;
+  readonly origin?: Origin;
+};
