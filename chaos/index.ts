@@ -4,6 +4,7 @@
  *   cluster/   node processes, and proxies for the links between them
  *   faults/    the faults; schedule.ts decides their order
  *   workload/  clients that generate load and record results
+ *   backup.ts  continuous backup during a run, and restores after it
  *   checks/    checkers of those results
  *   report/    the HTML report
  */

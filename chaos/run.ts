@@ -4,6 +4,7 @@
  */
 import { pause } from '../base/clock.ts';
 import type { Clock } from '../base/clock.ts';
+import { ChaosBackup } from './backup.ts';
 import { CallLog } from './call-log.ts';
 import { checkAvailability } from './checks/availability.ts';
 import { checkClient } from './checks/client.ts';
@@ -44,6 +45,8 @@ export type ChaosOptions = {
   readonly kinds: readonly FaultKind[];
   readonly clients: number;
   readonly bulkMiB: number;
+  /** Runs continuous backup, and checks restores from it. */
+  readonly hasBackup?: boolean;
   /** The first node's port. Nodes are ten ports apart. */
   readonly basePort: number;
   /** Holds the nodes' data and logs. */
@@ -114,6 +117,10 @@ class ChaosRun {
     try {
       report(`${nodes} nodes are up`);
       const { endpoints, httpUrls } = cluster;
+      const backup =
+        this.#options.hasBackup === true
+          ? await ChaosBackup.start(cluster, { directory, clock })
+          : undefined;
       const workload = new Workload({
         target: { endpoints, httpUrls, token },
         seed,
@@ -144,6 +151,7 @@ class ChaosRun {
       report('checking the history');
       const checks = [
         ...(await workload.check()),
+        ...(backup === undefined ? [] : [await backup.check(workload.histories, seed)]),
         await checkHashes(cluster, { clock, token }),
         // After the hash check, during which a node may still hit a bug.
         checkRecovery({

@@ -28,20 +28,25 @@ const leftovers: ReadonlySet<string> = new Set(['seeding', 'lock', 'lost+found']
 
 export type SeedDeps = { readonly disk: Disk; readonly clock: Clock };
 
-export type Seed = {
+export type Seed<Built> = {
   /** Absolute. It must be missing or empty. */
   readonly directory: string;
   /** The highest index known to exist in the old cluster, if that is beyond the state's. */
   readonly lastIndex?: number;
+  /** Switches continuous backup off, because the old cluster may still write to its repository. */
+  readonly stopsBackup?: boolean;
   /** Creates a state in `path`, as `Generations` lays it out, and closes it. */
-  readonly build: (path: string) => Promise<void>;
+  readonly build: (path: string) => Promise<Built>;
 };
 
 /**
- * Returns the index after which the new log begins. If it rejects, the directory is as it was. Rejects with
+ * Returns the result of `build`, and the index after which the new log begins. If it rejects, the directory is as it was. Rejects with
  * `WrongOwnerError` if the directory is not empty, and with `LockedError` if it is in use.
  */
-export async function seedDataDirectory(seed: Seed, deps: SeedDeps): Promise<LogIndex> {
+export async function seedDataDirectory<Built>(
+  seed: Seed<Built>,
+  deps: SeedDeps,
+): Promise<{ readonly built: Built; readonly index: LogIndex }> {
   const { directory } = seed;
   const { disk } = deps;
   await requireEmptyDirectory(directory, disk);
@@ -56,11 +61,11 @@ export async function seedDataDirectory(seed: Seed, deps: SeedDeps): Promise<Log
     // A node may have run before the lock was taken.
     await requireEmptyDirectory(directory, disk);
     await disk.removeDirectory(staging);
-    await seed.build(staging);
-    const index = await seal(staging, seed.lastIndex ?? 0, deps);
+    const built = await seed.build(staging);
+    const index = await seal(staging, seed, deps);
     await disk.rename(staging, stateDirectory(directory));
     await disk.syncDirectory(directory);
-    return index;
+    return { built, index };
   } finally {
     await disk.removeDirectory(staging);
     await unlock();
@@ -90,16 +95,17 @@ export async function openEngines(directory: string, deps: SeedDeps): Promise<Ge
   return await Generations.open({ directory }, { ...deps, openEngine, logger: silentLogger });
 }
 
-async function seal(staging: string, lastIndex: number, deps: SeedDeps): Promise<LogIndex> {
+async function seal(staging: string, seed: Seed<unknown>, deps: SeedDeps): Promise<LogIndex> {
+  const { lastIndex = 0, stopsBackup = false } = seed;
   const { disk, clock } = deps;
   const engines = await openEngines(staging, deps);
   let index: LogIndex;
   try {
     // The old cluster may have gone on after this state, and an earlier seed of it too. No cluster appends 1024 entries
     // per millisecond, so no versionstamp of theirs can recur.
-    index = await detachState(engines.engine, (last) =>
-      asLogIndex(Math.max(Math.max(last, lastIndex) + 2 ** 32, clock.wall() * 1024)),
-    );
+    const indexAfter = (last: LogIndex): LogIndex =>
+      asLogIndex(Math.max(Math.max(last, lastIndex) + 2 ** 32, clock.wall() * 1024));
+    index = await detachState(engines.engine, { indexAfter, stopsBackup });
   } finally {
     await engines.close();
   }

@@ -99,7 +99,7 @@ export type { SelectorOutcome } from './kv/model/selector.ts';
 export { KvStateMachine, stateMachineDefaults } from './kv/state-machine.ts';
 export { detachState, foundState, writeState } from './kv/seeded-state.ts';
 export { findLoadProblem } from './kv/load/load-checks.ts';
-export { decodeLoadAction, encodeLoadAction } from './kv/load/load-codec.ts';
+export { decodeLoadAction } from './kv/load/load-codec.ts';
 export { countOverdue, readForLoad } from './kv/load/load-source.ts';
 export type { LoadCommand } from './kv/model/catalog-load.ts';
 export type { EngineDirectory } from './engine/engine-directory.ts';
@@ -152,6 +152,7 @@ export {
 } from './kv/model/record.ts';
 export type { StoredEntry } from './kv/model/record.ts';
 export {
+  formatVersionstamp,
   logIndexOfVersionstamp,
   orderOfVersionstamp,
   versionstampAt,

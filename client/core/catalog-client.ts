@@ -1,9 +1,11 @@
 /** Admin calls for databases and tokens, which any node serves. The caller picks the ids, so retries are safe. */
 import { kvorum } from '../../protos/gen/admin.js';
-import { encodeLoadAction } from '../../storage/index.ts';
+import { grpcCodes } from '../../rpc/codec/index.ts';
+import { encodeLoadAction } from '../../storage/kv/model/index.ts';
 import type { LoadCommand, TokenKind } from '../../storage/index.ts';
 import type { AdminClient } from './admin-client.ts';
 import { KvorumCallError } from './errors.ts';
+import { explainOlderNode } from './older-nodes.ts';
 import { requireCount } from './codec/status-codec.ts';
 import type { TokenRequest } from '../../api/index.ts';
 
@@ -59,7 +61,13 @@ export class CatalogClient {
   /** Sends one step of a restore into a new database. */
   async loadDatabase({ id, step, action }: Omit<LoadCommand, 'kind'>): Promise<void> {
     const request = { databaseId: id, step, ...encodeLoadAction(action) };
-    await this.#callIdempotent('LoadDatabase', wire.LoadDatabaseRequest.encode(request).finish());
+    try {
+      await this.#callIdempotent('LoadDatabase', wire.LoadDatabaseRequest.encode(request).finish());
+    } catch (error) {
+      const isUnknown =
+        error instanceof KvorumCallError && error.grpcCode === grpcCodes.UNIMPLEMENTED;
+      throw isUnknown ? explainOlderNode(error, 'restore a database') : error;
+    }
   }
 
   /** Lists all databases, including the default one, by name. */

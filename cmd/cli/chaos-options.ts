@@ -8,6 +8,7 @@ export type RawChaosOptions = {
   readonly faults: string;
   readonly clients: string;
   readonly bulkMib?: string;
+  readonly backup?: boolean;
   readonly dir?: string;
   readonly basePort: string;
 };
@@ -35,6 +36,7 @@ export function declareChaos(command: Command): Command {
       '--bulk-mib <n>',
       'size of the bulk data that is overwritten and listed, in MiB (default: 4)',
     )
+    .option('--backup', 'run continuous backup too, and check restores at 100 random versionstamps')
     .option(
       '--dir <directory>',
       'new directory for the report and logs (default: ./kvorum-chaos-<seed>)',

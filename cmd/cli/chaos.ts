@@ -93,8 +93,9 @@ function removeData(nodesPath: string): void {
 function commandOf(raw: RawChaosOptions, seed: number): string {
   const { minutes, nodes, faults, clients, bulkMib } = raw;
   const bulk = bulkMib === undefined ? '' : ` --bulk-mib ${bulkMib}`;
+  const backup = raw.backup === true ? ' --backup' : '';
   const length = minutes === undefined ? '' : ` --minutes ${minutes}`;
-  return `kvorum chaos --seed ${seed}${length} --nodes ${nodes} --clients ${clients} --faults ${tidyList(faults)}${bulk}`;
+  return `kvorum chaos --seed ${seed}${length} --nodes ${nodes} --clients ${clients} --faults ${tidyList(faults)}${bulk}${backup}`;
 }
 
 /** Throws one `UsageError` that lists every invalid option. */
@@ -123,6 +124,7 @@ function readOptions(raw: RawChaosOptions, randomSeed: number) {
     nodes: flags.nodes,
     clients: flags.clients,
     bulkMiB: flags['bulk-mib'],
+    hasBackup: raw.backup === true,
     basePort: flags['base-port'],
     kinds: flags.faults,
   };

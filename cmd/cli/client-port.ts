@@ -21,7 +21,7 @@ import type {
   NodeStatus,
   TokenRequest,
 } from '../../api/index.ts';
-import type { AtomicResult, Check, Mutation } from '../../storage/index.ts';
+import type { AtomicResult, Check, LoadCommand, Mutation } from '../../storage/index.ts';
 
 export type { ChangesEvent, ClientEntry };
 
@@ -121,6 +121,7 @@ export interface AdminCalls {
 export interface CatalogCalls {
   createDatabase(database: Pick<DatabaseEntry, 'name' | 'id'>): Promise<void>;
   dropDatabase(id: string): Promise<void>;
+  loadDatabase(step: Omit<LoadCommand, 'kind'>): Promise<void>;
   databases(): Promise<readonly DatabaseEntry[]>;
   /** Resolves to the token's id. If the token already exists, that is its existing id. */
   createToken(token: TokenRequest): Promise<string>;

@@ -94,7 +94,7 @@ function parseEndpoint(text: string): Parsed<string> {
   return { value: `${isTls ? 'https://' : ''}${formatAddress(address.value)}` };
 }
 
-function parseDatabase(value: string | undefined): Parsed<string | undefined> {
+export function parseDatabase(value: string | undefined): Parsed<string | undefined> {
   if (value === undefined || /^[a-z0-9._-]{1,64}$/.test(value)) return { value };
   return {
     problem: `"${value}" is not a valid database name: 1 to 64 of a-z, 0-9, ".", "_" and "-"`,

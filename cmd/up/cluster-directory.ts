@@ -4,6 +4,7 @@
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { planJoiningNode, planNodes } from '../../launcher/index.ts';
 import type { ClusterShape, NodePlan } from '../../launcher/index.ts';
 import { valueOf } from '../input/parsed.ts';
 import { decodeLeniently } from '../input/text.ts';
@@ -25,6 +26,17 @@ export class ClusterDirectory {
     const shape = decodeShape(readFileSync(path, 'utf8'));
     if (shape !== undefined) return { shape };
     return { problem: `${path} is not what up wrote; restore it, or choose another --dir` };
+  }
+
+  /** A first node that was restored or recovered (node/seed.ts) founds the cluster alone, so the others join it. */
+  planNodes(shape: ClusterShape, flags: readonly string[]): readonly NodePlan[] {
+    const plans = planNodes(shape, this.#path, flags);
+    const [first, ...others] = plans;
+    if (first === undefined || !existsSync(join(first.directory, 'state', 'SEED'))) return plans;
+    const joining = others.map(({ name, ports }) =>
+      planJoiningNode({ name, ports, members: [first] }, this.#path, flags),
+    );
+    return [first, ...joining];
   }
 
   /** Returns the reasons why a cluster cannot start here now. */

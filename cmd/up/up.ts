@@ -1,7 +1,7 @@
 /** `kvorum up`: a local cluster with one process per node, under a supervisor. On a terminal, keys inject faults. */
 import type { Clock } from '../../base/clock.ts';
 import type { LinkedNode, NodeLinks } from '../../chaos/index.ts';
-import { isListening, planNodes } from '../../launcher/index.ts';
+import { isListening } from '../../launcher/index.ts';
 import type { NodePlan } from '../../launcher/index.ts';
 import { generateToken, findTokenProblem } from '../access-token.ts';
 import type { RandomBytes } from '../access-token.ts';
@@ -76,7 +76,7 @@ export async function up(options: UpOptions, deps: UpDeps): Promise<ExitCode> {
   }
   const logLevel = options.verbose ? 'debug' : 'info';
   const flags = [`--log-level=${logLevel}`, `--token-file=${tokenPathIn(options.directory)}`];
-  const plans = planNodes(decided.shape, options.directory, flags);
+  const plans = directory.planNodes(decided.shape, flags);
   const obstacles = await directory.findProblems(plans);
   if (obstacles.length > 0) {
     throw new CommandError(obstacles.join('\n'), {

@@ -14,6 +14,7 @@ import {
   fenceMarkerKey,
   journalPrefix,
   metaAppliedKey,
+  metaBackupKey,
   sessionsPrefix,
   snapshotMarkerKey,
   textOfBytes,
@@ -40,12 +41,12 @@ export async function writeState(
 /** Moves the state to the log index that `indexAfter` gives for its own, and drops what belongs to the old cluster. */
 export async function detachState(
   stored: Engine,
-  indexAfter: (last: LogIndex) => LogIndex,
+  options: { readonly indexAfter: (last: LogIndex) => LogIndex; readonly stopsBackup: boolean },
 ): Promise<LogIndex> {
   const engine = new CheckedEngine(stored, metaAppliedKey);
   const mark = markOf(engine);
-  const index = indexAfter(mark.index);
-  const keys = [fenceMarkerKey, snapshotMarkerKey];
+  const index = options.indexAfter(mark.index);
+  const keys = [fenceMarkerKey, snapshotMarkerKey, ...(options.stopsBackup ? [metaBackupKey] : [])];
   for (const prefix of [journalPrefix, sessionsPrefix]) {
     await forEachRecord(engine, prefix, (key) => keys.push(key));
   }

@@ -214,6 +214,10 @@ export class FakeClient implements KvClient, AdminCalls, CatalogCalls {
     this.databaseList.push({ name, id, createdMs: 1_700_000_000_000 });
   }
 
+  async loadDatabase(): Promise<void> {
+    await this.#hangOrFail();
+  }
+
   async dropDatabase(id: string): Promise<void> {
     await this.#hangOrFail();
     this.databaseList = this.databaseList.filter((database) => database.id !== id);

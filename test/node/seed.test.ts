@@ -33,7 +33,7 @@ async function writeOldState() {
 
 test('a seeded directory keeps its versionstamps, and continues far above them across restarts', async () => {
   const versionstamp = await writeOldState();
-  const index = await seedDataDirectory({ directory, build: copyOldState }, deps);
+  const { index } = await seedDataDirectory({ directory, build: copyOldState }, deps);
   expect(index).toBeGreaterThan(2 ** 50);
   expect(readdirSync(directory)).toEqual(['state']);
 
@@ -59,7 +59,7 @@ test('a seeded directory keeps its versionstamps, and continues far above them a
 test('the log continues above an old log that is ahead of the clock', async () => {
   await writeOldState();
   const seed = { directory, lastIndex: 2 ** 52, build: copyOldState };
-  expect(await seedDataDirectory(seed, deps)).toBe(2 ** 52 + 2 ** 32);
+  expect((await seedDataDirectory(seed, deps)).index).toBe(2 ** 52 + 2 ** 32);
 });
 
 test('a failure leaves a missing directory missing, and an empty one empty', async () => {

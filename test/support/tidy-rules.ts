@@ -35,7 +35,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   'tagged-json': ['storage', 'base'],
   transfer: ['tagged-json', 'client/core', 'rpc', 'api', 'storage/kv', 'base'],
   launcher: [],
-  chaos: ['launcher', 'client', 'client/core', 'api', 'sim', 'storage', 'base'],
+  chaos: ['backup', 'node', 'launcher', 'client', 'client/core', 'api', 'sim', 'storage', 'base'],
   cmd: [
     'backup',
     'backup/continuous',

@@ -3,6 +3,7 @@ import { Command } from 'commander';
 import type { RunBackup } from './context.ts';
 import { startCommand, stopCommand } from './continuous-commands.ts';
 import { encryptToOption, identityOption } from './key-options.ts';
+import { restoreCommand } from './restore-command.ts';
 
 const saveHelp = `
 A target is a file, a directory (existing, or written with a final slash), s3://BUCKET/PREFIX,
@@ -20,7 +21,7 @@ type Identity = { readonly identity?: readonly string[] };
 
 export function backupCommand(run: RunBackup): Command {
   const backup = new Command('backup').description('save, verify, list and restore backups');
-  const commands = [saveCommand, listCommand, verifyCommand, keygenCommand, startCommand, stopCommand];
+  const commands = [saveCommand, listCommand, verifyCommand, keygenCommand, restoreCommand, startCommand, stopCommand];
   for (const declare of commands) backup.addCommand(declare(run));
   return backup;
 }

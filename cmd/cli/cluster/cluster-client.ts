@@ -54,7 +54,8 @@ export class ClusterClient implements KvClient, AdminCalls, CatalogCalls {
     this.#admin = new AdminClient(options, deps);
     this.#catalog = new CatalogClient(this.#admin);
     this.continuousBackup = new ContinuousBackupClient(
-      (endpoint) => new AdminClient(endpoint ? { ...options, endpoints: [endpoint] } : options, deps),
+      (endpoint) =>
+        new AdminClient(endpoint ? { ...options, endpoints: [endpoint] } : options, deps),
     );
     this.queues = new QueueClient(options, { ...deps, admin: this.#admin });
   }
@@ -131,6 +132,10 @@ export class ClusterClient implements KvClient, AdminCalls, CatalogCalls {
 
   async createDatabase(database: Pick<DatabaseEntry, 'name' | 'id'>): Promise<void> {
     await this.#catalog.createDatabase(database);
+  }
+
+  async loadDatabase(...step: Parameters<CatalogCalls['loadDatabase']>): Promise<void> {
+    await this.#catalog.loadDatabase(...step);
   }
 
   async dropDatabase(id: string): ReturnType<CatalogCalls['dropDatabase']> {

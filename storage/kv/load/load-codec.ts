@@ -1,11 +1,11 @@
-/** The protobuf codec for model/catalog-load.ts; see command-codec.ts. The Admin service has the same fields. */
+/** The protobuf codec for model/catalog-load.ts; see command-codec.ts. */
 import type { kvorum } from '../../../protos/gen/storage.js';
 import { bytesOfUuid, uuidOf } from '../catalog/catalog-codec.ts';
 import { decodeCount, emptyBytes, encodeCount, unknown } from '../codec-fields.ts';
-import type { LoadAction, LoadCommand } from '../model/catalog-load.ts';
+import { encodeLoadAction } from '../model/catalog-load.ts';
+import type { LoadAction, LoadCommand, WireAction } from '../model/catalog-load.ts';
 
 type WireLoad = kvorum.storage.v1.ILoadDatabase;
-type WireAction = Pick<WireLoad, 'begin' | 'records' | 'blobChunk' | 'publish'>;
 
 /** The caller adds the origin. */
 export function encodeLoad({ id, step, action }: LoadCommand): WireLoad {
@@ -16,21 +16,6 @@ export function decodeLoad(message: WireLoad): LoadCommand {
   const action = decodeLoadAction(message);
   if (action === undefined) throw unknown('a load step of an unknown kind');
   return { kind: 'loadDatabase', id: uuidOf(message.id), step: decodeCount(message.step), action };
-}
-
-export function encodeLoadAction(action: LoadAction): WireAction {
-  switch (action.kind) {
-    case 'begin':
-      return { begin: { name: action.name } };
-    case 'records':
-      return { records: { chunk: action.chunk } };
-    case 'blobChunk': {
-      const { key, number, data, expiresAt } = action;
-      return { blobChunk: { key, number, data, expiresAtMs: expiresAt } };
-    }
-    case 'publish':
-      return { publish: {} };
-  }
 }
 
 export function decodeLoadAction(message: WireAction): LoadAction | undefined {

@@ -4,6 +4,7 @@
  *     begin --> staged --- records, blob chunks ---> staged --- publish ---> live
  *                  \------------- dropDatabase, or idle -------------------> dropped
  */
+import type { kvorum } from '../../../protos/gen/storage.js';
 import type { Origin } from './origin.ts';
 
 /** A staged database is dropped after this much log time without a step. Changing it changes the log format (N-6). */
@@ -34,3 +35,21 @@ export type LoadCommand = {
   readonly action: LoadAction;
   readonly origin?: Origin;
 };
+
+/** The log and the Admin service have the same fields for an action. */
+export type WireAction = Omit<kvorum.storage.v1.ILoadDatabase, 'id' | 'step'>;
+
+export function encodeLoadAction(action: LoadAction): WireAction {
+  switch (action.kind) {
+    case 'begin':
+      return { begin: { name: action.name } };
+    case 'records':
+      return { records: { chunk: action.chunk } };
+    case 'blobChunk': {
+      const { key, number, data, expiresAt } = action;
+      return { blobChunk: { key, number, data, expiresAtMs: expiresAt } };
+    }
+    case 'publish':
+      return { publish: {} };
+  }
+}

@@ -16,9 +16,7 @@ const mutationVersions = {
 export function clusterVersionOf(command: ClientCommand): number {
   const { kind } = command;
   if (kind === 'beginBlob' || kind === 'writeBlob' || kind === 'abortBlob') return 2;
-  if (kind !== 'atomic') return kind === 'setBackup' ? 2 : 1;
-  if (kind === 'loadDatabase') return 2;
-  if (kind !== 'atomic') return 1;
+  if (kind !== 'atomic') return kind === 'setBackup' || kind === 'loadDatabase' ? 2 : 1;
   let version = 1;
   for (const mutation of command.mutations)
     version = Math.max(version, mutationVersions[mutation.kind]);

@@ -10,3 +10,4 @@ export { encodeCursor, resolveSelector, selectorOfRange } from './selector.ts';
 export { formatVersionstamp, versionstampAt, versionstampsUpTo } from './versionstamp.ts';
 export { latestClusterVersion } from './version.ts';
 export { inlineBlob, inlineChunkKeys, uploadedBlob } from './blob.ts';
+export { encodeLoadAction } from './catalog-load.ts';

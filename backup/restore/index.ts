@@ -1,0 +1,8 @@
+/** Restores: `plan.ts` picks the archives, `source.ts` opens them, `replay.ts` builds the state, `load-database.ts` sends it. */
+export { loadDatabase } from './load-database.ts';
+export { planGoal } from './plan.ts';
+export type { Goal } from './plan.ts';
+export { replay } from './replay.ts';
+export type { RestoredState } from './replay.ts';
+export { openFullArchive, sourceOfArchive, sourceOfPlan } from './source.ts';
+export type { RestoreSource, SourceOptions } from './source.ts';

@@ -1,0 +1,26 @@
+/** Decides which objects of a repository restore a point. Pure. */
+import { findIntervals, planRestore } from '../intervals.ts';
+import type { Interval, RestorePlan } from '../intervals.ts';
+import type { RepositoryObject } from '../repository.ts';
+
+/** A restore gives the state after the last commit at or before this point. */
+export type Goal =
+  | { readonly kind: 'end' }
+  | { readonly kind: 'time'; readonly time: number }
+  /** The two parts of a versionstamp: every entry up to `index`, and the first `order` commits of the next. */
+  | { readonly kind: 'versionstamp'; readonly index: number; readonly order: number };
+
+/** `objects` are of one cluster. Backups of only `database` count too. The plan is undefined if `goal` is in no interval. */
+export function planGoal(
+  objects: readonly RepositoryObject[],
+  goal: Goal,
+  database?: string,
+): { readonly plan: RestorePlan | undefined; readonly intervals: readonly Interval[] } {
+  const intervals = findIntervals(objects, database);
+  if (goal.kind !== 'versionstamp') return { plan: planRestore(intervals, goal), intervals };
+  const index = goal.order === 0 ? goal.index : goal.index + 1;
+  // A full backup cannot be taken back into its last entry.
+  const earlier = objects.filter(({ kind, last }) => kind !== 'full' || last.index <= goal.index);
+  const plan = planRestore(findIntervals(earlier, database), { kind: 'index', index });
+  return { plan, intervals };
+}

@@ -1,0 +1,43 @@
+/** Declares `backup restore`. */
+import { Command } from 'commander';
+import type { RunBackup } from './context.ts';
+import { identityOption } from './key-options.ts';
+
+export type RawRestoreOptions = {
+  readonly data?: string;
+  readonly as?: string;
+  readonly at?: string;
+  readonly cluster?: string;
+  readonly identity?: readonly string[];
+  readonly dryRun?: boolean;
+};
+
+const examples = `
+Examples:
+  kvorum backup restore s3://backups/kv --at 14:03 --as before-the-mistake
+  kvorum backup restore monday.kvbackup --data /var/lib/kvorum
+
+With --as, --db names the database in the backup. A restore overwrites nothing.`;
+
+export function restoreCommand(run: RunBackup): Command {
+  return new Command('restore')
+    .description('restore a backup as a new database, or into a new cluster')
+    .argument('<source>', 'a file, a directory, s3://BUCKET/PREFIX, or - for standard input')
+    .option('--as <name>', 'restore one database into the running cluster, under this new name')
+    .option(
+      '--data <directory>',
+      'restore everything into this empty data directory of a new cluster',
+    )
+    .option(
+      '--at <point>',
+      'stop at a versionstamp or a time: 14:03, "10m ago", 2030-01-31T14:03Z (default: the end)',
+    )
+    .option('--cluster <id>', 'the cluster to restore, if the repository holds several')
+    .addOption(identityOption())
+    .option('--dry-run', 'read and verify the backup, and change nothing')
+    .addHelpText('after', examples)
+    .action(async (source: string, options: RawRestoreOptions, command: Command) => {
+      const { restore } = await import('./restore.ts');
+      await run(command, async (context) => await restore(context, source, options));
+    });
+}
