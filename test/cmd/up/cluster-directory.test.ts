@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -100,4 +100,15 @@ test('all ports in use are named', async () => {
     `ports ${ports.join(', ')} in use by another program; stop it, or choose other ports with --base-port`,
   ]);
   for (const server of servers) server.close();
+});
+
+test('the other nodes join a first node that was restored', () => {
+  const admissions = () =>
+    new ClusterDirectory(path)
+      .planNodes({ nodes: 2, basePort: 4512 }, [])
+      .map(({ args }) => args.at(-1));
+  expect(admissions()[1]).toMatch(/^--initial-cluster=/);
+  mkdirSync(join(path, 'n1/state'), { recursive: true });
+  writeFileSync(join(path, 'n1/state/SEED'), '');
+  expect(admissions()[1]).toBe('--join=127.0.0.1:4514');
 });

@@ -1,0 +1,125 @@
+/** `kvorum backup restore` from the continuous backup of a real cluster, after a wrong deletion. */
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { findIntervals, listRepository, openLocation } from '../../backup/index.ts';
+import { SystemClock } from '../../base/system.ts';
+import { KvorumClient } from '../../client/core/index.ts';
+import { openKv } from '../../client/index.ts';
+import type { Kv } from '../../client/index.ts';
+import { program, TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
+
+const blobs = { inline: Buffer.alloc(100_000, 1), uploaded: Buffer.alloc(900_000, 2) };
+let cluster: TestCluster;
+let repository: string;
+let before: { readonly time: string; readonly versionstamp: string };
+let deletedAt: string;
+
+const endpointsOf = ({ nodes }: TestCluster) => nodes.map(({ endpoint }) => endpoint);
+
+async function kvorum(...args: string[]) {
+  const env = { KVORUM_ENDPOINT: endpointsOf(cluster).join(',') };
+  return await new Promise<{ code: unknown; stdout: string; stderr: string }>((resolve) => {
+    execFile(process.execPath, [program, ...args], { env }, (error, stdout, stderr) => {
+      resolve({ code: error?.code ?? 0, stdout, stderr });
+    });
+  });
+}
+
+async function waitForBackup(versionstamp: string) {
+  const { store } = await openLocation(repository, {});
+  const index = Number.parseInt(versionstamp.slice(0, 16), 16);
+  await waitFor('the backup', async () =>
+    findIntervals(await listRepository(store)).find(({ last }) => last.index >= index),
+  );
+}
+
+async function expectUsers(kv: Kv) {
+  expect((await kv.get(['users', 'ada'])).value).toBe('Ada');
+  for (const [name, bytes] of Object.entries(blobs)) {
+    expect(bytes.equals((await kv.getBlob(['users', name])).value ?? Buffer.alloc(0))).toBe(true);
+  }
+}
+
+beforeAll(async () => {
+  cluster = await TestCluster.start(1);
+  repository = join(cluster.directory, 'backups/');
+  expect(await kvorum('backup', 'start', repository)).toMatchObject({ code: 0 });
+  await waitForBackup('0'.repeat(20));
+  await using kv = await openKv({ endpoints: endpointsOf(cluster) });
+  for (const [name, bytes] of Object.entries(blobs)) await kv.setBlob(['users', name], bytes);
+  await kv.enqueue('welcome');
+  const { versionstamp } = await kv.set(['users', 'ada'], 'Ada');
+  before = { versionstamp, time: new Date().toISOString() };
+  expect(await kvorum('kv', 'delete', '--prefix', 'users/', '--yes')).toMatchObject({ code: 0 });
+  deletedAt = (await kv.set(['later'], true)).versionstamp;
+  await waitForBackup(deletedAt);
+});
+afterAll(async () => await cluster.close());
+
+test('a prefix that was deleted by mistake comes back in a new database', async () => {
+  const restored = await kvorum(
+    'backup',
+    'restore',
+    repository,
+    '--at',
+    before.time,
+    '--as',
+    'copy',
+  );
+  expect(restored).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining(`at or before ${before.time}`),
+  });
+  await using kv = await openKv({ endpoints: endpointsOf(cluster), database: 'copy' });
+  await expectUsers(kv);
+  expect((await kv.get(['later'])).value).toBeNull();
+  const entry = await kv.get(['users', 'ada']);
+  expect((entry.versionstamp ?? '') > deletedAt).toBe(true);
+  expect(
+    (
+      await kv
+        .atomic()
+        .check({ ...entry, versionstamp: before.versionstamp })
+        .commit()
+    ).ok,
+  ).toBe(false);
+  expect((await kv.atomic().check(entry).commit()).ok).toBe(true);
+  expect(await new Promise((resolve) => void kv.listenQueue(resolve))).toBe('welcome');
+});
+
+test('a restored node founds a new cluster whatever its initial cluster, and two nodes join', async () => {
+  await using restored = await TestCluster.prepare(3);
+  const first = restored.node('n2');
+  for (const name of ['n1', 'n3']) await restored.drop(restored.node(name));
+  const args = ['--at', before.versionstamp, '--data', first.dataDirectory];
+  expect(await kvorum('backup', 'restore', repository, ...args)).toMatchObject({ code: 0 });
+  first.start();
+  await restored.waitForLeader();
+  for (const name of ['n1', 'n3']) (await restored.prepareJoining(name, first)).start();
+  const client = new KvorumClient({ endpoints: [first.endpoint], timeoutMs: 5000 }, { clock: new SystemClock() });
+  const status = await waitFor('three voters', async () => {
+    const found = await client.status(first.endpoint);
+    const voters = found.members.filter(({ role }) => role === 'voter');
+    const isSettled = found.membership?.isCommitted === true && !found.membership.isJoint;
+    return voters.length === 3 && isSettled ? found : undefined;
+  }).finally(() => client.close());
+  expect(status.clusterId).not.toBe((await cluster.node('n1').status()).cluster_id);
+  expect(status.backup).toBeUndefined();
+
+  await restored.drop(first);
+  await using kv = await openKv({ endpoints: endpointsOf(restored) });
+  await expectUsers(kv);
+  expect((await kv.get(['users', 'ada'])).versionstamp).toBe(before.versionstamp);
+  const { versionstamp } = await kv.set(['new'], 1);
+  expect(versionstamp > `00000001${'0'.repeat(12)}`).toBe(true);
+  await kv.setBlob(['new blob'], blobs.uploaded);
+  const { versionstamp: next } = await kv.set(['new', 'er'], 2);
+  const firstEvent = async (since: string) => {
+    for await (const event of kv.changes({ prefix: ['new'] }, { since }))
+      if (event.kind !== 'progress') return event;
+    return undefined;
+  };
+  expect(await firstEvent(deletedAt)).toMatchObject({ kind: 'resync' });
+  expect(await firstEvent(versionstamp)).toMatchObject({ kind: 'commit', versionstamp: next });
+});
