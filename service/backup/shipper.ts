@@ -131,11 +131,17 @@ export class Shipper {
     const hash = stateMachine.hashAt(committed);
     const last = asLogIndex(Math.min(committed, first + limits.segmentEntriesMax - 1));
     const range = { first, last, bytesMax: limits.segmentBytesMax };
-    const entries = await readSegment(range, this.#deps);
+    let entries = await readSegment(range, this.#deps);
+    const isAll = entries.at(-1)?.index === committed;
+    if (isAll && entries.every(isProgress)) {
+      // Shipping them would cause further ones. Only join the log to the last full backup.
+      const fullIndex = this.#recorder.progress.full?.index ?? 0;
+      entries = entries.filter(({ index }) => index <= fullIndex);
+    }
     const end = entries.at(-1);
-    const isAll = end?.index === committed;
-    if (end === undefined || (isAll && entries.every(isProgress))) return 'rest';
-    const segment = { entries, hash: isAll ? hash : stateMachine.hashAt(end.index) };
+    if (end === undefined) return 'rest';
+    const endHash = end.index === committed ? hash : stateMachine.hashAt(end.index);
+    const segment = { entries, hash: endHash };
     await this.#call(async (repository, signal) => await repository.putSegment(segment, signal));
     if (this.#cursor !== cursor) return 'rest';
     this.#cursor = { shipped: { index: end.index, timeMs: end.stampedAt }, segmentStart: first };

@@ -25,7 +25,8 @@ describe('shipping', () => {
     const node = await BackupNode.start({ everyMs: 5000 });
     node.write();
     await node.clock.advance(7000);
-    expect(node.names('full')).toHaveLength(2);
+    expect(node.names('full')).toEqual(['2-2', '5-5']);
+    expect(node.names('log')).toEqual(['3-4', '5-5']);
     const counts = [node.entries.length, node.objects.length];
     await node.clock.advance(30_000);
     expect([node.entries.length, node.objects.length]).toEqual(counts);
