@@ -62,6 +62,22 @@ export type TokenRequest = {
 };
 
 /** Every method throws `KvorumError`, whose `outcome` says whether the change may still have happened. */
+/** The progress of the last compaction that was requested of a node. Sizes are those of its state directory. */
+export type CompactionStatus = {
+  readonly isRunning: boolean;
+  /** Both are 0 until a compaction has ended. */
+  readonly beforeBytes: number;
+  readonly afterBytes: number;
+  /** Some tables were left as they are, because the disk has no room to rewrite them. */
+  readonly lacksSpace: boolean;
+};
+
+export interface CompactionPort {
+  /** Starts a compaction of this node's state, unless one is running. */
+  request(): void;
+  readonly progress: CompactionStatus;
+}
+
 export interface AdminPort {
   members(): ClusterMembers;
   change(

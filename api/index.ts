@@ -13,6 +13,8 @@ export type {
   ChangeResult,
   ChangeRequest,
   ClusterMembers,
+  CompactionPort,
+  CompactionStatus,
   TokenRequest,
 } from './admin.ts';
 export type {

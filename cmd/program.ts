@@ -17,6 +17,7 @@ import { findClientToken } from './cli/client-token.ts';
 import { clusterCommand, membersCommand } from './cli/cluster/cluster-commands.ts';
 import type { RunWithCluster } from './cli/cluster/cluster-commands.ts';
 import type { CommandIo } from './cli/command-io.ts';
+import { compactCommand } from './cli/compact.ts';
 import { BrokenPipeError, describeFailure, InterruptedError, UsageError } from './cli/errors.ts';
 import type { Change } from './cli/errors.ts';
 import {
@@ -263,7 +264,7 @@ class ProgramRun {
         async (context, options) => await action({ ...context, io, clock, onSending }, options),
       );
     };
-    return [membersCommand(runWithCluster), clusterCommand(runWithCluster).addCommand(recoverCommand(this.#offlineContext))];
+    return [membersCommand(runWithCluster), clusterCommand(runWithCluster).addCommand(recoverCommand(this.#offlineContext)), compactCommand(runWithCluster)];
   }
 
   #catalogCommands(): readonly Command[] {

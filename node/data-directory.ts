@@ -13,6 +13,7 @@ import type { CorruptionError, Disk, Identity } from '../storage/index.ts';
 import {
   adoptCluster,
   checkLevelFiles,
+  DiskRoom,
   entryChecksum,
   foundState,
   Generations,
@@ -37,6 +38,7 @@ const startTableBytesMax = 128 * 1024 * 1024;
 /** The entries that a node creates in its directory. */
 const ownNames: ReadonlySet<string> = new Set([
   'admin-reset',
+  'ballast',
   'before-recovery',
   'damaged',
   'founding',
@@ -64,11 +66,15 @@ export type DataDirectoryDeps = {
 
 type EngineOptions = Pick<Parameters<typeof Generations.open>[1], 'openEngine'> & {
   readonly isSalvaged: boolean;
+  /** Default: one without ballast. */
+  readonly room?: DiskRoom;
 };
 
 export class DataDirectory {
   readonly directory: string;
+  /** Its writes wait for space once the node runs. */
   readonly disk: Disk;
+  readonly room: DiskRoom;
   /** The state machine's engines. */
   readonly generations: Generations;
   /**
@@ -86,11 +92,12 @@ export class DataDirectory {
     directory: string,
     parts: Pick<
       DataDirectory,
-      'disk' | 'generations' | 'damagedStates' | 'isSalvaged' | 'isSeeded' | 'identity'
+      'room' | 'generations' | 'damagedStates' | 'isSalvaged' | 'isSeeded' | 'identity'
     >,
   ) {
     this.directory = directory;
-    this.disk = parts.disk;
+    this.disk = parts.room.disk;
+    this.room = parts.room;
     this.generations = parts.generations;
     this.damagedStates = parts.damagedStates;
     this.isSalvaged = parts.isSalvaged;
@@ -103,10 +110,14 @@ export class DataDirectory {
    * `WrongOwnerError` if it belongs to a node with another name.
    */
   static async open(where: Location, deps: DataDirectoryDeps): Promise<DataDirectory> {
-    const { disk, clock, logger, opened } = deps;
+    const { clock, logger, opened } = deps;
     const { directory } = where;
+    const room = new DiskRoom({ directory, hasBallast: true }, deps);
+    const { disk } = room;
     await disk.makeDirectory(directory);
-    opened.add(await lockDirectory(directory, disk));
+    opened.add(
+      await room.retry(async () => await lockDirectory(directory, disk), { isUrgent: true }),
+    );
     await requireStartable(directory, disk);
     const paths = await makePrivate(directory, ownNames);
     if (paths.length > 0) logger.warn({ paths }, 'could not make the data directory private');
@@ -117,21 +128,25 @@ export class DataDirectory {
       await checkEngine({ path, tableBytesMax }, { disk, clock });
       // Engines that are opened later hold a snapshot, which is verified as it is received.
       tableBytesMax = 0;
-      const engine = await LevelEngine.open({ path }, { clock });
+      const engine = await room.retry(async () => await LevelEngine.open({ path }, { clock }), {
+        isUrgent: false,
+      });
       // The scrub and upgrade steps verify the tables that an engine lists, and would stop at the damage.
       return isSalvaged ? Object.defineProperty(engine, 'tables', { value: undefined }) : engine;
     };
-    return await DataDirectory.load(where, { openEngine, isSalvaged }, deps);
+    return await DataDirectory.load(where, { openEngine, isSalvaged, room }, deps);
   }
 
   /** The part of `open` that needs only the `Disk` port: it takes no lock, and works with any engine. */
   static async load(
     where: Location,
-    { openEngine, isSalvaged }: EngineOptions,
+    { openEngine, isSalvaged, room: given }: EngineOptions,
     deps: DataDirectoryDeps,
   ): Promise<DataDirectory> {
     const { directory } = where;
-    const { disk, clock, random, logger, opened } = deps;
+    const { clock, random, logger, opened } = deps;
+    const room = given ?? new DiskRoom({ directory, hasBallast: false }, deps);
+    const { disk } = room;
     const generations = await Generations.open(
       { directory: stateDirectory(directory) },
       { disk, openEngine, logger },
@@ -142,7 +157,7 @@ export class DataDirectory {
     const identity = await openIdentity(where, { disk, random, clock });
     // A salvage serves the state that is in place, and must not remove the others.
     const damagedStates = isSalvaged ? [] : await listDamagedStates(directory, disk);
-    const parts = { disk, generations, damagedStates, isSalvaged, identity };
+    const parts = { room, generations, damagedStates, isSalvaged, identity };
     return new DataDirectory(directory, { ...parts, isSeeded: await isSeeded(directory, disk) });
   }
 

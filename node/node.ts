@@ -9,7 +9,7 @@ import {
   RaftNode,
 } from '../raft/index.ts';
 import type { CoreConfig, Envelope } from '../raft/index.ts';
-import type { NodeStatus } from '../api/index.ts';
+import type { CompactionPort, NodeStatus } from '../api/index.ts';
 import type { LocalCluster } from '../rpc/index.ts';
 import {
   connectDispatch,
@@ -32,7 +32,6 @@ import {
 import { NodeStreams } from './streams.ts';
 import type { Applied, OpenStores } from '../storage/index.ts';
 import {
-  DiskMonitor,
   findCheckpointBytesMax,
   entryChecksum,
   logDirectory,
@@ -42,6 +41,7 @@ import {
   stateMachineDefaults,
   WrongOwnerError,
 } from '../storage/index.ts';
+import { startDiskCare } from './disk-care.ts';
 import { DiskUsage } from './disk-usage.ts';
 import { enterCluster, membershipCodec } from './bootstrap.ts';
 import { logClock } from './log-clock.ts';
@@ -59,6 +59,7 @@ export type NodeParts = {
   readonly streams: NodeStreams;
   readonly admin: ClusterAdmin;
   readonly backup: ContinuousBackup;
+  readonly compaction: CompactionPort;
   /** Asks the node at a peer address for its identity. */
   readonly hello: GrpcBootstrapPeers['hello'];
   /** Delivers Raft messages that arrived by a transport other than the peer service. */
@@ -72,7 +73,10 @@ export type NodeParts = {
 
 /** Resolves when the node takes part in its cluster. If it rejects, the caller must close `ports.opened`. */
 export async function startNode(settings: NodeSettings, ports: NodePorts): Promise<NodeParts> {
-  const { dataDir, clock, random, logger, stats, observer, onFatal, opened } = ports;
+  const { dataDir, clock, random, logger, stats, observer, opened } = ports;
+  const onFatal = (error: unknown): void => {
+    if (!dataDir.room.isAbandoned(error)) ports.onFatal(error);
+  };
   const { electionTimeoutMs, limits } = settings;
   const { dialPeer, callPeer } = ports.dialer;
   let cluster: LocalCluster | undefined;
@@ -98,7 +102,15 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       },
       ...limits?.wal,
     },
-    { directory: dataDir.generations, disk: dataDir.disk, clock, random, logger, onFatal },
+    {
+      directory: dataDir.generations,
+      disk: dataDir.disk,
+      room: dataDir.room,
+      clock,
+      random,
+      logger,
+      onFatal,
+    },
   );
   const { log, stateMachine, needsSnapshot } = stores;
   const recoveredAt = clock.monotonic();
@@ -184,7 +196,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       leaseHeld: core.leaseHeld,
       divergence: core.divergence,
       clock: core.clock,
-      diskRoom: diskMonitor.status,
+      diskRoom: diskCare.status(),
       clusterVersion: stateMachine.clusterVersion,
       maxClusterVersion: settings.maxClusterVersion,
       ...(backupStatus && { backup: backupStatus }),
@@ -238,7 +250,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     stateMachine,
     node: () => node,
     gateway,
-    disk: () => diskMonitor.status,
+    disk: () => diskCare.status(),
     openRepository: ports.openBackupRepository,
     clock,
     logger,
@@ -306,13 +318,10 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   opened.add(
     followRebuild(dataDir.damagedStates, { node, disk: dataDir.disk, clock, logger, onFatal }),
   );
-  const diskMonitor = DiskMonitor.start(dataDir.directory, {
-    disk: dataDir.disk,
-    clock,
-    logger,
-    onChange: (isLow) => node.onDiskSpace(isLow),
+  const diskCare = startDiskCare(settings, ports, {
+    stores,
+    onAlarm: (isLow) => node.onDiskSpace(isLow),
   });
-  opened.add(() => diskMonitor.close());
   const scrub = Scrub.start({
     log,
     engine: () => dataDir.generations.engine,
@@ -372,6 +381,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     streams,
     admin,
     backup,
+    compaction: diskCare.compaction,
     hello,
     receive,
     status,

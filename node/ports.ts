@@ -43,6 +43,8 @@ export type NodeSettings = {
   /** Size and age limits of the change log; 0 disables it. */
   readonly changeLogBytesMax: number;
   readonly changeLogAgeMsMax: number;
+  /** The operator chose the size, so the change log does not shrink with the data. */
+  readonly isChangeLogSizeFixed?: true | undefined;
   /** The highest cluster version that this node accepts. Read at every use, so it may be a getter. */
   readonly maxClusterVersion: number;
   /** Overrides of the limits that otherwise come from the defaults and the settings above. */

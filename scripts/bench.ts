@@ -26,6 +26,10 @@ await runScenario('bench', {
     'rate and memory of an import, compared with single puts',
     () => import('./bench/scenarios/import.ts'),
   ],
+  space: [
+    'disk space after a mass deletion, and the cost to writers',
+    () => import('./bench/scenarios/space.ts'),
+  ],
   'kv-connect': [
     'server CPU of KV Connect compared with gRPC',
     () => import('./bench/scenarios/kv-connect.ts'),

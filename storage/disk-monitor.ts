@@ -1,8 +1,9 @@
-/** Polls the free space of the data directory and raises an alarm before a write fails and stops the node (W-12). */
+/** Polls the free space of the data directory and raises an alarm before it runs out (W-13), or at once if it has (W-15). */
 import type { Clock, Timer } from '../base/clock.ts';
-import type { Logger } from '../base/logger.ts';
+import type { LogFields, Logger } from '../base/logger.ts';
+import type { DiskRoom } from './disk-room.ts';
 import type { Disk, DiskSpace } from './disk/disk.ts';
-import { IoError } from './errors.ts';
+import { measureSpace } from './disk/measure-space.ts';
 
 const intervalMs = 1000;
 /**
@@ -28,6 +29,12 @@ type Deps = {
   readonly disk: Pick<Disk, 'space'>;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly room?: Pick<DiskRoom, 'isWaiting' | 'onShortage'>;
+  /** Called after each poll with the free space beyond what clears the alarm, which may be negative. */
+  readonly onMeasured?: (sizes: {
+    readonly totalBytes: number;
+    readonly spareBytes: number;
+  }) => void;
   /** Called when the alarm is raised or cleared. */
   readonly onChange: (isLow: boolean) => void;
 };
@@ -47,6 +54,7 @@ export class DiskMonitor {
   /** Polls now, then every second until closed. */
   static start(directory: string, deps: Deps): DiskMonitor {
     const monitor = new DiskMonitor(directory, deps);
+    deps.room?.onShortage(() => monitor.#onShortage());
     void monitor.#poll();
     return monitor;
   }
@@ -63,28 +71,43 @@ export class DiskMonitor {
   }
 
   async #poll(): Promise<void> {
-    const space = await measure(this.#deps.disk, this.#directory);
+    const space = await measureSpace(this.#deps.disk, this.#directory);
     if (this.#isClosed) return;
     if (space !== undefined) this.#update(space);
+    // Without any measurement, only a write that waits can have raised the alarm.
+    else if (this.#status.freeBytes === undefined) this.#setAlarm(this.#isWaiting, {});
     this.#timer = this.#deps.clock.after(intervalMs, () => {
       void this.#poll();
     });
   }
 
+  get #isWaiting(): boolean {
+    return this.#deps.room?.isWaiting === true;
+  }
+
+  #onShortage(): void {
+    if (!this.#isClosed) this.#setAlarm(true, { freeBytes: 0 });
+  }
+
   #update({ freeBytes, totalBytes }: DiskSpace): void {
-    const { logger, onChange } = this.#deps;
     const reserveBytes = reserveOf(totalBytes);
-    const wasLow = this.#status.isLow;
-    const isLow = freeBytes < reserveBytes * (wasLow ? clearFactor : 1);
-    this.#status = { freeBytes, isLow };
-    if (isLow === wasLow) return;
+    const isLow = freeBytes < reserveBytes * (this.#status.isLow ? clearFactor : 1);
+    this.#status = { ...this.#status, freeBytes };
+    this.#setAlarm(isLow || this.#isWaiting, { freeBytes, reserveBytes });
+    this.#deps.onMeasured?.({ totalBytes, spareBytes: freeBytes - reserveBytes * clearFactor });
+  }
+
+  #setAlarm(isLow: boolean, fields: LogFields): void {
+    const { logger, onChange } = this.#deps;
+    if (isLow === this.#status.isLow) return;
+    this.#status = { ...this.#status, isLow };
     if (isLow) {
       logger.error(
-        { freeBytes, reserveBytes },
+        fields,
         'the disk of this node is nearly full: free some space, and writes resume automatically',
       );
     } else {
-      logger.info({ freeBytes, reserveBytes }, 'the disk of this node has enough free space again');
+      logger.info(fields, 'the disk of this node has enough free space again');
     }
     onChange(isLow);
   }
@@ -95,7 +118,7 @@ export async function findCheckpointBytesMax(
   disk: Deps['disk'],
   directory: string,
 ): Promise<number> {
-  const space = await measure(disk, directory);
+  const space = await measureSpace(disk, directory);
   return space === undefined
     ? Infinity
     : Math.floor(checkpointFraction * reserveOf(space.totalBytes));
@@ -103,15 +126,4 @@ export async function findCheckpointBytesMax(
 
 function reserveOf(totalBytes: number): number {
   return Math.min(reserveBytesMax, Math.floor(totalBytes * reserveFraction));
-}
-
-/** Returns undefined if the file system reports no size, which is no reason to reject writes. */
-async function measure(disk: Deps['disk'], directory: string): Promise<DiskSpace | undefined> {
-  try {
-    const space = await disk.space(directory);
-    return space.totalBytes > 0 ? space : undefined;
-  } catch (error) {
-    if (error instanceof IoError) return undefined;
-    throw error;
-  }
 }

@@ -5,6 +5,7 @@
  * - disk/    the file system interface; the only user of `node:fs`
  * - wal/     the write-ahead log: segments, frames, recovery
  * - engine/  an ordered byte map: LevelDB, or memory for tests
+ * - compaction/  gives back the space of deleted data
  * - kv/      the state machine; start at state-machine.ts. kv/model has the types and codecs shared with clients.
  *
  * The files here lock and open a data directory, reconcile log and state machine, scrub them and repair damage.
@@ -16,6 +17,8 @@ export { MemoryDisk } from './disk/memory-disk.ts';
 export { NodeDisk, realPathOf } from './disk/node-disk.ts';
 export { makePrivate } from './disk/private-directory.ts';
 export { idOfSharedToken } from './kv/catalog/catalog-record.ts';
+export { Compactor } from './compaction/compactor.ts';
+export { DiskRoom } from './disk-room.ts';
 export { DiskMonitor, findCheckpointBytesMax } from './disk-monitor.ts';
 export type { DiskStatus } from './disk-monitor.ts';
 export {

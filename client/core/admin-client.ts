@@ -7,13 +7,20 @@ import { asMonotonicMs } from '../../base/brand.ts';
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
-import type { ChangeResult, ChangeRequest, ClusterMembers } from '../../api/index.ts';
+import type {
+  ChangeResult,
+  ChangeRequest,
+  ClusterMembers,
+  CompactionStatus,
+} from '../../api/index.ts';
 import { locateMember } from '../../net/index.ts';
 import {
   decodeChangeResponse,
+  decodeCompactResponse,
   decodeMembersResponse,
   decodeTransferResponse,
   encodeChangeRequest,
+  encodeCompactRequest,
   encodeMembersRequest,
   encodeTransferRequest,
 } from './codec/admin-codec.ts';
@@ -78,6 +85,19 @@ export class AdminClient {
     return decodeTransferResponse(
       await this.call(path, encodeTransferRequest(target), mayRetryChange),
     );
+  }
+
+  /** Starts or polls the compaction of the member that advertises `address`. Makes one attempt. */
+  async compact(
+    address: string,
+    { start }: { readonly start: boolean },
+  ): Promise<CompactionStatus> {
+    const places = { namedBy: this.#leader ?? this.#endpoint(), endpoints: this.#endpoints };
+    const deadline = asMonotonicMs(this.#clock.monotonic() + this.#timeoutMs);
+    const call = { path: '/kvorum.admin.v1.Admin/Compact', request: encodeCompactRequest(start) };
+    const result = await this.#attempt(locateMember(address, places), deadline, call);
+    if (result instanceof KvorumCallError) throw result;
+    return decodeCompactResponse(result.response);
   }
 
   /** Makes a unary call, and retries it while `mayRetry` allows and time remains. */

@@ -18,6 +18,7 @@ import type {
   ChangeResult,
   ChangeRequest,
   ClusterMembers,
+  CompactionStatus,
   NodeStatus,
   TokenRequest,
 } from '../../api/index.ts';
@@ -115,6 +116,8 @@ export interface AdminCalls {
   changeMembership(request: ChangeRequest): Promise<ChangeResult>;
   /** Resolves to the new leader. */
   transferLeadership(target: string | undefined): Promise<NodeId>;
+  /** Starts or polls a compaction. Unlike the others, it goes to the member that advertises `address`. */
+  compact(address: string, options: { readonly start: boolean }): Promise<CompactionStatus>;
 }
 
 /** Database and token calls. Any node serves them, and all are safe to retry. */

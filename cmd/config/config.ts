@@ -54,6 +54,7 @@ export type NodeConfig = {
   readonly compactAfterEntries: number;
   /** Size and age limits of the change log. 0 in either disables it. */
   readonly changeLogBytesMax: number;
+  readonly isChangeLogSizeFixed?: true | undefined;
   readonly changeLogAgeMsMax: number;
   /** The highest cluster version that this node accepts. */
   readonly maxClusterVersion: number;
@@ -192,6 +193,7 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
     clockSkewMsMax,
     compactAfterEntries,
     changeLogBytesMax,
+    isChangeLogSizeFixed: reader.has('change-log-size') || undefined,
     changeLogAgeMsMax,
     maxClusterVersion,
     tokenFile: tokenFile === undefined ? undefined : resolve(tokenFile),

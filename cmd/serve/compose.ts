@@ -166,6 +166,7 @@ async function compose(
       warnings,
       admin,
       continuousBackup: parts.backup,
+      compaction: parts.compaction,
       catalog,
       clock,
       callerClock: parts.callerClock,

@@ -1418,6 +1418,100 @@ export namespace kvorum {
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.TransferLeadershipResponse;
             }
 
+            /** Properties of a CompactRequest. */
+            interface ICompactRequest {
+
+                /** CompactRequest start */
+                start?: (boolean|null);
+            }
+
+            /** Represents a CompactRequest. */
+            class CompactRequest implements ICompactRequest {
+
+                /**
+                 * Constructs a new CompactRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.ICompactRequest);
+
+                /** CompactRequest start. */
+                public start: boolean;
+
+                /**
+                 * Encodes the specified CompactRequest message. Does not implicitly {@link kvorum.admin.v1.CompactRequest.verify|verify} messages.
+                 * @param message CompactRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.ICompactRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a CompactRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns CompactRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.CompactRequest;
+            }
+
+            /** Properties of a CompactResponse. */
+            interface ICompactResponse {
+
+                /** CompactResponse running */
+                running?: (boolean|null);
+
+                /** CompactResponse beforeBytes */
+                beforeBytes?: (number|null);
+
+                /** CompactResponse afterBytes */
+                afterBytes?: (number|null);
+
+                /** CompactResponse lacksSpace */
+                lacksSpace?: (boolean|null);
+            }
+
+            /** Represents a CompactResponse. */
+            class CompactResponse implements ICompactResponse {
+
+                /**
+                 * Constructs a new CompactResponse.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.ICompactResponse);
+
+                /** CompactResponse running. */
+                public running: boolean;
+
+                /** CompactResponse beforeBytes. */
+                public beforeBytes: number;
+
+                /** CompactResponse afterBytes. */
+                public afterBytes: number;
+
+                /** CompactResponse lacksSpace. */
+                public lacksSpace: boolean;
+
+                /**
+                 * Encodes the specified CompactResponse message. Does not implicitly {@link kvorum.admin.v1.CompactResponse.verify|verify} messages.
+                 * @param message CompactResponse message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.ICompactResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a CompactResponse message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns CompactResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.CompactResponse;
+            }
+
             /** Properties of a Divergence. */
             interface IDivergence {
 

@@ -3908,6 +3908,265 @@ export const kvorum = $root.kvorum = (() => {
                 return TransferLeadershipResponse;
             })();
 
+            v1.CompactRequest = (function() {
+
+                /**
+                 * Properties of a CompactRequest.
+                 * @memberof kvorum.admin.v1
+                 * @interface ICompactRequest
+                 * @property {boolean|null} [start] CompactRequest start
+                 */
+
+                /**
+                 * Constructs a new CompactRequest.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a CompactRequest.
+                 * @implements ICompactRequest
+                 * @constructor
+                 * @param {kvorum.admin.v1.ICompactRequest=} [properties] Properties to set
+                 */
+                function CompactRequest(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * CompactRequest start.
+                 * @member {boolean} start
+                 * @memberof kvorum.admin.v1.CompactRequest
+                 * @instance
+                 */
+                CompactRequest.prototype.start = false;
+
+                /**
+                 * Encodes the specified CompactRequest message. Does not implicitly {@link kvorum.admin.v1.CompactRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.CompactRequest
+                 * @static
+                 * @param {kvorum.admin.v1.ICompactRequest} message CompactRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                CompactRequest.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.start != null && Object.hasOwnProperty.call(message, "start"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).bool(message.start);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a CompactRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.CompactRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.CompactRequest} CompactRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                CompactRequest.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.CompactRequest();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.start = reader.bool();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return CompactRequest;
+            })();
+
+            v1.CompactResponse = (function() {
+
+                /**
+                 * Properties of a CompactResponse.
+                 * @memberof kvorum.admin.v1
+                 * @interface ICompactResponse
+                 * @property {boolean|null} [running] CompactResponse running
+                 * @property {number|null} [beforeBytes] CompactResponse beforeBytes
+                 * @property {number|null} [afterBytes] CompactResponse afterBytes
+                 * @property {boolean|null} [lacksSpace] CompactResponse lacksSpace
+                 */
+
+                /**
+                 * Constructs a new CompactResponse.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a CompactResponse.
+                 * @implements ICompactResponse
+                 * @constructor
+                 * @param {kvorum.admin.v1.ICompactResponse=} [properties] Properties to set
+                 */
+                function CompactResponse(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * CompactResponse running.
+                 * @member {boolean} running
+                 * @memberof kvorum.admin.v1.CompactResponse
+                 * @instance
+                 */
+                CompactResponse.prototype.running = false;
+
+                /**
+                 * CompactResponse beforeBytes.
+                 * @member {number} beforeBytes
+                 * @memberof kvorum.admin.v1.CompactResponse
+                 * @instance
+                 */
+                CompactResponse.prototype.beforeBytes = 0;
+
+                /**
+                 * CompactResponse afterBytes.
+                 * @member {number} afterBytes
+                 * @memberof kvorum.admin.v1.CompactResponse
+                 * @instance
+                 */
+                CompactResponse.prototype.afterBytes = 0;
+
+                /**
+                 * CompactResponse lacksSpace.
+                 * @member {boolean} lacksSpace
+                 * @memberof kvorum.admin.v1.CompactResponse
+                 * @instance
+                 */
+                CompactResponse.prototype.lacksSpace = false;
+
+                /**
+                 * Encodes the specified CompactResponse message. Does not implicitly {@link kvorum.admin.v1.CompactResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.CompactResponse
+                 * @static
+                 * @param {kvorum.admin.v1.ICompactResponse} message CompactResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                CompactResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.running != null && Object.hasOwnProperty.call(message, "running"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).bool(message.running);
+                    if (message.beforeBytes != null && Object.hasOwnProperty.call(message, "beforeBytes"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.beforeBytes);
+                    if (message.afterBytes != null && Object.hasOwnProperty.call(message, "afterBytes"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.afterBytes);
+                    if (message.lacksSpace != null && Object.hasOwnProperty.call(message, "lacksSpace"))
+                        writer.uint32(/* id 4, wireType 0 =*/32).bool(message.lacksSpace);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a CompactResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.CompactResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.CompactResponse} CompactResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                CompactResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.CompactResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.running = reader.bool();
+                                break;
+                            }
+                        case 2: {
+                                message.beforeBytes = $number(reader.uint64());
+                                break;
+                            }
+                        case 3: {
+                                message.afterBytes = $number(reader.uint64());
+                                break;
+                            }
+                        case 4: {
+                                message.lacksSpace = reader.bool();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return CompactResponse;
+            })();
+
             v1.Divergence = (function() {
 
                 /**

@@ -10,11 +10,11 @@ import {
   encodeStatus,
   encodeTransferResponse,
 } from '../codec/admin-codec.ts';
-import type { AdminPort, Gateway, NodeWarning } from '../../api/index.ts';
+import type { AdminPort, CompactionPort, Gateway, NodeWarning } from '../../api/index.ts';
 import { countFields, decodeMessage } from '../codec/wire.ts';
 import { NotLeaderError } from '../../api/index.ts';
 
-const { StatusRequest } = kvorum.admin.v1;
+const { CompactRequest, CompactResponse, StatusRequest } = kvorum.admin.v1;
 
 /** Allows for fields that later versions may add. */
 const fieldsMax = 64;
@@ -57,6 +57,18 @@ export class AdminService {
   async transferLeadership(request: Uint8Array, deadline: MonotonicMs): Promise<Uint8Array> {
     const target = decodeTransferRequest(request);
     return encodeTransferResponse(await this.#requireAdmin().transfer(target, { deadline }));
+  }
+
+  compact(request: Uint8Array, compaction: CompactionPort): Uint8Array {
+    countFields(request, {
+      shape: {},
+      fieldsMax,
+      message: 'The compact request has too many fields.',
+    });
+    if (decodeMessage(request, (source) => CompactRequest.decode(source)).start)
+      compaction.request();
+    const { isRunning: running, ...result } = compaction.progress;
+    return CompactResponse.encode({ running, ...result }).finish();
   }
 
   #requireAdmin(): AdminPort {

@@ -6,8 +6,15 @@ import { asMonotonicMs, type MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { CallAccess, CallGuard, RequiredAccess, Outlet } from '../../service/index.ts';
-import type { AdminPort, ChangesPort, Gateway, NodeWarning, WatchPort } from '../../api/index.ts';
 import type { ContinuousBackupPort } from '../../api/index.ts';
+import type {
+  AdminPort,
+  CompactionPort,
+  ChangesPort,
+  Gateway,
+  NodeWarning,
+  WatchPort,
+} from '../../api/index.ts';
 import { AdminService } from './admin-service.ts';
 import { BackupService, type OpenBackup } from './backup-service.ts';
 import { BlobService } from './blob-service.ts';
@@ -57,6 +64,8 @@ export type ClientServicesDeps = {
   readonly admin?: AdminPort;
   /** Absent: the calls for continuous backup are not served. */
   readonly continuousBackup?: ContinuousBackupPort;
+  /** Absent: Compact is not served. */
+  readonly compaction?: CompactionPort;
   /** Added to the node's status. */
   readonly warnings?: () => readonly NodeWarning[];
   /** Absent: the database and token calls are not served. */
@@ -181,6 +190,7 @@ export class ClientServices {
 
   #adminMethods(): Readonly<Record<string, MethodHandler>> {
     const admin = new AdminService(this.#deps);
+    const { compaction } = this.#deps;
     return {
       Status: this.#status((request) => admin.status(request)),
       ...continuousBackupMethods(this.#deps.continuousBackup, (handle) =>
@@ -193,6 +203,9 @@ export class ClientServices {
       TransferLeadership: this.#administrative(
         async (request, deadline) => await admin.transferLeadership(request, deadline),
       ),
+      ...(compaction && {
+        Compact: this.#administrative((request) => admin.compact(request, compaction)),
+      }),
       ...this.#catalogMethods(),
     };
   }

@@ -91,6 +91,11 @@ export class BenchCluster {
     return [...this.#running.values()].flatMap(({ pid }) => pid ?? []);
   }
 
+  /** Empty for etcd. */
+  get dataDirectories(): readonly string[] {
+    return this.#plans.map(({ directory }) => directory);
+  }
+
   start(endpoint: string): void {
     const command = this.#commands.get(endpoint);
     if (command === undefined) throw new Error(`no node at ${endpoint}`);

@@ -11,6 +11,7 @@ import {
   fdatasync,
   fstat,
   fsync,
+  link,
   mkdir,
   open,
   readFile,
@@ -136,6 +137,13 @@ export async function realPathOf(path: string): Promise<string> {
   });
 }
 
+/** Creates a hard link, unless `source` is gone. */
+export async function linkFile(source: string, target: string): Promise<void> {
+  await settle('link', source, (done) =>
+    link(source, target, (error) => done(error?.code === 'ENOENT' ? null : error)),
+  );
+}
+
 class NodeFile implements DiskFile {
   readonly path: string;
   readonly #descriptor: number;
@@ -160,11 +168,22 @@ class NodeFile implements DiskFile {
       this.path,
       constants.O_WRONLY | constants.O_DSYNC,
     );
-    await writeAll(this.path, this.#durableDescriptor, bytes, position);
+    const written = await writeSome(this.path, this.#durableDescriptor, bytes, position);
+    if (written < bytes.length) throw shortWrite(this.path, written, bytes.length);
   }
 
   async write(bytes: Uint8Array, position: number): Promise<void> {
-    await writeAll(this.path, this.#descriptor, bytes, position);
+    // A disk that fills up cuts a write short, and only the write of the rest tells why.
+    for (let at = 0; at < bytes.length;) {
+      const written = await writeSome(
+        this.path,
+        this.#descriptor,
+        bytes.subarray(at),
+        position + at,
+      );
+      if (written === 0) throw shortWrite(this.path, at, bytes.length);
+      at += written;
+    }
   }
 
   async sync(): Promise<void> {
@@ -240,24 +259,23 @@ async function isDirectory(path: string): Promise<boolean> {
   });
 }
 
-async function writeAll(
+/** Returns the number of bytes written. */
+async function writeSome(
   path: string,
   descriptor: number,
   bytes: Uint8Array,
   position: number,
-): Promise<void> {
-  await new Promise<void>((resolve, reject) => {
+): Promise<number> {
+  return await new Promise((resolve, reject) => {
     write(descriptor, bytes, 0, bytes.length, position, (error, written) => {
-      if (isFailure(error)) {
-        reject(ioError('write', path, error));
-      } else if (written !== bytes.length) {
-        const message = `write ${path}: only ${written} of ${bytes.length} bytes were written`;
-        reject(new IoError(message, { path }));
-      } else {
-        resolve();
-      }
+      if (isFailure(error)) reject(ioError('write', path, error));
+      else resolve(written);
     });
   });
+}
+
+function shortWrite(path: string, written: number, length: number): IoError {
+  return new IoError(`write ${path}: only ${written} of ${length} bytes were written`, { path });
 }
 
 async function settle(

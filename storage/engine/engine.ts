@@ -44,20 +44,37 @@ export interface EngineIterator {
 }
 
 /** A complete, immutable file of an engine. */
-export type EngineFile = { readonly path: string; readonly sizeBytes: number };
+export type EngineFile = {
+  readonly path: string;
+  readonly sizeBytes: number;
+  readonly level: number;
+};
 
 export interface Engine {
   /** Returns the value as of the last completed write. Blocks for one lookup. */
   get(key: string): string | undefined;
   snapshot(): EngineSnapshot;
   /**
-   * Writes one atomic, durable batch, in which the last write to a key wins. Calls must not overlap. A rejection is
-   * fatal to the node (D-6). Yields to the event loop while building a long batch.
+   * Writes one atomic, durable batch, in which the last write to a key wins. Calls must not overlap. After a rejection
+   * only `reopen` allows another (D-6), which iterates `writes` again. Yields to the event loop while building a long
+   * batch.
    */
   write(writes: Iterable<EngineWrite>): Promise<void>;
   /** Flushes the memtable, so that later writes go to a new table. Must not overlap a write. */
   endTable?(): Promise<void>;
   /** Lists LevelDB's current tables, for the scrub. */
   tables?(): readonly EngineFile[];
+  /**
+   * Rewrites the tables that hold keys from `first` to `last`, without what was deleted or overwritten. May overlap
+   * writes, but not itself. Never rejects: a failure fails the next write.
+   */
+  compact?(range: { readonly first: string; readonly last: string }): Promise<void>;
+  /** Returns true if files of replaced tables still take space. */
+  hasObsoleteTables?(): Promise<boolean>;
+  /**
+   * Recovers from a failed write as from a crash, and serves reads throughout, even if it rejects. Calls `endViews`
+   * whenever all snapshots must close.
+   */
+  reopen?(endViews: () => void): Promise<void>;
   close(): Promise<void>;
 }

@@ -11,12 +11,20 @@
  */
 import { ClassicLevel } from 'classic-level';
 import type { ChainedBatch } from 'classic-level';
+import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import { IoError } from '../errors.ts';
 import type { Engine, EngineFile, EngineSnapshot, EngineWrite } from './engine.ts';
 import { openFailure, readFailure } from './level-errors.ts';
 import { LevelSnapshot } from './level-snapshot.ts';
+import {
+  countTableFiles,
+  findNewestLog,
+  makeStandby,
+  removeStandby,
+  standbyPath,
+} from './level-directory.ts';
 import { PutOfBytes } from './put-of-bytes.ts';
 import { isMangled, rawMarker, ReadMode } from './raw-values.ts';
 import { scratchedBytesMax, Utf8Scratch } from './utf8-scratch.ts';
@@ -58,7 +66,10 @@ const keyCharactersMax = 8000;
 const asBuffer = { keyEncoding: 'utf8', valueEncoding: 'buffer' };
 
 export class LevelEngine implements Engine {
-  readonly #level: Level;
+  #level: Level;
+  /** `#level` is the copy that serves reads during `reopen`. */
+  #isOnStandby = false;
+  readonly #options: LevelEngineOptions;
   readonly #path: string;
   readonly #clock: Clock;
   readonly #keys = new Utf8Scratch();
@@ -70,10 +81,14 @@ export class LevelEngine implements Engine {
   /** Scratch buffer for one raw value; grows as needed. */
   #raw = Buffer.alloc(0);
   #state: 'open' | 'writing' | 'failed' | 'closed' = 'open';
+  /** The last call of `#inTurn`, while it is unfinished. Never rejects. */
+  #lastTurn: Promise<void> | undefined;
+  #failure: { readonly error: unknown } | undefined;
 
-  private constructor(level: Level, path: string, clock: Clock) {
+  private constructor(level: Level, options: LevelEngineOptions, clock: Clock) {
     this.#level = level;
-    this.#path = path;
+    this.#options = options;
+    this.#path = options.path;
     this.#clock = clock;
   }
 
@@ -85,24 +100,8 @@ export class LevelEngine implements Engine {
     options: LevelEngineOptions,
     deps: { readonly clock: Clock },
   ): Promise<LevelEngine> {
-    const level: Level = new ClassicLevel(options.path, {
-      keyEncoding: 'utf8',
-      valueEncoding: 'utf8',
-      compression: false,
-      cacheSize: options.cacheBytes ?? cacheBytesDefault,
-      writeBufferSize: options.writeBufferBytes ?? writeBufferBytes,
-      blockSize: options.blockBytes ?? blockBytes,
-      maxFileSize: options.tableBytesMax ?? tableBytesMax,
-    });
-    try {
-      await level.open();
-    } catch (error) {
-      throw openFailure(error, options.path);
-    }
-    // `getSync` reuses a key buffer, and silently truncates a key whose two-byte character straddles the buffer's end.
-    // This lookup grows the buffer to fit every key.
-    level.getSync('k'.repeat(2 * keyCharactersMax));
-    return new LevelEngine(level, options.path, deps.clock);
+    await removeStandby(options.path);
+    return new LevelEngine(await openLevel(options), options, deps.clock);
   }
 
   get(key: string): string | undefined {
@@ -135,8 +134,7 @@ export class LevelEngine implements Engine {
       await this.#fillBatch(batch, writes);
       // LevelDB completes an empty batch without syncing.
       invariant(batch.length > 0, 'cannot sync an empty batch');
-      this.#unregisterSnapshots();
-      await batch.write({ sync: true });
+      await this.#inTurn(async () => await batch.write({ sync: true }));
       this.#state = 'open';
     } catch (error) {
       this.#state = 'failed';
@@ -147,6 +145,55 @@ export class LevelEngine implements Engine {
     }
   }
 
+  async compact({ first, last }: { readonly first: string; readonly last: string }): Promise<void> {
+    if (this.#state === 'failed' || this.#state === 'closed') return;
+    const level = this.#level;
+    // LevelDB rewrites a table of the deepest level only to merge another into it, so send a deletion down: that of a
+    // key outside latin1, which cannot exist.
+    const marker = `${first}\u0100`;
+    let compacting: Promise<void> | undefined;
+    const begin = async (): Promise<void> => {
+      if (marker < last) await level.del(marker, { sync: true });
+      const log = await findNewestLog(this.#path);
+      // Snapshots may have been registered since the turn began.
+      this.#unregisterSnapshots();
+      const progress = { isDone: false };
+      compacting = level.compactRange(first, last).finally(() => {
+        progress.isDone = true;
+      });
+      // It begins with a flush, which must not include a write that a registered snapshot does not see.
+      while (!progress.isDone && (await findNewestLog(this.#path)) === log)
+        await pause(this.#clock, 1);
+    };
+    await this.#inTurn(begin).catch(() => undefined);
+    await compacting;
+  }
+
+  async hasObsoleteTables(): Promise<boolean> {
+    const count = this.tables().length;
+    return (await countTableFiles(this.#path)) > count;
+  }
+
+  async reopen(endViews: () => void): Promise<void> {
+    invariant(this.#state === 'failed', () => `reopening an engine that is ${this.#state}`);
+    const switchTo = async (path: string): Promise<void> => {
+      const [before, level] = [this.#level, await openLevel({ ...this.#options, path })];
+      endViews();
+      this.#level = level;
+      this.#isOnStandby = path !== this.#path;
+      await before.close();
+    };
+    await this.#lastTurn;
+    if (!this.#isOnStandby) {
+      await makeStandby(this.#path);
+      await switchTo(standbyPath(this.#path));
+    }
+    await switchTo(this.#path);
+    await removeStandby(this.#path);
+    this.#failure = undefined;
+    this.#state = 'open';
+  }
+
   async endTable(): Promise<void> {
     invariant(this.#state === 'open', () => `endTable on an engine that is ${this.#state}`);
     this.#unregisterSnapshots();
@@ -155,20 +202,44 @@ export class LevelEngine implements Engine {
   }
 
   tables(): readonly EngineFile[] {
-    // One line per table: ` 17:8388608['first key' @ 12 : 1 .. 'last key' @ 9 : 1]`; keys are escaped. A directory
-    // listing would include unfinished tables.
-    const lines = this.#level.getProperty('leveldb.sstables').matchAll(/^ (\d+):(\d+)\[/gmu);
-    return Array.from(lines, ([, number = '', size]) => ({
-      path: `${this.#path}/${number.padStart(6, '0')}.ldb`,
-      sizeBytes: Number(size),
-    }));
+    if (this.#isOnStandby) return [];
+    // Under a heading for each level, one line per table: ` 17:8388608['first key' @ 12 : 1 .. 'last key' @ 9 : 1]`;
+    // keys are escaped. A directory listing would include unfinished tables.
+    const [, ...levels] = this.#level.getProperty('leveldb.sstables').split(/^--- level.*$/mu);
+    return levels.flatMap((lines, level) =>
+      Array.from(lines.matchAll(/^ (\d+):(\d+)\[/gmu), ([, number = '', size]) => ({
+        path: `${this.#path}/${number.padStart(6, '0')}.ldb`,
+        sizeBytes: Number(size),
+        level,
+      })),
+    );
   }
 
   async close(): Promise<void> {
     invariant(this.#state !== 'writing', 'closed during a write');
     if (this.#state === 'closed') return;
     this.#state = 'closed';
+    await this.#lastTurn;
     await this.#level.close();
+  }
+
+  /** Runs the operations that append to LevelDB's log or flush its memtable: one at a time, and none after a failure. */
+  async #inTurn(operation: () => Promise<void>): Promise<void> {
+    const before = this.#lastTurn;
+    const run = async (): Promise<void> => {
+      if (before !== undefined) await before;
+      if (this.#failure !== undefined) throw this.#failure.error;
+      this.#unregisterSnapshots();
+      await operation();
+    };
+    const running = run();
+    const turn = running.catch((error: unknown) => {
+      this.#failure = { error };
+    });
+    this.#lastTurn = turn;
+    await turn;
+    if (this.#lastTurn === turn) this.#lastTurn = undefined;
+    await running;
   }
 
   /** Must be called in the same turn as any operation that can flush LevelDB's memtable. */
@@ -242,6 +313,27 @@ export class LevelEngine implements Engine {
     this.#raw.set(bytes, 1 + text.length);
     return this.#raw.subarray(0, length);
   }
+}
+
+async function openLevel(options: LevelEngineOptions): Promise<Level> {
+  const level: Level = new ClassicLevel(options.path, {
+    keyEncoding: 'utf8',
+    valueEncoding: 'utf8',
+    compression: false,
+    cacheSize: options.cacheBytes ?? cacheBytesDefault,
+    writeBufferSize: options.writeBufferBytes ?? writeBufferBytes,
+    blockSize: options.blockBytes ?? blockBytes,
+    maxFileSize: options.tableBytesMax ?? tableBytesMax,
+  });
+  try {
+    await level.open();
+  } catch (error) {
+    throw openFailure(error, options.path);
+  }
+  // `getSync` reuses a key buffer, and silently truncates a key whose two-byte character straddles the buffer's end.
+  // This lookup grows the buffer to fit every key.
+  level.getSync('k'.repeat(2 * keyCharactersMax));
+  return level;
 }
 
 type BareBatch = { _put(key: string | Buffer, value: string | Buffer): void };

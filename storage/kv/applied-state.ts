@@ -11,8 +11,10 @@ import type { Clock } from '../../base/clock.ts';
 import { assertNever, invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Entry } from '../../raft/index.ts';
+import type { DiskRoom } from '../disk-room.ts';
 import type { EngineDirectory } from '../engine/engine-directory.ts';
 import type { EngineWrite } from '../engine/engine.ts';
+import { patientEngine } from '../engine/patient-engine.ts';
 import { TablesCheck } from '../engine/table-check.ts';
 import { CorruptionError } from '../errors.ts';
 import { ApplyJournal } from './memtable/apply-journal.ts';
@@ -76,6 +78,8 @@ export type AppliedStateDeps = {
   readonly directory: EngineDirectory;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** If absent, a full disk fails a write. */
+  readonly room?: DiskRoom | undefined;
   /** These three are notified of applied writes. */
   readonly watchedKeys: WatchedKeys;
   readonly queueChanges: QueueChanges;
@@ -110,6 +114,7 @@ type Stored = ExecutorState & {
   readonly mark: CheckpointMark;
   readonly journal: ApplyJournal;
   readonly changeLog: ChangeLog;
+  readonly views: OpenViews;
 };
 
 export class AppliedState {
@@ -120,7 +125,7 @@ export class AppliedState {
   readonly #deps: AppliedStateDeps;
   readonly #journal: ApplyJournal;
   readonly #hash: StateHash;
-  readonly #views = new OpenViews();
+  readonly #views: OpenViews;
   readonly #cacheBytesMax: number;
   readonly #rows: RowCache;
   /** One per wire protocol. */
@@ -140,6 +145,7 @@ export class AppliedState {
     this.#cacheBytesMax = options.cacheBytesMax;
     this.#rows = new RowCache((key) => stored.engine.get(key), options.cacheBytesMax);
     this.#deps = deps;
+    this.#views = stored.views;
     this.engine = stored.engine;
     this.migration = new FormatMigration(stored.engine, () => this.checkTables());
     this.#journal = stored.journal;
@@ -156,8 +162,13 @@ export class AppliedState {
     const onSkipped = (key: KeyText): void => {
       deps.logger.warn({ key }, 'salvaging: skipped a damaged entry');
     };
+    const { room, clock, directory } = deps;
+    const views = new OpenViews();
+    const endViews = (): void => views.endAll('the state was reopened after the disk was full');
     const engine = new CheckedEngine(
-      deps.directory.engine,
+      room === undefined
+        ? directory.engine
+        : patientEngine(directory.engine, { room, clock, endViews }),
       metaAppliedKey,
       options.isSalvaged === true ? onSkipped : undefined,
     );
@@ -196,6 +207,7 @@ export class AppliedState {
       sessionIndex,
       catalog,
       changeLog,
+      views,
       deletedRanges: await DeletedRanges.read(engine),
       expiringCount: readCount(engine, metaExpiringKey, 'entries that expire'),
       blobCount: readCount(engine, metaBlobsKey, 'blobs'),
@@ -334,9 +346,20 @@ export class AppliedState {
     const changes = await this.changeLog.write();
     const newest = await checkpoint.frozen.newest(this.#pause);
     const metadata = [...changes, ...journal, ...this.#formatMarkers(checkpoint)];
-    await this.engine.write(checkpointWrites(newest, checkpoint.target, metadata));
+    await this.engine.write({
+      [Symbol.iterator]: () => checkpointWrites(newest, checkpoint.target, metadata),
+    });
     await this.#deps.directory.syncNames();
     await this.changeLog.removeFiles();
+  }
+
+  /** Deletes trimmed changes without a checkpoint. Everything applied must be checkpointed. A failure is fatal. */
+  async writeChangeLog(): Promise<void> {
+    this.changeLog.freeze(this.#applied.now);
+    await this.engine.write(await this.changeLog.write());
+    await this.#deps.directory.syncNames();
+    await this.changeLog.removeFiles();
+    this.changeLog.onWritten();
   }
 
   /** Drops the frozen memtable once its checkpoint is durable. */

@@ -85,7 +85,9 @@ export class CheckedEngine implements Engine {
   }
 
   async write(writes: Iterable<EngineWrite>): Promise<void> {
-    await this.#engine.write(this.#format === 'plain' ? writes : wrap(writes));
+    await this.#engine.write(
+      this.#format === 'plain' ? writes : { [Symbol.iterator]: () => wrap(writes) },
+    );
   }
 
   async endTable(): Promise<void> {

@@ -14,6 +14,7 @@ import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
 import type { Entry, Fence, SnapshotMeta, SnapshotSource, StateMachine } from '../../raft/index.ts';
+import type { DiskRoom } from '../disk-room.ts';
 import type { EngineDirectory, StagedEngine } from '../engine/engine-directory.ts';
 import { SnapshotRejectedError, ViewEndedError } from '../errors.ts';
 import type { AppliedStateDeps, AppliedStateOptions, Checkpoint } from './applied-state.ts';
@@ -27,7 +28,7 @@ import type { ChangeReads } from './changes/change-log.ts';
 import type { BackupState } from './model/backup.ts';
 import type { Applied, InternalCommand } from './model/command.ts';
 import type { ClearingStep } from './catalog/database-clearing.ts';
-import { findClearingStep } from './catalog/database-clearing.ts';
+import { DatabaseClearing } from './catalog/database-clearing.ts';
 import { wireOfExpiryKey } from './expiry/expiry-key.ts';
 import { findFence, putFence } from './fence-marker.ts';
 import { chunkKey, findBlobRecord, findOwnedBlob } from './blobs/blob-record.ts';
@@ -66,6 +67,8 @@ export type KvStateMachineDeps = {
   readonly logger: Logger;
   /** Staggers the replicas' checkpoints. If absent, each starts exactly at the bounds. */
   readonly random?: Random | undefined;
+  /** Makes writes wait for disk space. If absent, a full disk is fatal. */
+  readonly room?: DiskRoom | undefined;
   /** Called once if a write to the engine fails (D-6). The node must stop. */
   readonly onFatal: (error: unknown) => void;
 };
@@ -91,6 +94,9 @@ export const stateMachineDefaults: KvStateMachineOptions = {
 
 /** How long a snapshot staged before a crash is kept. The sender keeps its side for 30 s (S-5). */
 const leftoversMs = 60_000;
+
+/** Limit on the memtable while a checkpoint waits for disk space. Strong reads need apply to go on. */
+const waitingBytesMax = 256 * 1024 * 1024;
 
 /** Pause between migration steps, which leaves disk bandwidth for the log. */
 const migrationPauseMs = 10;
@@ -119,6 +125,9 @@ export class KvStateMachine implements StateMachine<Applied> {
   /** The timer before the next migration step, or `due` once it has fired. */
   #migrationPause: Timer | 'due' | undefined;
   #closing: Promise<void> | undefined;
+  readonly #databaseClearing = new DatabaseClearing();
+  /** Ends the last `whenDrained` early. */
+  #onShortage: (() => void) | undefined;
 
   private constructor(
     options: KvStateMachineOptions,
@@ -138,6 +147,7 @@ export class KvStateMachine implements StateMachine<Applied> {
     this.watchedKeys = stateDeps.watchedKeys;
     this.queueChanges = stateDeps.queueChanges;
     this.watchedRanges = stateDeps.watchedRanges;
+    deps.room?.onShortage(() => this.#onShortage?.());
     this.#leftoversTimer = deps.clock.after(leftoversMs, () => {
       this.#clearing = this.#clearLeftovers();
     });
@@ -153,6 +163,7 @@ export class KvStateMachine implements StateMachine<Applied> {
       directory: deps.directory,
       clock: deps.clock,
       logger: deps.logger,
+      room: deps.room,
       watchedKeys: new WatchedKeys(),
       queueChanges: new QueueChanges(),
       watchedRanges: new WatchedRanges(),
@@ -261,6 +272,11 @@ export class KvStateMachine implements StateMachine<Applied> {
     }
   }
 
+  /** The number of sessions, including expired ones. */
+  get sessionCount(): number {
+    return this.#state.executor.sessions.count;
+  }
+
   /** The number of range tombstones whose records are not yet reclaimed. */
   get tombstoneCount(): number {
     return this.#state.executor.deletedRanges.tombstones.length;
@@ -339,7 +355,11 @@ export class KvStateMachine implements StateMachine<Applied> {
       this.#state.executor.catalog.tokenKeysOf(dropped, countMax);
     const view = this.#openView();
     try {
-      return await findClearingStep(dropped, { view, tokenKeysOf });
+      return await this.#databaseClearing.findStep(dropped, {
+        view,
+        tokenKeysOf,
+        find: this.#state.find,
+      });
     } finally {
       view.close();
     }
@@ -383,12 +403,38 @@ export class KvStateMachine implements StateMachine<Applied> {
   }
 
   get isFull(): boolean {
-    return this.#installing !== undefined || (this.#writing !== undefined && this.#timing.isFull);
+    if (this.#installing !== undefined) return true;
+    if (this.#writing === undefined || !this.#timing.isFull) return false;
+    return this.#deps.room?.isWaiting !== true || this.#state.active.bytes >= waitingBytesMax;
   }
 
   async whenDrained(): Promise<void> {
     await this.#installing;
-    await this.#writing;
+    const shortage = new Promise<void>((resolve) => {
+      this.#onShortage = resolve;
+    });
+    await Promise.race([this.#writing, shortage]);
+  }
+
+  /** Trims the change log to a size in proportion to `stateBytes`. An idle node also deletes the files now. */
+  async shrinkChangeLog(stateBytes: number): Promise<void> {
+    const state = this.#state;
+    state.changeLog.shrink(stateBytes, laterOf(this.#deps.clock.wall(), this.now));
+    while (
+      state.changeLog.isEnabled &&
+      state.changeLog.hasTrimmed &&
+      this.#isIdle &&
+      this.#state === state
+    ) {
+      this.#writing = this.#writeExclusive(async () => await state.writeChangeLog());
+      await this.#writing;
+    }
+  }
+
+  get #isIdle(): boolean {
+    const isBusy =
+      (this.#writing ?? this.#installing ?? this.#closing ?? this.#failure) !== undefined;
+    return !isBusy && this.#state.applied.index === this.#state.checkpointed;
   }
 
   apply(entries: readonly Entry[], shouldContinue = (): boolean => true): readonly Applied[] {
@@ -507,7 +553,12 @@ export class KvStateMachine implements StateMachine<Applied> {
     await this.#sink?.stop();
     await this.#fencing;
     if (typeof this.#migrationPause === 'object') this.#migrationPause.cancel();
-    if (this.#failure === undefined) await this.checkpoint();
+    if (this.#failure === undefined) {
+      await this.checkpoint().catch((error: unknown) => {
+        // The next start replays the log instead.
+        if (this.#deps.room?.isAbandoned(error) !== true) throw error;
+      });
+    }
     await this.#writing;
     await this.#state.migration.close();
     this.#timing.reset();

@@ -16,6 +16,11 @@ import type { InternalCommand } from './model/command.ts';
  * takes at most about half of the node's time.
  */
 const pauseMsMin = 10;
+/**
+ * A command that comes up again has changed nothing, as when the leader holds log time behind its wall clock (N-2). The
+ * pause then doubles, up to this.
+ */
+const backoffMsMax = 1000;
 
 export type SweeperOptions = {
   /** The polling interval. Expired data is deleted within this time plus the commit latency. */
@@ -39,6 +44,8 @@ export type SweeperDeps = {
     wall: WallMs,
     term: Term,
   ) => InternalCommand | undefined | Promise<InternalCommand | undefined>;
+  /** For a command that does not list its work: returns a number that changes when it has had an effect. */
+  readonly progress?: () => number;
   /** Returns the current term if this node is the leader. */
   readonly leaderTerm: () => Term | undefined;
   /** Proposes a command in `term` only, and calls `settle` once on any outcome. */
@@ -54,6 +61,14 @@ export class Sweeper {
   /** The poll in progress. Never rejects. */
   #polling: Promise<void> | undefined;
   #stopped = false;
+  /** The last poll's proposal. */
+  #last:
+    | {
+        readonly bytes: Uint8Array;
+        readonly progress: number | undefined;
+        readonly backoffMs: number;
+      }
+    | undefined;
 
   static start(options: SweeperOptions, deps: SweeperDeps): Sweeper {
     return new Sweeper(options, deps);
@@ -93,13 +108,27 @@ export class Sweeper {
     }
     if (this.#stopped) return;
     if (command === undefined) {
+      this.#last = undefined;
       this.#pollAfter(this.#options.intervalMs);
       return;
     }
     logger.debug({ term, kind: command.kind }, 'sweeping');
-    propose(command.term, encodeCommand(command), () => {
+    const bytes = encodeCommand(command);
+    const backoffMs = this.#noteProposal(bytes);
+    propose(command.term, bytes, () => {
       const tookMs = clock.monotonic() - startedAt;
-      this.#pollAfter(Math.min(Math.max(tookMs, pauseMsMin), this.#options.intervalMs));
+      this.#pollAfter(Math.max(Math.min(tookMs, this.#options.intervalMs), backoffMs));
     });
+  }
+
+  /** Returns the shortest pause after this proposal. */
+  #noteProposal(bytes: Uint8Array): number {
+    const last = this.#last;
+    const progress = this.#deps.progress?.();
+    const isRepeat =
+      last !== undefined && last.progress === progress && Buffer.compare(last.bytes, bytes) === 0;
+    const backoffMs = isRepeat ? Math.min(2 * last.backoffMs, backoffMsMax) : pauseMsMin;
+    this.#last = { bytes, progress, backoffMs };
+    return backoffMs;
   }
 }

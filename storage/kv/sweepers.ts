@@ -11,6 +11,7 @@ export function startSweepers(
     Sweeper.start(sessionSweep, {
       ...deps,
       findWork: (wall, term) => stateMachine.findSessionSweep(wall, term),
+      progress: () => stateMachine.sessionCount,
     }),
     Sweeper.start(expirySweep, {
       ...deps,

@@ -140,7 +140,9 @@ class Copy {
       bytes.set(chunk, at);
       at += chunk.length;
     }
-    await this.#file.writeDurable(bytes, this.#position);
+    // Apart from the sync, so that it can be repeated on a full disk (W-15).
+    await this.#file.write(bytes, this.#position);
+    await this.#file.sync();
     this.#position += bytes.length;
     this.#chunks = [];
     this.#bytes = 0;

@@ -1,7 +1,7 @@
 /**
  * The segment files of an open log. Numbers, chains and durably writes frames, switches to a new segment when one is
  * full (W-4), and removes old ones. Frame payloads are opaque here. A published file changes only by appends, and the
- * active one always has space for its segment-end frame, unless a single batch exceeded a segment.
+ * active one always has space for its segment-end frame.
  *
  * Writes must not overlap. `removeBefore` may overlap one, because it never touches the active file. After the log's
  * first failure `throwIfFailed` throws, which also fails a write in progress.
@@ -11,6 +11,7 @@ import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { HardState } from '../../raft/index.ts';
 import type { Disk, DiskFile } from '../disk/disk.ts';
+import { measureSpace } from '../disk/measure-space.ts';
 import { HintWriter } from './durable-hint.ts';
 import {
   SEGMENT_END_BYTES,
@@ -33,6 +34,9 @@ import type { LogOwner } from './segment-header.ts';
 
 /** Size limit of a group commit. A single frame may exceed it. */
 export const GROUP_BYTES_MAX = 4 * 1024 * 1024;
+
+/** A new segment takes at most this fraction of the free space, unless it has the minimum size. */
+const freeFraction = 1 / 4;
 
 export type PlannedFrame = {
   /** With padding. */
@@ -153,6 +157,7 @@ export class SegmentChain {
     const length = frames.reduce((sum, frame) => sum + frame.length, 0);
     if (this.#active.position + length + SEGMENT_END_BYTES > this.#active.capacity) {
       await this.#switchSegment(carried);
+      await this.#extendTo(this.#active.position + length + SEGMENT_END_BYTES);
     }
     const { file, position, number, salt } = this.#active;
     const bytes = this.#reserve(length);
@@ -265,6 +270,15 @@ export class SegmentChain {
     this.#active = { number, file, salt, position, capacity: spare.capacity, chain };
   }
 
+  /** Makes room for a batch that exceeds a segment. Zeros can wait for disk space; a durable write cannot (W-15). */
+  async #extendTo(capacity: number): Promise<void> {
+    const active = this.#active;
+    if (capacity <= active.capacity) return;
+    const start = Math.max(active.capacity, active.position);
+    await fillWithZeros(active.file, { start, end: capacity }, () => false);
+    this.#active = { ...active, capacity };
+  }
+
   /** Takes the next frame number. */
   #nextPlace(prevChain: number, salt: number): FramePlace & { readonly salt: number } {
     this.#lastFrame += 1;
@@ -311,9 +325,12 @@ export class SegmentChain {
 
   async #makeSpare(): Promise<Spare> {
     const { directory, segmentBytes } = this.#options;
+    const freeBytes = (await measureSpace(this.#deps.disk, directory))?.freeBytes ?? Infinity;
+    const affordable =
+      Math.floor((freeBytes * freeFraction) / FIRST_SEGMENT_BYTES) * FIRST_SEGMENT_BYTES;
     const capacity = Math.min(
       segmentBytes,
-      Math.max(2 * this.#active.capacity, FIRST_SEGMENT_BYTES),
+      Math.max(Math.min(2 * this.#active.capacity, affordable), FIRST_SEGMENT_BYTES),
     );
     const file = await createTemporary(this.#deps.disk, directory, 'spare');
     try {

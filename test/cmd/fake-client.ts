@@ -209,6 +209,11 @@ export class FakeClient implements KvClient, AdminCalls, CatalogCalls {
     return idOf(target ?? 'n2');
   }
 
+  async compact(): ReturnType<AdminCalls['compact']> {
+    await this.#hangOrFail();
+    return { isRunning: false, beforeBytes: 2048, afterBytes: 1024, lacksSpace: false };
+  }
+
   async createDatabase({ name, id }: Pick<DatabaseEntry, 'name' | 'id'>): Promise<void> {
     await this.#hangOrFail();
     this.databaseList.push({ name, id, createdMs: 1_700_000_000_000 });

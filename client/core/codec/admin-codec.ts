@@ -7,6 +7,7 @@ import type {
   ChangeResult,
   ChangeRequest,
   ClusterMembers,
+  CompactionStatus,
 } from '../../../api/index.ts';
 import { decodeMember, decodeMembership, decodeNodeId, requireCount } from './status-codec.ts';
 
@@ -44,6 +45,20 @@ export function decodeChangeResponse(bytes: Uint8Array): ChangeResult {
     membershipIndex: asLogIndex(requireCount(response.membershipIndex)),
     nodeId: decodeNodeId(response.nodeId),
     waitsFor: response.waitsFor === '' ? undefined : response.waitsFor,
+  };
+}
+
+export function encodeCompactRequest(start: boolean): Uint8Array {
+  return wire.CompactRequest.encode({ start }).finish();
+}
+
+export function decodeCompactResponse(bytes: Uint8Array): CompactionStatus {
+  const { running, beforeBytes, afterBytes, lacksSpace } = wire.CompactResponse.decode(bytes);
+  return {
+    isRunning: running,
+    beforeBytes: Number(beforeBytes),
+    afterBytes: Number(afterBytes),
+    lacksSpace,
   };
 }
 

@@ -130,6 +130,10 @@ export class ClusterClient implements KvClient, AdminCalls, CatalogCalls {
     return await this.#admin.transferLeadership(target);
   }
 
+  async compact(...call: Parameters<AdminCalls['compact']>): ReturnType<AdminCalls['compact']> {
+    return await this.#admin.compact(...call);
+  }
+
   async createDatabase(database: Pick<DatabaseEntry, 'name' | 'id'>): Promise<void> {
     await this.#catalog.createDatabase(database);
   }

@@ -3,6 +3,7 @@
  * deposed leader's step is harmless, because it carries its term (X-7) and a dropped database gains no new keys.
  */
 import { ViewEndedError } from '../../errors.ts';
+import type { FindRecord } from '../effects.ts';
 import { databasePrefixes } from '../model/keyspace.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { StateView } from '../read/reader.ts';
@@ -18,36 +19,61 @@ export type ClearingStep = {
   readonly isLast: boolean;
 };
 
-/**
- * Returns the next step for `database`, which was dropped before `view` was opened. Returns undefined if the view
- * ended, for example because a snapshot was installed.
- */
-export async function findClearingStep(
-  database: number,
-  found: {
-    readonly view: StateView;
-    readonly tokenKeysOf: (countMax: number) => readonly KeyText[];
-  },
-): Promise<ClearingStep | undefined> {
-  try {
-    const keys = await findKeys(database, found.view);
-    if (keys.length > 0) return { database, keys, isLast: false };
-  } catch (error) {
-    if (error instanceof ViewEndedError) return undefined;
-    throw error;
+type Source = {
+  readonly view: Pick<StateView, 'scanStored'>;
+  readonly find: FindRecord;
+  readonly tokenKeysOf: (countMax: number) => readonly KeyText[];
+};
+
+export class DatabaseClearing {
+  /** The last step's scan began after `after` and ended with `last`. */
+  #previous:
+    | { readonly database: number; readonly after: KeyText; readonly last: KeyText }
+    | undefined;
+
+  /**
+   * Returns the next step for `database`, which was dropped before `view` was opened. Returns undefined if the view
+   * ended, for example because a snapshot was installed.
+   */
+  async findStep(database: number, source: Source): Promise<ClearingStep | undefined> {
+    // A scan from the start would pass the deletion markers of all earlier steps. One at the end makes sure.
+    const resumed = this.#resumeAfter(database, source.find);
+    try {
+      for (const after of new Set([resumed, ''])) {
+        const keys = await findKeys(database, after, source.view);
+        const last = keys.at(-1);
+        this.#previous = last === undefined ? undefined : { database, after, last };
+        if (last !== undefined) return { database, keys, isLast: false };
+      }
+    } catch (error) {
+      if (error instanceof ViewEndedError) return undefined;
+      throw error;
+    }
+    const keys = source.tokenKeysOf(stepKeysMax);
+    return { database, keys, isLast: keys.length === 0 };
   }
-  const keys = found.tokenKeysOf(stepKeysMax);
-  return { database, keys, isLast: keys.length === 0 };
+
+  /** Repeats the last step unless it was applied. */
+  #resumeAfter(database: number, find: FindRecord): KeyText {
+    if (this.#previous?.database !== database) return '';
+    const { after, last } = this.#previous;
+    return find(last) === undefined ? last : after;
+  }
 }
 
-async function findKeys(database: number, view: StateView): Promise<readonly KeyText[]> {
+async function findKeys(
+  database: number,
+  after: KeyText,
+  view: Source['view'],
+): Promise<readonly KeyText[]> {
   for (const prefix of databasePrefixes(database)) {
-    // `scanAll` starts after the prefix, which is never a key itself.
-    const scan = view.scanAll(prefix);
+    // The prefix is never a key itself, and keys are latin1.
+    const span = { start: `${after > prefix ? after : prefix}\0`, end: `${prefix}\u0100` };
+    if (span.start >= span.end) continue;
+    const scan = view.scanStored(span);
     try {
       const entries = await scan.next({ countMax: stepKeysMax, bytesMax: stepBytesMax });
-      const keys = entries.map(({ key }) => key).filter((key) => key.startsWith(prefix));
-      if (keys.length > 0) return keys;
+      if (entries.length > 0) return entries.map(({ key }) => key);
     } finally {
       await scan.close();
     }

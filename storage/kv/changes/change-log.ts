@@ -73,8 +73,12 @@ const chunkOverheadBytes = 256;
 /** Chunks deleted per checkpoint: more than a checkpoint can add. */
 const deletedChunksMax = 2048;
 /** A file rolls over at this size or this fraction of the size limit, whichever is larger. */
-const fileBytesMin = 16 * 1024 * 1024;
+const fileBytesMin = 8 * 1024 * 1024;
 const fileFraction = 1 / 32;
+/** `shrink` keeps this fraction of the state's size, at least this much, and whatever a reader may be about to read. */
+const stateFraction = 1 / 8;
+const shrunkBytesMin = 16 * 1024 * 1024;
+const recentMs = 60_000;
 
 /** The part of an open chunk that a checkpoint writes. The chunk may keep growing meanwhile. */
 type FrozenChunk = Pick<Chunk, 'first' | 'last' | 'at'> & {
@@ -199,6 +203,21 @@ export class ChangeLog implements ChangeReads {
     );
   }
 
+  /** True if trimmed chunks wait for a write to delete them. */
+  get hasTrimmed(): boolean {
+    return this.#trimmed.length > 0;
+  }
+
+  /** Trims the history to a size in proportion to the state's. */
+  shrink(stateBytes: number, now: WallMs): void {
+    const bytesMax = Math.max(shrunkBytesMin, stateFraction * stateBytes);
+    // A checkpoint in progress may be extending the last chunk.
+    const last = this.#chunks.at(-1);
+    this.#trimWhile(
+      (chunk) => chunk !== last && chunk.at < now - recentMs && this.#chunkBytes > bytesMax,
+    );
+  }
+
   /** Starts a checkpoint at log time `now`. `write`, `removeFiles` and `onWritten` must follow, in that order. */
   freeze(now: WallMs): void {
     invariant(this.#freeze === undefined, 'a checkpoint of the change log is already in progress');
@@ -313,10 +332,15 @@ export class ChangeLog implements ChangeReads {
   /** Trims chunks that exceed the size or age limit. */
   #trim(now: WallMs): void {
     const { changeLogBytesMax, changeLogAgeMsMax } = this.#options;
+    this.#trimWhile(
+      ({ at }) => at < now - changeLogAgeMsMax || this.#chunkBytes > changeLogBytesMax,
+    );
+  }
+
+  #trimWhile(isExcess: (oldest: Chunk) => boolean): void {
     let count = 0;
     for (const chunk of this.#chunks) {
-      const isOld = chunk.at < now - changeLogAgeMsMax;
-      if (!isOld && this.#chunkBytes <= changeLogBytesMax) break;
+      if (!isExcess(chunk)) break;
       this.#chunkBytes -= bytesOf(chunk);
       this.#oldest = chunk.last;
       count += 1;

@@ -117,7 +117,7 @@ export class Memtable implements KeyOwner {
   async newest(pause: () => Promise<void>): Promise<Iterable<EngineWrite>> {
     const starts = this.#newestStarts();
     await orderByKey(this.#writes, starts, pause);
-    return writesAt(this.#writes, starts);
+    return { [Symbol.iterator]: () => writesAt(this.#writes, starts) };
   }
 
   /** Empties the memtable but keeps its memory. No view may still reference it. */

@@ -77,6 +77,10 @@ export class Sessions {
     return this.#index.isDue(now);
   }
 
+  get count(): number {
+    return this.#index.size;
+  }
+
   /** The session's id is the entry's log index. */
   open(
     { ttlMs, database = 0 }: { readonly ttlMs: number; readonly database?: number },

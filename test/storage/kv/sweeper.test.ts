@@ -160,3 +160,22 @@ test('a sweeper stopped during a poll proposes nothing, and stop waits for the p
   await stopped;
   expect(proposed).toHaveLength(0);
 });
+
+test('a command that changes nothing is repeated ever more slowly, until the work is done', async () => {
+  const { clock, node, proposed } = makeSweeper(expirySweep);
+  let settled = 0;
+  const run = async (ms: number) => {
+    const before = proposed.length;
+    for (let at = 0; at < ms; at += 10) {
+      await clock.advance(10);
+      for (; settled < proposed.length; settled += 1) proposed[settled]?.settle();
+    }
+    return proposed.length - before;
+  };
+  await run(2000);
+  expect(await run(3000)).toBe(3);
+  node.isDue = false;
+  await run(1100);
+  node.isDue = true;
+  expect(await run(200)).toBeGreaterThan(2);
+});

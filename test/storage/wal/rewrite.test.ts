@@ -127,7 +127,7 @@ describe('the copy of a segment (W-11)', () => {
       expect(after.lastFrame).toBe(log.lastFrame);
       expect(after.index.lastIndex).toBe(4);
     }
-    expect(operations).toBe(8);
+    expect(operations).toBe(9);
   });
 
   test('rejects a file that changed after recovery read it', async () => {

@@ -4,7 +4,9 @@ import { silentLogger } from '../../../../base/logger.ts';
 import { MemoryEngine } from '../../../../storage/engine/memory-engine.ts';
 import { ViewEndedError } from '../../../../storage/errors.ts';
 import { decodeCommand } from '../../../../storage/kv/command-codec.ts';
-import { findClearingStep } from '../../../../storage/kv/catalog/database-clearing.ts';
+import { DatabaseClearing } from '../../../../storage/kv/catalog/database-clearing.ts';
+import { userDataPrefix } from '../../../../storage/kv/model/keyspace.ts';
+import type { RangeScan, Span } from '../../../../storage/kv/read/range-scan.ts';
 import type { StateView } from '../../../../storage/kv/read/reader.ts';
 import { clearingSweep, Sweeper } from '../../../../storage/kv/sweeper.ts';
 import { immediateClock } from '../../../support/immediate-clock.ts';
@@ -67,11 +69,37 @@ test('a leader clears a database in steps, each after the previous one settles',
 });
 
 test('a view that ends during the scan yields no step', async () => {
-  const view: Pick<StateView, 'scanAll'> = {
-    scanAll: () => {
+  const view: Pick<StateView, 'scanStored'> = {
+    scanStored: () => {
       throw new ViewEndedError('a snapshot was installed');
     },
   };
-  const found = { view: view as StateView, tokenKeysOf: () => [] };
-  expect(await findClearingStep(1, found)).toBeUndefined();
+  const found = { view, find: () => undefined, tokenKeysOf: () => [] };
+  expect(await new DatabaseClearing().findStep(1, found)).toBeUndefined();
+});
+
+test('each step resumes after the last one that was applied', async () => {
+  const all = Array.from({ length: 20_000 }, (_, at) => `${userDataPrefix(1)}${100_000 + at}`);
+  const live = new Set(all);
+  let passedMarkers = 0;
+  const scanStored = ({ start, end }: Span): RangeScan => ({
+    next: async ({ countMax }) => {
+      const span = all.filter((key) => key >= start && key < end);
+      passedMarkers += span.filter((key) => !live.has(key)).length;
+      const keys = span.filter((key) => live.has(key)).slice(0, countMax);
+      return await Promise.resolve(keys.map((key) => ({ key, record: '' })));
+    },
+    close: async () => await Promise.resolve(),
+  });
+  const find = (key: string) => (live.has(key) ? '' : undefined);
+  const source = { view: { scanStored }, find, tokenKeysOf: () => [] };
+  const clearing = new DatabaseClearing();
+  for (;;) {
+    const step = await clearing.findStep(1, source);
+    if (step === undefined || step.isLast) break;
+    // As after a lost proposal.
+    expect((await clearing.findStep(1, source))?.keys[0]).toBe(step.keys[0]);
+    for (const key of step.keys) live.delete(key);
+  }
+  expect([live.size, passedMarkers]).toEqual([0, all.length]);
 });

@@ -1,0 +1,52 @@
+/** The background work that looks after a node's disk space. */
+import type { CompactionPort } from '../api/index.ts';
+import { Compactor, DiskMonitor, stateDirectory } from '../storage/index.ts';
+import type { DiskStatus, OpenStores } from '../storage/index.ts';
+import type { NodePorts, NodeSettings } from './ports.ts';
+
+/** A measurement fails if a file vanishes under it. */
+const measurementsMax = 5;
+
+/** Must be started after everything that may wait for space when it closes. */
+export function startDiskCare(
+  { isChangeLogSizeFixed }: NodeSettings,
+  { dataDir, clock, logger, stats, opened, onFatal }: NodePorts,
+  parts: { readonly stores: OpenStores; readonly onAlarm: (isLow: boolean) => void },
+): { readonly status: () => DiskStatus; readonly compaction: CompactionPort } {
+  const { directory, disk, room } = dataDir;
+  const { log, stateMachine } = parts.stores;
+  room.endStart();
+  const monitor = DiskMonitor.start(directory, {
+    disk,
+    room,
+    clock,
+    logger,
+    onChange: parts.onAlarm,
+    onMeasured: (sizes) => room.fillBallast({ ...sizes, logBytes: log.sizeBytes }),
+  });
+  const measureState = async (): Promise<number> => {
+    for (let count = 0; count < measurementsMax; count += 1) {
+      const bytes = await stats.directoryBytes(stateDirectory(directory)).catch(() => undefined);
+      if (bytes !== undefined) return bytes;
+    }
+    return 0;
+  };
+  const compactor = new Compactor({
+    engine: () => dataDir.generations.engine,
+    writeMark: () => stateMachine.durableIndex,
+    onTableBytes: async (bytes) => {
+      if (isChangeLogSizeFixed !== true && (await room.hasRoom(0)))
+        await stateMachine.shrinkChangeLog(bytes);
+    },
+    measureState,
+    room,
+    clock,
+    logger,
+    onFatal,
+  });
+  opened.add(async () => {
+    monitor.close();
+    await Promise.all([room.close(), compactor.close()]);
+  });
+  return { status: () => monitor.status, compaction: compactor };
+}

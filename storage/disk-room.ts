@@ -1,0 +1,169 @@
+/**
+ * Turns a full disk into a slow one (W-15): a write that finds no space waits for it. Nothing is acknowledged
+ * meanwhile, reads go on, and the disk monitor raises the alarm that makes the leader refuse writes.
+ *
+ * Reads need a leader, which needs a little space for the log and the file `peers`. These writes, and all writes of a
+ * start, may take it from the ballast. A start never waits: without ballast it fails.
+ */
+import type { Clock } from '../base/clock.ts';
+import { Ballast, ballastFileBytes } from './disk-ballast.ts';
+import type { Disk } from './disk/disk.ts';
+import { measureSpace } from './disk/measure-space.ts';
+import { isNoSpace } from './disk/no-space.ts';
+import { retryingDisk } from './disk/retrying-disk.ts';
+import { IoError } from './errors.ts';
+import { stateDirectory } from './identity.ts';
+
+const mib = 1024 * 1024;
+const pollMs = 250;
+/** LevelDB writes only while this much is free, or this fraction of a small disk. */
+const marginBytesMax = 32 * mib;
+const marginFraction = 1 / 16;
+/** What a running node may take: a small log segment, and the file `peers`. The rest is for the next start. */
+const runningFilesMax = 3;
+/** That, and the 4 MiB that a start adds to the log. */
+const ballastBytesMin = 12 * mib;
+/** A start also copies the last segment (64 MiB), and turns LevelDB's log (24 MiB) into a table. */
+const ballastBytesMax = 100 * mib;
+const ballastFraction = 1 / 8;
+
+type Deps = { readonly disk: Disk; readonly clock: Clock };
+
+export class DiskRoom {
+  /** Its operations wait for space. */
+  readonly disk: Disk;
+  readonly #directory: string;
+  readonly #deps: Deps;
+  readonly #ballast: Ballast | undefined;
+  readonly #listeners = new Set<() => void>();
+  /** Each ends one wait early. */
+  readonly #sleepers = new Set<() => void>();
+  #phase: 'starting' | 'running' | 'closed' = 'starting';
+  #waitingCount = 0;
+  /** Ballast files that the running node has taken since the ballast was last whole. */
+  #takenCount = 0;
+  #filling: Promise<void> | undefined;
+
+  constructor(options: { readonly directory: string; readonly hasBallast: boolean }, deps: Deps) {
+    const { directory, hasBallast } = options;
+    const state = `${stateDirectory(directory)}/`;
+    this.#directory = directory;
+    this.#deps = deps;
+    this.#ballast = hasBallast ? new Ballast(directory, deps.disk) : undefined;
+    this.disk = retryingDisk(deps.disk, (path, attempt) =>
+      this.retry(attempt, { isUrgent: !path.startsWith(state) }),
+    );
+  }
+
+  /** True while a write waits for space. */
+  get isWaiting(): boolean {
+    return this.#waitingCount > 0;
+  }
+
+  /** The listener is called whenever a write finds no space, and repeatedly while one waits. */
+  onShortage(listener: () => void): void {
+    this.#listeners.add(listener);
+  }
+
+  /** From now on, writes wait. */
+  endStart(): void {
+    if (this.#phase === 'starting') this.#phase = 'running';
+  }
+
+  /** Returns true for the error of a write that `close` kept from waiting. The next start repeats or drops it. */
+  isAbandoned(error: unknown): boolean {
+    return this.#phase === 'closed' && isNoSpace(error);
+  }
+
+  /** Repeats `attempt` while it fails for lack of space. An urgent one may use ballast. */
+  async retry<Result>(
+    attempt: () => Promise<Result>,
+    { isUrgent }: { readonly isUrgent: boolean },
+  ): Promise<Result> {
+    let isCounted = false;
+    try {
+      for (;;) {
+        try {
+          return await attempt();
+        } catch (error) {
+          // Creating a directory includes a sync, which is never repeated (W-12).
+          if (!isNoSpace(error) || isFailedSync(error)) throw error;
+          if (!isCounted) this.#waitingCount += 1;
+          isCounted = true;
+          for (const listener of this.#listeners) listener();
+          if (await this.#takeBallast(isUrgent)) continue;
+          if (this.#phase !== 'running') throw error;
+          await this.#sleep();
+        }
+      }
+    } finally {
+      if (isCounted) this.#waitingCount -= 1;
+    }
+  }
+
+  /** Returns true if LevelDB may write `bytes`. */
+  async hasRoom(bytes: number): Promise<boolean> {
+    const space = await measureSpace(this.#deps.disk, this.#directory);
+    if (space === undefined) return true;
+    return space.freeBytes >= bytes + Math.min(marginBytesMax, marginFraction * space.totalBytes);
+  }
+
+  /** Throws the error of a full disk unless LevelDB may write. For an attempt of `retry`. */
+  async requireRoom(): Promise<void> {
+    if (this.#phase === 'starting' || (await this.hasRoom(0))) return;
+    const path = this.#directory;
+    throw new IoError(`cannot write in ${path}: no space left on device`, { path });
+  }
+
+  /** Grows the ballast, in the background and by at most `spareBytes`, to what a start with this log needs. */
+  fillBallast(sizes: {
+    readonly logBytes: number;
+    readonly totalBytes: number;
+    readonly spareBytes: number;
+  }): void {
+    const { logBytes, totalBytes } = sizes;
+    let { spareBytes } = sizes;
+    const mayAdd = (): boolean => {
+      spareBytes -= ballastFileBytes;
+      return spareBytes >= 0 && this.#phase === 'running' && !this.isWaiting;
+    };
+    const neededBytes = Math.min(ballastBytesMin + 2 * logBytes, ballastBytesMax);
+    this.#filling ??= this.#ballast
+      ?.fill(Math.min(neededBytes, ballastFraction * totalBytes), mayAdd)
+      .then((isWhole) => {
+        if (isWhole) this.#takenCount = 0;
+        this.#filling = undefined;
+      });
+  }
+
+  /** Fails the writes that wait, so that the node can stop. Idempotent. */
+  async close(): Promise<void> {
+    this.#phase = 'closed';
+    for (const wake of this.#sleepers) wake();
+    await this.#filling;
+  }
+
+  async #takeBallast(isUrgent: boolean): Promise<boolean> {
+    if (this.#phase !== 'starting') {
+      if (!isUrgent || this.#takenCount >= runningFilesMax) return false;
+      this.#takenCount += 1;
+    }
+    return (await this.#ballast?.release()) ?? false;
+  }
+
+  async #sleep(): Promise<void> {
+    await new Promise<void>((resolve) => {
+      const wake = (): void => {
+        timer.cancel();
+        this.#sleepers.delete(wake);
+        resolve();
+      };
+      const timer = this.#deps.clock.after(pollMs, wake);
+      this.#sleepers.add(wake);
+    });
+  }
+}
+
+function isFailedSync(error: unknown): boolean {
+  return error instanceof Error && error.message.startsWith('cannot sync ');
+}

@@ -1,0 +1,55 @@
+/** Picks records from a LevelDB table, each with a chance in proportion to its size. */
+import { invariant } from '../../base/invariant.ts';
+import type { Disk } from '../disk/disk.ts';
+import { rawMarker } from './raw-values.ts';
+import { openIfThere, recordsIn, stepBytes, TableReader } from './table-reader.ts';
+import type { TableRecord } from './table-reader.ts';
+
+export type TableSample = {
+  /** The lowest and the highest key. */
+  readonly first: string;
+  readonly last: string;
+  /** `valueLength` is in characters, and undefined for a deletion. */
+  readonly records: readonly { readonly key: string; readonly valueLength: number | undefined }[];
+};
+
+/** Steps by this fraction never fall into the rhythm of the keys. */
+const goldenRatio = 0.618_033_988_75;
+
+/** Returns the records at `count` bytes spread over a table, or undefined if it is gone. Verifies what it reads. */
+export async function sampleTable(
+  path: string,
+  count: number,
+  deps: { readonly disk: Pick<Disk, 'open'>; readonly breathe: () => Promise<void> },
+): Promise<TableSample | undefined> {
+  const file = await openIfThere(deps.disk, path);
+  if (file === undefined) return undefined;
+  try {
+    const table = new TableReader(file, await file.size(), stepBytes);
+    const blocks = table.listRecordBlocks();
+    const bytes = blocks.at(-1)?.end ?? 0;
+    const recordAt = (position: number): TableSample['records'][number] => {
+      const block = blocks.find(({ end }) => position < end) ?? { position: 0, end: 0 };
+      return findRecord(table.read(block), position - block.position);
+    };
+    const records = [];
+    for (let number = 1; number <= count; number += 1) {
+      await deps.breathe();
+      records.push(recordAt(((number - 1 + ((number * goldenRatio) % 1)) / count) * bytes));
+    }
+    return { first: recordAt(0).key, last: recordAt(bytes - 1).key, records };
+  } finally {
+    await file.close();
+  }
+}
+
+/** Returns the record that covers `position` in a verified block, or the last one. */
+function findRecord(block: Uint8Array, position: number): TableSample['records'][number] {
+  let found: TableRecord | undefined;
+  for (found of recordsIn(block)) if (position < found.end) break;
+  invariant(found !== undefined, 'a block of a table has no record');
+  const { key, isDeletion, start, end } = found;
+  const value = Buffer.from(block.buffer, block.byteOffset + start, end - start);
+  const length = value[0] === rawMarker ? value.length - 1 : value.toString().length;
+  return { key: key.toString(), valueLength: isDeletion ? undefined : length };
+}

@@ -1,0 +1,193 @@
+import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { expect, onTestFinished, test } from 'vitest';
+import { silentLogger } from '../../../base/logger.ts';
+import { Compactor } from '../../../storage/compaction/compactor.ts';
+import { NodeDisk } from '../../../storage/disk/node-disk.ts';
+import type { EngineWrite } from '../../../storage/engine/engine.ts';
+import { LevelEngine } from '../../../storage/engine/level-engine.ts';
+import { CorruptionError } from '../../../storage/errors.ts';
+import { TurningClock } from '../../support/manual-clock.ts';
+import { flipBits } from '../../support/storage/file-damage.ts';
+
+const mib = 1024 * 1024;
+const count = 6000;
+const value = 'v\u00e9'.repeat(400);
+
+function keyOf(number: number) {
+  return `d\u00ff${String(number).padStart(6, '0')}`;
+}
+
+/** Timers fire in the next turn, as if their time had passed. */
+class HurriedClock extends TurningClock {
+  override after(delayMs: number, callback: () => void) {
+    const immediate = setImmediate(() => {
+      this.jump(delayMs);
+      callback();
+    });
+    return { cancel: () => clearImmediate(immediate) };
+  }
+}
+
+/** A LevelDB with 7 MiB in tables of 1 MiB. */
+async function setUp() {
+  const path = mkdtempSync(`${tmpdir()}/kvorum-compactor-`);
+  const clock = new HurriedClock();
+  const options = { path, writeBufferBytes: mib, tableBytesMax: mib };
+  const world = {
+    engine: await LevelEngine.open(options, { clock }),
+    writes: 0,
+    ticks: 0,
+    hasRoom: true,
+  };
+  const failures: unknown[] = [];
+  const rounds: unknown[] = [];
+  let compactor: Compactor | undefined;
+  onTestFinished(async () => {
+    await compactor?.close();
+    await world.engine.close();
+    rmSync(path, { recursive: true });
+  });
+  const write = async (valueOf: (number: number) => string | undefined) => {
+    for (let first = 0; first < count; first += 500) {
+      const numbers = Array.from({ length: 500 }, (_, at) => first + at);
+      const writes = numbers.flatMap((number): EngineWrite[] => {
+        const [key, next] = [keyOf(number), valueOf(number)];
+        if (next === 'keep') return [];
+        return [next === undefined ? { kind: 'delete', key } : { kind: 'put', key, value: next }];
+      });
+      if (writes.length > 0) await world.engine.write(writes);
+      world.writes += 1;
+    }
+  };
+  const tableBytes = () =>
+    readdirSync(path)
+      .filter((name) => name.endsWith('.ldb'))
+      .reduce(
+        (sum, name) => sum + (statSync(`${path}/${name}`, { throwIfNoEntry: false })?.size ?? 0),
+        0,
+      );
+  const start = () =>
+    (compactor ??= new Compactor({
+      engine: () => world.engine,
+      writeMark: () => world.writes,
+      onTableBytes: async () => {
+        world.ticks += await Promise.resolve(1);
+      },
+      measureState: async () => await Promise.resolve(tableBytes()),
+      room: { disk: new NodeDisk(), hasRoom: async () => await Promise.resolve(world.hasRoom) },
+      clock,
+      logger: { ...silentLogger, info: (fields) => rounds.push(fields) },
+      onFatal: (error) => failures.push(error),
+    }));
+  const until = async (isDone: () => boolean) => {
+    while (!isDone() && failures.length === 0) await new Promise(setImmediate);
+  };
+  const tick = async (ticks = 10) => {
+    start();
+    const goal = world.ticks + ticks;
+    await until(() => world.ticks >= goal);
+  };
+  const restart = async () => {
+    await world.engine.close();
+    world.engine = await LevelEngine.open(options, { clock });
+  };
+  await write(() => value);
+  await world.engine.compact({ first: '', last: 'z' });
+  return { world, write, tableBytes, start, tick, until, restart, failures, rounds };
+}
+
+test.each([
+  ['scattered deletes', (number: number) => (number % 10 === 0 ? 'keep' : undefined)],
+  ['a deleted range', (number: number) => (number < count / 10 ? 'keep' : undefined)],
+  ['smaller values', (number: number) => (number % 20 === 0 ? 'keep' : 'small')],
+])('space comes back after %s, also across a restart', async (_, valueOf) => {
+  const { world, write, tableBytes, tick, restart, rounds, failures } = await setUp();
+  const before = tableBytes();
+  await write(valueOf);
+  await restart();
+  await tick();
+  expect(tableBytes()).toBeLessThan(0.2 * before);
+  for (let number = 0; number < count; number += 1) {
+    const expected = valueOf(number);
+    if (world.engine.get(keyOf(number)) !== (expected === 'keep' ? value : expected))
+      throw new Error(`key ${number} is wrong`);
+  }
+  const roundCount = rounds.length;
+  world.writes += 1;
+  await tick();
+  expect([rounds.length, failures]).toEqual([roundCount, []]);
+});
+
+test('overwrites of the same size are left to LevelDB', async () => {
+  const { write, tick, rounds } = await setUp();
+  await write(() => 'w\u00e8'.repeat(400));
+  await tick();
+  expect(rounds).toEqual([]);
+});
+
+test('deletion markers with nothing below them are removed', async () => {
+  const { world, tableBytes, tick } = await setUp();
+  const before = tableBytes();
+  const keys = Array.from({ length: 2000 }, (_, number) => `q${number}${'k'.repeat(1000)}`);
+  await world.engine.write(keys.map((key) => ({ kind: 'delete', key })));
+  await world.engine.endTable();
+  expect(tableBytes()).toBeGreaterThan(before + mib);
+  await tick();
+  expect(tableBytes()).toBeLessThan(before + mib / 10);
+});
+
+test('a view keeps its data, and its tables go when it closes', async () => {
+  const { world, write, tableBytes, tick } = await setUp();
+  const before = tableBytes();
+  const snapshot = world.engine.snapshot();
+  await write(() => undefined);
+  await tick();
+  const iterator = snapshot.iterate({ start: '', end: 'z', reverse: false });
+  expect(await iterator.next(1)).toEqual([[keyOf(0), value]]);
+  expect(tableBytes()).toBeGreaterThanOrEqual(before);
+  await iterator.close();
+  snapshot.close();
+  await tick();
+  expect(tableBytes()).toBeLessThan(mib / 10);
+});
+
+test('a damaged table is reported, not rewritten', async () => {
+  const { world, write, tick, failures } = await setUp();
+  const [table] = world.engine.tables();
+  await write(() => undefined);
+  flipBits(table?.path ?? '', 100_000);
+  await tick();
+  expect(failures).toEqual([expect.any(CorruptionError)]);
+  expect(world.engine.tables()).toContainEqual(table);
+});
+
+test('a request reports that the disk has no room, and later the sizes', async () => {
+  const { world, write, start, until } = await setUp();
+  await write((number) => (number % 10 === 0 ? undefined : 'keep'));
+  const compactor = start();
+  const request = async () => {
+    compactor.request();
+    await until(() => !compactor.progress.isRunning);
+    return compactor.progress;
+  };
+  world.hasRoom = false;
+  const refused = await request();
+  expect(refused).toMatchObject({ lacksSpace: true, afterBytes: refused.beforeBytes });
+  world.hasRoom = true;
+  const { beforeBytes, afterBytes, lacksSpace } = await request();
+  expect([lacksSpace, afterBytes / beforeBytes]).toEqual([false, expect.closeTo(0.9, 1)]);
+});
+
+test('writes and views during a compaction stay exact', async () => {
+  const { world, write } = await setUp();
+  for (const next of ['a', 'b', 'c']) {
+    const compacting = world.engine.compact({ first: '', last: 'z' });
+    const writing = write(() => next.repeat(500));
+    const snapshot = world.engine.snapshot();
+    await Promise.all([compacting, writing]);
+    snapshot.close();
+    const values = Array.from({ length: count }, (_, number) => world.engine.get(keyOf(number)));
+    expect(new Set(values)).toEqual(new Set([next.repeat(500)]));
+  }
+});

@@ -1,0 +1,101 @@
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { expect, onTestFinished, test } from 'vitest';
+import { SimDisk } from '../../sim/disk/sim-disk.ts';
+import { DiskRoom } from '../../storage/disk-room.ts';
+import { patientEngine } from '../../storage/engine/patient-engine.ts';
+import { IoError } from '../../storage/errors.ts';
+import { ManualClock } from '../support/manual-clock.ts';
+import { openLevelEngine } from '../support/storage/level-directory.ts';
+
+const noSpace = new IoError('cannot write /d/f: ENOSPC', { path: '/d/f' });
+
+async function setUp({ hasBallast = false } = {}) {
+  const disk = new SimDisk(1);
+  const clock = new ManualClock();
+  const room = new DiskRoom({ directory: '/d', hasBallast }, { disk, clock });
+  room.endStart();
+  await disk.makeDirectory('/d/state');
+  room.fillBallast({ logBytes: 0, totalBytes: 1e9, spareBytes: 1e9 });
+  await clock.run();
+  return { disk, clock, room, ballast: async () => (await disk.list('/d/ballast')).length };
+}
+
+test('a write waits for space, and says so', async () => {
+  const { disk, clock, room } = await setUp();
+  let shortages = 0;
+  room.onShortage(() => (shortages += 1));
+  const file = await room.disk.open('/d/f', { create: true });
+  disk.isFull = true;
+  const writing = file.write(Uint8Array.of(1, 2), 0);
+  await clock.run();
+  expect([room.isWaiting, shortages]).toEqual([true, 1]);
+  disk.isFull = false;
+  await clock.advance(250);
+  await writing;
+  expect([room.isWaiting, ...file.readSync(0, 2)]).toEqual([false, 1, 2]);
+});
+
+test('a durable write is never repeated', async () => {
+  const { disk, room } = await setUp();
+  const file = await room.disk.open('/d/f', { create: true });
+  disk.isFull = true;
+  await expect(file.writeDurable(Uint8Array.of(1), 0)).rejects.toThrow('ENOSPC');
+});
+
+test('closing fails the writes that wait', async () => {
+  const { disk, clock, room } = await setUp();
+  disk.isFull = true;
+  const failure = room.disk.open('/d/f', { create: true }).catch((error) => error);
+  await clock.run();
+  await room.close();
+  expect(room.isAbandoned(await failure)).toBe(true);
+});
+
+test('the state takes no ballast, the log takes half, and a start takes the rest', async () => {
+  const { disk, clock, room, ballast } = await setUp({ hasBallast: true });
+  expect(await ballast()).toBe(6);
+  disk.isFull = true;
+  const failures = [room.disk.open('/d/state/f', { create: true }).catch(() => 'failed')];
+  await clock.advance(2000);
+  expect(await ballast()).toBe(6);
+  failures.push(room.disk.open('/d/f', { create: true }).catch(() => 'failed'));
+  await clock.advance(2000);
+  expect(await ballast()).toBe(3);
+  await room.close();
+  expect(await Promise.all(failures)).toEqual(['failed', 'failed']);
+  const next = new DiskRoom({ directory: '/d', hasBallast: true }, { disk, clock });
+  await expect(next.disk.open('/d/state/f', { create: true })).rejects.toThrow('ENOSPC');
+  expect(await ballast()).toBe(0);
+});
+
+test('LevelDB is reopened after a write without space, and serves reads throughout', async () => {
+  const path = mkdtempSync(`${tmpdir()}/kvorum-reopen-`);
+  const level = await openLevelEngine(path);
+  onTestFinished(async () => {
+    await level.close();
+    rmSync(path, { recursive: true });
+  });
+  const { clock, room } = await setUp();
+  let endings = 0;
+  const engine = patientEngine(level, { room, clock, endViews: () => (endings += 1) });
+  await engine.write([{ kind: 'put', key: 'in a table', value: '1' }]);
+  await level.endTable();
+  await engine.write([{ kind: 'put', key: 'in the log', value: '2' }]);
+  let attempts = 0;
+  const batch = {
+    *[Symbol.iterator]() {
+      yield { kind: 'put', key: 'late', value: '3' } as const;
+      attempts += 1;
+      if (attempts === 1) throw noSpace;
+    },
+  };
+  const state = { isDone: false };
+  const writing = engine.write(batch).finally(() => (state.isDone = true));
+  while (!state.isDone) {
+    expect([engine.get('in a table'), engine.get('in the log')]).toEqual(['1', '2']);
+    await clock.advance(10);
+  }
+  await writing;
+  expect([engine.get('late'), endings, existsSync(`${path}/standby`)]).toEqual(['3', 2, false]);
+});
