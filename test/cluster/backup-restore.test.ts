@@ -100,7 +100,7 @@ test('a restored node founds a new cluster whatever its initial cluster, and two
   const client = new KvorumClient({ endpoints: [first.endpoint], timeoutMs: 5000 }, { clock: new SystemClock() });
   const status = await waitFor('three voters', async () => {
     const found = await client.status(first.endpoint);
-    const voters = found.members.filter(({ role }) => role === 'voter');
+    const voters = found.members.filter(({ standing }) => standing === 'voter');
     const isSettled = found.membership?.isCommitted === true && !found.membership.isJoint;
     return voters.length === 3 && isSettled ? found : undefined;
   }).finally(() => client.close());
