@@ -9,7 +9,34 @@ export function serialize(value: unknown): Uint8Array {
   const serializer = new Serializer();
   serializer.writeHeader();
   serializer.writeValue(value);
-  return serializer.releaseBuffer();
+  const bytes = serializer.releaseBuffer();
+  return stackMark === undefined ? bytes : unwrapStacks(bytes, stackMark);
+}
+
+/** Starts a message that `setStack` has replaced. Random, so that no other text has it. */
+let stackMark: string | undefined;
+
+/**
+ * Gives a complete error its stack; afterwards it is good only for `serialize`. Node 20 writes the cause before the
+ * stack, and Deno reads only the opposite order. So the stack, already serialized, travels inside the message.
+ */
+export function setStack(error: Error, stack: string | undefined): Error {
+  if (stack === undefined || !('cause' in error)) return Object.assign(error, { stack });
+  const text = (value: string): string => Buffer.from(serialize(value)).toString('latin1', 2);
+  const both = `${text(error.message)}s${text(stack)}`;
+  stackMark ??= crypto.randomUUID();
+  return Object.assign(error, { stack: undefined, message: stackMark + both });
+}
+
+/** Removes each mark, and the tag and length of its string. */
+function unwrapStacks(bytes: Buffer, mark: string): Buffer {
+  let rest = bytes;
+  for (let at = rest.indexOf(mark); at !== -1; at = rest.indexOf(mark)) {
+    let tag = at - 2;
+    while ((rest[tag] ?? 0) >= 0x80) tag -= 1;
+    rest = Buffer.concat([rest.subarray(0, tag), rest.subarray(at + mark.length)]);
+  }
+  return rest;
 }
 
 /** Returns undefined for host objects (Blob, CryptoKey), newer types and malformed bytes. */

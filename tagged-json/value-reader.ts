@@ -5,7 +5,7 @@ import type { JsonNode } from './json-node.ts';
 import { formatHex, parseBigint, parseHex, parseNumber } from './scalars.ts';
 import { errorTypes, findTag, pointerTo, viewTypes } from './tags.ts';
 import type { Tag } from './tags.ts';
-import { serialize } from './v8-format.ts';
+import { serialize, setStack } from './v8-format.ts';
 
 const arrayLengthMax = 2 ** 32 - 1;
 /** No finer than milliseconds, which a Date would drop. */
@@ -172,9 +172,8 @@ class ValueReader {
     const error = this.#add(at, content.parse(parseError));
     const [stack, cause] = [fields.get('$stack'), fields.get('$cause')];
     if (stack !== undefined && stack.type !== 'string') throw stack.invalid('must be a string');
-    Object.assign(error, { stack: stack?.text });
     if (cause !== undefined) error.cause = this.read(cause, `${at}/$cause`);
-    return error;
+    return setStack(error, stack?.text);
   }
 
   #bytes(content: JsonNode, fields: Fields, at: string): ArrayBufferLike | ArrayBufferView {
