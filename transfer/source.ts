@@ -143,7 +143,7 @@ async function* select(pages: Pages, { prefix, notes }: SourceOptions): Pages {
 
 function detectFormat(head: Buffer, { format }: SourceOptions): Format {
   const text = head.toString('latin1');
-  if (/^(?:.?kvorum.?backup|age-encryption\.org\/)/is.test(text)) {
+  if (/^(?:kvorum-backup\n|age-encryption\.org\/)/.test(text)) {
     throw invalidSource(`it is a backup or encrypted; ${backupAdvice}`);
   }
   if (format !== undefined) return format;

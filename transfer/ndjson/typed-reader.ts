@@ -1,6 +1,6 @@
 /** Reads the `{ type, value }` JSON of `@deno/kv-utils`. What does not fit its type throws a `RangeError`. */
 import { encodeKey, type KeyPart, type Value } from '../../storage/kv/model/index.ts';
-import { serialize } from '../../tagged-json/index.ts';
+import { serialize, setStack } from '../../tagged-json/index.ts';
 import { shorten } from '../item.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -86,7 +86,6 @@ function readKeyPart(json: unknown): KeyPart {
   return part;
 }
 
-/** The names with `json_` are those of earlier versions of kv-toolbox. */
 function read(json: unknown): unknown {
   const fields = fieldsOf(json);
   const { type, value } = fields;
@@ -109,16 +108,12 @@ function read(json: unknown): unknown {
       if (value !== undefined && value !== null) throw wrong(value, type);
       return type === 'null' ? null : undefined;
     case 'Array':
-    case 'json_array':
       return readAll(value);
     case 'Set':
-    case 'json_set':
       return new Set(readAll(value));
     case 'Map':
-    case 'json_map':
       return new Map(listOf(value).map(readPair));
     case 'object':
-    case 'json_object':
       return readObject(value);
     case 'Date':
       return readDate(value);
@@ -166,9 +161,9 @@ function readDate(text: unknown): Date {
 /** Returns Unix time. `Date` alone would guess the zone, and let 31 February run over into March. */
 export function readTime(text: unknown): number {
   const pattern =
-    /^((?:[+-]\d\d)?\d{4}-\d\d-\d\d)(?:T\d\d:\d\d(?::\d\d(?:\.\d{1,3}0*)?)?(?:Z|[+-]\d\d:\d\d))?$/;
+    /^((?:[+-]\d\d)?\d{4}-\d\d-\d\d)(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d{1,3}0*)?)?(?:Z|[+-]\d\d:?\d\d))?$/;
   const [time = '', day = ''] = (typeof text === 'string' && pattern.exec(text)) || [];
-  const ms = Date.parse(time);
+  const ms = Date.parse(time.replace(' ', 'T'));
   if (!Number.isNaN(ms) && new Date(day).getUTCDate() === Number(day.slice(-2))) return ms;
   throw wrong(text, 'a time such as 2030-01-31T18:00:00.000Z');
 }
@@ -211,5 +206,5 @@ function readErrorOrView(fields: Fields): unknown {
     throw wrong(value, 'an error with a message');
   }
   const error = new Type(message || undefined, cause === undefined ? {} : { cause: read(cause) });
-  return Object.assign(error, { stack });
+  return setStack(error, stack);
 }

@@ -9,6 +9,8 @@ import { describe, encodings, rangeOf } from '../item.ts';
 import type { Entry, Item, Message, Pages } from '../item.ts';
 import { namedQueues, schemaVersion } from './schema.ts';
 
+/** At most 17 MB. */
+const fetchedEntries = 250;
 const pageItemsMax = 500;
 const pageBytesMax = 1024 * 1024;
 const busyTimeoutMs = 5000;
@@ -80,12 +82,7 @@ export class SqliteReader {
   }
 
   *#items(prefix: Uint8Array): Generator<Item> {
-    const expiry = this.#version < schemaVersion ? '-1' : 'expiration_ms';
-    // Without a prefix, malformed keys must show up too.
-    const [where, bounds] =
-      prefix.length === 0 ? ['', []] : ['where k >= ? and k < ?', rangeOf(prefix)];
-    const entries = `select k, v, v_encoding, ${expiry} from kv ${where} order by k`;
-    for (const row of this.#rows(entries, bounds)) yield toEntry(row);
+    yield* this.#entries(prefix);
     const fields = 'data, cast(backoff_schedule as blob), cast(keys_if_undelivered as blob)';
     const queues = {
       // A message whose handler had not finished is due again.
@@ -98,8 +95,29 @@ export class SqliteReader {
     }
   }
 
-  *#rows(query: string, parameters: readonly unknown[] = []): Generator<Row> {
-    for (const row of this.#database.prepare(query).raw().iterate(parameters)) {
+  /** Fetches many entries as one row, because a buffer from the library costs more than importing an entry. */
+  *#entries(prefix: Uint8Array): Generator<Entry> {
+    const expiry = this.#version < schemaVersion ? '-1' : 'expiration_ms';
+    const query = this.#database.prepare(`
+      select
+        json_group_array(json_array(length(k), length(v), v_encoding, ${expiry})),
+        cast(group_concat(k || v, '') as blob),
+        max(k)
+      from (select * from kv where k > ? and k < ? order by k limit ${fetchedEntries})`);
+    const [start, end] = rangeOf(prefix);
+    // A number sorts before any text or blob, so that malformed keys show up too.
+    let after: unknown = prefix.length === 0 ? -Number.MAX_VALUE : start;
+    for (query.raw(); ;) {
+      const [row] = query.all([after, end]);
+      const [fields, bytes, last]: Row = Array.isArray(row) ? row : [];
+      if (!(bytes instanceof Uint8Array)) return;
+      yield* toEntries(parseList(fields) ?? [], bytes);
+      after = last;
+    }
+  }
+
+  *#rows(query: string): Generator<Row> {
+    for (const row of this.#database.prepare(query).raw().iterate([])) {
       if (Array.isArray(row)) yield row;
     }
   }
@@ -118,14 +136,22 @@ export class SqliteReader {
   }
 }
 
-function toEntry([key, bytes, number, expiry]: Row): Entry {
-  if (!(key instanceof Uint8Array)) throw invalidSource('a key in the table kv is not a blob');
-  const encoding = encodings[Number(number)];
-  if (!(bytes instanceof Uint8Array) || encoding === undefined || typeof expiry !== 'number') {
-    throw invalidSource(`${describe({ key })} has a malformed value, encoding or expiry`);
-  }
-  const expireAtMs = expiry < 0 ? undefined : Math.min(expiry, Number.MAX_SAFE_INTEGER);
-  return { kind: 'entry', key, value: { encoding, bytes }, expireAtMs };
+/** `bytes` has each key and its value. */
+function toEntries(rows: readonly unknown[], bytes: Uint8Array): readonly Entry[] {
+  let at = 0;
+  const take = (length: unknown): Uint8Array => bytes.subarray(at, (at += Number(length)));
+  const entries = rows.map((row): Entry => {
+    const [keyBytes, valueBytes, number, expiry]: Row = Array.isArray(row) ? row : [];
+    const key = take(keyBytes);
+    const encoding = encodings[Number(number)];
+    if (encoding === undefined || typeof expiry !== 'number') {
+      throw invalidSource(`${describe({ key })} has an unknown encoding or a malformed expiry`);
+    }
+    const expireAtMs = expiry < 0 ? undefined : Math.min(expiry, Number.MAX_SAFE_INTEGER);
+    return { kind: 'entry', key, value: { encoding, bytes: take(valueBytes) }, expireAtMs };
+  });
+  if (at !== bytes.length) throw invalidSource('a key or value in the table kv is not a blob');
+  return entries;
 }
 
 function toMessage([topic, dueMs, payload, schedule, keys]: Row): Message {

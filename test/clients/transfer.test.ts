@@ -1,0 +1,208 @@
+/** Import and export with a real cluster and the real Deno. Only the import that is killed has a process of its own. */
+import { randomBytes } from 'node:crypto';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Command } from 'commander';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { SystemClock } from '../../base/system.ts';
+import { openKv } from '../../client/index.ts';
+import { describeFailure } from '../../cmd/cli/errors.ts';
+import { transferCommands } from '../../cmd/cli/transfer/commands.ts';
+import { AdminClient, CatalogClient } from '../../client/core/index.ts';
+import { readKvConnect } from '../../transfer/kv-connect.ts';
+import { SqliteReader } from '../../transfer/sqlite/reader.ts';
+import { FakeIo } from '../cmd/fake-io.ts';
+import { TestProcess, waitFor, type TestCluster } from '../support/cluster/cluster-process.ts';
+import { clusterToken, startKvCluster } from '../support/cluster/kv-cluster.ts';
+import { collect, messageLine, typedLine } from '../transfer/fixtures.ts';
+import { runDeno } from './client-process.ts';
+
+const clock = new SystemClock();
+const all = new Uint8Array();
+let cluster: TestCluster;
+let endpoint = '';
+let url = '';
+beforeAll(async () => {
+  cluster = await startKvCluster({ count: 1 });
+  ({ endpoint, httpUrl: url } = await cluster.waitForLeader());
+});
+afterAll(async () => await cluster.close());
+
+const at = (name: string) => join(cluster.directory, name);
+
+async function createDatabase(name: string) {
+  const admin = new AdminClient({ endpoints: [endpoint], timeoutMs: 10_000 }, { clock });
+  await new CatalogClient(admin).createDatabase({ name, id: crypto.randomUUID() });
+  admin.close();
+  return await openKv({ endpoints: [endpoint], database: name });
+}
+
+async function kvorum(db: string, args: string[], given: Partial<FakeIo> = {}) {
+  const io = Object.assign(new FakeIo(), given);
+  const program = new Command()
+    .option('--db <name>')
+    .option('--endpoint <address>')
+    .option('--timeout <time>');
+  for (const command of transferCommands({ io, clock })) program.addCommand(command);
+  try {
+    await program.parseAsync([...args, '--db', db, '--endpoint', endpoint, '--timeout', '30s'], {
+      from: 'user',
+    });
+    return `${io.stderr}${io.stdout}`;
+  } catch (error) {
+    const { exitCode, message } = describeFailure(error, { writes: false });
+    return `exit ${exitCode}: ${message}`;
+  }
+}
+
+async function deno(step: string, file: string) {
+  const { stdout, stderr } = await runDeno('test/clients/transfer/deno-main.ts', [step, at(file)], {
+    msMax: 50_000,
+  });
+  expect(stderr).toBe('');
+  return JSON.parse(stdout) as { entries: string[] };
+}
+
+test("Deno's file comes back the same, also by way of NDJSON", async () => {
+  const { entries } = await deno('fill', 'deno.db');
+  const files = () =>
+    ['deno.db', 'deno.db-wal'].map((name) => readFileSync(at(name)).toString('base64'));
+  const before = files();
+  for (const name of ['direct', 'detour']) (await createDatabase(name)).close();
+  const counts = `${entries.length} entries and 2 messages\n`;
+  expect(await kvorum('direct', ['import', at('deno.db')])).toBe(`imported ${counts}`);
+  expect(files()).toEqual(before);
+  expect(await kvorum('direct', ['export', at('all.ndjson.gz')])).toContain(`exported ${counts}`);
+  expect(await kvorum('detour', ['import', at('all.ndjson.gz')])).toBe(`imported ${counts}`);
+  const original = await collect(new SqliteReader(at('deno.db')).read(all));
+  for (const name of ['direct', 'detour']) {
+    expect(await kvorum(name, ['export', at(`${name}.db`)])).toBe(`exported ${counts}`);
+    const items = await collect(new SqliteReader(at(`${name}.db`)).read(all));
+    expect(items).toContainEqual(
+      expect.objectContaining({ expireAtMs: expect.any(Number) as number }),
+    );
+    expect(items.at(-1)).toMatchObject({
+      backoffMs: [7],
+      dueMs: (original.at(-1) as { dueMs: number }).dueMs,
+      keysIfUndelivered: [{ length: 15 }],
+    });
+    if (name === 'direct') expect(items.slice(0, -2)).toEqual(original.slice(0, -2));
+    expect(readdirSync(cluster.directory).filter((file) => file.startsWith(`${name}.db-`))).toEqual(
+      [],
+    );
+    expect(await deno('show', `${name}.db`)).toEqual({
+      entries,
+      isRising: true,
+      message: 'running',
+    });
+  }
+});
+
+test('blobs and named queues survive both formats and a URL', async () => {
+  await using kv = await openKv({ endpoints: [endpoint] });
+  const blobs = { large: randomBytes(900_000), inline: randomBytes(720_000), empty: Buffer.of() };
+  for (const [name, bytes] of Object.entries(blobs)) {
+    await kv.setBlob([name], name === 'inline' ? bytes : new Blob([bytes]), {
+      expireIn: 3_600_000,
+    });
+    await kv.set([name, 'child'], 1);
+  }
+  await kvorum('default', ['import', '-'], { stdin: messageLine(1, 'mail') });
+  for (const file of ['blobs.db', 'blobs.ndjson'])
+    expect(await kvorum('default', ['export', at(file)])).toContain(
+      'exported 6 entries and 1 message',
+    );
+  const environment = { KVORUM_SOURCE_TOKEN: clusterToken };
+  for (const [number, source] of [at('blobs.db'), at('blobs.ndjson'), url].entries()) {
+    await using copy = await createDatabase(`copy${number}`);
+    expect(await kvorum(`copy${number}`, ['import', source], { environment })).toContain(
+      'imported 6 entries and 1 message',
+    );
+    for (const [name, bytes] of Object.entries(blobs)) {
+      const { value, expireAt } = await copy.getBlob([name], { withExpiry: true });
+      expect(value && bytes.equals(value)).toBe(true);
+      expect(expireAt).toBe((await kv.get([name], { withExpiry: true })).expireAt);
+    }
+    expect(await kvorum(`copy${number}`, ['export', '-', '--dry-run'])).toContain(
+      '6 entries and 1 message',
+    );
+  }
+  const options = {
+    token: clusterToken,
+    prefix: all,
+    timeoutMs: 5000,
+    clock,
+    notes: new Set<string>(),
+  };
+  await expect(collect(readKvConnect(new URL(url), options))).rejects.toThrow(
+    'content is not in the source',
+  );
+  for (const name of ['large', 'empty']) await kv.deleteBlob([name]);
+  expect(await collect(readKvConnect(new URL(url), options))).toHaveLength(15);
+  expect(
+    await kvorum('copy0', ['import', url], {
+      environment: { KVORUM_SOURCE_TOKEN: 'a-wrong-token' },
+    }),
+  ).toMatch(/^exit 5: http/);
+  expect(await kvorum('copy0', ['import', url])).toMatch(
+    /^exit 2: a URL needs its own access token/,
+  );
+});
+
+test('existing keys and files are replaced only on request, and a bad file writes nothing', async () => {
+  await using kv = await createDatabase('existing');
+  const lines = Array.from({ length: 1500 }, (_, number) => typedLine(number)).join('');
+  writeFileSync(at('bad.ndjson'), `${lines}{`);
+  writeFileSync(at('good.ndjson'), lines);
+  await kv.set(['n', 1400], 'mine');
+  const run = async (...args: string[]) =>
+    await kvorum('existing', ['import', at('good.ndjson'), ...args]);
+  expect(await kvorum('existing', ['import', at('bad.ndjson'), '--if-exists', 'skip'])).toMatch(
+    /^exit 2: .*line 1501/,
+  );
+  expect(await run()).toMatch(/^exit 4: .*line 1401: the key \["n",1400\] exists/);
+  expect(await run('--if-exists', 'skip', '--dry-run')).toMatch(
+    /^would import 1499 entries; 1 skipped/,
+  );
+  expect(await kv.count({ prefix: [] })).toBe(1);
+  expect(await run('--if-exists', 'skip')).toMatch(/^imported 1499 entries; 1 skipped/);
+  expect((await kv.get(['n', 1400])).value).toBe('mine');
+  expect(await run('--if-exists', 'overwrite')).toBe('imported 1500 entries\n');
+  expect((await kv.get(['n', 1400])).value).toBe(1400);
+  expect(await kvorum('existing', ['export', at('good.ndjson')])).toMatch(/^exit 2: .*pass --yes/);
+  expect(await kvorum('missing', ['export', at('good.ndjson'), '--yes'])).toMatch(/^exit 3/);
+  expect(readFileSync(at('good.ndjson'), 'utf8')).toBe(lines);
+  expect(
+    await kvorum('existing', ['export', at('good.ndjson'), '--yes', '--prefix', 'other/']),
+  ).toBe('exported 0 entries\n');
+  expect(readdirSync(cluster.directory).join()).not.toContain('partial');
+});
+
+test('an import that is killed resumes', async () => {
+  await using kv = await createDatabase('killed');
+  const lines = Array.from({ length: 30_000 }, (_, number) =>
+    number % 100 === 0 ? messageLine(number) : typedLine(number),
+  );
+  writeFileSync(at('many.ndjson'), lines.join(''));
+  const child = new TestProcess([
+    'import',
+    at('many.ndjson'),
+    '--db',
+    'killed',
+    '--endpoint',
+    endpoint,
+  ]);
+  await waitFor(
+    'the first commit',
+    async () => (await kv.get(['n', 1])).value ?? undefined,
+    50_000,
+  );
+  await child.kill();
+  expect(await kvorum('killed', ['import', at('many.ndjson')])).toMatch(
+    /^resuming after [^]*imported 29700 entries and 300 messages\n$/,
+  );
+  expect(await kv.count({ prefix: [] })).toBe(29_700);
+  expect(await kvorum('killed', ['export', '-', '--dry-run'])).toContain(
+    '29700 entries and 300 messages',
+  );
+});

@@ -1,0 +1,132 @@
+import { Readable } from 'node:stream';
+import { gzipSync } from 'node:zlib';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { encodeKey } from '../../storage/kv/model/index.ts';
+import { deserialize, keyToJson, serialize, valueToJson } from '../../tagged-json/index.ts';
+import { joinBlobs } from '../../transfer/blobs.ts';
+import type { Entry } from '../../transfer/item.ts';
+import { writeNdjson } from '../../transfer/ndjson/writer.ts';
+import { openStream } from '../../transfer/source.ts';
+import { collect, typedLine } from './fixtures.ts';
+
+async function open(
+  content: string | Uint8Array,
+  { pieceBytes = 65_536, prefix = encodeKey([]) } = {},
+) {
+  const bytes = Buffer.from(content);
+  const pieces = [];
+  for (let at = 0; at < bytes.length; at += pieceBytes)
+    pieces.push(bytes.subarray(at, at + pieceBytes));
+  return (await openStream('-', Readable.from(pieces), { prefix, notes: new Set() })).read();
+}
+
+const read = async (...args: Parameters<typeof open>) =>
+  (await collect(await open(...args))) as Entry[];
+
+test('any entry reads back, from an export and from a list', async () => {
+  const part = fc.oneof(
+    fc.string({ unit: 'binary' }),
+    fc.double(),
+    fc.bigInt(),
+    fc.boolean(),
+    fc.uint8Array(),
+  );
+  const anything = fc.anything({
+    withBigInt: true,
+    withDate: true,
+    withMap: true,
+    withSet: true,
+    withTypedArray: true,
+    withBoxedValues: true,
+    withSparseArray: true,
+  });
+  await fc.assert(
+    fc.asyncProperty(
+      fc.array(part, { minLength: 1 }),
+      anything,
+      fc.option(fc.maxSafeNat(), { nil: undefined }),
+      async (parts, given, expireAtMs) => {
+        const [key, value] = [
+          encodeKey(parts),
+          { encoding: 'v8', bytes: serialize([given]) } as const,
+        ];
+        const written = writeNdjson(
+          Readable.from([[{ kind: 'entry', key, value, expireAtMs }]]),
+          new Set(),
+        );
+        const listed = JSON.stringify({ key: keyToJson(parts), value: valueToJson(value) });
+        const entries = await read(`${(await Readable.from(written).toArray()).join('')}${listed}`);
+        expect(entries.map((entry) => entry.expireAtMs)).toEqual([expireAtMs, undefined]);
+        for (const entry of entries) {
+          expect([...entry.key]).toEqual([...key]);
+          expect(deserialize(entry.value.bytes)).toStrictEqual(deserialize(value.bytes));
+        }
+      },
+    ),
+    { seed: 1, numRuns: 200 },
+  );
+});
+
+const text = `${typedLine(1)}\n{"key":["é😀"],"value":"é😀"}\n`;
+test.each([
+  ['CRLF and a byte order mark', `\uFEFF${text.replaceAll('\n', '\r\n')}`],
+  ['CR', text.replaceAll('\n', '\r')],
+  ['no final newline', text.trimEnd()],
+  ['UTF-16LE', Buffer.from(`\uFEFF${text}`, 'utf16le')],
+  ['UTF-16BE without a mark', Buffer.from(text, 'utf16le').swap16()],
+  ['gzip', gzipSync(text)],
+])('reads %s, in pieces of any size', async (_, content) => {
+  const expected = await read(text);
+  expect(expected.map(({ line }) => line)).toEqual([1, 3]);
+  for (const pieceBytes of [1, 7, 1000])
+    expect(await read(content, { pieceBytes })).toEqual(expected);
+});
+
+test.each([
+  ['{"key":["a"],"value":1', 'the text ends too early'],
+  ['{"key":["a"]}', 'has no "value"'],
+  ['[1]', 'is not an entry'],
+  ['{"key":["a"],"value":{"blob":2,"bytes":9}}', 'content is not in the source'],
+  [typedLine(1, { value: { type: 'string', value: 1 } }), '1 is not a string'],
+  [typedLine(1, { value: { type: 'KvU64', value: '-1' } }), 'from 0 to 2^64'],
+  [typedLine(1, { value: { type: 'Uint8Array', value: 'a*' } }), 'is not base64'],
+  [typedLine(1, { value: { type: 'Uint8Array', value: 'AAAA', byteLength: 1 } }), 'byteLength'],
+  [typedLine(1, { value: { type: 'Date', value: '2030-02-31' } }), 'is not a time'],
+  [typedLine(1, { expireAt: 1_900_000_000 }), 'in milliseconds'],
+  [typedLine(1, { expireIn: 5 }), 'expireIn is unknown'],
+  [typedLine(1, { rawValue: Buffer.from(serialize(2)).toString('base64') }), 'remove "rawValue"'],
+  [Buffer.from('"é"', 'latin1'), 'is not UTF-8'],
+])('names the line of %s', async (line, cause) => {
+  const reading = read(Buffer.concat([Buffer.from(text), Buffer.from(line)]));
+  await expect(reading).rejects.toThrow(/^line 4\b/);
+  await expect(reading).rejects.toThrow(cause);
+});
+
+test('refuses a truncated gzip file, and a blob without its parts', async () => {
+  await expect(read(gzipSync(text).subarray(0, -4))).rejects.toThrow('damaged');
+  const header = await open('{"key":["a"],"value":{"kvorum.blob":9}}');
+  await expect(collect(joinBlobs(header))).rejects.toThrow('part 0 is missing');
+});
+
+test('a prefix ends between two parts of a key', async () => {
+  const lines = [['a'], ['a\0'], ['a', 1], ['ab', 1]].map((key) =>
+    JSON.stringify({ key, value: 1 }),
+  );
+  expect(await read(lines.join('\n'), { prefix: encodeKey(['a']) })).toMatchObject([{ line: 3 }]);
+});
+
+test.each([
+  '{"key":["a"],"value":{"$error":"Error: m","$stack":"s","$cause":true}}',
+  typedLine(1, {
+    value: {
+      type: 'Error',
+      value: { message: 'm', stack: 's', cause: { type: 'boolean', value: true } },
+    },
+  }),
+])('stores the stack of an error before its cause, as Deno needs: %s', async (line) => {
+  const [entry] = await read(line);
+  expect(Buffer.from(entry?.value.bytes ?? []).toString('latin1', 2)).toBe(
+    'rm"\u0001ms"\u0001scT.',
+  );
+});
