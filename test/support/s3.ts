@@ -10,7 +10,9 @@ import { freePorts } from './free-ports.ts';
 const [accessKey, secretKey] = ['test-access-key', 'test-secret-key'];
 
 /** Use it with `skipIf`, which reports the tests as skipped. */
-export const lacksS3 = spawnSync('rclone', ['serve', 's3', '--help']).status !== 0;
+export const lacksS3 = !String(spawnSync('rclone', ['serve', 's3', '--help']).stdout).includes(
+  '--auth-key',
+);
 
 export class S3Server implements AsyncDisposable {
   /** A bucket that exists. */
