@@ -12,6 +12,7 @@ import type { KvStateMachine } from '../storage/index.ts';
 import type { Cluster } from './cluster.ts';
 import type { ClientOracle } from './oracle/client-oracle.ts';
 import { findLeftovers } from './oracle/leftovers.ts';
+import { loadIdleMs } from './oracle/model/catalog-model.ts';
 import { modelValue, splitModelKey, textOf } from './oracle/model/model-key.ts';
 import { between, chance, streamOf } from './seeded-random.ts';
 import type { BackupOperator } from './workload/backup-operator.ts';
@@ -150,7 +151,11 @@ export class Recovery {
     queueUsers.stop();
     const isQuiet = await this.#until(
       serviceMs,
-      () => owner.isDone && tokenAdmin.isDone && backups.isDone && clients.every(({ isIdle }) => isIdle),
+      () =>
+        owner.isDone &&
+        tokenAdmin.isDone &&
+        backups.isDone &&
+        clients.every(({ isIdle }) => isIdle),
     );
     findings.require(isQuiet, 'liveness', () => 'clients never get a response');
     await this.#drain(queueUsers, healthy);
@@ -199,8 +204,13 @@ export class Recovery {
       'liveness',
       () => `${expiries.storedCount} expired entries are not removed`,
     );
-    const isCleared = await this.#until(clearedMs, () => oracle.catalog.droppedCount === 0);
-    findings.require(isCleared, 'liveness', () => 'a dropped database is not cleared');
+    const { catalog } = oracle;
+    if (catalog.hasStaged) cluster.skipWallTime(loadIdleMs + this.#lagMs(alive()));
+    const isCleared = await this.#until(
+      clearedMs,
+      () => catalog.droppedCount === 0 && !catalog.hasStaged,
+    );
+    findings.require(isCleared, 'liveness', () => 'a dropped or abandoned database is not cleared');
     // If one of these waits fails, the count of the leftovers says why.
     const onAll = (holds: (machine: KvStateMachine) => boolean) => (): boolean =>
       this.#areEqual(healthy) && this.#machinesOn(healthy).every((machine) => holds(machine));

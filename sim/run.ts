@@ -197,7 +197,7 @@ class Run implements NodeProbe {
     const watchers = [...drawWatchers(seed, script.watchable, deps), ...ranges.watchers];
     const changeReaders = [...drawChangeReaders(seed, deps), ...ranges.changeReaders];
     for (const each of [...clients, ...watchers, ...changeReaders]) each.start();
-    const owner = new DatabaseOwner(seed, { cluster, catalog });
+    const owner = new DatabaseOwner(seed, { cluster, catalog, now: () => model.now });
     owner.start();
     const tokenAdmin = new TokenAdmin(seed, cluster);
     tokenAdmin.start();

@@ -146,6 +146,7 @@ export type { ListEncoding } from './kv/read/list-page.ts';
 export type { EncodedRange, ReadView } from './kv/read/reader.ts';
 export {
   decodeRecord,
+  encodeRecord,
   encodingNumber,
   recordEncodingNumber,
   recordExpiresAt,

@@ -22,6 +22,7 @@ import { KvModel } from './model/kv-model.ts';
 import { modelKey, modelValue, textOf } from './model/model-key.ts';
 import type { CommitOutcome } from './model/commit-model.ts';
 import { QueueChecker } from './queue-checker.ts';
+import { checkLoadStep } from './load-checker.ts';
 import { describeFound, isWellFormed, positionOf, withAbsentKeys } from './read-position.ts';
 import { describeConflict, describeExpired, formatResult } from './result-text.ts';
 import { SessionModel } from './model/session-model.ts';
@@ -142,6 +143,11 @@ export class ClientOracle {
     );
     const cleared = this.catalog.apply(command, entry.term);
     if (cleared !== undefined) this.model.clear(entry.index, clearedKeys(cleared));
+    this.catalog.dropIdleLoad(command, at);
+    if (command?.kind === 'loadDatabase') {
+      const deps = { catalog: this.catalog, model: this.model, findings: this.#findings };
+      checkLoadStep(command, { at, where, result }, deps);
+    }
     const executed =
       verdict.kind === 'executed' && command?.kind === 'atomic' ? command : undefined;
     if (executed !== undefined && !this.catalog.isLive(executed.database)) {
@@ -149,7 +155,7 @@ export class ClientOracle {
       this.#findings.require(
         applied.result?.kind === 'rejected',
         'I-5',
-        () => `entry ${entry.index} returns ${result} on ${where}, but its database was dropped`,
+        () => `entry ${entry.index} returns ${result} on ${where}, but its database is not live`,
       );
       return;
     }

@@ -1,5 +1,5 @@
 /**
- * Repeatedly creates a database, writes the keys that other clients use in theirs, and drops it. Databases must stay
+ * Repeatedly creates or loads a database, writes the keys that other clients use in theirs, and drops it. Databases must stay
  * isolated through expiry and clearing. The oracle and the slow reader check the results.
  */
 import type { Random } from '../../base/random.ts';
@@ -9,6 +9,7 @@ import type { Mutation } from '../../storage/index.ts';
 import type { Cluster } from '../cluster.ts';
 import type { CatalogModel } from '../oracle/model/catalog-model.ts';
 import { between, chance, pick, streamOf, isWorkloadEnabled } from '../seeded-random.ts';
+import { loadDatabase } from './database-loader.ts';
 import { callOnce, ignoreCallError } from './single-call.ts';
 import type { NodeCall } from './single-call.ts';
 
@@ -22,6 +23,8 @@ const keyNames = ['x', 'c', 'r', 'own'];
 export type DatabaseOwnerDeps = {
   readonly cluster: Cluster;
   readonly catalog: CatalogModel;
+  /** The cluster's log time. */
+  readonly now: () => number;
 };
 
 export class DatabaseOwner {
@@ -40,11 +43,12 @@ export class DatabaseOwner {
     this.#random = streamOf(seed, 'database owner');
     this.#client = new CatalogClient({
       call: async (path, request) =>
-        await this.#call(async ({ catalog }, deadline) =>
-          path.endsWith('/CreateDatabase')
+        await this.#call(async ({ catalog }, deadline) => {
+          if (path.endsWith('/LoadDatabase')) return await catalog.loadDatabase(request, deadline);
+          return path.endsWith('/CreateDatabase')
             ? await catalog.createDatabase(request, deadline)
-            : await catalog.dropDatabase(request, deadline),
-        ),
+            : await catalog.dropDatabase(request, deadline);
+        }),
     });
   }
 
@@ -76,7 +80,9 @@ export class DatabaseOwner {
     this.#number += 1;
     const name = `db${this.#number}`;
     const id = `00000000-0000-4000-8000-${String(this.#number).padStart(12, '0')}`;
-    await this.#retry(async () => await this.#client.createDatabase({ name, id }));
+    if (!this.#mayLoad()) {
+      await this.#retry(async () => await this.#client.createDatabase({ name, id }));
+    } else if (!(await this.#load({ name, id }))) return;
     const database = this.#deps.catalog.numberOf(id);
     const writes = Math.floor(between(this.#random, 0, writesMax));
     for (let written = 0; written < writes && !this.#isStopped; written += 1) {
@@ -98,6 +104,28 @@ export class DatabaseOwner {
     });
     // A late write, to a database that is being cleared or is gone.
     if (chance(this.#random, 0.3)) await this.#write(database ?? 0).catch(ignoreCallError);
+  }
+
+  /** Half of the runs load their databases, once the cluster version allows it. */
+  #mayLoad(): boolean {
+    const { cluster } = this.#deps;
+    const versions = cluster.hosts.map(
+      ({ number }) => cluster.processOn(number)?.stateMachine.clusterVersion ?? 1,
+    );
+    return Math.max(...versions) >= 2 && chance(streamOf(this.#seed, 'database loader'), 0.5);
+  }
+
+  async #load(database: { readonly name: string; readonly id: string }): Promise<boolean> {
+    const { catalog, now } = this.#deps;
+    return await loadDatabase(database, {
+      client: this.#client,
+      random: this.#random,
+      now,
+      retry: async (call) => await this.#retry(call),
+      // A staged database must reject this write.
+      interlude: async () =>
+        await this.#write(catalog.numberOf(database.id) ?? 0).catch(ignoreCallError),
+    });
   }
 
   async #retry(call: () => Promise<void>): Promise<void> {

@@ -121,7 +121,8 @@ export class SlowReader {
         entry === undefined
           ? version.value === undefined
           : modelValue(entry.value) === version.value &&
-            indexOfVersionstamp(entry.versionstamp) === version.index;
+            indexOfVersionstamp(entry.versionstamp) ===
+              (version.loadedAt === undefined ? version.index : version.loadedAt + 1);
       findings.require(
         isRight,
         'I-14',

@@ -1,10 +1,21 @@
 /**
  * Reference model of the database catalog. Databases are numbered in creation order. A dropped database rejects writes
- * at once, and is deleted when the leader's commands have cleared its keys.
+ * at once, and is deleted when the leader's commands have cleared its keys. A staged database rejects writes too. It
+ * takes load steps in order until it is published, or dropped after a minute without one.
  */
-import type { Command } from '../../../storage/index.ts';
+import type { Command, LoadCommand } from '../../../storage/index.ts';
 
-type Database = { readonly id: string; isDropped: boolean };
+export const loadIdleMs = 60_000;
+
+type Load = { readonly beganAt: number; nextStep: number; activeAt: number };
+type Database = { readonly id: string; isDropped: boolean; load?: Load | undefined };
+type Position = { readonly index: number; readonly term: number; readonly now: number };
+
+export type LoadOutcome = {
+  readonly outcome: 'done' | 'exists' | 'notFound';
+  /** Set if the step's content is stored. */
+  readonly into?: { readonly database: number; readonly beganAt: number };
+};
 
 export class CatalogModel {
   readonly #databases = new Map<number, Database>();
@@ -21,7 +32,7 @@ export class CatalogModel {
     }
     if (command?.kind === 'dropDatabase') {
       const found = this.#databases.get(this.numberOf(command.id) ?? 0);
-      if (found !== undefined) found.isDropped = true;
+      if (found !== undefined) drop(found);
     }
     if (command?.kind !== 'clearDatabase') return undefined;
     const { database, keys, isLast } = command;
@@ -31,9 +42,44 @@ export class CatalogModel {
     return { database, keys };
   }
 
+  /** Applies a load step. */
+  load({ id, step, action }: LoadCommand, { index, now }: Position): LoadOutcome {
+    const database = this.numberOf(id) ?? 0;
+    const found = this.#databases.get(database);
+    if (action.kind === 'begin') {
+      if (found !== undefined) return { outcome: found.load === undefined ? 'exists' : 'done' };
+      this.#newest += 1;
+      const load = { beganAt: index, nextStep: 1, activeAt: now };
+      this.#databases.set(this.#newest, { id, isDropped: false, load });
+      return { outcome: 'done' };
+    }
+    if (action.kind === 'publish') {
+      if (found?.load?.nextStep === step) found.load = undefined;
+      return { outcome: found !== undefined && this.isLive(database) ? 'done' : 'notFound' };
+    }
+    const load = found?.load;
+    if (load === undefined || step > load.nextStep) return { outcome: 'notFound' };
+    if (step < load.nextStep) return { outcome: 'done' };
+    load.nextStep += 1;
+    load.activeAt = now;
+    return { outcome: 'done', into: { database, beganAt: load.beganAt } };
+  }
+
+  /** Drops an idle load that the leader's command names. Call it after `apply`. */
+  dropIdleLoad(command: Command | undefined, { term, now }: Position): void {
+    if (command?.kind !== 'clearDatabase' || command.term !== term) return;
+    const found = this.#databases.get(command.database);
+    if (found?.load !== undefined && found.load.activeAt + loadIdleMs <= now) drop(found);
+  }
+
+  get hasStaged(): boolean {
+    return [...this.#databases.values()].some(({ load }) => load !== undefined);
+  }
+
   /** True if the database accepts writes. */
   isLive(database: number): boolean {
-    return database === 0 || this.#databases.get(database)?.isDropped === false;
+    const found = this.#databases.get(database);
+    return database === 0 || (found?.isDropped === false && found.load === undefined);
   }
 
   /** Returns the number of a database that is not deleted yet. Ids are never reused. */
@@ -51,4 +97,9 @@ export class CatalogModel {
   get droppedCount(): number {
     return [...this.#databases.values()].filter(({ isDropped }) => isDropped).length;
   }
+}
+
+function drop(database: Database): void {
+  database.isDropped = true;
+  database.load = undefined;
 }

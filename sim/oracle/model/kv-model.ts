@@ -13,7 +13,11 @@ import { ExpiryModel } from './expiry-model.ts';
 import { indexOfVersionstamp, modelKey, orderOf, textOf } from './model-key.ts';
 
 /** A key's content from `index` until its next version. It has no `value` if the key is absent. */
-export type Version = Partial<Content> & { readonly index: number };
+export type Version = Partial<Content> & {
+  readonly index: number;
+  /** For a loaded entry, whose versionstamp follows that of the load's first step: that step's index. */
+  readonly loadedAt?: number;
+};
 
 const absent: Version = { index: 0 };
 
@@ -76,6 +80,12 @@ export class KvModel {
       this.expiries.onWritten(key, index, undefined);
       this.#put(key, index, undefined);
     }
+  }
+
+  /** Stores an entry as part of the load step at `index`. Change feeds do not report it. */
+  load(index: number, key: string, content: Content & { readonly loadedAt: number }): void {
+    this.expiries.onWritten(key, content.loadedAt, content.expiresAt);
+    this.#put(key, index, (content.expiresAt ?? Infinity) <= this.#now ? undefined : content);
   }
 
   #commit(

@@ -1,4 +1,4 @@
-/** The part of mutants.ts for continuous backup. */
+/** The part of mutants.ts for continuous backup, and for the load of a restored database. */
 import type { SimMutant } from './apply-mutant.ts';
 
 export const backupMutants: readonly SimMutant[] = [
@@ -36,5 +36,12 @@ export const backupMutants: readonly SimMutant[] = [
     find: `.filter(({ last }) => last.index <= base)`,
     replace: `.filter(({ first }) => first <= base)`,
     seedsMax: 80,
+  },
+  {
+    rule: 'load: a step is applied out of order',
+    file: 'storage/kv/load/load',
+    find: `step !== database.load.nextStep`,
+    replace: `false`,
+    seedsMax: 160,
   },
 ];
