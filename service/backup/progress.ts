@@ -50,7 +50,7 @@ export function withOpenGap(progress: BackupProgress, after: BackupPoint): Backu
 export function withClosedGap(progress: BackupProgress, full: BackupPoint): BackupProgress {
   const last = progress.gaps.at(-1);
   if (last === undefined || last.until !== undefined) return progress;
-  const gaps = progress.gaps.with(-1, { after: last.after, until: full });
+  const gaps = [...progress.gaps.slice(0, -1), { after: last.after, until: full }];
   return { ...progress, gaps, hasUnstoredGap: true };
 }
 

@@ -105,11 +105,10 @@ export class BackupStore {
     const delayMs = between(random, 1, latencyMsMax) + (outage === 'hanging' ? leftMs : extraMs);
     return await new Promise((resolve, reject) => {
       scheduler.after(delayMs, () => {
-        let respond = (): void => reject(new Error('the store is down'));
-        if (outage !== 'down') {
-          const result = act();
-          respond = () => resolve(result);
-        } else if (chance(random, 0.2)) act();
+        const isDown = outage === 'down';
+        const done = !isDown || chance(random, 0.2) ? { result: act() } : undefined;
+        const respond = (): void =>
+          done === undefined || isDown ? reject(new Error('the store is down')) : resolve(done.result);
         if (host.bootCount === bootCount) host.enter(between(random, 1, latencyMsMax), respond);
       });
     });

@@ -32,7 +32,7 @@ describe.skipIf(lacksS3)('continuous backup to S3', () => {
 
   afterAll(async () => {
     client.close();
-    await kv.close();
+    kv.close();
     await cluster.close();
     await s3[Symbol.asyncDispose]();
     vi.unstubAllEnvs();

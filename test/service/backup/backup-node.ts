@@ -12,6 +12,8 @@ import { atomic, bytesValue, openMachine, setOf } from '../../support/storage/kv
 export const hourMs = 3_600_000;
 const setting = { target: '/backups', everyMs: hourMs, keepMs: 24 * hourMs, recipients: [] };
 
+const live = <T>(get: () => T) => ({ get, enumerable: true });
+
 export class BackupNode {
   readonly clock: ManualClock;
   readonly machine: KvStateMachine;
@@ -86,7 +88,6 @@ export class BackupNode {
   }
 
   #open(clusterDigit: string): ContinuousBackup {
-    const live = <T>(get: () => T) => ({ get, enumerable: true });
     const zero = asLogIndex(0);
     const log = {
       firstIndex: zero,

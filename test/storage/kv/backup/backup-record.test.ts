@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { asLogIndex, asTerm } from '../../../../base/brand.ts';
 import { clusterVersionOf, decodeCommand, encodeCommand } from '../../../../storage/index.ts';
