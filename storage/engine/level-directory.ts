@@ -32,7 +32,11 @@ async function copyFiles(path: string): Promise<boolean> {
   const copy = async (name: string): Promise<Uint8Array> => {
     const bytes = (await disk.read(`${path}/${name}`)) ?? new Uint8Array();
     const file = await disk.open(`${target}/${name}`, { create: true });
-    await file.write(bytes, 0).finally(async () => await file.close());
+    try {
+      await file.write(bytes, 0);
+    } finally {
+      await file.close();
+    }
     return bytes;
   };
   const name = new TextDecoder().decode(await copy('CURRENT')).trim();

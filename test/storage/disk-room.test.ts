@@ -46,7 +46,7 @@ test('a durable write is never repeated', async () => {
 test('closing fails the writes that wait', async () => {
   const { disk, clock, room } = await setUp();
   disk.isFull = true;
-  const failure = room.disk.open('/d/f', { create: true }).catch((error) => error);
+  const failure = room.disk.open('/d/f', { create: true }).catch((error: unknown) => error);
   await clock.run();
   await room.close();
   expect(room.isAbandoned(await failure)).toBe(true);

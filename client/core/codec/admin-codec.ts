@@ -56,8 +56,8 @@ export function decodeCompactResponse(bytes: Uint8Array): CompactionStatus {
   const { running, beforeBytes, afterBytes, lacksSpace } = wire.CompactResponse.decode(bytes);
   return {
     isRunning: running,
-    beforeBytes: Number(beforeBytes),
-    afterBytes: Number(afterBytes),
+    beforeBytes,
+    afterBytes,
     lacksSpace,
   };
 }
