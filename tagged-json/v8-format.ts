@@ -22,10 +22,13 @@ let stackMark: string | undefined;
  */
 export function setStack(error: Error, stack: string | undefined): Error {
   if (stack === undefined || !('cause' in error)) return Object.assign(error, { stack });
-  const text = (value: string): string => Buffer.from(serialize(value)).toString('latin1', 2);
-  const both = `${text(error.message)}s${text(stack)}`;
+  const both = `${serializedText(error.message)}s${serializedText(stack)}`;
   stackMark ??= crypto.randomUUID();
   return Object.assign(error, { stack: undefined, message: stackMark + both });
+}
+
+function serializedText(text: string): string {
+  return Buffer.from(serialize(text)).toString('latin1', 2);
 }
 
 /** Removes each mark, and the tag and length of its string. */

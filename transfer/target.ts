@@ -93,7 +93,10 @@ async function publish(
 }
 
 async function* encode(pages: Pages, options: TargetOptions): AsyncGenerator<Uint8Array> {
-  if (options.format === 'ndjson') return yield* writeNdjson(pages, options.notes);
+  if (options.format === 'ndjson') {
+    yield* writeNdjson(pages, options.notes);
+    return;
+  }
   const scratch = new Scratch(tmpdir());
   try {
     await writeSqlite(scratch.path, pages, options);

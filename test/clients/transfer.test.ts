@@ -86,7 +86,9 @@ test("Deno's file comes back the same, also by way of NDJSON", async () => {
       dueMs: (original.at(-1) as { dueMs: number }).dueMs,
       keysIfUndelivered: [{ length: 15 }],
     });
-    if (name === 'direct') expect(items.slice(0, -2)).toEqual(original.slice(0, -2));
+    // NDJSON keeps values, but not their bytes.
+    const keptBytes = name === 'direct' ? -2 : 0;
+    expect(items.slice(0, keptBytes)).toEqual(original.slice(0, keptBytes));
     expect(readdirSync(cluster.directory).filter((file) => file.startsWith(`${name}.db-`))).toEqual(
       [],
     );

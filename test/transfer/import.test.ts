@@ -8,6 +8,7 @@ import { importItems, openStream, type Database } from '../../transfer/index.ts'
 import { messageLine, typedLine } from './fixtures.ts';
 
 const clock = new SystemClock();
+const report = async () => await Promise.resolve();
 const prefix = new Uint8Array();
 const lines = Array.from({ length: 1200 }, (_, at) =>
   at % 10 === 0 ? messageLine(at) : typedLine(at),
@@ -56,7 +57,6 @@ async function start() {
       prefix,
       notes: new Set(),
     });
-    const report = async () => await Promise.resolve();
     const ifExists = restarts ? 'overwrite' : 'fail';
     await importItems(source, database, {
       prefix,

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { encodeKey } from '../../storage/kv/model/index.ts';
 import { deserialize, keyToJson, serialize, valueToJson } from '../../tagged-json/index.ts';

@@ -76,7 +76,7 @@ export class Marker {
     } = await this.#client.read([this.#key]);
     const stored = new Object(entry?.value && deserialize(entry.value.bytes)?.value);
     this.#versionstamp = entry?.versionstamp;
-    this.#progress = { ...noProgress, ...stored };
+    this.#progress = Object.assign({ ...noProgress }, stored);
   }
 
   /** Rewrites the marker, so that a commit that an earlier run still has in flight cannot succeed. */

@@ -109,7 +109,7 @@ export class SqliteReader {
     let after: unknown = prefix.length === 0 ? -Number.MAX_VALUE : start;
     for (query.raw(); ;) {
       const [row] = query.all([after, end]);
-      const [fields, bytes, last]: Row = Array.isArray(row) ? row : [];
+      const [fields, bytes, last] = asRow(row);
       if (!(bytes instanceof Uint8Array)) return;
       yield* toEntries(parseList(fields) ?? [], bytes);
       after = last;
@@ -141,7 +141,7 @@ function toEntries(rows: readonly unknown[], bytes: Uint8Array): readonly Entry[
   let at = 0;
   const take = (length: unknown): Uint8Array => bytes.subarray(at, (at += Number(length)));
   const entries = rows.map((row): Entry => {
-    const [keyBytes, valueBytes, number, expiry]: Row = Array.isArray(row) ? row : [];
+    const [keyBytes, valueBytes, number, expiry] = asRow(row);
     const key = take(keyBytes);
     const encoding = encodings[Number(number)];
     if (encoding === undefined || typeof expiry !== 'number') {
@@ -152,6 +152,10 @@ function toEntries(rows: readonly unknown[], bytes: Uint8Array): readonly Entry[
   });
   if (at !== bytes.length) throw invalidSource('a key or value in the table kv is not a blob');
   return entries;
+}
+
+function asRow(row: unknown): Row {
+  return Array.isArray(row) ? row : [];
 }
 
 function toMessage([topic, dueMs, payload, schedule, keys]: Row): Message {

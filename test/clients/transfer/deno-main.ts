@@ -1,4 +1,9 @@
 /** `fill FILE` stores every type of key and value, and ends without closing the file. `show FILE` prints what it holds. */
+import { writeSync } from 'node:fs';
+import process from 'node:process';
+
+const inspect = Reflect.get(Deno, 'inspect') as (value: unknown, options: object) => string;
+const buffer = () => Uint8Array.from({ length: 16 }, (_, at) => at).buffer;
 const [step, path] = Deno.args;
 const kv = await Deno.openKv(path);
 
@@ -20,7 +25,6 @@ if (step === 'fill') {
     BigUint64Array,
     DataView,
   ];
-  const buffer = () => Uint8Array.from({ length: 16 }, (_, at) => at).buffer;
   const values = [
     undefined,
     null,
@@ -74,17 +78,18 @@ if (step === 'fill') {
   for (let at = 0; at < 600; at += 1) many.set(['many', at], at);
   await many.commit();
   await kv.set(['expiring'], 1, { expireIn: 3_600_000 });
+  const retries = { backoffSchedule: [7] };
   await kv.enqueue('later', {
     delay: 3_600_000,
-    backoffSchedule: [7],
+    ...retries,
     keysIfUndelivered: [['lost', 1]],
   });
   await kv.enqueue('running');
   await new Promise((resolve) => {
     void kv.listenQueue(async () => await new Promise(() => resolve(undefined)));
   });
-  console.log(JSON.stringify({ entries: await show() }));
-  Deno.kill(Deno.pid, 'SIGKILL');
+  writeSync(1, JSON.stringify({ entries: await show() }));
+  process.kill(process.pid, 'SIGKILL');
 } else {
   const entries = await show();
   const { versionstamp } = await kv.set(['new'], 1);
@@ -94,7 +99,7 @@ if (step === 'fill') {
   const message = await new Promise((resolve) => {
     void kv.listenQueue(resolve);
   });
-  console.log(JSON.stringify({ entries, isRising, message }));
+  writeSync(1, JSON.stringify({ entries, isRising, message }));
   Deno.exit(0);
 }
 
@@ -102,7 +107,7 @@ async function show() {
   const lines = [];
   for await (const { key, value } of kv.list({ prefix: [] })) {
     lines.push(
-      Deno.inspect([key, value, value instanceof Error && value.cause], {
+      inspect([key, value, value instanceof Error && value.cause], {
         depth: 9,
         iterableLimit: 20,
       }),
