@@ -28,6 +28,7 @@ const parts = [
   'base',
   'raft',
   'storage',
+  'backup',
   'api',
   'net',
   'service',
