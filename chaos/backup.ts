@@ -101,7 +101,11 @@ export class ChaosBackup {
     try {
       const directory = await openEngines(path, { disk: new NodeDisk(), clock });
       const { machine } = await replay(source, goal, { directory, clock, signal });
-      return await readKeySpaces(machine).finally(async () => await machine.close());
+      try {
+ return await readKeySpaces(machine);
+ } finally {
+ await machine.close();
+ }
     } finally {
       rmSync(path, { recursive: true, force: true });
     }

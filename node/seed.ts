@@ -6,7 +6,9 @@
  *     seeding/      the state while it is built; renamed to state/ once it is whole and durable
  *     state/SEED    marks the state as seeded
  */
+import { existsSync } from 'node:fs';
 import { rmdir } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { asLogIndex } from '../base/brand.ts';
 import type { LogIndex } from '../base/brand.ts';
 import type { Clock } from '../base/clock.ts';
@@ -50,10 +52,7 @@ export async function seedDataDirectory<Built>(
   const { directory } = seed;
   const { disk } = deps;
   await requireEmptyDirectory(directory, disk);
-  const existed = await disk.space(directory).then(
-    () => true,
-    () => false,
-  );
+  const created = missingPaths(directory);
   await disk.makeDirectory(directory);
   const unlock = await lockDirectory(directory, disk);
   const staging = `${directory}/seeding`;
@@ -70,7 +69,7 @@ export async function seedDataDirectory<Built>(
     await disk.removeDirectory(staging);
     await unlock();
     await disk.removeDirectory(`${directory}/lock`);
-    if (!existed && (await disk.list(directory)).length === 0) await rmdir(directory);
+    for (const path of created) if ((await disk.list(path)).length === 0) await rmdir(path);
   }
 }
 
@@ -93,6 +92,11 @@ export async function openEngines(directory: string, deps: SeedDeps): Promise<Ge
   const openEngine = async (path: string): Promise<LevelEngine> =>
     await LevelEngine.open({ path }, deps);
   return await Generations.open({ directory }, { ...deps, openEngine, logger: silentLogger });
+}
+
+/** Returns `path` and its parents, as far as they do not exist. */
+function missingPaths(path: string): readonly string[] {
+  return existsSync(path) || path === dirname(path) ? [] : [path, ...missingPaths(dirname(path))];
 }
 
 async function seal(staging: string, seed: Seed<unknown>, deps: SeedDeps): Promise<LogIndex> {

@@ -1,6 +1,7 @@
 /** `kvorum backup restore` from the continuous backup of a real cluster, after a wrong deletion. */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { findIntervals, listRepository, openLocation } from '../../backup/index.ts';
 import { SystemClock } from '../../base/system.ts';
@@ -17,13 +18,10 @@ let deletedAt: string;
 
 const endpointsOf = ({ nodes }: TestCluster) => nodes.map(({ endpoint }) => endpoint);
 
+/** Returns the output. Rejects if the command fails. */
 async function kvorum(...args: string[]) {
   const env = { KVORUM_ENDPOINT: endpointsOf(cluster).join(',') };
-  return await new Promise<{ code: unknown; stdout: string; stderr: string }>((resolve) => {
-    execFile(process.execPath, [program, ...args], { env }, (error, stdout, stderr) => {
-      resolve({ code: error?.code ?? 0, stdout, stderr });
-    });
-  });
+  return (await promisify(execFile)(process.execPath, [program, ...args], { env })).stdout;
 }
 
 async function waitForBackup(versionstamp: string) {
@@ -44,14 +42,14 @@ async function expectUsers(kv: Kv) {
 beforeAll(async () => {
   cluster = await TestCluster.start(1);
   repository = join(cluster.directory, 'backups/');
-  expect(await kvorum('backup', 'start', repository)).toMatchObject({ code: 0 });
+  await kvorum('backup', 'start', repository);
   await waitForBackup('0'.repeat(20));
   await using kv = await openKv({ endpoints: endpointsOf(cluster) });
   for (const [name, bytes] of Object.entries(blobs)) await kv.setBlob(['users', name], bytes);
   await kv.enqueue('welcome');
   const { versionstamp } = await kv.set(['users', 'ada'], 'Ada');
   before = { versionstamp, time: new Date().toISOString() };
-  expect(await kvorum('kv', 'delete', '--prefix', 'users/', '--yes')).toMatchObject({ code: 0 });
+  await kvorum('kv', 'delete', '--prefix', 'users/', '--yes');
   deletedAt = (await kv.set(['later'], true)).versionstamp;
   await waitForBackup(deletedAt);
 });
@@ -67,10 +65,7 @@ test('a prefix that was deleted by mistake comes back in a new database', async 
     '--as',
     'copy',
   );
-  expect(restored).toMatchObject({
-    code: 0,
-    stdout: expect.stringContaining(`at or before ${before.time}`),
-  });
+  expect(restored).toContain(`the last commit at or before ${before.time}`);
   await using kv = await openKv({ endpoints: endpointsOf(cluster), database: 'copy' });
   await expectUsers(kv);
   expect((await kv.get(['later'])).value).toBeNull();
@@ -93,7 +88,7 @@ test('a restored node founds a new cluster whatever its initial cluster, and two
   const first = restored.node('n2');
   for (const name of ['n1', 'n3']) await restored.drop(restored.node(name));
   const args = ['--at', before.versionstamp, '--data', first.dataDirectory];
-  expect(await kvorum('backup', 'restore', repository, ...args)).toMatchObject({ code: 0 });
+  await kvorum('backup', 'restore', repository, ...args);
   first.start();
   await restored.waitForLeader();
   for (const name of ['n1', 'n3']) (await restored.prepareJoining(name, first)).start();

@@ -67,7 +67,8 @@ test('a failure leaves a missing directory missing, and an empty one empty', asy
     await deps.disk.makeDirectory(`${path}/half`);
     throw new Error('damaged');
   };
-  await expect(seedDataDirectory({ directory, build }, deps)).rejects.toThrow('damaged');
+  const nested = { directory: join(directory, 'n1'), build };
+  await expect(seedDataDirectory(nested, deps)).rejects.toThrow('damaged');
   expect(existsSync(directory)).toBe(false);
   mkdirSync(directory);
   await expect(seedDataDirectory({ directory, build }, deps)).rejects.toThrow('damaged');

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -77,8 +77,9 @@ async function backUp(fulls: readonly number[], segments: readonly number[][], h
   return objects;
 }
 
+const readOnly = async () => await Promise.reject(new Error('read-only'));
+
 function storeOf(objects: Objects): Store {
-  const readOnly = async () => await Promise.reject(new Error('read-only'));
   return {
     locate: (name) => name,
     async *get(name) {

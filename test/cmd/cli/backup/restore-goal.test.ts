@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseGoal } from '../../../../cmd/cli/backup/restore-goal.ts';
 
@@ -41,7 +41,7 @@ test.each([
   ['', 'is not a versionstamp, or a time'],
   ['f'.repeat(20), 'not a versionstamp of a Kvorum cluster'],
 ])('%j is refused', (text, problem) => {
-  expect(parseGoal(text, now)).toEqual({ problem: expect.stringContaining(problem) });
+  expect(parseGoal(text, now)).toHaveProperty('problem', expect.stringContaining(problem));
 });
 
 test('any text is refused or gives a time that can be printed', () => {

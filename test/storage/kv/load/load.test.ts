@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { loadDatabase } from '../../../../backup/restore/index.ts';
 import { asLogIndex, asWallMs } from '../../../../base/brand.ts';
@@ -123,7 +123,7 @@ test('a load whose every response is lost once, across restarts, copies everythi
   for (const name of ['plain', 'large', 'brief', 'hidden', 'blob', 'empty']) {
     const [was, is] = [source.machine.get(0, key(name)), target.machine.get(1, key(name))];
     expect([is?.value, is?.expiresAt]).toEqual([was?.value, was?.expiresAt]);
-    if (is) expect(formatVersionstamp(is.versionstamp)).toBe('0000000000000002ffff');
+    expect(is && formatVersionstamp(is.versionstamp)).toBe(was && '0000000000000002ffff');
   }
   const { blob = 0, ...size } = target.machine.findBlob(1, key('blob')) ?? {};
   expect(size).toMatchObject({ bytes: 11, chunkCount: 2 });
