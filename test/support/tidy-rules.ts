@@ -91,6 +91,7 @@ const packages: Readonly<Record<string, Allowed>> = {
   scripts: ['@grpc/proto-loader', 'classic-level', 'commander', 'protobufjs'],
   test: [
     'vitest',
+    'commander',
     'fast-check',
     'classic-level',
     '@deno/kv',
