@@ -24,6 +24,8 @@ export class ProcessIo implements CommandIo {
     // The write callback reports a failure. Without a listener, the event would crash the process.
     process.stdout.on('error', () => undefined);
     process.stderr.on('error', () => undefined);
+    // The S3 client would warn on stderr that its future releases need a newer Node.js. Ours is pinned.
+    this.environment['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
   }
 
   async writeOut(text: string | Uint8Array): Promise<void> {

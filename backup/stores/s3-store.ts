@@ -132,8 +132,11 @@ export class S3Store implements Store {
     while (start !== undefined) {
       const request: ListObjectsV2Request = { ...start, ...range };
       const page = await send((s3, how) => s3.listObjectsV2(request, how));
-      for (const { Key = '', Size = 0 } of page.Contents ?? [])
-        yield { name: Key.slice(prefix.length), bytes: Size };
+      // Some servers, such as rclone, sort by age, and ignore a start that is not an object.
+      yield* (page.Contents ?? [])
+        .map(({ Key = '', Size = 0 }) => ({ name: Key.slice(prefix.length), bytes: Size }))
+        .filter(({ name }) => name > (startAfter ?? ''))
+        .toSorted((a, b) => (a.name < b.name ? -1 : 1));
       const ContinuationToken = page.IsTruncated === true ? page.NextContinuationToken : undefined;
       start = ContinuationToken === undefined ? undefined : { ContinuationToken };
     }

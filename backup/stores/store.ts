@@ -22,7 +22,7 @@ export interface Store {
   put(name: string, content: Bytes, signal?: AbortSignal): Promise<void>;
   /** Throws `NOT_FOUND` on the first read if the object does not exist. */
   get(name: string, signal?: AbortSignal): Bytes;
-  /** Yields the objects below `folder`, which is empty or ends with a slash, sorted by name. */
+  /** Yields the objects below `folder`, which is empty or ends with a slash, sorted by name. A few S3 servers fill their pages in the order of writing instead. */
   list(folder: string, options?: ListOptions): AsyncIterable<StoredObject>;
   /** Does nothing if the object does not exist. */
   delete(name: string, signal?: AbortSignal): Promise<void>;
