@@ -30,6 +30,10 @@ await runScenario('bench', {
     'disk space after a mass deletion, and the cost to writers',
     () => import('./bench/scenarios/space.ts'),
   ],
+  backup: [
+    'time and memory of backups, and their cost to writers',
+    () => import('./bench/scenarios/backup.ts'),
+  ],
   'kv-connect': [
     'server CPU of KV Connect compared with gRPC',
     () => import('./bench/scenarios/kv-connect.ts'),
