@@ -108,8 +108,6 @@ function endOf({ last, savedAt }: FullObject): LogPoint {
 export function findMissingEntries(
   objects: readonly RepositoryObject[],
 ): readonly { readonly first: number; readonly last: number }[] {
-  const startOf = (object: RepositoryObject): number =>
-    object.kind === 'full' ? object.last.index : object.first.index;
   const chain = objects
     .filter((object) => object.kind !== 'full' || object.database === undefined)
     .toSorted((a, b) => startOf(a) - startOf(b));
@@ -123,4 +121,8 @@ export function findMissingEntries(
     reached = Math.max(reached, object.last.index);
   }
   return missing;
+}
+
+function startOf(object: RepositoryObject): number {
+  return object.kind === 'full' ? object.last.index : object.first.index;
 }

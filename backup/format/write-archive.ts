@@ -24,8 +24,11 @@ type Codec<Item> = {
 
 /** `records` are in key order, in batches of any size. */
 export function writeFull(header: FullHeader, records: Batches<SnapshotRecord>): Bytes {
-  const sizeOf = ([key, record]: SnapshotRecord): number => key.length + record.length;
-  return writeFrames(framesOf(header, records, { sizeOf, encode: encodeRecords }));
+  return writeFrames(framesOf(header, records, { sizeOf: sizeOfRecord, encode: encodeRecords }));
+}
+
+function sizeOfRecord([key, record]: SnapshotRecord): number {
+  return key.length + record.length;
 }
 
 /** `entries` are those from `header.first` to `header.last`, in batches of any size. */

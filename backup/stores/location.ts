@@ -58,7 +58,8 @@ export async function requireReplaceable(text: string): Promise<void> {
       `${text} is not a regular file; use - and redirect it`,
     );
   const input = new ByteReader(new DirectoryStore(dirname(text)).get(basename(text)));
-  const start = await input.read(ageMagic.length).finally(async () => await input.close());
+  const start = await input.read(ageMagic.length);
+  await input.close();
   if (start.length === 0 || start.equals(ageMagic) || start.indexOf(magic) === 0) return;
   throw new BackupError(
     'INVALID_ARGUMENT',

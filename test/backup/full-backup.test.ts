@@ -105,6 +105,8 @@ test('a backup of the cluster has the records of a snapshot', async () => {
   expect(chunk).toEqual({ kind: 'records', records: await recordsOf(machine) });
 });
 
+const isCatalog = ([key]: readonly [string, string]) => /^m(?:catalog|d)/.test(key);
+
 test.each([
   [0, 'default', []],
   [
@@ -130,7 +132,6 @@ test.each([
       label: '',
     });
     const saved = await recordsOf(busy.machine, name);
-    const isCatalog = ([key]: readonly [string, string]) => /^m(?:catalog|d)/.test(key);
     const alone = await recordsOf((await history([number])).machine);
     expect(saved.filter((record) => !isCatalog(record))).toEqual(
       alone.filter((record) => !isCatalog(record)),

@@ -1,5 +1,5 @@
 import { renameSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ArchiveHeader } from '../../backup/format/header.ts';
 import { writeFull, writeLog } from '../../backup/format/write-archive.ts';
@@ -78,8 +78,8 @@ test('an interval runs from a full backup along the segments, which may overlap'
 });
 
 test('a full backup alone restores the times up to its saving', () => {
-  const at = (ms: number) =>
-    planRestore(findIntervals([full(5)]), { kind: 'time', time: pointAt(5).time + ms });
+  const intervals = findIntervals([full(5)]);
+  const at = (ms: number) => planRestore(intervals, { kind: 'time', time: pointAt(5).time + ms });
   expect([-1, 0, 500, 501].map((ms) => at(ms) !== undefined)).toEqual([false, true, true, false]);
 });
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { onTestFinished } from 'vitest';
 import type { Bytes } from '../../backup/format/byte-reader.ts';
-import type { FullHeader, LogHeader } from '../../backup/format/header.ts';
+import type { ArchiveHeader, FullHeader, LogHeader, LogPoint } from '../../backup/format/header.ts';
 import { openArchive } from '../../backup/format/read-archive.ts';
 import { asClusterId, asLogIndex, asTerm, asWallMs } from '../../base/brand.ts';
 import type { Entry } from '../../raft/index.ts';
@@ -14,7 +14,7 @@ import { entryChecksum } from '../../storage/index.ts';
 export const clusterId = asClusterId('00112233445566778899aabbccddeeff');
 
 /** Entry `index` has this log time: one a second, from 2030-01-31 18:00 UTC. */
-export function pointAt(index: number) {
+export function pointAt(index: number): LogPoint {
   return { index: asLogIndex(index), time: asWallMs(1_896_112_800_000 + 1000 * index) };
 }
 
@@ -70,7 +70,10 @@ export async function bytesOf(bytes: Bytes): Promise<Buffer> {
   return Buffer.concat(await all(bytes));
 }
 
-export async function read(bytes: Uint8Array | Bytes, identities: readonly string[] = []) {
+export async function read(
+  bytes: Uint8Array | Bytes,
+  identities: readonly string[] = [],
+): Promise<{ header: ArchiveHeader; items: unknown[] }> {
   const source = bytes instanceof Uint8Array ? streamOf(bytes) : bytes;
   const { header, batches } = await openArchive(source, { name: 'sample', identities });
   return { header, items: (await all<readonly unknown[]>(batches)).flat() };

@@ -126,35 +126,38 @@ test('a save may replace only an archive or an empty file', async () => {
   await expect(requireReplaceable(join(root, 'notes'))).rejects.toThrow('is not a backup');
 });
 
-describe.skipIf(lacksS3)('S3 behind a faulty network', () => {
-  /** Starts a proxy whose `fault` decides the fate of each request. Returns the settings that lead to it. */
-  async function proxy(fault: (request: IncomingMessage) => 'fail' | 'cut' | 'hang' | undefined) {
-    const [port = 0] = await freePorts(1);
-    const server = createServer((request, response) => {
-      const fate = fault(request);
-      if (fate === 'fail') response.writeHead(503, { connection: 'close' }).end();
-      if (fate === 'fail' || fate === 'hang') return;
-      const { method, url: path, headers } = request;
-      const sent = forward(
-        { host: '127.0.0.1', port: s3?.port, method, path, headers },
-        (reply) => {
-          response.writeHead(reply.statusCode ?? 500, reply.headers);
-          if (fate === undefined) reply.pipe(response);
-          else
-            void bytesOf(reply).then((body) =>
-              response.write(body.subarray(0, 1000), () => response.socket?.end()),
-            );
-        },
-      );
-      request.pipe(sent);
+/** Starts a proxy whose `fault` decides the fate of each request. Returns the settings that lead to it. */
+async function proxy(fault: (request: IncomingMessage) => 'fail' | 'cut' | 'hang' | undefined) {
+  const [port = 0] = await freePorts(1);
+  const server = createServer((request, response) => {
+    const fate = fault(request);
+    if (fate === 'fail') response.writeHead(503, { connection: 'close' }).end();
+    if (fate === 'fail' || fate === 'hang') return;
+    const { method, url: path, headers } = request;
+    const sent = forward({ host: '127.0.0.1', port: s3?.port, method, path, headers }, (reply) => {
+      response.writeHead(reply.statusCode ?? 500, reply.headers);
+      if (fate === undefined) reply.pipe(response);
+      else
+        void bytesOf(reply).then((body) =>
+          response.write(body.subarray(0, 1000), () => response.socket?.end()),
+        );
     });
-    await once(server.listen(port, '127.0.0.1'), 'listening');
-    onTestFinished(() => {
-      server.close().closeAllConnections();
-    });
-    return { AWS_ENDPOINT_URL: `http://127.0.0.1:${port}` };
-  }
+    request.pipe(sent);
+  });
+  await once(server.listen(port, '127.0.0.1'), 'listening');
+  onTestFinished(() => {
+    server.close().closeAllConnections();
+  });
+  return { AWS_ENDPOINT_URL: `http://127.0.0.1:${port}` };
+}
 
+const locate = async (url: string) => {
+  const location = await openLocation(url, s3?.environment ?? {});
+  location.store.close();
+  return location.store.locate(location.kind === 'archive' ? location.name : '*');
+};
+
+describe.skipIf(lacksS3)('S3 behind a faulty network', () => {
   test('a failed part is sent again, and a broken download resumes', async () => {
     const fates = { PUT: ['fail' as const], GET: ['cut' as const, 'cut' as const] };
     const store = await openS3(
@@ -194,11 +197,6 @@ describe.skipIf(lacksS3)('S3 behind a faulty network', () => {
   });
 
   test('a URL is a repository unless it names an archive', async () => {
-    const locate = async (url: string) => {
-      const location = await openLocation(url, s3?.environment ?? {});
-      location.store.close();
-      return location.store.locate(location.kind === 'archive' ? location.name : '*');
-    };
     expect(await locate('s3://b')).toBe('s3://b/*');
     expect(await locate('s3://b.age')).toBe('s3://b.age/*');
     expect(await locate('s3://b/a/c/')).toBe('s3://b/a/c/*');

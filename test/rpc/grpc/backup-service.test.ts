@@ -11,9 +11,10 @@ import { recordingCall } from '../../support/rpc/recording-call.ts';
 function setUp() {
   const clock = new ManualClock();
   const events: string[] = [];
-  let catchUp = (): void => undefined;
+  const waiting: (() => void)[] = [];
+  const catchUp = () => waiting.pop()?.();
   const barrier = new Promise((resolve) => {
-    catchUp = () => resolve({ confirm: () => true });
+    waiting.push(() => resolve({ confirm: () => true }));
   });
   const gateway = {
     tryLeaseRead: () => undefined,
