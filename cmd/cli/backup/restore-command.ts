@@ -2,15 +2,7 @@
 import { Command } from 'commander';
 import type { RunBackup } from './context.ts';
 import { identityOption } from './key-options.ts';
-
-export type RawRestoreOptions = {
-  readonly data?: string;
-  readonly as?: string;
-  readonly at?: string;
-  readonly cluster?: string;
-  readonly identity?: readonly string[];
-  readonly dryRun?: boolean;
-};
+import type { RawRestoreOptions } from './restore.ts';
 
 const examples = `
 Examples:

@@ -19,9 +19,17 @@ import type { BackupContext } from './context.ts';
 import { counted } from './describe.ts';
 import { openSource, readIdentities } from './inputs.ts';
 import { Progress } from './progress.ts';
-import type { RawRestoreOptions } from './restore-command.ts';
 import { parseGoal } from './restore-goal.ts';
 import { findSource } from './restore-source.ts';
+
+export type RawRestoreOptions = {
+  readonly data?: string;
+  readonly as?: string;
+  readonly at?: string;
+  readonly cluster?: string;
+  readonly identity?: readonly string[];
+  readonly dryRun?: boolean;
+};
 
 /** Builds the state in the directory `path`, passes it to `use`, and closes it. */
 type WithState = <T>(path: string, use: (state: RestoredState) => Promise<T>) => Promise<T>;
