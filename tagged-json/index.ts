@@ -6,6 +6,6 @@ export { JsonError, parseJson } from './json-node.ts';
 export type { JsonNode } from './json-node.ts';
 export { keyFromJson, keyToJson } from './keys.ts';
 export { formatNumber, parseNumber } from './scalars.ts';
-export { deserialize, serialize, setStack } from './v8-format.ts';
+export { deserialize, serialize } from './v8-format.ts';
 export { messageFromJson, valueFromJson } from './value-reader.ts';
 export { valueToJson } from './value-writer.ts';

@@ -1,11 +1,12 @@
 /** Converts tagged JSON to stored values. */
 import { assertNever } from '../base/invariant.ts';
+import { setStack } from '../base/v8-errors.ts';
 import type { Value } from '../storage/index.ts';
 import type { JsonNode } from './json-node.ts';
 import { formatHex, parseBigint, parseHex, parseNumber } from './scalars.ts';
 import { errorTypes, findTag, pointerTo, viewTypes } from './tags.ts';
 import type { Tag } from './tags.ts';
-import { serialize, setStack } from './v8-format.ts';
+import { serialize } from './v8-format.ts';
 
 const arrayLengthMax = 2 ** 32 - 1;
 /** No finer than milliseconds, which a Date would drop. */

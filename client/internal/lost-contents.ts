@@ -8,16 +8,21 @@ import { denoSerializer } from './deno-runtime.ts';
 export const hostObjectBrand = Symbol.for('Deno.core.hostObject');
 
 /** Walks what V8 serializes of `value`, and throws `TypeError` at an object whose contents would be lost. */
-export function checkContents(value: unknown): { readonly hasBuffers: boolean } {
+export function checkContents(value: unknown): {
+  readonly hasBuffers: boolean;
+  readonly causedErrors: readonly Error[];
+} {
   const reached = new Set([value]);
   let hasBuffers = false;
+  const causedErrors: Error[] = [];
   // The iteration includes objects that are added during it.
   for (const item of reached) {
     if (typeof item !== 'object' || item === null) continue;
     hasBuffers ||= Buffer.isBuffer(item);
+    if (item instanceof Error && Object.hasOwn(item, 'cause')) causedErrors.push(item);
     for (const child of childrenOf(item)) if (typeof child === 'object') reached.add(child);
   }
-  return { hasBuffers };
+  return { hasBuffers, causedErrors };
 }
 
 const valuesOf: (object: object) => unknown[] = Object.values;

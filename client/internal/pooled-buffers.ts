@@ -5,12 +5,17 @@
  */
 import { hostObjectBrand } from './lost-contents.ts';
 
-/** Returns a deep copy without Buffers. Shared references and cycles are preserved. */
-export function withoutPools(value: unknown): unknown {
-  return copy(value, new Map());
+type Copies = Map<object, unknown>;
+
+/**
+ * Returns a deep copy without Buffers. Shared references and cycles are preserved. `copies` may have substitutes for
+ * some objects.
+ */
+export function withoutPools(value: unknown, copies: Copies = new Map()): unknown {
+  return copy(value, copies);
 }
 
-function copy(value: unknown, copies: Map<object, unknown>): unknown {
+function copy(value: unknown, copies: Copies): unknown {
   if (typeof value !== 'object' || value === null) return value;
   const known = copies.get(value);
   if (known !== undefined) return known;
@@ -37,13 +42,13 @@ function copy(value: unknown, copies: Map<object, unknown>): unknown {
   return copyProperties(value, remember(copies, value, {}), copies);
 }
 
-function remember<T>(copies: Map<object, unknown>, original: object, target: T): T {
+function remember<T>(copies: Copies, original: object, target: T): T {
   copies.set(original, target);
   return target;
 }
 
 /** Copies what V8 serializes: own enumerable string-keyed properties. */
-function copyProperties(source: object, target: object, copies: Map<object, unknown>): object {
+function copyProperties(source: object, target: object, copies: Copies): object {
   for (const [name, item] of Object.entries(source)) {
     // Not by assignment, which would change the prototype for "__proto__".
     Object.defineProperty(target, name, {

@@ -1,5 +1,6 @@
 /** Serializes a value as Deno KV does, but throws where Deno would acknowledge a value and lose its contents. */
 import { Serializer } from 'node:v8';
+import { setStack, unwrapStacks } from '../../base/v8-errors.ts';
 import { denoSerializer } from './deno-runtime.ts';
 import { checkContents } from './lost-contents.ts';
 import { withoutPools } from './pooled-buffers.ts';
@@ -8,6 +9,8 @@ import { toCommonVersion } from './v8-format.ts';
 /** How a `URL` and its like come out, and what begins one of Deno's host objects. */
 const emptyObject = Buffer.of(0x6f, 0x7b, 0x00);
 const hostObject = Buffer.of(0x5c, 0xff, 0xff, 0xff, 0xff, 0x0f);
+/** What an error's stack contains, in either of V8's string encodings. */
+const stackFrames = [Buffer.from('\n    at ', 'latin1'), Buffer.from('\n    at ', 'utf16le')];
 
 /** Throws `TypeError` for a value that cannot be stored, such as a function or a `Blob`. */
 export function serializeV8(value: unknown): Uint8Array {
@@ -38,10 +41,26 @@ function writeInDeno(
 function writeInNode(value: unknown): Uint8Array {
   const firstPass = new PlainSerializer({ skipsViews: true });
   const bytes = firstPass.serialize(value);
+  const errors = stackFrames.some((frame) => includes(bytes, frame))
+    ? checkContents(value).causedErrors
+    : [];
+  if (errors.length > 0) return writeWithErrors(value, errors);
   if (!firstPass.hasViews) return bytes;
   // The second pass writes views in V8's own form, as Deno does, which includes their whole backing store.
   return new PlainSerializer({ skipsViews: false }).serialize(
     firstPass.hasBuffers ? withoutPools(value) : value,
+  );
+}
+
+/** Writes copies of the errors that have a cause, in the form that Deno reads. */
+function writeWithErrors(value: unknown, errors: readonly Error[]): Uint8Array {
+  const copies = new Map<Error, Error>(errors.map((error) => [error, new Error(error.message)]));
+  const substitutes = new Map<object, unknown>(copies);
+  for (const [{ name, cause, stack }, copy] of copies) {
+    setStack(Object.assign(copy, { name, cause: withoutPools(cause, substitutes) }), stack);
+  }
+  return unwrapStacks(
+    new PlainSerializer({ skipsViews: false }).serialize(withoutPools(value, substitutes)),
   );
 }
 
@@ -61,7 +80,7 @@ class PlainSerializer extends Serializer {
     setting._setTreatArrayBufferViewsAsHostObjects(skipsViews); // oxlint-disable-line no-underscore-dangle -- Node's name
   }
 
-  serialize(value: unknown): Uint8Array {
+  serialize(value: unknown): Buffer {
     this.writeHeader();
     // In Deno, `writeValue` never returns true, so false means failure only where `null` returns true.
     if (!this.writeValue(value) && new Serializer().writeValue(null)) {

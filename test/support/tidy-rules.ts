@@ -109,7 +109,7 @@ const packages: Readonly<Record<string, Allowed>> = {
 const builtins: Readonly<Record<string, Allowed>> = {
   'protos/gen': [],
   protos: [],
-  base: ['buffer', 'perf_hooks', 'timers'],
+  base: ['buffer', 'perf_hooks', 'timers', 'v8'],
   'raft/core': [],
   raft: [],
   storage: ['zlib'],

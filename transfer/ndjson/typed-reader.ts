@@ -1,6 +1,7 @@
 /** Reads the `{ type, value }` JSON of `@deno/kv-utils`. What does not fit its type throws a `RangeError`. */
+import { setStack } from '../../base/v8-errors.ts';
 import { encodeKey, type KeyPart, type Value } from '../../storage/kv/model/index.ts';
-import { serialize, setStack } from '../../tagged-json/index.ts';
+import { serialize } from '../../tagged-json/index.ts';
 import { shorten } from '../item.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
