@@ -24,7 +24,14 @@ Examples:
   kvorum token reset-admin --config node.yaml --revoke-others
   kvorum token reset-admin --peer node1.example --cluster-secret-file cluster-secret`;
 
-const resetAdminSettings = new Set(['data', 'peer', 'cluster-secret-file', 'peer-tls-cert', 'peer-tls-key', 'peer-tls-ca']);
+const resetAdminSettings = new Set([
+  'data',
+  'peer',
+  'cluster-secret-file',
+  'peer-tls-cert',
+  'peer-tls-key',
+  'peer-tls-ca',
+]);
 
 export function recoverCommand(contextOf: ContextOf): Command {
   return new Command('recover')
@@ -32,7 +39,10 @@ export function recoverCommand(contextOf: ContextOf): Command {
     .argument('<dir...>', 'data directories of stopped members')
     .option('--dry-run', 'compare the survivors and show what would happen')
     .option('--yes', 'skip the confirmation prompt')
-    .option('--force', 'proceed even if a majority seems to survive, or the cluster was already recovered')
+    .option(
+      '--force',
+      'proceed even if a majority seems to survive, or the cluster was already recovered',
+    )
     .addHelpText('after', recoverHelp)
     .action(async (directories: readonly string[], raw: RawOptions, command: Command) => {
       const context = contextOf(command);

@@ -37,7 +37,10 @@ export class NodeRecovery {
   };
 
   static async open(deps: Deps): Promise<NodeRecovery> {
-    return new NodeRecovery(await readRecoveryRecord(deps.dataDir.directory, deps.dataDir.disk), deps);
+    return new NodeRecovery(
+      await readRecoveryRecord(deps.dataDir.directory, deps.dataDir.disk),
+      deps,
+    );
   }
 
   private constructor(record: RecoveryRecord | undefined, deps: Deps) {
@@ -65,19 +68,22 @@ export class NodeRecovery {
     const deps = {
       ...this.#deps,
       calls: new RecoveryCalls(dialer.callPeer, clock),
-      memberAddresses: () => Array.from(node.status().membership.members.values(), ({ peerAddress }) => peerAddress),
+      memberAddresses: () =>
+        Array.from(node.status().membership.members.values(), ({ peerAddress }) => peerAddress),
     };
     this.#handlers = {
       lineage: () => ({ clusterId, formerClusterIds: this.#record?.formerClusterIds ?? [] }),
       supersede: supersedeHandler({ ...deps, clusterId }),
-      resetAdmin: async (request) => await resetAdmin(request, { ...deps, directory: dataDir.directory, catalog }),
+      resetAdmin: async (request) =>
+        await resetAdmin(request, { ...deps, directory: dataDir.directory, catalog }),
     };
     this.#oldMembers = this.#record && new OldMembers(clusterId, this.#record, { ...deps, hello });
     opened.add(() => this.#oldMembers?.stop());
   }
 
   #started(): RecoveryHandlers {
-    if (this.#handlers === undefined) throw new PeerUnreachableError('this node has not started yet');
+    if (this.#handlers === undefined)
+      throw new PeerUnreachableError('this node has not started yet');
     return this.#handlers;
   }
 }

@@ -45,12 +45,19 @@ export class OldMembers {
   /** Set while an old member runs and does not stop. */
   get warning(): NodeWarning | undefined {
     const running = this.#running;
-    if (running === undefined || this.#deps.clock.monotonic() - running.at > 3 * searchIntervalMs) return undefined;
+    if (running === undefined || this.#deps.clock.monotonic() - running.at > 3 * searchIntervalMs)
+      return undefined;
     return { code: 'OLD_MEMBER', message: running.message };
   }
 
   /** Handles a handshake from another cluster. Returns false if that cluster is not a former one. */
-  onCall({ clusterId, peerAddress }: { readonly clusterId: ClusterId; readonly peerAddress: string }): boolean {
+  onCall({
+    clusterId,
+    peerAddress,
+  }: {
+    readonly clusterId: ClusterId;
+    readonly peerAddress: string;
+  }): boolean {
     if (!this.#record.formerClusterIds.includes(clusterId)) return false;
     this.#visit(peerAddress);
     return true;
@@ -64,7 +71,8 @@ export class OldMembers {
     const { clock, memberAddresses } = this.#deps;
     if (clock.wall() - this.#record.recoveredAt > searchMsMax) return;
     const current = memberAddresses();
-    for (const address of this.#record.formerPeers) if (!current.includes(address)) this.#visit(address);
+    for (const address of this.#record.formerPeers)
+      if (!current.includes(address)) this.#visit(address);
     this.#timer = clock.after(searchIntervalMs, () => this.#search());
   }
 
@@ -79,7 +87,8 @@ export class OldMembers {
     const found = await hello(address).catch((error: unknown) => {
       if (!(error instanceof KvorumError)) throw error;
     });
-    if (found?.clusterId === undefined || !this.#record.formerClusterIds.includes(found.clusterId)) return;
+    if (found?.clusterId === undefined || !this.#record.formerClusterIds.includes(found.clusterId))
+      return;
     const { name } = found;
     try {
       await calls.supersede(address, this.#lineage);

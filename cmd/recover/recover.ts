@@ -1,9 +1,16 @@
 /** `kvorum cluster recover`: checks the survivors, shows what a recovery keeps, asks, and recovers. */
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { chooseSource, inspectSurvivor, isMajority, lockSurvivor, OpenResources, reseedFrom } from '../../node/index.ts';
+import {
+  chooseSource,
+  inspectSurvivor,
+  isMajority,
+  lockSurvivor,
+  OpenResources,
+  reseedFrom,
+} from '../../node/index.ts';
 import type { Source, Survivor } from '../../node/index.ts';
-import type { Member } from '../../raft/index.ts';
+import type { Member, Membership } from '../../raft/index.ts';
 import {
   finishSwap,
   isSwapping,
@@ -32,7 +39,11 @@ export type RecoverOptions = {
 type Context = OfflineContext & { readonly disk: Disk; readonly opened: OpenResources };
 type Recovered = { readonly directory: string; readonly record: RecoveryRecord };
 
-export async function runRecover(given: RecoverOptions, context: OfflineContext, disk: Disk = new NodeDisk()): Promise<void> {
+export async function runRecover(
+  given: RecoverOptions,
+  context: OfflineContext,
+  disk: Disk = new NodeDisk(),
+): Promise<void> {
   const opened = new OpenResources();
   try {
     await recover(given, { ...context, disk, opened });
@@ -64,21 +75,35 @@ async function recover(given: RecoverOptions, context: Context): Promise<void> {
     );
   }
   const running = await findRunning(source, survivors, context);
-  const plan = { source, survivors, running: [...running.values()], objection: findObjection(source, survivors, running) };
+  const plan = {
+    source,
+    survivors,
+    running: [...running.values()],
+    objection: findObjection(source, survivors, running),
+  };
   if (isText) await io.writeOut(`${describePlan(plan)}\n\n`);
   const { name, directory } = source.chosen;
   const preview = `make ${name} (${directory}) the only member of a new cluster, and stop the old members for good`;
   const refusal = given.force ? undefined : plan.objection;
   if (given.dryRun) {
-    const text = refusal === undefined ? `would ${preview}` : `would refuse without --force: ${refusal}`;
+    const text =
+      refusal === undefined ? `would ${preview}` : `would refuse without --force: ${refusal}`;
     await output.printResult(text, { dryRun: true, preview, ...planToJson(plan) });
     return;
   }
   if (refusal !== undefined) throw new UsageError(`${refusal}. To recover anyway, pass --force`);
-  if (!given.yes) await requireConfirmation(io, { preview, effect: 'gives up the writes that only the lost members have' });
+  if (!given.yes)
+    await requireConfirmation(io, {
+      preview,
+      effect: 'gives up the writes that only the lost members have',
+    });
   const record = await reseedFrom(source, survivors, context);
   const others = survivors.filter((survivor) => survivor !== source.chosen);
-  await finish({ directory, record }, { survivors: others, dryRun: false, json: planToJson(plan) }, context);
+  await finish(
+    { directory, record },
+    { survivors: others, dryRun: false, json: planToJson(plan) },
+    context,
+  );
 }
 
 /** Returns the absolute paths, each directory once. Runs before any lock, which would create files. */
@@ -86,10 +111,14 @@ async function findDirectories(given: readonly string[], disk: Disk): Promise<re
   const found = new Map<string, string>();
   for (const directory of given.map((path) => resolve(path))) {
     const stats = await stat(directory, { bigint: true }).catch(() => undefined);
-    if (stats?.isDirectory() !== true) throw new UsageError(`${directory} is not a directory that this user can open`);
+    if (stats?.isDirectory() !== true)
+      throw new UsageError(`${directory} is not a directory that this user can open`);
     const names = await disk.list(directory);
     const own = ['identity', 'recovery', 'recovered'].find((name) => names.includes(name));
-    if (own === undefined) throw new UsageError(`${directory} is not the data directory of a node: it has no file "identity"`);
+    if (own === undefined)
+      throw new UsageError(
+        `${directory} is not the data directory of a node: it has no file "identity"`,
+      );
     const { uid } = await stat(`${directory}/${own}`);
     if (uid !== (process.getuid?.() ?? uid)) {
       throw new UsageError(
@@ -112,14 +141,19 @@ async function inspect(
   const recovered: Recovered[] = [];
   for (const directory of directories) {
     if (await isSwapping(directory, disk)) {
-      if (dryRun) throw new UsageError(`a recovery of ${directory} was interrupted; run it without --dry-run to finish it`);
+      if (dryRun)
+        throw new UsageError(
+          `a recovery of ${directory} was interrupted; run it without --dry-run to finish it`,
+        );
       await finishSwap(directory, disk);
     }
     const identity = await readIdentity(directory, disk);
     const record = await readRecoveryRecord(directory, disk);
     if (identity?.clusterId !== undefined) {
       output.note(`checking ${directory}`);
-      survivors.push(await inspectSurvivor(directory, { ...identity, clusterId: identity.clusterId }, context));
+      survivors.push(
+        await inspectSurvivor(directory, { ...identity, clusterId: identity.clusterId }, context),
+      );
     } else if (record !== undefined) recovered.push({ directory, record });
     else throw new UsageError(`the node of ${directory} never joined a cluster, so it has no data`);
   }
@@ -127,8 +161,12 @@ async function inspect(
   const clusterId = earlier?.record.formerClusterIds[0] ?? survivors[0]?.clusterId;
   if (second !== undefined || survivors.some((survivor) => survivor.clusterId !== clusterId)) {
     const owners = [
-      ...recovered.map(({ directory }) => `${directory} is already recovered, as a cluster of its own`),
-      ...survivors.map((survivor) => `${survivor.directory} belongs to cluster ${survivor.clusterId}`),
+      ...recovered.map(
+        ({ directory }) => `${directory} is already recovered, as a cluster of its own`,
+      ),
+      ...survivors.map(
+        (survivor) => `${survivor.directory} belongs to cluster ${survivor.clusterId}`,
+      ),
     ];
     throw new UsageError(`the directories are not of one cluster:\n  ${owners.join('\n  ')}`);
   }
@@ -141,7 +179,9 @@ async function findRunning(
   survivors: readonly Survivor[],
   { io }: Context,
 ): Promise<ReadonlyMap<Survivor['nodeId'], Member>> {
-  const others = [...(chosen.log?.membership?.members ?? [])].filter(([id]) => survivors.every(({ nodeId }) => nodeId !== id));
+  const others = [...(membershipOf(chosen, survivors)?.members ?? [])].filter(([id]) =>
+    survivors.every(({ nodeId }) => nodeId !== id),
+  );
   const accepts = await Promise.all(
     others.map(async ([, { peerAddress }]) => {
       const address = parseAddress(peerAddress);
@@ -149,6 +189,10 @@ async function findRunning(
     }),
   );
   return new Map(others.filter((_, at) => accepts[at]));
+}
+
+function membershipOf(chosen: Survivor, survivors: readonly Survivor[]): Membership | undefined {
+  return [chosen, ...survivors].find(({ log }) => log?.membership !== undefined)?.log?.membership;
 }
 
 /** Returns why a recovery is probably a mistake. */
@@ -161,8 +205,10 @@ function findObjection(
   if (superseded !== undefined) {
     return `the cluster of ${superseded.directory} was already recovered from another node: join that one, or there will be two clusters`;
   }
-  const membership = chosen.log?.membership;
-  if (membership === undefined) return undefined;
+  const membership = membershipOf(chosen, survivors);
+  if (membership === undefined) {
+    return 'no log is intact, so the members are unknown; if a majority of them runs, replace this node instead, because a recovery would stop them';
+  }
   const stopped = survivors.filter(({ log }) => log !== undefined).map(({ nodeId }) => nodeId);
   if (isMajority(membership, stopped)) {
     return 'these directories are a majority of the voters: start their nodes, which loses nothing, and replace the dead members';
@@ -175,12 +221,27 @@ function findObjection(
 /** Bars the other survivors from starting, and prints the next steps. */
 async function finish(
   { directory, record }: Recovered,
-  { survivors, dryRun, json }: { readonly survivors: readonly Survivor[]; readonly dryRun: boolean; readonly json?: object },
+  {
+    survivors,
+    dryRun,
+    json,
+  }: { readonly survivors: readonly Survivor[]; readonly dryRun: boolean; readonly json?: object },
   { disk, output }: Context,
 ): Promise<void> {
   if (!dryRun) for (const survivor of survivors) await markSuperseded(survivor.directory, disk);
   const keptIn = keptDirectory(directory, record);
   const old = await readIdentity(keptIn, disk);
-  const next = describeNextSteps({ directory, keptIn, name: old?.name, peerAddress: record.formerPeers[0], others: survivors });
-  await output.printResult(next, { ...(dryRun ? { dryRun } : { ok: true }), ...json, directory, keptIn });
+  const next = describeNextSteps({
+    directory,
+    keptIn,
+    name: old?.name,
+    peerAddress: record.formerPeers[0],
+    others: survivors,
+  });
+  await output.printResult(next, {
+    ...(dryRun ? { dryRun } : { ok: true }),
+    ...json,
+    directory,
+    keptIn,
+  });
 }

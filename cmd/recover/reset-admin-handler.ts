@@ -19,7 +19,10 @@ export type ResetAdminDeps = {
   readonly logger: Logger;
 };
 
-export async function resetAdmin(request: AdminReset, deps: ResetAdminDeps): Promise<AdminResetResult> {
+export async function resetAdmin(
+  request: AdminReset,
+  deps: ResetAdminDeps,
+): Promise<AdminResetResult> {
   const { directory, trustsCallers, catalog, clock, logger } = deps;
   if (!trustsCallers && !(await takeResetProof(directory, request))) {
     throw new PeerRefusedError(
@@ -34,8 +37,16 @@ export async function resetAdmin(request: AdminReset, deps: ResetAdminDeps): Pro
     // Only tokens from before the new one are revoked, and only once it exists. So an admin token remains whatever
     // fails or runs concurrently, and the gRPC port stays closed.
     const before = await catalog.adminTokenIds(deadline);
-    logger.warn({ tokenId: idOfSharedToken(hash), proof }, 'creating an admin token for kvorum token reset-admin');
-    const token = { id: idOfSharedToken(hash), hash, database: undefined, label: 'token reset-admin' };
+    logger.warn(
+      { tokenId: idOfSharedToken(hash), proof },
+      'creating an admin token for kvorum token reset-admin',
+    );
+    const token = {
+      id: idOfSharedToken(hash),
+      hash,
+      database: undefined,
+      label: 'token reset-admin',
+    };
     const id = await catalog.ensureToken({ ...token, tokenKind: 'admin' }, deadline);
     const otherIds = before.filter((other) => other !== id);
     for (const tokenId of revokesOthers ? otherIds : []) {
@@ -46,6 +57,8 @@ export async function resetAdmin(request: AdminReset, deps: ResetAdminDeps): Pro
   } catch (error) {
     if (!(error instanceof KvorumError)) throw error;
     const isTransient = error.retryable || error.outcome === 'unknown';
-    throw new (isTransient ? PeerUnreachableError : PeerRefusedError)(error.message, { cause: error });
+    throw new (isTransient ? PeerUnreachableError : PeerRefusedError)(error.message, {
+      cause: error,
+    });
   }
 }

@@ -33,11 +33,16 @@ type Target = {
   readonly directory: string | undefined;
 };
 
-export async function runResetAdmin(given: ResetAdminOptions, context: OfflineContext): Promise<void> {
+export async function runResetAdmin(
+  given: ResetAdminOptions,
+  context: OfflineContext,
+): Promise<void> {
   const { io, output, options, randomBytes } = context;
   const { revokeOthers, dryRun, yes } = given;
   if (options.tokenFile !== undefined) {
-    throw new UsageError('--token-file: this command needs no token, and always generates the new one');
+    throw new UsageError(
+      '--token-file: this command needs no token, and always generates the new one',
+    );
   }
   const target = await findTarget(given, context);
   const preview = `create an admin token through ${target.address}${revokeOthers ? ', and revoke every other admin token' : ''}`;
@@ -45,9 +50,14 @@ export async function runResetAdmin(given: ResetAdminOptions, context: OfflineCo
     await output.printResult(`would ${preview}`, { dryRun, preview });
     return;
   }
-  if (revokeOthers && !yes) await requireConfirmation(io, { preview, effect: 'revokes the other admin tokens' });
+  if (revokeOthers && !yes)
+    await requireConfirmation(io, { preview, effect: 'revokes the other admin tokens' });
   const token = generateToken(randomBytes);
-  const request = { hash: hashToken(token), revokesOthers: revokeOthers, timeoutMs: options.timeoutMs };
+  const request = {
+    hash: hashToken(token),
+    revokesOthers: revokeOthers,
+    timeoutMs: options.timeoutMs,
+  };
   const { id, otherIds } = await send(request, target, context);
   if (otherIds.length > 0) {
     output.note(
@@ -56,13 +66,30 @@ export async function runResetAdmin(given: ResetAdminOptions, context: OfflineCo
         : `these admin tokens stay valid until you revoke them (kvorum token revoke): ${otherIds.join(', ')}`,
     );
   }
-  if (options.format === 'table') output.note(`token ${id} grants admin access; save it now, it will not be shown again:`);
-  await output.printResult(token, { id, kind: 'admin', database: null, token, revoked: revokeOthers ? otherIds : [] });
+  if (options.format === 'table')
+    output.note(`token ${id} grants admin access; save it now, it will not be shown again:`);
+  await output.printResult(token, {
+    id,
+    kind: 'admin',
+    database: null,
+    token,
+    revoked: revokeOthers ? otherIds : [],
+  });
 }
 
-async function findTarget({ flags, configPath }: ResetAdminOptions, { io, clock }: OfflineContext): Promise<Target> {
-  const sources = { flags, environment: io.environment, file: await findConfigFile(configPath, io) };
-  const reader = new SettingReader(sources, nodeSettings.map(({ name }) => name));
+async function findTarget(
+  { flags, configPath }: ResetAdminOptions,
+  { io, clock }: OfflineContext,
+): Promise<Target> {
+  const sources = {
+    flags,
+    environment: io.environment,
+    file: await findConfigFile(configPath, io),
+  };
+  const reader = new SettingReader(
+    sources,
+    nodeSettings.map(({ name }) => name),
+  );
   const data = reader.readPath('data');
   const peer = readListener(reader, 'peer');
   const { peerCredentialPaths: paths, peerAcceptsClearText } = readPeerSecurity(reader);
@@ -71,8 +98,16 @@ async function findTarget({ flags, configPath }: ResetAdminOptions, { io, clock 
       "pass the node's --config; or its --peer address, with --cluster-secret-file, a peer certificate or its --data",
     );
   }
-  const loaded = paths && (await loadCredential(peerCredentialFiles(paths, () => clock.wall()), io));
-  const problems = [...reader.problems, ...(loaded !== undefined && 'problems' in loaded ? loaded.problems : [])];
+  const loaded =
+    paths &&
+    (await loadCredential(
+      peerCredentialFiles(paths, () => clock.wall()),
+      io,
+    ));
+  const problems = [
+    ...reader.problems,
+    ...(loaded !== undefined && 'problems' in loaded ? loaded.problems : []),
+  ];
   if (peer === undefined || problems.length > 0) throw new UsageError(problems.join('\n  '));
   const loopback = peer.host.includes(':') ? '::1' : '127.0.0.1';
   return {
@@ -85,13 +120,19 @@ async function findTarget({ flags, configPath }: ResetAdminOptions, { io, clock 
   };
 }
 
-async function send(request: AdminReset, target: Target, { clock }: OfflineContext): Promise<AdminResetResult> {
+async function send(
+  request: AdminReset,
+  target: Target,
+  { clock }: OfflineContext,
+): Promise<AdminResetResult> {
   const { address, security, directory } = target;
   const removeProof =
     directory === undefined
       ? undefined
       : await writeResetProof(directory, request).catch((error: unknown) => {
-          throw new UsageError(`data: ${reasonOf(error)}; name the node's data directory, and run as its user or root`);
+          throw new UsageError(
+            `data: ${reasonOf(error)}; name the node's data directory, and run as its user or root`,
+          );
         });
   try {
     const { callPeer } = networkDialer(security, { clock, logger: silentLogger });

@@ -13,7 +13,10 @@ function proofOf({ hash, revokesOthers }: AdminReset): string {
 }
 
 /** Returns the function that removes the proof. */
-export async function writeResetProof(directory: string, request: AdminReset): Promise<() => Promise<void>> {
+export async function writeResetProof(
+  directory: string,
+  request: AdminReset,
+): Promise<() => Promise<void>> {
   const path = `${directory}/${resetProofName}`;
   const remove = async (): Promise<void> => await rm(path, { force: true });
   await remove();
@@ -41,7 +44,8 @@ export async function takeResetProof(directory: string, request: AdminReset): Pr
   try {
     const stats = await file.stat();
     const self = process.getuid?.();
-    const isOwn = self === undefined || ([0, self].includes(stats.uid) && (stats.mode & 0o022) === 0);
+    const isOwn =
+      self === undefined || ([0, self].includes(stats.uid) && (stats.mode & 0o022) === 0);
     if (!isOwn || !stats.isFile() || stats.nlink !== 1 || stats.size !== proof.length) return false;
     if ((await file.readFile('utf8')) !== proof) return false;
     await rm(path);

@@ -32,13 +32,17 @@ export function supersedeHandler(deps: SupersedeDeps): (successor: Lineage) => P
   let isBusy = false;
   return async (successor) => {
     if (!successor.formerClusterIds.includes(clusterId)) {
-      throw new PeerRefusedError(`this node belongs to cluster ${clusterId}, which the caller does not replace`);
+      throw new PeerRefusedError(
+        `this node belongs to cluster ${clusterId}, which the caller does not replace`,
+      );
     }
     if (isBusy) throw new PeerUnreachableError('this node is checking an earlier call');
     isBusy = true;
     if (!deps.trustsCallers && !(await isConfirmed(deps))) {
       isBusy = false;
-      throw new PeerRefusedError('its peer port accepts clear text, and no address of its members confirms the recovery');
+      throw new PeerRefusedError(
+        'its peer port accepts clear text, and no address of its members confirms the recovery',
+      );
     }
     try {
       await markSuperseded(dataDir.directory, dataDir.disk);
@@ -53,13 +57,18 @@ export function supersedeHandler(deps: SupersedeDeps): (successor: Lineage) => P
 async function isConfirmed({ clusterId, calls, memberAddresses }: SupersedeDeps): Promise<boolean> {
   const confirm = async (address: string): Promise<void> => {
     const { formerClusterIds } = await calls.lineage(address);
-    if (!formerClusterIds.includes(clusterId)) throw new PeerRefusedError(`${address} was not recovered`);
+    if (!formerClusterIds.includes(clusterId))
+      throw new PeerRefusedError(`${address} was not recovered`);
   };
   try {
     await Promise.any(memberAddresses().map(confirm));
     return true;
   } catch (error) {
-    if (error instanceof AggregateError && error.errors.every((each) => each instanceof KvorumError)) return false;
+    if (
+      error instanceof AggregateError &&
+      error.errors.every((each) => each instanceof KvorumError)
+    )
+      return false;
     throw error;
   }
 }

@@ -24,6 +24,7 @@ import { withState } from '../../../node/recover/state-copy.ts';
 import { encodeCommand, entryChecksum, NodeDisk } from '../../../storage/index.ts';
 import type { Disk } from '../../../storage/index.ts';
 import { Wal } from '../../../storage/wal/wal.ts';
+import { setEntry } from '../../support/storage/kv-fixture.ts';
 import { FakeIo } from '../fake-io.ts';
 
 const clock = new SystemClock();
@@ -218,6 +219,18 @@ test('a damaged log is passed over, with a warning', async () => {
     'The damaged log of ahead may hold later entries',
   );
   expect(await databasesOf(stale)).toEqual(['db0']);
+});
+
+test('a damaged log alone needs --force, because the other members are then unknown', async () => {
+  const directory = copyOf('ahead');
+  await withState(join(directory, 'state'), openDeps(new OpenResources()), async (state) => {
+    state.apply([setEntry(1, 'a', 1)]);
+    await state.checkpoint();
+  });
+  for (const name of readdirSync(join(directory, 'wal')))
+    writeFileSync(join(directory, 'wal', name), 'x');
+  await expect(recover([directory])).rejects.toThrow('the members are unknown');
+  expect(await recover([directory], { force: true })).toContain('log damaged');
 });
 
 test('mistakes are refused', async () => {
