@@ -14,7 +14,7 @@ export { openArchive, relayArchive } from './format/read-archive.ts';
 export { openFullBackup } from './full-backup.ts';
 export type { FullBackup } from './full-backup.ts';
 export { findIntervals } from './intervals.ts';
-export type { Interval } from './intervals.ts';
+export type { Interval, RestorePlan } from './intervals.ts';
 export { byCluster, listRepository, nameOfArchive } from './repository.ts';
 export type { RepositoryObject } from './repository.ts';
 export { openLocation, requireReplaceable } from './stores/location.ts';

@@ -1,6 +1,6 @@
 /** Finds the archives for a restore, or explains what can be restored instead. */
 import { BackupError, listRepository } from '../../../backup/index.ts';
-import type { Interval, Location, RepositoryObject } from '../../../backup/index.ts';
+import type { Interval, Location, RepositoryObject, RestorePlan } from '../../../backup/index.ts';
 import {
   openFullArchive,
   planGoal,
@@ -10,7 +10,7 @@ import {
 import type { Goal, RestoreSource, SourceOptions } from '../../../backup/restore/index.ts';
 import { UsageError } from '../errors.ts';
 import { formatTime } from '../kv/expiry-syntax.ts';
-import { pointToText } from './describe.ts';
+import { pointToJson, pointToText } from './describe.ts';
 
 export type Choice = {
   readonly goal: Goal;
@@ -28,7 +28,10 @@ export async function findSource(
   if (location.kind === 'archive') return await openOne(location.name, choice, options);
   const objects = chooseCluster(await listRepository(location.store), choice, options);
   const { plan, intervals } = planGoal(objects, choice.goal, choice.database);
-  if (plan !== undefined) return sourceOfPlan(plan, options);
+  if (plan !== undefined) {
+    if (choice.goal.kind === 'end') requireEnd(plan, objects);
+    return sourceOfPlan(plan, options);
+  }
   if (intervals.length > 0) throw outside(choice.goal, intervals);
   const names = objects.flatMap((each) => (each.kind === 'full' ? (each.database ?? []) : []));
   const others = [...new Set(names)].join(', ');
@@ -37,6 +40,16 @@ export async function findSource(
     others === ''
       ? `${location.store.locate('')} holds no full backup`
       : `${location.store.locate('')} holds only backups of single databases (${others}); choose one with --db, and restore it with --as`,
+  );
+}
+
+/** Throws if the repository has later commits that cannot be reached, so that an older state never passes for the newest. */
+function requireEnd({ full, segments }: RestorePlan, objects: readonly RepositoryObject[]): void {
+  const { last } = segments.at(-1) ?? full;
+  if (!objects.some((each) => each.kind === 'log' && each.last.index > last.index)) return;
+  throw new BackupError(
+    'NOT_FOUND',
+    `the backup has later commits, but the segment after ${pointToText(last)} is missing. To restore up to there, pass --at ${pointToJson(last).versionstamp}`,
   );
 }
 
