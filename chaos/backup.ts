@@ -102,10 +102,10 @@ export class ChaosBackup {
       const directory = await openEngines(path, { disk: new NodeDisk(), clock });
       const { machine } = await replay(source, goal, { directory, clock, signal });
       try {
- return await readKeySpaces(machine);
- } finally {
- await machine.close();
- }
+        return await readKeySpaces(machine);
+      } finally {
+        await machine.close();
+      }
     } finally {
       rmSync(path, { recursive: true, force: true });
     }

@@ -264,7 +264,11 @@ class ProgramRun {
         async (context, options) => await action({ ...context, io, clock, onSending }, options),
       );
     };
-    return [membersCommand(runWithCluster), clusterCommand(runWithCluster).addCommand(recoverCommand(this.#offlineContext)), compactCommand(runWithCluster)];
+    return [
+      membersCommand(runWithCluster),
+      clusterCommand(runWithCluster).addCommand(recoverCommand(this.#offlineContext)),
+      compactCommand(runWithCluster),
+    ];
   }
 
   #catalogCommands(): readonly Command[] {
@@ -278,7 +282,10 @@ class ProgramRun {
         how,
       );
     };
-    return [databaseCommand(runWithCatalog), tokenCommand(runWithCatalog).addCommand(resetAdminCommand(this.#offlineContext))];
+    return [
+      databaseCommand(runWithCatalog),
+      tokenCommand(runWithCatalog).addCommand(resetAdminCommand(this.#offlineContext)),
+    ];
   }
 
   #queueCommand(): Command {

@@ -37,7 +37,12 @@ export { createJoinCall, joinCluster } from './peer/join.ts';
 export { PeerKeyring, isPeerCertificate } from './peer/keyring.ts';
 export type { PeerCredentials, PeerSecurity } from './peer/keyring.ts';
 export { RecoveryCalls } from './peer/recovery-calls.ts';
-export type { AdminReset, AdminResetResult, Lineage, RecoveryHandlers } from './peer/recovery-calls.ts';
+export type {
+  AdminReset,
+  AdminResetResult,
+  Lineage,
+  RecoveryHandlers,
+} from './peer/recovery-calls.ts';
 export { PeerServer } from './peer/server.ts';
 export { PeerService } from './peer/service.ts';
 export type { ClusterDecision, LocalCluster, StreamSink } from './peer/service.ts';

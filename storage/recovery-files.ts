@@ -41,7 +41,11 @@ export type RecoveryRecord = {
   readonly formerPeers: readonly string[];
 };
 
-export async function storeRecoveryRecord(directory: string, record: RecoveryRecord, disk: Disk): Promise<void> {
+export async function storeRecoveryRecord(
+  directory: string,
+  record: RecoveryRecord,
+  disk: Disk,
+): Promise<void> {
   const bytes = encodeSealedText(TITLE, [
     [FIELDS[0], String(record.recoveredAt)],
     [FIELDS[1], record.formerClusterIds.join(' ')],
@@ -51,7 +55,10 @@ export async function storeRecoveryRecord(directory: string, record: RecoveryRec
 }
 
 /** Returns undefined unless a recovery made this directory. Throws `CorruptionError` if the record is damaged. */
-export async function readRecoveryRecord(directory: string, disk: Disk): Promise<RecoveryRecord | undefined> {
+export async function readRecoveryRecord(
+  directory: string,
+  disk: Disk,
+): Promise<RecoveryRecord | undefined> {
   const path = `${directory}/recovered`;
   const bytes = await disk.read(path);
   if (bytes === undefined) return undefined;
@@ -73,7 +80,11 @@ export async function readRecoveryRecord(directory: string, disk: Disk): Promise
 
 /** Durably bars the node of `directory` from starting. The file's content is only informative. */
 export async function markSuperseded(directory: string, disk: Disk): Promise<void> {
-  await replaceFile(disk, { directory, name: 'superseded' }, Buffer.from('see docs/operations/recover.md\n'));
+  await replaceFile(
+    disk,
+    { directory, name: 'superseded' },
+    Buffer.from('see docs/operations/recover.md\n'),
+  );
 }
 
 export async function isSuperseded(directory: string, disk: Disk): Promise<boolean> {

@@ -56,7 +56,7 @@ export async function openSession(
 }
 
 function explain({ origin, protocol }: URL, error: Error): ConnectError {
-  const code = 'code' in error ? String(error.code) : '';
+  const code = String(Reflect.get(error, 'code') ?? '');
   if (/^ERR_HTTP2_ERROR|NO_APPLICATION_PROTOCOL/.test(code)) {
     return new NotHttp2Error(`${origin} does not speak HTTP/2`, { cause: error });
   }

@@ -238,7 +238,10 @@ export function readPeerSecurity(
 }
 
 /** `HOST` has the default port, and `:PORT` means every interface. */
-export function readListener(reader: SettingReader, name: keyof typeof defaultPorts): Address | undefined {
+export function readListener(
+  reader: SettingReader,
+  name: keyof typeof defaultPorts,
+): Address | undefined {
   const port = defaultPorts[name];
   return reader.read(
     name,

@@ -106,7 +106,12 @@ async function compose(
       dialer,
       listen: async (service) => {
         const options = { address: formatAddress(config.peer), security };
-        const peerServer = await PeerServer.open(options, { service, recovery: recovery.handlers, clock, logger });
+        const peerServer = await PeerServer.open(options, {
+          service,
+          recovery: recovery.handlers,
+          clock,
+          logger,
+        });
         opened.add(() => peerServer.close());
         await refuseSecondCluster(dataDir);
       },
@@ -116,8 +121,8 @@ async function compose(
       },
       onHealthChange: () => listening?.reportHealth(),
       onOtherCluster: (handshake) => {
- if (!recovery.onCall(handshake)) secondCluster.onCall(handshake);
- },
+        if (!recovery.onCall(handshake)) secondCluster.onCall(handshake);
+      },
     },
   );
   const { clusterId, node, gateway, streams, admin, hello } = parts;

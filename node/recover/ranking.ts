@@ -39,7 +39,9 @@ export type Source<Survivor extends Ranked> = {
 };
 
 /** Returns undefined if no survivor has usable data. */
-export function chooseSource<Survivor extends Ranked>(survivors: readonly Survivor[]): Source<Survivor> | undefined {
+export function chooseSource<Survivor extends Ranked>(
+  survivors: readonly Survivor[],
+): Source<Survivor> | undefined {
   const committed = survivors.flatMap((survivor) => committedEntries(survivor));
   const highest = (holds: (entry: EntryId) => boolean): LogIndex =>
     asLogIndex(Math.max(0, ...committed.filter(holds).map(({ index }) => index)));
@@ -48,13 +50,27 @@ export function chooseSource<Survivor extends Ranked>(survivors: readonly Surviv
     const { log, state } = chosen;
     if (log !== undefined) {
       const holds = ({ index, term }: EntryId): boolean => log.termAt(index) === term;
-      const stateOf = [chosen, ...survivors].find((each) => each.state !== undefined && holds(each.state));
+      const stateOf = [chosen, ...survivors].find(
+        (each) => each.state !== undefined && holds(each.state),
+      );
       if (stateOf !== undefined || log.base.index === 0) {
-        sources.push({ chosen, stateOf, appliesLog: true, last: log.last, committedIndex: highest(holds) });
+        sources.push({
+          chosen,
+          stateOf,
+          appliesLog: true,
+          last: log.last,
+          committedIndex: highest(holds),
+        });
       }
     }
     if (state !== undefined) {
-      sources.push({ chosen, stateOf: chosen, appliesLog: false, last: state, committedIndex: state.index });
+      sources.push({
+        chosen,
+        stateOf: chosen,
+        appliesLog: false,
+        last: state,
+        committedIndex: state.index,
+      });
     }
   }
   return sources.filter(({ last }) => last.index > 0).toSorted(byRank)[0];
@@ -65,7 +81,13 @@ export function chooseSource<Survivor extends Ranked>(survivors: readonly Surviv
  * to vote, a log of a later term may lack a committed entry (Raft §5.4.2).
  */
 function byRank(a: Source<Ranked>, b: Source<Ranked>): number {
-  const rank = ({ committedIndex, last, appliesLog, chosen, stateOf }: Source<Ranked>): readonly number[] => [
+  const rank = ({
+    committedIndex,
+    last,
+    appliesLog,
+    chosen,
+    stateOf,
+  }: Source<Ranked>): readonly number[] => [
     committedIndex,
     last.term,
     last.index,
@@ -74,7 +96,11 @@ function byRank(a: Source<Ranked>, b: Source<Ranked>): number {
     Number(chosen.log?.membership?.voters.includes(chosen.nodeId) === true),
   ];
   const other = rank(a);
-  return rank(b).map((value, at) => value - (other[at] ?? 0)).find((difference) => difference !== 0) ?? 0;
+  return (
+    rank(b)
+      .map((value, at) => value - (other[at] ?? 0))
+      .find((difference) => difference !== 0) ?? 0
+  );
 }
 
 function committedEntries({ log, state }: Ranked): readonly EntryId[] {
@@ -87,6 +113,11 @@ function committedEntries({ log, state }: Ranked): readonly EntryId[] {
 }
 
 /** Returns true if `ids` are a majority of the voters, and of the outgoing voters during a change. */
-export function isMajority({ voters, votersOld = voters }: Membership, ids: readonly NodeId[]): boolean {
-  return [voters, votersOld].every((set) => 2 * set.filter((id) => ids.includes(id)).length > set.length);
+export function isMajority(
+  { voters, votersOld = voters }: Membership,
+  ids: readonly NodeId[],
+): boolean {
+  return [voters, votersOld].every(
+    (set) => 2 * set.filter((id) => ids.includes(id)).length > set.length,
+  );
 }

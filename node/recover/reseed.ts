@@ -1,6 +1,11 @@
 /** Turns the chosen survivor's data directory into the seed of a new cluster. */
 import { asLogIndex } from '../../base/brand.ts';
-import { beginSwap, finishSwap, recoveryWorkDirectory, storeRecoveryRecord } from '../../storage/index.ts';
+import {
+  beginSwap,
+  finishSwap,
+  recoveryWorkDirectory,
+  storeRecoveryRecord,
+} from '../../storage/index.ts';
 import type { RecoveryRecord } from '../../storage/index.ts';
 import { seedDataDirectory } from '../seed.ts';
 import type { SeedDeps } from '../seed.ts';
@@ -26,22 +31,37 @@ export async function reseedFrom(
   const { directory, clusterId, nodeId, record: earlier } = source.chosen;
   const members = survivors.flatMap(({ log }) => Array.from(log?.membership?.members ?? []));
   const ownFirst = members.toSorted(([a], [b]) => Number(b === nodeId) - Number(a === nodeId));
-  const peers = new Set([...ownFirst.map(([, { peerAddress }]) => peerAddress), ...(earlier?.formerPeers ?? [])]);
+  const peers = new Set([
+    ...ownFirst.map(([, { peerAddress }]) => peerAddress),
+    ...(earlier?.formerPeers ?? []),
+  ]);
   const record: RecoveryRecord = {
     recoveredAt: clock.wall(),
-    formerClusterIds: [clusterId, ...(earlier?.formerClusterIds.slice(0, formerClustersMax - 1) ?? [])],
+    formerClusterIds: [
+      clusterId,
+      ...(earlier?.formerClusterIds.slice(0, formerClustersMax - 1) ?? []),
+    ],
     formerPeers: [...peers].slice(0, formerPeersMax),
   };
   const built = `${recoveryWorkDirectory(directory)}/seed`;
-  const lastIndex = Math.max(...survivors.map(({ log, state }) => log?.last.index ?? state?.index ?? 0));
-  await seedDataDirectory({ directory: built, lastIndex, build: async (path) => await buildState(source, path, deps) }, deps);
+  const lastIndex = Math.max(
+    ...survivors.map(({ log, state }) => log?.last.index ?? state?.index ?? 0),
+  );
+  await seedDataDirectory(
+    { directory: built, lastIndex, build: async (path) => await buildState(source, path, deps) },
+    deps,
+  );
   await storeRecoveryRecord(built, record, disk);
   await beginSwap(directory, built, disk);
   await finishSwap(directory, disk);
   return record;
 }
 
-async function buildState({ chosen, stateOf, last }: Source<Survivor>, path: string, deps: SeedDeps): Promise<void> {
+async function buildState(
+  { chosen, stateOf, last }: Source<Survivor>,
+  path: string,
+  deps: SeedDeps,
+): Promise<void> {
   if (stateOf !== undefined) await copyState(stateOf.directory, path, deps.disk);
   await withState(path, deps, async (state) => {
     while (chosen.log !== undefined && state.lastApplied < last.index) {

@@ -1,7 +1,14 @@
 /** Opens a copy of a survivor's state, because opening LevelDB changes its files and the original must stay as it is. */
 import { copyFile, link } from 'node:fs/promises';
 import { silentLogger } from '../../base/logger.ts';
-import { checkLevelFiles, Generations, KvStateMachine, LevelEngine, stateDirectory, stateMachineDefaults } from '../../storage/index.ts';
+import {
+  checkLevelFiles,
+  Generations,
+  KvStateMachine,
+  LevelEngine,
+  stateDirectory,
+  stateMachineDefaults,
+} from '../../storage/index.ts';
 import type { Disk } from '../../storage/index.ts';
 import type { SeedDeps } from '../seed.ts';
 
@@ -17,7 +24,8 @@ export async function listGenerations(directory: string, disk: Disk): Promise<re
 export async function copyState(from: string, path: string, disk: Disk): Promise<void> {
   const state = stateDirectory(from);
   await disk.makeDirectory(path);
-  if ((await disk.list(state)).includes('CURRENT')) await copyFile(`${state}/CURRENT`, `${path}/CURRENT`);
+  if ((await disk.list(state)).includes('CURRENT'))
+    await copyFile(`${state}/CURRENT`, `${path}/CURRENT`);
   for (const generation of await listGenerations(from, disk)) {
     await disk.makeDirectory(`${path}/${generation}`);
     for (const name of await disk.list(`${state}/${generation}`)) {
@@ -39,7 +47,10 @@ export async function withState<T>(
     return await LevelEngine.open({ path: engine }, deps);
   };
   const logger = silentLogger;
-  const directory = await Generations.open({ directory: path }, { disk: deps.disk, openEngine, logger });
+  const directory = await Generations.open(
+    { directory: path },
+    { disk: deps.disk, openEngine, logger },
+  );
   try {
     const state = await KvStateMachine.open(
       { ...stateMachineDefaults, changeLogBytesMax: 0 },

@@ -58,18 +58,27 @@ export async function inspectSurvivor(
   deps: Deps,
 ): Promise<Survivor> {
   const problems: Problem[] = [];
-  const unlessDamaged = async <T>(kind: Problem['kind'], reading: Promise<T>): Promise<T | undefined> => {
+  const unlessDamaged = async <T>(
+    kind: Problem['kind'],
+    reading: Promise<T>,
+  ): Promise<T | undefined> => {
     try {
       return await reading;
     } catch (error) {
       if (!(error instanceof CorruptionError || isUnreadable(error))) throw error;
       // The rest of the message advises the operator of a running cluster.
       const [cause = ''] = error.message.split('. ');
-      problems.push({ kind, detail: cause.replaceAll(recoveryWorkDirectory(directory), directory) });
+      problems.push({
+        kind,
+        detail: cause.replaceAll(recoveryWorkDirectory(directory), directory),
+      });
       return undefined;
     }
   };
-  const log = await unlessDamaged('log damaged', openReadOnlyLog(logDirectory(directory), { clusterId, nodeId }, deps));
+  const log = await unlessDamaged(
+    'log damaged',
+    openReadOnlyLog(logDirectory(directory), { clusterId, nodeId }, deps),
+  );
   if (log !== undefined) deps.opened.add(log.close);
   const found = await unlessDamaged('state damaged', inspectState(directory, deps));
   if (found !== undefined && 'kind' in found) problems.push(found);
@@ -92,8 +101,14 @@ function isUnreadable(error: unknown): error is Error {
   return cause instanceof Error && 'code' in cause && cause.code === 'EIO';
 }
 
-async function readMarks(directory: string, disk: Disk): Promise<Pick<Survivor, 'isSuperseded' | 'record'>> {
-  return { isSuperseded: await isSuperseded(directory, disk), record: await readRecoveryRecord(directory, disk) };
+async function readMarks(
+  directory: string,
+  disk: Disk,
+): Promise<Pick<Survivor, 'isSuperseded' | 'record'>> {
+  return {
+    isSuperseded: await isSuperseded(directory, disk),
+    record: await readRecoveryRecord(directory, disk),
+  };
 }
 
 async function inspectState(directory: string, deps: SeedDeps): Promise<Position | Problem> {
@@ -104,10 +119,16 @@ async function inspectState(directory: string, deps: SeedDeps): Promise<Position
   const path = stateDirectory(recoveryWorkDirectory(directory));
   try {
     await copyState(directory, path, disk);
-    return await withState(path, deps, ({ fence, lastApplied: index, lastAppliedTerm: term, now }): Position | Problem =>
-      fence === undefined
-        ? { index, term, at: index === 0 ? undefined : now }
-        : { kind: 'state diverged', detail: `its state differed from the quorum's at entry ${fence.index}` },
+    return await withState(
+      path,
+      deps,
+      ({ fence, lastApplied: index, lastAppliedTerm: term, now }): Position | Problem =>
+        fence === undefined
+          ? { index, term, at: index === 0 ? undefined : now }
+          : {
+              kind: 'state diverged',
+              detail: `its state differed from the quorum's at entry ${fence.index}`,
+            },
     );
   } finally {
     await disk.removeDirectory(path);

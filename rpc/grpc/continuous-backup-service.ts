@@ -50,7 +50,10 @@ function decodeSetting(request: Uint8Array): BackupSetting {
     [everyMs, keepMs].every((ms) => isCount(ms) && ms >= periodMsMin),
     `every_ms and keep_ms must be at least ${periodMsMin}.`,
   );
-  requireValid(recipients.length <= recipientsMax, `At most ${recipientsMax} recipients are allowed.`);
+  requireValid(
+    recipients.length <= recipientsMax,
+    `At most ${recipientsMax} recipients are allowed.`,
+  );
   requireValid(
     recipients.every((recipient) => /^age1[\da-z]+$/.test(recipient)),
     'A recipient must be a public age key, which begins with "age1".',

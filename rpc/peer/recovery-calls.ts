@@ -15,7 +15,10 @@ const lineageTimeoutMs = 2000;
 const supersedeTimeoutMs = 2 * lineageTimeoutMs;
 
 /** A cluster, and the clusters that it was recovered from. */
-export type Lineage = { readonly clusterId: ClusterId; readonly formerClusterIds: readonly ClusterId[] };
+export type Lineage = {
+  readonly clusterId: ClusterId;
+  readonly formerClusterIds: readonly ClusterId[];
+};
 
 export type AdminReset = {
   /** SHA-256 of the new token, 64 hex digits. */
@@ -47,7 +50,9 @@ export function recoveryMethods(
     return wire.SupersedeResponse.encode({}).finish();
   };
   const resetAdmin = async (request: Uint8Array): Promise<Uint8Array> => {
-    const { hash, revokesOthers, timeoutMs } = decodeWire(() => wire.ResetAdminRequest.decode(new Uint8Array(request)));
+    const { hash, revokesOthers, timeoutMs } = decodeWire(() =>
+      wire.ResetAdminRequest.decode(new Uint8Array(request)),
+    );
     if (!/^[0-9a-f]{64}$/.test(hash)) throw new PeerProtocolError('invalid token hash');
     const { id, otherIds } = await handlers.resetAdmin({ hash, revokesOthers, timeoutMs });
     return wire.ResetAdminResponse.encode({ id, otherIds: [...otherIds] }).finish();
@@ -77,25 +82,38 @@ export class RecoveryCalls {
 
   async supersede(address: string, successor: Lineage): Promise<void> {
     const bytes = encodeLineage(successor);
-    await this.#callPeer({ address, method: peerMethods.supersede, bytes, timeoutMs: supersedeTimeoutMs }, this.#clock);
+    await this.#callPeer(
+      { address, method: peerMethods.supersede, bytes, timeoutMs: supersedeTimeoutMs },
+      this.#clock,
+    );
   }
 
   async resetAdmin(address: string, request: AdminReset): Promise<AdminResetResult> {
     const bytes = wire.ResetAdminRequest.encode(request).finish();
     // The margin lets the node's own error arrive, which says more than a timeout.
     const timeoutMs = request.timeoutMs + lineageTimeoutMs;
-    const reply = await this.#callPeer({ address, method: peerMethods.resetAdmin, bytes, timeoutMs }, this.#clock);
-    const { id, otherIds } = decodeWire(() => wire.ResetAdminResponse.decode(new Uint8Array(reply)));
+    const reply = await this.#callPeer(
+      { address, method: peerMethods.resetAdmin, bytes, timeoutMs },
+      this.#clock,
+    );
+    const { id, otherIds } = decodeWire(() =>
+      wire.ResetAdminResponse.decode(new Uint8Array(reply)),
+    );
     return { id, otherIds };
   }
 }
 
 function encodeLineage({ clusterId, formerClusterIds }: Lineage): Uint8Array {
-  return wire.ClusterLineage.encode({ clusterId, formerClusterIds: [...formerClusterIds] }).finish();
+  return wire.ClusterLineage.encode({
+    clusterId,
+    formerClusterIds: [...formerClusterIds],
+  }).finish();
 }
 
 function decodeLineage(bytes: Uint8Array): Lineage {
-  const { clusterId, formerClusterIds } = decodeWire(() => wire.ClusterLineage.decode(new Uint8Array(bytes)));
+  const { clusterId, formerClusterIds } = decodeWire(() =>
+    wire.ClusterLineage.decode(new Uint8Array(bytes)),
+  );
   if (!isClusterId(clusterId) || !formerClusterIds.every((id) => isClusterId(id))) {
     throw new PeerProtocolError('invalid cluster id');
   }

@@ -61,7 +61,12 @@ export class PeerServer {
   /** Listens at `address` (host:port). */
   static async open(
     options: { readonly address: string; readonly security: PeerSecurity },
-    deps: { readonly service: PeerService; readonly recovery?: RecoveryHandlers; readonly clock: Clock; readonly logger: Logger },
+    deps: {
+      readonly service: PeerService;
+      readonly recovery?: RecoveryHandlers;
+      readonly clock: Clock;
+      readonly logger: Logger;
+    },
   ): Promise<PeerServer> {
     const { service, recovery, clock, logger } = deps;
     const handlers = new Map<string, MethodHandler>([

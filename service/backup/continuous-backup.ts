@@ -81,7 +81,8 @@ export class ContinuousBackup implements ContinuousBackupPort {
     const { stateMachine, log, clusterId, disk } = this.#deps;
     const { backup, lastApplied } = stateMachine;
     if (backup === undefined) return undefined;
-    const index = progressOf(backup, clusterId).shipped?.index ?? this.#running?.shipper.shippedIndex;
+    const index =
+      progressOf(backup, clusterId).shipped?.index ?? this.#running?.shipper.shippedIndex;
     const { keptBytesMax, keptEntriesMax } = this.#limits;
     if (index === undefined || lastApplied - index > keptEntriesMax) return undefined;
     const { freeBytes = Infinity, isLow } = disk();

@@ -144,7 +144,8 @@ export class NodeProcess {
             : new PeerTransport(...args),
           deps,
         ),
-      openBackupRepository: async (place) => await Promise.resolve(deps.backupStore.open(host, place)),
+      openBackupRepository: async (place) =>
+        await Promise.resolve(deps.backupStore.open(host, place)),
       observer: {
         ...observerFor(host, deps.probe),
         onPeerStarts: (starts) => void (peerSide.starts = starts),

@@ -79,7 +79,10 @@ export class BackupOperator {
       else if (chance(random, 0.5)) {
         const kind = pick(random, ['down', 'hanging'] as const);
         const durationMs = between(random, 0, outageMsMax);
-        cluster.trace(undefined, () => `the backup store is ${kind} for ${durationMs.toFixed(0)} ms`);
+        cluster.trace(
+          undefined,
+          () => `the backup store is ${kind} for ${durationMs.toFixed(0)} ms`,
+        );
         cluster.backupStore.fail(kind, durationMs);
       }
       await cluster.scheduler.sleep(between(random, 0, checker.isOn ? restMsMax : 300));

@@ -108,7 +108,9 @@ export class BackupStore {
         const isDown = outage === 'down';
         const done = !isDown || chance(random, 0.2) ? { result: act() } : undefined;
         const respond = (): void =>
-          done === undefined || isDown ? reject(new Error('the store is down')) : resolve(done.result);
+          done === undefined || isDown
+            ? reject(new Error('the store is down'))
+            : resolve(done.result);
         if (host.bootCount === bootCount) host.enter(between(random, 1, latencyMsMax), respond);
       });
     });

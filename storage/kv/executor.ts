@@ -120,9 +120,9 @@ export class Executor {
         return { result, writes: this.#track(writes, at.now) };
       }
       case 'loadDatabase': {
- const { catalog, expiries, blobs } = this;
- return executeLoad(command, at, { catalog, expiries, blobs, find: this.#find });
- }
+        const { catalog, expiries, blobs } = this;
+        return executeLoad(command, at, { catalog, expiries, blobs, find: this.#find });
+      }
       case 'createDatabase':
       case 'dropDatabase':
       case 'clearDatabase':
@@ -181,7 +181,8 @@ export class Executor {
     const staged = [...this.catalog.staged.keys()].map((database) => userDataPrefix(database));
     if (this.deletedRanges.tombstones.length + staged.length === 0) return effects;
     const isReported = ([key]: readonly [KeyText, unknown]): boolean =>
-      !isUserDataKey(key) || (this.findVisible(key) !== undefined && !staged.some((prefix) => key.startsWith(prefix)));
+      !isUserDataKey(key) ||
+      (this.findVisible(key) !== undefined && !staged.some((prefix) => key.startsWith(prefix)));
     const all = [...effects.writes];
     return {
       result: effects.result,

@@ -23,7 +23,8 @@ export function startSweepers(
     }),
     Sweeper.start(clearingSweep, {
       ...deps,
-      findWork: async (wall, term) => stateMachine.findAbandonedLoad(wall, term) ?? (await stateMachine.findClearing(term)),
+      findWork: async (wall, term) =>
+        stateMachine.findAbandonedLoad(wall, term) ?? (await stateMachine.findClearing(term)),
     }),
     Sweeper.start(clearingSweep, {
       ...deps,

@@ -13,6 +13,7 @@ import { KvorumCallError } from '../../client/core/errors.ts';
 import {
   AlreadyExistsError,
   AnswerTooLargeError,
+  BackupTargetError,
   BlobGoneError,
   CatalogFullError,
   DatabaseNotFoundError,
@@ -127,6 +128,7 @@ describe('docs/reference/errors.md', () => {
     new UpgradeRequiredError(2, 1),
     new NotABlobError(''),
     new BlobGoneError(''),
+    new BackupTargetError(''),
     new SessionExpiredError(),
     new SessionStaleError(),
     new SessionMisuseError(''),

@@ -92,7 +92,10 @@ test('a restored node founds a new cluster whatever its initial cluster, and two
   first.start();
   await restored.waitForLeader();
   for (const name of ['n1', 'n3']) (await restored.prepareJoining(name, first)).start();
-  const client = new KvorumClient({ endpoints: [first.endpoint], timeoutMs: 5000 }, { clock: new SystemClock() });
+  const client = new KvorumClient(
+    { endpoints: [first.endpoint], timeoutMs: 5000 },
+    { clock: new SystemClock() },
+  );
   const status = await waitFor('three voters', async () => {
     const found = await client.status(first.endpoint);
     const voters = found.members.filter(({ standing }) => standing === 'voter');

@@ -3,7 +3,13 @@ import { asLogIndex, asTerm, isClusterId, isCount, isNodeId } from '../../../bas
 import type { NodeId } from '../../../base/brand.ts';
 import { kvorum } from '../../../protos/gen/admin.js';
 import type { BackupPoint } from '../../../storage/index.ts';
-import type { BackupStatus, MembershipStatus, MemberStatus, NodeStatus, MemberRole } from '../../../api/index.ts';
+import type {
+  BackupStatus,
+  MembershipStatus,
+  MemberStatus,
+  NodeStatus,
+  MemberRole,
+} from '../../../api/index.ts';
 
 const wire = kvorum.admin.v1;
 const { Role, StatusRequest, StatusResponse } = wire;

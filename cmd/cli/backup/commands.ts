@@ -21,7 +21,15 @@ type Identity = { readonly identity?: readonly string[] };
 
 export function backupCommand(run: RunBackup): Command {
   const backup = new Command('backup').description('save, verify, list and restore backups');
-  const commands = [saveCommand, listCommand, verifyCommand, keygenCommand, restoreCommand, startCommand, stopCommand];
+  const commands = [
+    saveCommand,
+    listCommand,
+    verifyCommand,
+    keygenCommand,
+    restoreCommand,
+    startCommand,
+    stopCommand,
+  ];
   for (const declare of commands) backup.addCommand(declare(run));
   return backup;
 }

@@ -18,7 +18,11 @@ export function startCommand(run: RunBackup): Command {
     .description('turn continuous backup on, or change its setting')
     .argument('<target>', 's3://BUCKET/PREFIX, or a directory that all nodes share')
     .option('--every <duration>', 'time between full backups', '24h')
-    .option('--keep <duration>', "how far back a restore can go; the cluster's older backups in the target are removed", '7d')
+    .option(
+      '--keep <duration>',
+      "how far back a restore can go; the cluster's older backups in the target are removed",
+      '7d',
+    )
     .addOption(encryptToOption())
     .option('--dry-run', 'only try the target from every node')
     .addHelpText('after', startHelp)

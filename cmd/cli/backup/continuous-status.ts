@@ -53,8 +53,13 @@ export function backupToJson(backup: BackupStatus | undefined): unknown {
     encrypted: isEncrypted,
     restorable: pointToJson(restorable),
     lastFull: pointToJson(lastFull),
-    error: problem ? { message: problem.message, since: timeOf({ timeMs: problem.sinceMs }) } : null,
-    gaps: gaps.map(({ after, until }) => ({ after: pointToJson(after), until: pointToJson(until) })),
+    error: problem
+      ? { message: problem.message, since: timeOf({ timeMs: problem.sinceMs }) }
+      : null,
+    gaps: gaps.map(({ after, until }) => ({
+      after: pointToJson(after),
+      until: pointToJson(until),
+    })),
   };
 }
 

@@ -51,7 +51,9 @@ export function membersCommand(runWithCluster: RunWithCluster): Command {
 
 export function clusterCommand(runWithCluster: RunWithCluster): Command {
   const cluster = new Command('cluster')
-    .description('add, replace and remove members, transfer leadership, and recover from a lost majority')
+    .description(
+      'add, replace and remove members, transfer leadership, and recover from a lost majority',
+    )
     .addHelpText('after', clusterHelp);
   for (const command of [
     addCommand(runWithCluster),

@@ -18,7 +18,11 @@ type StatusContext = {
 };
 
 /** Throws unless at least one node responds. */
-export async function findCluster({ client, output, options }: StatusContext): Promise<ClusterView> {
+export async function findCluster({
+  client,
+  output,
+  options,
+}: StatusContext): Promise<ClusterView> {
   const view = await viewCluster(client, options.endpoints);
   for (const reason of view.foreign ?? []) output.note(reason);
   if (view.members.length === 0) {

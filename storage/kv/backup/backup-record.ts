@@ -33,7 +33,10 @@ export class BackupRecord {
   record({ term, setAt, progress }: RecordBackupCommand, at: ApplyPosition): Effects {
     const { state } = this;
     const isCurrent = term === at.term && state?.setAt === setAt;
-    return { result: undefined, writes: isCurrent ? this.#store({ ...state, progress }) : noWrites };
+    return {
+      result: undefined,
+      writes: isCurrent ? this.#store({ ...state, progress }) : noWrites,
+    };
   }
 
   #store(state: BackupState | undefined): Writes {

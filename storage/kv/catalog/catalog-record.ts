@@ -30,7 +30,11 @@ export type Database = {
 };
 
 /** `beganAt` is a log index, and `activeAt` the log time of the last step. */
-type LoadProgress = { readonly beganAt: number; readonly nextStep: number; readonly activeAt: number };
+type LoadProgress = {
+  readonly beganAt: number;
+  readonly nextStep: number;
+  readonly activeAt: number;
+};
 
 export type StagedDatabase = Database & { readonly load: LoadProgress };
 
@@ -57,7 +61,7 @@ const kindOfLetter: ReadonlyMap<string, TokenKind> = new Map([
 
 export function encodeDatabase({ id, isDropped, createdAt, name, load }: Database): RecordText {
   if (load !== undefined)
- return `${id} staged ${createdAt} ${name} ${load.beganAt} ${load.nextStep} ${load.activeAt}`;
+    return `${id} staged ${createdAt} ${name} ${load.beganAt} ${load.nextStep} ${load.activeAt}`;
   return `${id} ${isDropped ? 'dropped' : 'live'} ${createdAt} ${name}`;
 }
 

@@ -263,7 +263,7 @@ export class Catalog implements CatalogReads {
   ): Effects {
     const found = this.#databases.get(database);
     if (term === at.term && found !== undefined && isAbandoned(found, at.now))
- return this.#dropDatabase(found.id);
+      return this.#dropDatabase(found.id);
     if (term !== at.term || found?.isDropped !== true) return effectsOf('notFound', '');
     const writes = new Map<KeyText, RecordText | undefined>();
     const prefixes = databasePrefixes(database);
