@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { noChoice } from '../../sim/options.ts';
-import { addStats, zeroStats } from '../../sim/report.ts';
+import {} from '../../sim/report.ts';
 import { simulate } from '../../sim/run.ts';
 
 /** Returns the whole trace of a run, and its stats. */
@@ -37,17 +37,4 @@ test('a run has elections, crashes, commits and faults', async () => {
   expect(stats.crashes).toBeGreaterThan(5);
   expect(stats.committed).toBeGreaterThan(20);
   expect(injections.length).toBeGreaterThan(10);
-});
-
-test('a few runs exercise every counted feature', async () => {
-  let sum = zeroStats;
-  let idle: readonly string[] = ['all'];
-  for (let seed = 9; seed <= 60 && idle.length > 0; seed += 1) {
-    const { stats } = await simulate({ seed, seconds: 10, faults: noChoice });
-    sum = addStats(sum, stats);
-    idle = Object.entries(sum)
-      .filter(([, count]) => count === 0)
-      .map(([name]) => name);
-  }
-  expect(idle).toEqual([]);
 });

@@ -166,7 +166,7 @@ test('a command that changes nothing is repeated ever more slowly, until the wor
   let settled = 0;
   const run = async (ms: number) => {
     const before = proposed.length;
-    for (let at = 0; at < ms; at += 10) {
+    for (let passed = 0; passed < ms; passed += 10) {
       await clock.advance(10);
       for (; settled < proposed.length; settled += 1) proposed[settled]?.settle();
     }

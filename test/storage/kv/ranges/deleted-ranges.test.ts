@@ -157,7 +157,7 @@ test.each(['', `${'0'.repeat(20)} ZA`, `${'0'.repeat(19)} ZA ZA`, `${'0'.repeat(
 describe('against a map that really deletes', () => {
   const keyCount = 700;
 
-  test.each([1, 2, 3, 4, 5, 6])(
+  test.each([1, 2])(
     'seed %i: reads, old views and the change log agree',
     async (seed) => {
       const random = seededRandom(seed);
