@@ -278,6 +278,12 @@ class Run implements NodeProbe {
     this.#stalls.onWriteDone(host, write);
   }
 
+  onCompacting(host: Host, index: number): void {
+    // A node whose disk is nearly full keeps no entries for the backup.
+    const isLow = this.#cluster.processOn(host.number)?.isDiskLow ?? host.disk.isFull;
+    if (isLow) this.#backups.checker?.excuseUpTo(index);
+  }
+
   onRebased(host: Host, last: EntryId): void {
     this.#protocol?.onRebased(host, last);
     this.#memberships.onRebased(host);
@@ -285,7 +291,7 @@ class Run implements NodeProbe {
 
   onSnapshotInstalled(host: Host, lastApplied: number): void {
     this.#protocol?.onSnapshotInstalled(host, lastApplied);
-    this.#backups.checker?.onSnapshotInstalled(lastApplied);
+    this.#backups.checker?.excuseUpTo(lastApplied);
   }
 
   onSent(host: Host, envelope: Envelope): void {

@@ -212,6 +212,11 @@ export class NodeProcess {
     );
   }
 
+  /** As the node last measured it. */
+  get isDiskLow(): boolean {
+    return this.#parts.status().diskRoom?.isLow === true;
+  }
+
   /** The peers' incarnations, as stored on this node's disk. */
   get storedStarts(): PeerStarts {
     return this.#peerSide.starts;

@@ -54,6 +54,7 @@ function observedLog(wal: OpenStores['log'], host: Host, probe: NodeProbe): LogS
       if (host.isAlive) probe.onWriteDone(host, write);
     },
     compact: async (to) => {
+      probe.onCompacting(host, to.index);
       await wal.compact(to);
     },
     rebase: async (to) => {

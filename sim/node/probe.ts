@@ -37,6 +37,8 @@ export interface NodeProbe {
   onWriteIssued(host: Host, write: LogWrite): void;
   /** The log has completed the batch, durably if that was required. */
   onWriteDone(host: Host, write: LogWrite): void;
+  /** The node has decided to drop the entries up to `index`. */
+  onCompacting(host: Host, index: number): void;
   /** The log was emptied and now starts after `last`, the position of a snapshot. */
   onRebased(host: Host, last: EntryId): void;
   onSnapshotInstalled(host: Host, lastApplied: number): void;
@@ -56,6 +58,7 @@ export const noProbe: NodeProbe = {
   onDied: ignore,
   onWriteIssued: ignore,
   onWriteDone: ignore,
+  onCompacting: ignore,
   onRebased: ignore,
   onSnapshotInstalled: ignore,
   onSent: ignore,

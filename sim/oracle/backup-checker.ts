@@ -51,7 +51,8 @@ export class BackupChecker implements StoreWatcher {
     }
   }
 
-  onSnapshotInstalled(index: number): void {
+  /** A node has a valid reason to lack the entries up to `index`. */
+  excuseUpTo(index: number): void {
     this.#mayLackUpTo = Math.max(this.#mayLackUpTo, index);
   }
 
@@ -115,7 +116,7 @@ export class BackupChecker implements StoreWatcher {
     const before = this.#progress?.shipped;
     // Nodes keep their log only while they know of a shipped index, and within the limit.
     if (before === undefined || entry.index - before.index > this.#options.keptEntriesMax) {
-      this.onSnapshotInstalled(entry.index);
+      this.excuseUpTo(entry.index);
     }
     if (command?.kind !== 'recordBackup') {
       this.#lastChange = entry.index;

@@ -62,7 +62,10 @@ export type ProtocolOptions = {
   readonly numberOf: (nodeId: string) => number;
 };
 
-export class ProtocolInvariants implements Omit<NodeProbe, 'onReceived' | 'onDelivered'> {
+export class ProtocolInvariants implements Omit<
+  NodeProbe,
+  'onCompacting' | 'onReceived' | 'onDelivered'
+> {
   readonly #options: ProtocolOptions;
   readonly #findings: Findings;
   /** By host number. */

@@ -18,3 +18,9 @@ test('seed 649529: entries expire by the clock of a leader whose disk is damaged
   const { finding } = await simulate({ seed: 649_529, seconds: 10, faults, upgradeAtMs });
   expect(finding).toBeUndefined();
 });
+
+test('seed 3: a nearly full disk excuses a gap in the backup', async () => {
+  const faults = { ...noChoice, without: parseFaults('no-space') };
+  const { finding } = await simulate({ seed: 3, seconds: 60, faults });
+  expect(finding).toBeUndefined();
+});
