@@ -1,6 +1,7 @@
 /** What a listing of one cluster's objects can restore, and from which objects. Pure. */
 import { asWallMs } from '../base/brand.ts';
 import type { LogPoint } from './format/header.ts';
+import { isContinuousFull } from './repository.ts';
 import type { FullObject, LogObject, RepositoryObject } from './repository.ts';
 
 /** Every state from `first` to `last` can be restored. */
@@ -71,7 +72,7 @@ export function findIntervals(
   return [...intervals, ...single].toSorted((a, b) => a.last.index - b.last.index);
 }
 
-/** Returns the fewest objects that restore `point`; undefined if no interval contains it. */
+/** Returns the objects that restore `point`; undefined if no interval contains it. */
 export function planRestore(
   intervals: readonly Interval[],
   point: RestorePoint,
@@ -81,7 +82,9 @@ export function planRestore(
   const interval = intervals.findLast(
     ({ first, last }) => point.kind === 'end' || (at(first) <= goal && goal <= at(last)),
   );
-  const full = interval?.fulls.findLast(({ last }) => at(last) <= goal);
+  const fulls = interval?.fulls.filter(({ last }) => at(last) <= goal) ?? [];
+  // A saved backup may be encrypted to another key than the log.
+  const full = fulls.findLast(isContinuousFull) ?? fulls.at(-1);
   if (interval === undefined || full === undefined) return undefined;
   const segments: LogObject[] = [];
   let reached = full.last;
@@ -103,7 +106,8 @@ function endOf({ last, savedAt }: FullObject): LogPoint {
 
 /**
  * Returns the runs of entries that a later segment needs, and that neither a segment, a full backup nor the record of a
- * gap accounts for. What lies before the oldest full backup is left over from retention.
+ * gap accounts for. What lies before the oldest full backup is left over from retention, which spares saved
+ * backups. So those count as the oldest only if continuous backup took none.
  */
 export function findMissingEntries(
   objects: readonly RepositoryObject[],
@@ -114,10 +118,11 @@ export function findMissingEntries(
   const missing: { first: number; last: number }[] = [];
   let reached = 0;
   let hasBegun = false;
+  const hasContinuous = chain.some(isContinuousFull);
   for (const object of chain) {
     if (hasBegun && object.kind === 'log' && object.first.index > reached + 1)
       missing.push({ first: reached + 1, last: object.first.index - 1 });
-    hasBegun ||= object.kind === 'full';
+    hasBegun ||= hasContinuous ? isContinuousFull(object) : object.kind === 'full';
     reached = Math.max(reached, object.last.index);
   }
   return missing;

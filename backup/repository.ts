@@ -1,7 +1,7 @@
 /**
  * The names of a repository's objects. They carry indexes and times, so a listing tells what can be restored.
  *
- *     CLUSTER/full/INDEX-TIME-SAVED[@DATABASE].kvbackup[.age]
+ *     CLUSTER/full/INDEX-TIME-SAVED[-continuous|@DATABASE].kvbackup[.age]
  *     CLUSTER/log/FIRST-LAST-FIRSTTIME-LASTTIME.kvlog[.age]
  *     CLUSTER/gap/FIRST-LAST-FIRSTTIME-LASTTIME
  */
@@ -17,6 +17,8 @@ type FullName = Described & {
   readonly savedAt: WallMs;
   /** Undefined for a backup of the whole cluster. */
   readonly database: string | undefined;
+  /** Continuous backup took it, and will remove it. */
+  readonly isContinuous: boolean;
   readonly isEncrypted: boolean;
 };
 type LogName = Described & {
@@ -31,12 +33,28 @@ export type FullObject = FullName & StoredObject;
 export type LogObject = LogName & StoredObject;
 export type RepositoryObject = FullObject | LogObject | (GapName & StoredObject);
 
-export function nameOfArchive(header: ArchiveHeader, isEncrypted: boolean): string {
+export function nameOfArchive(
+  header: ArchiveHeader,
+  isEncrypted: boolean,
+  isContinuous = false,
+): string {
   const suffix = isEncrypted ? '.age' : '';
   if (header.kind === 'log') return `${header.clusterId}/log/${rangeText(header)}.kvlog${suffix}`;
   const { clusterId, mark, savedAt, database } = header;
   const point = [indexText(mark.index), timeText(mark.now), timeText(savedAt)].join('-');
-  return `${clusterId}/full/${point}${database ? `@${database.name}` : ''}.kvbackup${suffix}`;
+  const scope = database ? `@${database.name}` : '';
+  return `${clusterId}/full/${point}${isContinuous ? '-continuous' : scope}.kvbackup${suffix}`;
+}
+
+/** Returns true if an archive with this header may have this name. */
+export function isNameOf(name: string, header: ArchiveHeader, isEncrypted: boolean): boolean {
+  const isContinuous = isContinuousFull(parseName(name));
+  if (isContinuous && header.kind === 'full' && header.database !== undefined) return false;
+  return nameOfArchive(header, isEncrypted, isContinuous) === name;
+}
+
+export function isContinuousFull(object: FullName | LogName | GapName | undefined): boolean {
+  return object?.kind === 'full' && object.isContinuous;
 }
 
 export function nameOfGap(gap: Omit<GapName, 'kind'>): string {
@@ -71,7 +89,8 @@ export function byCluster(
   return clusters;
 }
 
-const fullPattern = /^(\d{16})-([\dT.]+Z)-([\dT.]+Z)(?:@([a-z0-9._-]+))?\.kvbackup(?:\.age)?$/;
+const fullPattern =
+  /^(\d{16})-([\dT.]+Z)-([\dT.]+Z)(?:(-continuous)|@([a-z0-9._-]+))?\.kvbackup(?:\.age)?$/;
 const rangePattern = /^(\d{16})-(\d{16})-([\dT.]+Z)-([\dT.]+Z)(\.kvlog(?:\.age)?)?$/;
 
 export function parseName(name: string): FullName | LogName | GapName | undefined {
@@ -79,10 +98,11 @@ export function parseName(name: string): FullName | LogName | GapName | undefine
   if (!isClusterId(clusterId) || deeper.length > 0) return undefined;
   const isEncrypted = file.endsWith('.age');
   if (kind === 'full') {
-    const [, index, time, saved, database] = fullPattern.exec(file) ?? [];
+    const [, index, time, saved, continuous, database] = fullPattern.exec(file) ?? [];
     const [last, savedAt] = [parsePoint(index, time), parseTime(saved)];
     if (last === undefined || savedAt === undefined) return undefined;
-    return { kind, clusterId, last, savedAt, database, isEncrypted };
+    const isContinuous = continuous !== undefined;
+    return { kind, clusterId, last, savedAt, database, isContinuous, isEncrypted };
   }
   const [, firstIndex, lastIndex, firstTime, lastTime, suffix] = rangePattern.exec(file) ?? [];
   const [first, last] = [parsePoint(firstIndex, firstTime), parsePoint(lastIndex, lastTime)];

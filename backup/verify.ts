@@ -5,7 +5,7 @@ import type { Bytes } from './format/byte-reader.ts';
 import type { ArchiveHeader } from './format/header.ts';
 import { openArchive } from './format/read-archive.ts';
 import { findMissingEntries } from './intervals.ts';
-import { byCluster, nameOfArchive } from './repository.ts';
+import { byCluster, isNameOf, nameOfArchive } from './repository.ts';
 import type { RepositoryObject } from './repository.ts';
 import type { Store } from './stores/store.ts';
 
@@ -57,8 +57,10 @@ export async function verifyRepository(
   const hashes = new Map<string, { readonly hash: string; readonly name: string }>();
   const verify = async ({ name, clusterId, last }: RepositoryObject): Promise<void> => {
     const { header, isEncrypted } = await verifyArchive(store, name, options);
-    const ownName = nameOfArchive(header, isEncrypted);
-    if (ownName !== name) throw damaged(store.locate(name), `it has the content of ${ownName}`);
+    if (!isNameOf(name, header, isEncrypted)) {
+      const ownName = nameOfArchive(header, isEncrypted);
+      throw damaged(store.locate(name), `it has the content of ${ownName}`);
+    }
     const hash = header.kind === 'log' ? header.hash : formatDigest(header.mark.hash.chain);
     const other = hashes.get(`${clusterId} ${last.index}`);
     if (hash === undefined || hash === other?.hash) return;

@@ -46,7 +46,7 @@ class StoreRepository implements BackupRepository {
     const objects: StoredObject[] = [];
     for await (const { name } of this.#store.list(folder, { startAfter, signal })) {
       const found = parseName(name);
-      if (found === undefined || (found.kind === 'full' && found.database !== undefined)) continue;
+      if (found === undefined || (found.kind === 'full' && !found.isContinuous)) continue;
       const { index, time: timeMs } = found.last;
       const first = found.kind === 'full' ? index : found.first.index;
       if (objects.push({ name, first, last: { index, timeMs } }) >= countMax) break;
@@ -118,7 +118,7 @@ class StoreRepository implements BackupRepository {
 
   async #put(header: ArchiveHeader, plain: Bytes, signal: AbortSignal): Promise<void> {
     const { recipients } = this.#place;
-    const name = nameOfArchive(header, recipients.length > 0);
+    const name = nameOfArchive(header, recipients.length > 0, true);
     await this.#store.put(name, encrypt(plain, recipients), signal);
   }
 }

@@ -4,7 +4,7 @@ import type { Bytes } from '../format/byte-reader.ts';
 import { openArchive } from '../format/read-archive.ts';
 import type { Archive } from '../format/read-archive.ts';
 import type { RestorePlan } from '../intervals.ts';
-import { nameOfArchive } from '../repository.ts';
+import { isNameOf } from '../repository.ts';
 import type { Store } from '../stores/store.ts';
 
 type FullArchive = Extract<Archive, { readonly kind: 'full' }>;
@@ -68,7 +68,7 @@ export function sourceOfPlan(
 }
 
 function isNamed({ header, isEncrypted }: Archive, name: string): boolean {
-  return nameOfArchive(header, isEncrypted) === name;
+  return isNameOf(name, header, isEncrypted);
 }
 
 async function open(name: string, options: SourceOptions): Promise<Archive> {

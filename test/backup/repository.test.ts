@@ -154,3 +154,17 @@ test('verifying a repository finds damaged, misnamed, contradicting and missing 
   ])
     expect(found).toContain(text);
 });
+
+const continuousAt = (index: number) => named(nameOfArchive(fullHeader(index), false, true));
+
+test('a restore prefers a full backup of continuous backup, whose key also opens the log', () => {
+  const objects = [full(3), log(4, 5), continuousAt(5), log(6, 9), full(8), full(12)];
+  const from = (index: number) => planRestore(findIntervals(objects), { kind: 'index', index });
+  expect(from(9)).toEqual({ full: continuousAt(5), segments: [log(6, 9)] });
+  expect([from(4)?.full, from(12)?.full]).toEqual([full(3), full(12)]);
+});
+
+test('the log that retention removed after a saved backup is not missing', () => {
+  const objects = [full(3), log(8, 11), continuousAt(10), log(14, 15)];
+  expect(findMissingEntries(objects)).toEqual([{ first: 12, last: 13 }]);
+});

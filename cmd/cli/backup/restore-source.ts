@@ -64,7 +64,7 @@ async function openOne(
   const place = { name, bytes: 0, isEncrypted: archive.isEncrypted, database: undefined };
   try {
     const objects = chooseCluster(
-      [{ kind: 'full', clusterId, last, savedAt, ...place }],
+      [{ kind: 'full', isContinuous: false, clusterId, last, savedAt, ...place }],
       choice,
       options,
     );

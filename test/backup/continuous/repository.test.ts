@@ -23,13 +23,14 @@ async function setUp() {
   return { target, open };
 }
 
-test("a listing has only this cluster's objects, without backups of one database", async () => {
+test("a listing has only this cluster's objects, without what backup save wrote", async () => {
   const { target, open } = await setUp();
   const [own, other] = [await open('a'), await open('b')];
   for (const repository of [own, other]) await repository.putFull(signal, () => undefined);
   const [full] = await own.list({ kind: 'full', from: 0, countMax: Infinity }, signal);
   const name = full?.name ?? '';
-  writeFileSync(join(target, name.replace('.kvbackup', '@shop.kvbackup')), '');
+  for (const end of ['.kvbackup', '@shop.kvbackup'])
+    writeFileSync(join(target, name.replace(/Z[^Z]*$/, `Z${end}`)), '');
   writeFileSync(join(target, `${name}.txt`), '');
   expect(await own.list({ kind: 'full', from: 0, countMax: Infinity }, signal)).toEqual([
     { name, first: 1, last: { index: 1, timeMs: 1001 } },
