@@ -26,6 +26,8 @@ const defaultLimits: BackupLimits = {
   segmentBytesMax: 8 * 1024 * 1024,
   segmentEntriesMax: 65_536,
   timeoutMs: 30_000,
+  checkMs: 60_000,
+  logCheckMs: 3_600_000,
   keptBytesMax: 2 * 1024 * 1024 * 1024,
   keptEntriesMax: 10_000_000,
 };

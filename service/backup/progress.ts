@@ -7,7 +7,7 @@ import type { StoredObject } from './repository.ts';
 /** Older gaps are recorded only in the target. */
 const gapsMax = 16;
 
-const beginning: BackupPoint = { index: asLogIndex(0), timeMs: 0 };
+export const beginning: BackupPoint = { index: asLogIndex(0), timeMs: 0 };
 
 /** Returns the progress that this cluster has made, which is none after a recovery. */
 export function progressOf({ progress }: BackupState, clusterId: string): BackupProgress {

@@ -14,12 +14,14 @@ export type StoredObject = {
 };
 
 export type Listing = {
-  /** `full` leaves out backups of single databases. */
+  /** `full` lists only what `putFull` stored: a saved backup is its user's, and may have another key. */
   readonly kind: 'full' | 'log' | 'gap';
   /** The lowest `first` to list. */
   readonly from: number;
   readonly countMax: number;
 };
+
+export type ListObjects = (listing: Listing) => Promise<readonly StoredObject[]>;
 
 /** Consecutive committed entries. A node knows only recent state hashes, so a backlog has none. */
 export type LogSegment = { readonly entries: readonly Entry[]; readonly hash: string | undefined };

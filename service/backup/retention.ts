@@ -1,5 +1,5 @@
 /** Decides which objects of a repository are no longer needed. */
-import type { Listing, StoredObject } from './repository.ts';
+import type { ListObjects, StoredObject } from './repository.ts';
 
 /** Objects of a kind that are listed at a time. */
 const batchMax = 1000;
@@ -9,7 +9,7 @@ const batchMax = 1000;
  * at least so old. Full backups come first, so that none is ever left without its log.
  */
 export async function findExpired(
-  list: (listing: Listing) => Promise<readonly StoredObject[]>,
+  list: ListObjects,
   sinceMs: number,
 ): Promise<readonly StoredObject[]> {
   const fulls = await list({ kind: 'full', from: 0, countMax: Infinity });

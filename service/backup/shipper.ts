@@ -1,6 +1,6 @@
 /**
- * A leader's work on continuous backup, for one term and one setting. Two tasks run side by side: one ships the log,
- * and the other takes full backups, records gaps and removes expired objects.
+ * A leader's work on continuous backup, for one term and one setting. Its tasks run side by side, so that one which is
+ * slow or fails holds up no other: they ship the log, take full backups, remove expired objects, and look for lost ones.
  *
  * Only committed entries are shipped, and progress is recorded only after the store has them. So the segments of a
  * deposed leader may overlap its successor's, but never contradict them.
@@ -19,9 +19,10 @@ import { ProgressRecorder } from './progress-recorder.ts';
 import type { RecorderDeps } from './progress-recorder.ts';
 import { reconcile, withClosedGap, withOpenGap } from './progress.ts';
 import { isProgress, readSegment } from './read-segment.ts';
-import type { BackupRepository, Listing, StoredObject } from './repository.ts';
+import type { BackupRepository, ListObjects, StoredObject } from './repository.ts';
 import { findExpired } from './retention.ts';
 import type { StoreCalls } from './store-calls.ts';
+import { findLoss, withLoss } from './target-check.ts';
 
 export type ShipperLimits = {
   /** The pause of a task that has caught up, and its first pause after a failure. */
@@ -31,6 +32,10 @@ export type ShipperLimits = {
   readonly segmentEntriesMax: number;
   /** A call to the store fails after this long, and a full backup after four times as long without progress. */
   readonly timeoutMs: number;
+  /** The time between two checks that the target still has the newest full backup. */
+  readonly checkMs: number;
+  /** The time between two of those checks that also follow the log. */
+  readonly logCheckMs: number;
 };
 
 export type ShipperDeps = RecorderDeps & {
@@ -59,11 +64,15 @@ export class Shipper {
   #expired: StoredObject[] = [];
   /** The monotonic time of the next search for expired objects. */
   #retentionAt = 0;
+  /** The monotonic times of the next check of the target, and of the next one that follows the log. */
+  #checkAt: number;
+  #logCheckAt = 0;
 
   constructor(setting: BackupSetting, progress: BackupProgress, deps: ShipperDeps) {
     this.#setting = setting;
     this.#deps = deps;
     this.#recorder = new ProgressRecorder(progress, deps);
+    this.#checkAt = deps.clock.monotonic() + deps.limits.checkMs;
   }
 
   /** The entries after this index are still to be shipped. */
@@ -77,7 +86,9 @@ export class Shipper {
       await this.#repeat('resume', async () => await this.#resume());
       await Promise.all([
         this.#repeat('log', async () => await this.#shipLog()),
-        this.#repeat('upkeep', async () => await this.#keepUp()),
+        this.#repeat('full', async () => await this.#keepUp()),
+        this.#repeat('retention', async () => await this.#retain()),
+        this.#repeat('check', async () => await this.#checkTarget()),
       ]);
     } finally {
       this.#repository?.close();
@@ -168,8 +179,6 @@ export class Shipper {
     const isDue = hasChanged && clock.wall() >= fullTakenAtMs + this.#setting.everyMs;
     if (hasUnstoredGap) await this.#storeGap();
     else if (shipped === undefined || fullTakenAtMs === 0 || isDue) await this.#takeFull();
-    else if (this.#expired.length > 0) await this.#removeExpired();
-    else if (clock.monotonic() >= this.#retentionAt) await this.#findExpired();
     else return 'rest';
     return 'again';
   }
@@ -204,15 +213,45 @@ export class Shipper {
     this.#recorder.update({ hasUnstoredGap: false });
   }
 
+  async #checkTarget(): Promise<'rest'> {
+    const { clock, limits, logger } = this.#deps;
+    const now = clock.monotonic();
+    if (now < this.#checkAt) return 'rest';
+    const checksLog = now >= this.#logCheckAt;
+    const claimed = this.#recorder.progress;
+    const remains = await findLoss(claimed, { ...limits, list: this.#list, checksLog });
+    const { progress } = this.#recorder;
+    // A full backup or a gap has outdated the listings.
+    if (progress.full !== claimed.full || progress.gaps !== claimed.gaps) return 'rest';
+    this.#checkAt = now + limits.checkMs;
+    if (checksLog) this.#logCheckAt = now + limits.logCheckMs;
+    if (remains === undefined) return 'rest';
+    logger.error(
+      { after: remains.end.index },
+      'the backup target has lost objects; a new full backup follows',
+    );
+    if (remains.hasGap) this.#cursor = undefined;
+    this.#recorder.update(withLoss(progress, remains));
+    return 'rest';
+  }
+
+  async #retain(): Promise<'again' | 'rest'> {
+    if (this.#expired.length > 0) await this.#removeExpired();
+    else if (this.#deps.clock.monotonic() >= this.#retentionAt) await this.#findExpired();
+    else return 'rest';
+    return 'again';
+  }
+
   async #findExpired(): Promise<void> {
     const { clock } = this.#deps;
     const { keepMs } = this.#setting;
     const sinceMs = clock.wall() - keepMs;
-    const expired = await findExpired(async (listing) => await this.#list(listing), sinceMs);
+    const expired = await findExpired(this.#list, sinceMs);
     this.#expired = expired.toReversed();
     if (expired.length > 0) return;
     this.#retentionAt = clock.monotonic() + Math.min(keepMs, retentionMsMax);
-    const { gaps } = this.#recorder.progress;
+    const { gaps, hasUnstoredGap } = this.#recorder.progress;
+    if (hasUnstoredGap) return;
     const recent = gaps.filter(({ until }) => until === undefined || until.timeMs > sinceMs);
     if (recent.length < gaps.length) this.#recorder.update({ gaps: recent });
   }
@@ -223,9 +262,8 @@ export class Shipper {
     this.#expired.pop();
   }
 
-  async #list(listing: Listing): Promise<readonly StoredObject[]> {
-    return await this.#call(async (repository, signal) => await repository.list(listing, signal));
-  }
+  readonly #list: ListObjects = async (listing) =>
+    await this.#call(async (repository, signal) => await repository.list(listing, signal));
 
   async #call<Result>(
     use: (store: BackupRepository, signal: AbortSignal, onProgress: () => void) => Promise<Result>,

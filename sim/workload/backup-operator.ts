@@ -22,6 +22,8 @@ export function drawBackupLimits(seed: number): BackupLimits {
     intervalMs: 300,
     backoffMsMax: 1000,
     timeoutMs: 500,
+    checkMs: 1000,
+    logCheckMs: 2000,
     segmentBytesMax: pick(random, [1024, 65_536]),
     segmentEntriesMax: pick(random, [8, 1000]),
     keptBytesMax: Infinity,

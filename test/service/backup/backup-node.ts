@@ -21,6 +21,8 @@ export class BackupNode {
   objects: (StoredObject & { readonly kind: string; readonly hash?: string | undefined })[] = [];
   /** `hanging` ignores the abort signal, as a network file system does. */
   store: 'up' | 'down' | 'hanging' = 'up';
+  /** The kind of call that fails, or with `slowFull` never ends, while the store is up. */
+  fault: 'full' | 'slowFull' | 'remove' | undefined;
   callCount = 0;
   readonly hung: (() => void)[] = [];
   firstIndex = 1;
@@ -137,11 +139,12 @@ export class BackupNode {
       this.objects.push({ kind, name: `${first}-${last.index}`, first, last, hash });
     };
     return {
-      list: async ({ kind, from }) => {
+      list: async ({ kind, from, countMax }) => {
         await reach();
         const found = this.objects.filter((each) => each.kind === kind && each.first >= from);
         return found
           .toSorted((a, b) => a.first - b.first)
+          .slice(0, countMax)
           .map((each) => ({ ...each, name: `${kind} ${each.name}` }));
       },
       putSegment: async ({ entries, hash }) => {
@@ -150,11 +153,14 @@ export class BackupNode {
       },
       putFull: async () => {
         const { lastApplied: index, now: timeMs } = this.machine;
+        if (this.fault === 'full') throw new Error('no space left');
+        if (this.fault === 'slowFull') await new Promise(() => undefined);
         await put('full', index, { index, timeMs });
       },
       putGap: async ({ after, until }) => await put('gap', after.index + 1, until),
       remove: async (name) => {
         await reach();
+        if (this.fault === 'remove') throw new Error('access denied');
         this.objects = this.objects.filter((each) => `${each.kind} ${each.name}` !== name);
       },
       probe: async ({ name }) => await reach().then(() => [name]),

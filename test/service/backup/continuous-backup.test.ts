@@ -57,7 +57,7 @@ describe('a store that fails', () => {
     const node = await BackupNode.start();
     node.store = 'down';
     const [index, calls] = [node.write(), node.callCount];
-    await node.clock.advance(60_000);
+    await node.clock.advance(59_000);
     expect(node.backup.status).toMatchObject({
       restorable: { index: 2 },
       problem: { message: `request ${calls + 1} was refused` },
@@ -184,4 +184,70 @@ test('retention keeps what restores the whole period, and always the newest full
   expect(segment?.first).toBeLessThanOrEqual((oldest?.first ?? 0) + 1);
   await node.clock.advance(20_000);
   expect(node.objects).toMatchObject([{ kind: 'full', last: node.backup.status?.restorable }]);
+});
+
+async function writeFor(node: BackupNode, seconds: number) {
+  for (let second = 0; second < seconds; second += 1) {
+    node.write();
+    await node.clock.advance(1000);
+  }
+}
+
+test.each(['full', 'slowFull'] as const)(
+  'retention goes on while a full backup is due (%s)',
+  async (fault) => {
+    const node = await BackupNode.start({ everyMs: 3000, keepMs: 5000 });
+    await writeFor(node, 4);
+    const fulls = node.names('full');
+    expect(fulls).toHaveLength(2);
+    node.fault = fault;
+    await writeFor(node, 12);
+    expect(node.names('full')).toEqual(fulls.slice(1));
+  },
+);
+
+test('a delete that fails is reported, and does not hold up full backups', async () => {
+  const node = await BackupNode.start({ everyMs: 3000, keepMs: 5000 });
+  node.fault = 'remove';
+  await writeFor(node, 31);
+  expect(node.names('full').length).toBeGreaterThanOrEqual(10);
+  expect(node.backup.status?.problem?.message).toBe('access denied');
+});
+
+describe('a steady leader', () => {
+  test('notices within a minute that the target was emptied', async () => {
+    const node = await BackupNode.start();
+    await writeFor(node, 3);
+    node.objects = [];
+    node.fault = 'full';
+    await writeFor(node, 60);
+    expect(node.backup.status).toMatchObject({ restorable: undefined, lastFull: undefined });
+    node.fault = undefined;
+    await node.clock.advance(15_000);
+    const { gaps, lastFull } = node.backup.status ?? {};
+    expect(gaps).toMatchObject([{ after: { index: 0 }, until: lastFull }]);
+    expect(node.names('full')).toHaveLength(1);
+    expect(node.names('gap')).toEqual([`1-${lastFull?.index}`]);
+  });
+
+  test('notices a hole in the log, and claims only what lies before it', async () => {
+    const node = await BackupNode.start({}, { logCheckMs: 120_000 });
+    await writeFor(node, 70);
+    expect(node.backup.status?.gaps).toEqual([]);
+    const [lost] = node.objects.splice(5, 1);
+    await node.clock.advance(120_000);
+    const { gaps, lastFull } = node.backup.status ?? {};
+    expect(gaps).toMatchObject([{ after: { index: (lost?.first ?? 0) - 1 }, until: lastFull }]);
+    expect(node.names('full')).toHaveLength(2);
+  });
+
+  test('replaces a lost full backup without a gap if an older one and the log remain', async () => {
+    const node = await BackupNode.start({ everyMs: 50_000 });
+    await writeFor(node, 55);
+    const lost = node.objects.findLast(({ kind }) => kind === 'full');
+    node.objects = node.objects.filter((object) => object !== lost);
+    await node.clock.advance(10_000);
+    expect(node.names('full')).toHaveLength(2);
+    expect(node.backup.status?.gaps).toEqual([]);
+  });
 });
