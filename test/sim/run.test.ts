@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { noChoice } from '../../sim/options.ts';
-import {} from '../../sim/report.ts';
 import { simulate } from '../../sim/run.ts';
 
 /** Returns the whole trace of a run, and its stats. */
