@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import * as limits from '../../api/limits.ts';
 import * as queue from '../../api/queue-limits.ts';
 import { uploadedBlob } from '../../storage/index.ts';
+import { loadIdleMs } from '../../storage/kv/model/catalog-load.ts';
 
 const read = (page: string): string =>
   readFileSync(join(import.meta.dirname, '../../docs', page), 'utf8');
@@ -48,6 +49,7 @@ test('docs/reference/limits.md has the limits of the code', () => {
     'Wait for a leader': seconds(limits.electionHoldMs),
     'Wait for a cluster version': seconds(limits.upgradeWaitMs),
     'Idle upload of a blob': seconds(limits.blobIdleMsMax),
+    'Idle restore of a database': seconds(loadIdleMs),
     'Read of a blob after its removal': seconds(uploadedBlob.graceMs),
     'Arrival of a whole request': seconds(limits.arrivalMsMax),
     'Stream that is not read': seconds(limits.listStallMs),
