@@ -19,8 +19,7 @@ export type KvEntry<T> = {
   expireAt?: number | null;
 };
 /** An entry, or `null` as value and versionstamp if the key is absent. */
-export type KvEntryMaybe<T> = KvEntry<T> | KvAbsentEntry;
-type KvAbsentEntry = { key: KvKey; value: null; versionstamp: null; expireAt?: never };
+export type KvEntryMaybe<T> = KvEntry<T> | { key: KvKey; value: null; versionstamp: null };
 export type KvEntriesMaybe<T extends readonly unknown[]> = { [K in keyof T]: KvEntryMaybe<T[K]> };
 /** A tuple with one key per value type in `T`. */
 export type KvKeys<T extends readonly unknown[]> = readonly [...{ [K in keyof T]: KvKey }];
@@ -81,7 +80,7 @@ export type KvBlobSource =
 /** A blob as a stream, which yields exactly `size` bytes or fails. Read it to the end, or cancel it. */
 export type KvBlobStreamEntry =
   | (KvEntry<ReadableStream<Uint8Array>> & { size: number })
-  | (KvAbsentEntry & { size?: never });
+  | { key: KvKey; value: null; versionstamp: null; size?: never; expireAt?: never };
 
 export type KvWatchOptions = {
   /** Accepted for compatibility with Deno and ignored: the watch never emits an unchanged state. */

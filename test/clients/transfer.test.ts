@@ -121,9 +121,10 @@ test('blobs and named queues survive both formats and a URL', async () => {
       'imported 6 entries and 1 message',
     );
     for (const [name, bytes] of Object.entries(blobs)) {
-      const { value, expireAt } = await copy.getBlob([name], { withExpiry: true });
-      expect(value && bytes.equals(value)).toBe(true);
-      expect(expireAt).toBe((await kv.get([name], { withExpiry: true })).expireAt);
+      const entry = await copy.getBlob([name], { withExpiry: true });
+      const original = await kv.get([name], { withExpiry: true });
+      expect(entry.value && bytes.equals(entry.value)).toBe(true);
+      expect(entry).toHaveProperty('expireAt', original.versionstamp && original.expireAt);
     }
     expect(await kvorum(`copy${number}`, ['export', '-', '--dry-run'])).toContain(
       '6 entries and 1 message',
