@@ -1,6 +1,6 @@
 /** The background work that looks after a node's disk space. */
 import type { CompactionPort } from '../api/index.ts';
-import { Compactor, DiskMonitor, stateDirectory } from '../storage/index.ts';
+import { Compactor, DiskMonitor, MassDeletion, stateDirectory } from '../storage/index.ts';
 import type { DiskStatus, OpenStores } from '../storage/index.ts';
 import type { NodePorts, NodeSettings } from './ports.ts';
 
@@ -31,11 +31,12 @@ export function startDiskCare(
     }
     return 0;
   };
+  const massDeletion = new MassDeletion(clock);
   const compactor = new Compactor({
     engine: () => dataDir.generations.engine,
     writeMark: () => stateMachine.durableIndex,
     onTableBytes: async (bytes) => {
-      if (isChangeLogSizeFixed !== true && (await room.hasRoom(0)))
+      if (isChangeLogSizeFixed !== true && massDeletion.isRecent(bytes) && (await room.hasRoom(0)))
         await stateMachine.shrinkChangeLog(bytes);
     },
     measureState,

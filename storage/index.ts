@@ -178,3 +178,4 @@ export {
 export type { BlobCommand, BlobOutcome } from './kv/model/blob.ts';
 export { clusterVersionOf } from './kv/model/command-version.ts';
 export type { StoredBlob } from './kv/state-machine.ts';
+export { MassDeletion } from './compaction/mass-deletion.ts';

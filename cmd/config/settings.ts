@@ -125,7 +125,7 @@ export const nodeSettings: readonly {
     name: 'change-log-size',
     argument: '<size>',
     description:
-      'size of the change history kept for range watches; 0 disables it (default: an eighth of the data, from 16MiB to 256MiB)',
+      'size of the change history kept for range watches; 0 disables it (default: 256MiB, less after a mass deletion)',
   },
   {
     name: 'change-log-age',
