@@ -116,7 +116,7 @@ test('all configuration errors are reported together', async () => {
     '--name',
     'no spaces',
     '--grpc',
-    'nowhere',
+    'nowhere:port',
     '--heartbeat',
     'x',
   ]);
