@@ -7,11 +7,20 @@ const measured = [
   'test/cluster/bad-input/bad-clients.test.ts',
   'test/cluster/bad-input/http-floods.test.ts',
   'test/cluster/expiry.test.ts',
-  'test/cluster/faults/chaos.test.ts',
   'test/cluster/faults/failover.test.ts',
   'test/cluster/stale-reads.test.ts',
   'test/cluster/security/tokens.test.ts',
   'test/clients/failover.test.ts',
+];
+
+/** Short runs of the soaks, and the proofs that their checkers catch faults. They would take CI over its time. */
+const long = [
+  'test/cluster/faults/chaos.test.ts',
+  'test/cluster/faults/crash-loop.test.ts',
+  'test/cluster/faults/history-mutants.test.ts',
+  'test/clients/differential.test.ts',
+  'test/scripts/soak.slow.test.ts',
+  'test/sim/mutants.slow.test.ts',
 ];
 
 /** These take minutes, so they start first and other files run alongside. */
@@ -66,13 +75,13 @@ export default defineConfig({
         },
       },
       { test: { ...withProcesses, name: 'smoke', include: [smoke] } },
-      // The full tier, `npm run test:full`: all other projects.
+      // The full tier, `npm run test:full`: the next four projects.
       {
         test: {
           ...inProcess,
           name: 'slow',
           include: [slow],
-          exclude: processFolders,
+          exclude: [...processFolders, ...long],
           testTimeout: 180_000,
         },
       },
@@ -81,7 +90,7 @@ export default defineConfig({
           ...withProcesses,
           name: 'clients',
           include: ['test/clients/**/*.test.ts', 'test/interop/*.test.ts'],
-          exclude: measured,
+          exclude: [...measured, ...long],
           testTimeout: 60_000,
           hookTimeout: 180_000,
         },
@@ -91,7 +100,7 @@ export default defineConfig({
           ...withProcesses,
           name: 'cluster',
           include: ['test/cluster/**/*.test.ts'],
-          exclude: [...measured, smoke],
+          exclude: [...measured, ...long, smoke],
         },
       },
       {
@@ -101,6 +110,16 @@ export default defineConfig({
           include: measured,
           maxWorkers: 1,
           sequence: { groupOrder: 2 },
+        },
+      },
+      // `npm run test:long`.
+      {
+        test: {
+          ...withProcesses,
+          name: 'long',
+          include: long,
+          maxWorkers: 1,
+          sequence: { groupOrder: 3 },
         },
       },
     ],
