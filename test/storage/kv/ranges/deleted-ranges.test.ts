@@ -157,92 +157,87 @@ test.each(['', `${'0'.repeat(20)} ZA`, `${'0'.repeat(19)} ZA ZA`, `${'0'.repeat(
 describe('against a map that really deletes', () => {
   const keyCount = 700;
 
-  test.each([1, 2])(
-    'seed %i: reads, old views and the change log agree',
-    async (seed) => {
-      const random = seededRandom(seed);
-      const below = (bound: number) => Math.floor(random.next() * bound);
-      const driven = await DrivenMachine.open();
-      const model = new Map<number, { value: number; deadline: number }>();
-      const expected = () =>
-        [...model]
-          .filter(([, { deadline }]) => deadline > driven.machine.now)
-          .map(([key, { value }]) => [key, value])
-          .toSorted(([a = 0], [b = 0]) => a - b);
-      const mirror = new Map<number, number | undefined>();
-      let mirrored = asLogIndex(1);
-      let pending: Command[] = [];
-      let held: { view: ReadView; entries: unknown } | undefined;
+  test.each([1, 2])('seed %i: reads, old views and the change log agree', async (seed) => {
+    const random = seededRandom(seed);
+    const below = (bound: number) => Math.floor(random.next() * bound);
+    const driven = await DrivenMachine.open();
+    const model = new Map<number, { value: number; deadline: number }>();
+    const expected = () =>
+      [...model]
+        .filter(([, { deadline }]) => deadline > driven.machine.now)
+        .map(([key, { value }]) => [key, value])
+        .toSorted(([a = 0], [b = 0]) => a - b);
+    const mirror = new Map<number, number | undefined>();
+    let mirrored = asLogIndex(1);
+    let pending: Command[] = [];
+    let held: { view: ReadView; entries: unknown } | undefined;
 
-      const mutate = (): Mutation[] => {
-        const first = below(keyCount);
-        if (below(4) === 0) {
-          const end = first + below(below(2) === 0 ? 20 : keyCount);
-          for (const key of model.keys()) if (key >= first && key < end) model.delete(key);
-          return [deleteRange(first, end)];
-        }
-        const [value, ms] = [below(256), below(5) === 0 ? 1 + below(200) : Infinity];
-        return Array.from({ length: below(2) === 0 ? 1 : 150 }, (_, at) => {
-          model.set(first + at, { value, deadline: driven.now + ms });
-          return {
-            ...set(first + at, value),
-            ...(ms !== Infinity && { expiry: { kind: 'in', ms } }),
-          };
-        });
-      };
-      const follow = () => {
-        while (mirrored < driven.machine.lastApplied) {
-          const read = driven.machine.changes.read(everything, mirrored);
-          if (read.kind !== 'changes') throw new Error('the change log was trimmed');
-          for (const { deletedRanges = [], changes } of read.commits) {
-            for (const { start, end } of deletedRanges) {
-              for (const key of mirror.keys())
-                if (key >= numberOf(start) && key < numberOf(end)) mirror.delete(key);
-            }
-            for (const { key, record, isExpired } of changes) {
-              if (isExpired && !mirror.has(numberOf(key)))
-                throw new Error('a deleted entry expired');
-              if (record === undefined) mirror.delete(numberOf(key));
-              else mirror.set(numberOf(key), decodeRecord(record).value.bytes[0]);
-            }
-          }
-          mirrored = read.upTo;
-        }
-      };
-
-      for (let step = 0; step < 60; step += 1) {
-        driven.now += below(20);
-        const mutations = [...mutate(), ...(below(2) === 0 ? mutate() : [])];
-        const canSeparate =
-          mutations.length === 150 &&
-          mutations.every((each) => each.kind === 'set' && !each.expiry);
-        driven.apply({ ...atomic({ mutations }), ...(canSeparate && { areSeparate: true }) });
-        // Commands arrive late and twice, as after a slow commit.
-        for (const command of pending) driven.apply(command);
-        if (below(2) === 0) pending = await driven.findCleanup();
-        if (below(4) === 0) await driven.machine.checkpoint();
-        expect(held && (await listIn(held.view, {}, 1000))).toEqual(held?.entries);
-        held?.view.close();
-        if (below(10) === 0) await driven.restart();
-        const entries = expected();
-        held = { view: driven.machine.openView(), entries };
-        expect(await list(driven, { reverse: true })).toEqual(entries.toReversed());
-        const probe = below(keyCount);
-        expect(driven.machine.get(0, keyOf(probe))?.value.bytes[0]).toBe(
-          entries.find(([key]) => key === probe)?.[1],
-        );
-        follow();
+    const mutate = (): Mutation[] => {
+      const first = below(keyCount);
+      if (below(4) === 0) {
+        const end = first + below(below(2) === 0 ? 20 : keyCount);
+        for (const key of model.keys()) if (key >= first && key < end) model.delete(key);
+        return [deleteRange(first, end)];
       }
+      const [value, ms] = [below(256), below(5) === 0 ? 1 + below(200) : Infinity];
+      return Array.from({ length: below(2) === 0 ? 1 : 150 }, (_, at) => {
+        model.set(first + at, { value, deadline: driven.now + ms });
+        return {
+          ...set(first + at, value),
+          ...(ms !== Infinity && { expiry: { kind: 'in', ms } }),
+        };
+      });
+    };
+    const follow = () => {
+      while (mirrored < driven.machine.lastApplied) {
+        const read = driven.machine.changes.read(everything, mirrored);
+        if (read.kind !== 'changes') throw new Error('the change log was trimmed');
+        for (const { deletedRanges = [], changes } of read.commits) {
+          for (const { start, end } of deletedRanges) {
+            for (const key of mirror.keys())
+              if (key >= numberOf(start) && key < numberOf(end)) mirror.delete(key);
+          }
+          for (const { key, record, isExpired } of changes) {
+            if (isExpired && !mirror.has(numberOf(key))) throw new Error('a deleted entry expired');
+            if (record === undefined) mirror.delete(numberOf(key));
+            else mirror.set(numberOf(key), decodeRecord(record).value.bytes[0]);
+          }
+        }
+        mirrored = read.upTo;
+      }
+    };
+
+    for (let step = 0; step < 60; step += 1) {
+      driven.now += below(20);
+      const mutations = [...mutate(), ...(below(2) === 0 ? mutate() : [])];
+      const canSeparate =
+        mutations.length === 150 && mutations.every((each) => each.kind === 'set' && !each.expiry);
+      driven.apply({ ...atomic({ mutations }), ...(canSeparate && { areSeparate: true }) });
+      // Commands arrive late and twice, as after a slow commit.
+      for (const command of pending) driven.apply(command);
+      if (below(2) === 0) pending = await driven.findCleanup();
+      if (below(4) === 0) await driven.machine.checkpoint();
+      expect(held && (await listIn(held.view, {}, 1000))).toEqual(held?.entries);
       held?.view.close();
-      driven.now += 1000;
-      driven.apply({ kind: 'sweepSessions', term });
-      await driven.cleanUp();
-      follow();
-      expect([...mirror].toSorted(([a], [b]) => a - b)).toEqual(expected());
-      const stored = await driven.storedKeys('der');
-      expect(stored.map((key) => [...bytesOfText(key.slice(5))])).toEqual(
-        expected().map(([key = 0]) => [...keyOf(key)]),
+      if (below(10) === 0) await driven.restart();
+      const entries = expected();
+      held = { view: driven.machine.openView(), entries };
+      expect(await list(driven, { reverse: true })).toEqual(entries.toReversed());
+      const probe = below(keyCount);
+      expect(driven.machine.get(0, keyOf(probe))?.value.bytes[0]).toBe(
+        entries.find(([key]) => key === probe)?.[1],
       );
-    },
-  );
+      follow();
+    }
+    held?.view.close();
+    driven.now += 1000;
+    driven.apply({ kind: 'sweepSessions', term });
+    await driven.cleanUp();
+    follow();
+    expect([...mirror].toSorted(([a], [b]) => a - b)).toEqual(expected());
+    const stored = await driven.storedKeys('der');
+    expect(stored.map((key) => [...bytesOfText(key.slice(5))])).toEqual(
+      expected().map(([key = 0]) => [...keyOf(key)]),
+    );
+  });
 });
