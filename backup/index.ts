@@ -9,7 +9,7 @@
 export { BackupError } from './errors.ts';
 export type { Bytes } from './format/byte-reader.ts';
 export { encrypt, generateKey, isIdentity, isRecipient } from './format/encryption.ts';
-export type { ArchiveHeader, FullHeader } from './format/header.ts';
+export type { ArchiveHeader } from './format/header.ts';
 export { openArchive, relayArchive } from './format/read-archive.ts';
 export { openFullBackup } from './full-backup.ts';
 export type { FullBackup } from './full-backup.ts';
