@@ -26,7 +26,7 @@ export type SupersedeDeps = {
   readonly onFatal: (error: unknown) => void;
 };
 
-/** Returns the handler of Supersede. It takes one call at a time, so that strangers cannot multiply its own calls. */
+/** Returns the handler of Supersede. It takes one call at a time, so that callers cannot make it multiply its own. */
 export function supersedeHandler(deps: SupersedeDeps): (successor: Lineage) => Promise<void> {
   const { clusterId, dataDir, clock, onFatal } = deps;
   let isBusy = false;

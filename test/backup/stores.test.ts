@@ -126,17 +126,17 @@ test('a save may replace only an archive or an empty file', async () => {
   await expect(requireReplaceable(join(root, 'notes'))).rejects.toThrow('is not a backup');
 });
 
-/** Starts a proxy whose `fault` decides the fate of each request. Returns the settings that lead to it. */
+/** Starts a proxy whose `fault` decides the outcome of each request. Returns the settings that lead to it. */
 async function proxy(fault: (request: IncomingMessage) => 'fail' | 'cut' | 'hang' | undefined) {
   const [port = 0] = await freePorts(1);
   const server = createServer((request, response) => {
-    const fate = fault(request);
-    if (fate === 'fail') response.writeHead(503, { connection: 'close' }).end();
-    if (fate === 'fail' || fate === 'hang') return;
+    const outcome = fault(request);
+    if (outcome === 'fail') response.writeHead(503, { connection: 'close' }).end();
+    if (outcome === 'fail' || outcome === 'hang') return;
     const { method, url: path, headers } = request;
     const sent = forward({ host: '127.0.0.1', port: s3?.port, method, path, headers }, (reply) => {
       response.writeHead(reply.statusCode ?? 500, reply.headers);
-      if (fate === undefined) reply.pipe(response);
+      if (outcome === undefined) reply.pipe(response);
       else
         void bytesOf(reply).then((body) =>
           response.write(body.subarray(0, 1000), () => response.socket?.end()),
