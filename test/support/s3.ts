@@ -53,8 +53,8 @@ export class S3Server implements AsyncDisposable {
   /** Starts the server again after `stop`, with the same port and objects. */
   async resume(): Promise<void> {
     const flags = ['--addr', `127.0.0.1:${this.port}`, '--auth-key', `${accessKey},${secretKey}`];
-    const uncached = ['--config', '', '--dir-cache-time', '0s'];
-    const child = spawn('rclone', ['serve', 's3', this.#root, ...flags, ...uncached], {
+    // Leave its directory cache on: with `--dir-cache-time 0s`, rclone spins on a timer and starves requests.
+    const child = spawn('rclone', ['serve', 's3', this.#root, ...flags, '--config', ''], {
       stdio: ['ignore', 'ignore', 'pipe'],
     });
     this.#child = child;
