@@ -15,16 +15,24 @@ const bytesPerCharacter = 3;
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Converts a value for `JSON.stringify`. Never throws. */
-export function valueToJson({ encoding, bytes }: Value): unknown {
+export function valueToJson(value: Value): unknown {
+  // Copies come first, because a program that knows no tags can read them.
+  return convert(value, [valueBytesMax - value.bytes.length, undefined]);
+}
+
+/** Like `valueToJson`, but never copies an object that occurs twice, so that it reads back as one object. */
+export function valueToJsonWithReferences(value: Value): unknown {
+  return convert(value, [undefined]);
+}
+
+/** Tries a `ValueWriter` with each of `copyLimits`. */
+function convert({ encoding, bytes }: Value, copyLimits: readonly (number | undefined)[]): unknown {
   if (encoding === 'le64' && bytes.length === 8) {
     return { $u64: String(Buffer.from(bytes).readBigUInt64LE()) };
   }
   if (encoding !== 'v8') return { $bytes: formatHex(bytes) };
   const decoded = deserialize(bytes);
-  // Copies come first, because a program that knows no tags can read them.
-  for (const copyBytesMax of decoded === undefined
-    ? []
-    : [valueBytesMax - bytes.length, undefined]) {
+  for (const copyBytesMax of decoded === undefined ? [] : copyLimits) {
     try {
       return new ValueWriter(copyBytesMax).write(decoded?.value, '');
     } catch {

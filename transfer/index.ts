@@ -7,13 +7,14 @@
  *   blobs                 blobs as entries, and back
  *   import/               validates, batches and commits, and resumes where it was stopped
  */
-export { isBlobPart } from './blobs.ts';
+export { isBlobPart, readHeader } from './blobs.ts';
 export { openDatabase, readDatabase } from './database.ts';
 export type { Database } from './database.ts';
 export { TransferError } from './errors.ts';
 export { importItems } from './import/import.ts';
 export type { ImportCounts } from './import/marker.ts';
 export type { Format, Item } from './item.ts';
+export { Scratch } from './scratch.ts';
 export { openFile, openStream, openUrl } from './source.ts';
 export type { Source } from './source.ts';
 export { formatOfName, isReplaceable, writeFile, writeStream } from './target.ts';
