@@ -13,6 +13,7 @@ import type {
   StoredEntry,
 } from '../storage/index.ts';
 import type { BackupStatus } from './continuous-backup.ts';
+import type { NodeDetails } from './node-details.ts';
 
 /** The consistency that a read requires. */
 export type ReadConsistency =
@@ -135,6 +136,8 @@ export type NodeStatus = {
   /** The applied cluster version, and the highest one allowed. Release 0.1.0 omits both, which means 1. */
   readonly clusterVersion?: number;
   readonly maxClusterVersion?: number;
+  /** Only if the caller asked for them. Release 0.1.0 has none. */
+  readonly details?: NodeDetails;
 };
 
 /** A request's time limits. */

@@ -2,6 +2,7 @@
  * The contract between the services (service/), the front ends (rpc/) and the clients. It has no I/O.
  *
  *   gateway, watch, changes, admin, access   the interfaces that front ends call
+ *   node-details, continuous-backup          parts of a node's status
  *   peer, dispatch                           messages between nodes
  *   errors, peer-errors                      operational errors
  *   limits, queue-limits                     the limits that a client can reach
@@ -130,6 +131,13 @@ export {
   watchKeepAliveMs,
   writesInFlightMax,
 } from './limits.ts';
+export type {
+  CertificateExpiry,
+  NodeDetails,
+  NodeEvent,
+  NodeMeasurements,
+  RequestTotals,
+} from './node-details.ts';
 export {
   BootstrapError,
   PeerProtocolError,

@@ -331,10 +331,13 @@ export class KvorumClient {
   }
 
   /** Returns the status of the node at `endpoint`, which must be a configured one. Does not retry. */
-  async status(endpoint: string, options: CallOptions = {}): Promise<NodeStatus> {
+  async status(
+    endpoint: string,
+    options: CallOptions & { readonly details?: boolean } = {},
+  ): Promise<NodeStatus> {
     const channel = this.#channels.find((candidate) => candidate.endpoint === endpoint);
     invariant(channel !== undefined, () => `not an endpoint of this client: ${endpoint}`);
-    const request = encodeStatusRequest();
+    const request = encodeStatusRequest(options);
     const response = await this.#attempt(
       channel,
       this.#deadlineOf(options),

@@ -104,7 +104,7 @@ export interface KvClient {
   ): Promise<Exclude<AtomicResult, { kind: 'rejected' }>>;
   readonly blobs: Pick<KvorumClient['blobs'], 'upload' | 'read'>;
   /** Returns the status of the node at `endpoint`, without failover. */
-  status(endpoint: string): Promise<NodeStatus>;
+  status(endpoint: string, options?: { readonly details: boolean }): Promise<NodeStatus>;
   /** Yields a full backup from the node at `endpoint`, without failover. */
   streamBackup(endpoint: string, request: BackupRequest): AsyncIterable<Uint8Array>;
   close(): void;

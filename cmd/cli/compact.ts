@@ -7,7 +7,7 @@ import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import type { ClusterContext } from './cluster/cluster-changes.ts';
 import type { RunWithCluster } from './cluster/cluster-commands.ts';
-import { formatBytes } from './cluster/status.ts';
+import { formatBytes } from '../../doctor/index.ts';
 import { describeFailure } from './errors.ts';
 import type { GlobalOptions } from './global-options.ts';
 import { formatTable } from './output.ts';

@@ -11,8 +11,10 @@ import type {
   ClusterMembers,
   MembershipStatus,
   MemberStatus,
+  NodeDetails,
   NodeStatus,
   MemberRole,
+  RequestTotals,
 } from '../../api/index.ts';
 import { decodeMessage, requireValid } from './wire.ts';
 import {
@@ -44,7 +46,7 @@ const portMax = 65_535;
 
 export function encodeStatus(status: NodeStatus): Uint8Array {
   const { role, clusterId, leaderId, members, membership, divergence, clock, ...others } = status;
-  const { diskRoom, backup, warnings = [], ...same } = others;
+  const { diskRoom, backup, details, warnings = [], ...same } = others;
   return wire.StatusResponse.encode({
     ...same,
     clusterId: clusterId ?? '',
@@ -59,7 +61,32 @@ export function encodeStatus(status: NodeStatus): Uint8Array {
     }),
     ...(membership !== undefined && { membership: encodeMembership(membership) }),
     ...(backup !== undefined && { backup: encodeBackup(backup) }),
+    ...(details !== undefined && { details: encodeDetails(details) }),
   }).finish();
+}
+
+function encodeDetails(details: NodeDetails): kvorum.admin.v1.IDetails {
+  const { wallTimeMs, totals, certificates, events, backupSavedAtMs = 0 } = details;
+  return {
+    wallTimeMs,
+    totals: totals ? encodeTotals(totals) : null,
+    certificates: [...certificates],
+    events: [...events],
+    backupSavedAtMs,
+  };
+}
+
+function encodeTotals(totals: RequestTotals): kvorum.admin.v1.IRequestTotals {
+  const { requests, errors, latencySumMs, latencyBuckets } = totals;
+  return {
+    requests,
+    errors,
+    latencySumUs: Math.round(latencySumMs * 1000),
+    latencyBuckets: latencyBuckets.map(({ upToMs, count }) => ({
+      upToUs: Math.round(upToMs * 1000),
+      count,
+    })),
+  };
 }
 
 function encodeBackup(backup: BackupStatus): kvorum.admin.v1.IContinuousBackup {

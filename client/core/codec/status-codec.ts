@@ -7,7 +7,9 @@ import type {
   BackupStatus,
   MembershipStatus,
   MemberStatus,
+  NodeDetails,
   NodeStatus,
+  RequestTotals,
   MemberRole,
 } from '../../../api/index.ts';
 
@@ -28,8 +30,8 @@ const standings: Readonly<Record<number, MemberRole>> = {
   [wire.Standing.STANDING_OUTGOING]: 'outgoing',
 };
 
-export function encodeStatusRequest(): Uint8Array {
-  return StatusRequest.encode({}).finish();
+export function encodeStatusRequest({ details }: { readonly details?: boolean } = {}): Uint8Array {
+  return StatusRequest.encode(details === true ? { details } : {}).finish();
 }
 
 export function decodeStatusResponse(bytes: Uint8Array): NodeStatus {
@@ -67,6 +69,7 @@ export function decodeStatusResponse(bytes: Uint8Array): NodeStatus {
       })),
     }),
     ...(response.backup && { backup: decodeBackup(response.backup) }),
+    ...(response.details && { details: decodeDetails(response.details) }),
     ...(diskRoom && {
       diskRoom: { freeBytes: requireCount(diskRoom.freeBytes ?? 0), isLow: diskRoom.low ?? false },
     }),
@@ -75,6 +78,37 @@ export function decodeStatusResponse(bytes: Uint8Array): NodeStatus {
     ...(Object.hasOwn(response, 'logBaseIndex') && {
       logBaseIndex: asLogIndex(requireCount(logBaseIndex ?? 0)),
     }),
+  };
+}
+
+function decodeDetails(details: kvorum.admin.v1.IDetails): NodeDetails {
+  const { wallTimeMs, totals, certificates, events, backupSavedAtMs } = details;
+  return {
+    wallTimeMs: requireCount(wallTimeMs ?? 0),
+    totals: totals ? decodeTotals(totals) : undefined,
+    certificates: (certificates ?? []).map(({ setting, expiresAtMs }) => ({
+      setting: setting ?? '',
+      expiresAtMs: requireCount(expiresAtMs ?? 0),
+    })),
+    events: (events ?? []).map(({ timeMs, kind, message, actor }) => ({
+      timeMs: requireCount(timeMs ?? 0),
+      kind: kind ?? '',
+      message: message ?? '',
+      ...(actor && { actor }),
+    })),
+    backupSavedAtMs: requireCount(backupSavedAtMs ?? 0) || undefined,
+  };
+}
+
+function decodeTotals(totals: kvorum.admin.v1.IRequestTotals): RequestTotals {
+  return {
+    requests: requireCount(totals.requests ?? 0),
+    errors: requireCount(totals.errors ?? 0),
+    latencySumMs: (totals.latencySumUs ?? 0) / 1000,
+    latencyBuckets: (totals.latencyBuckets ?? []).map(({ upToUs, count }) => ({
+      upToMs: (upToUs ?? 0) / 1000,
+      count: requireCount(count ?? 0),
+    })),
   };
 }
 

@@ -10,7 +10,7 @@ import {
 } from '../../../backup/index.ts';
 import type { ArchiveHeader, Location, RepositoryObject, Store } from '../../../backup/index.ts';
 import { exitCodes } from '../../exit-codes.ts';
-import { formatBytes } from '../cluster/status.ts';
+import { formatBytes } from '../../../doctor/index.ts';
 import { formatTime } from '../kv/expiry-syntax.ts';
 import { formatTable } from '../output.ts';
 import type { BackupContext } from './context.ts';

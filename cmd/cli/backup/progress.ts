@@ -1,4 +1,4 @@
-import { formatBytes } from '../cluster/status.ts';
+import { formatBytes } from '../../../doctor/index.ts';
 import type { BackupContext } from './context.ts';
 
 const redrawMs = 200;

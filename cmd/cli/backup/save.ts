@@ -5,7 +5,7 @@ import { pause } from '../../../base/clock.ts';
 import { KvorumCallError } from '../../../client/core/index.ts';
 import { locateMember } from '../../../net/index.ts';
 import { exitCodes } from '../../exit-codes.ts';
-import { formatBytes } from '../cluster/status.ts';
+import { formatBytes } from '../../../doctor/index.ts';
 import { CommandError, UsageError } from '../errors.ts';
 import type { BackupContext } from './context.ts';
 import { archiveToJson, archiveToText } from './describe.ts';

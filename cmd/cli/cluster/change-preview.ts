@@ -1,7 +1,7 @@
 /** Describes a membership change or leadership transfer for confirmation prompts and `--dry-run`. */
 import type { AdminChange, ClusterMembers, MemberStatus } from '../../../api/index.ts';
 import { exitCodes } from '../../exit-codes.ts';
-import { silentMsMax } from './cluster-view.ts';
+import { silentMsMax } from '../../../doctor/index.ts';
 import { CommandError } from '../errors.ts';
 
 /** Throws `CommandError` if the change names an unknown member or is clearly invalid. The leader checks the rest. */

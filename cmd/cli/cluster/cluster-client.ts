@@ -92,10 +92,10 @@ export class ClusterClient implements KvClient, AdminCalls, CatalogCalls {
     }
   }
 
-  async status(endpoint: string): Promise<NodeStatus> {
+  async status(endpoint: string, { details } = { details: false }): Promise<NodeStatus> {
     const timeoutMs = Math.min(this.#options.timeoutMs, statusTimeoutMsMax);
     const query = async (): Promise<NodeStatus> =>
-      await this.#clientOf(endpoint).status(endpoint, { timeoutMs });
+      await this.#clientOf(endpoint).status(endpoint, { timeoutMs, details });
     if (this.#headStart !== undefined) return await this.#headStart.then(query);
     const first = query();
     this.#headStart = new Promise((resolve) => {

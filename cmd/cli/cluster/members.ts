@@ -3,11 +3,11 @@ import type { ClusterMembers, MemberStatus } from '../../../api/index.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import type { ExitCode } from '../../exit-codes.ts';
 import type { AdminCalls } from '../client-port.ts';
-import { isCutOff } from './cluster-view.ts';
+import { isCutOff, knownMatchIndex } from '../../../doctor/index.ts';
 import type { GlobalOptions } from '../global-options.ts';
 import { formatTable } from '../output.ts';
 import type { Output } from '../output.ts';
-import { formatLag, knownMatchIndex } from './status.ts';
+import { formatLag } from './status.ts';
 
 export async function showMembers(context: {
   readonly client: AdminCalls;
@@ -73,6 +73,7 @@ function roleOf({ id, voter, standing }: MemberStatus, { leaderId }: ClusterMemb
 
 /** Returns how many of the leader's entries the member lacks; undefined for the leader, or if unknown. */
 function lagOf(member: MemberStatus, view: ClusterMembers): number | undefined {
+  if (member.learner !== undefined) return member.learner.lagEntries;
   const matchIndex = member.id === view.leaderId ? undefined : knownMatchIndex(member);
   return matchIndex === undefined ? undefined : Math.max(0, view.lastIndex - matchIndex);
 }

@@ -1,11 +1,22 @@
 /** The `status` command: shows the status of every member in one table. */
-import type { BackupStatus, MemberStatus, NodeWarning } from '../../../api/index.ts';
+import {
+  backupOf,
+  describeHealth,
+  describePendingChanges,
+  describeUpgrade,
+  explainMissingLeader,
+  formatBytes,
+  formatSkew,
+  lagOf,
+  stateOf,
+  viewCluster,
+  warningsOf,
+} from '../../../doctor/index.ts';
+import type { ClusterView, MemberView } from '../../../doctor/index.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import type { ExitCode } from '../../exit-codes.ts';
 import { backupToJson, describeBackup } from '../backup/continuous-status.ts';
 import type { KvClient } from '../client-port.ts';
-import { explainMissingLeader, viewCluster } from './cluster-view.ts';
-import type { ClusterView, MemberView } from './cluster-view.ts';
 import { CommandError } from '../errors.ts';
 import type { GlobalOptions } from '../global-options.ts';
 import { formatTable } from '../output.ts';
@@ -65,32 +76,6 @@ export function formatView(view: ClusterView, options: { readonly color: boolean
   ].join('\n');
 }
 
-/** Without a leader, the node that has applied the most knows best. */
-function backupOf({ leader, members }: ClusterView): BackupStatus | undefined {
-  const statuses = members.flatMap(({ status }) => status ?? []);
-  return (leader ?? statuses.toSorted((a, b) => b.appliedIndex - a.appliedIndex)[0])?.backup;
-}
-
-function warningsOf({
-  members,
-}: ClusterView): readonly (NodeWarning & { readonly node: string })[] {
-  return members.flatMap(({ name: node, status }) =>
-    (status?.warnings ?? []).map(({ code, message }) => ({ node, code, message })),
-  );
-}
-
-/** Names the members that hold the cluster version below what the others support. */
-function describeUpgrade({ leader, members }: ClusterView): readonly string[] {
-  if (leader === undefined) return [];
-  const current = leader.clusterVersion ?? 1;
-  const behind = members.filter(({ status }) => (status?.maxClusterVersion ?? 1) <= current);
-  if (behind.length === 0 || behind.length === members.length) return [];
-  const names = behind.map(({ name }) => name).join(', ');
-  return [
-    `the cluster version stays at ${current} until these nodes support a newer one: ${names}`,
-  ];
-}
-
 function summarize(view: ClusterView): string {
   const { leader } = view;
   const any = leader ?? view.members.find(({ status }) => status !== undefined)?.status;
@@ -107,18 +92,6 @@ function summarize(view: ClusterView): string {
     ...(uncompared > 0 ? [`${uncompared} states not compared`] : []),
     ...(clock?.kind === 'disputed' ? [`clocks differ by ${formatSkew(clock.spreadMs)}`] : []),
   ].join('   ');
-}
-
-/** Describes membership changes and leadership transfers in progress. The JSON output has these texts too. */
-function describePendingChanges({ leader }: ClusterView): readonly string[] {
-  const { membership } = leader ?? {};
-  if (leader === undefined || membership === undefined) return [];
-  const { isCommitted, isJoint, transferTarget } = membership;
-  const target = leader.members.find(({ id }) => id === transferTarget);
-  return [
-    ...(isJoint ? ['voters are changing'] : isCommitted ? [] : ['members are changing']),
-    ...(target === undefined ? [] : [`handing leadership to ${target.name}`]),
-  ];
 }
 
 function toRow(member: MemberView, view: ClusterView): readonly string[] {
@@ -138,69 +111,8 @@ function toRow(member: MemberView, view: ClusterView): readonly string[] {
   ];
 }
 
-function stateOf(member: MemberView, view: ClusterView): string {
-  const { standing, status } = member;
-  if (hasDiverged(member, view)) return 'diverged';
-  if (status?.clock.kind === 'off') return `clock off by ${formatSkew(status.clock.skewMs)}`;
-  if (status?.diskRoom?.isLow === true) return 'disk nearly full';
-  if (standing === undefined) return 'not a member';
-  if (standing === 'incoming' || standing === 'outgoing') return standing;
-  const seen = view.leader?.members.find(({ id }) => id === status?.nodeId);
-  return member.impairment ?? (seen?.learner?.obstacle === undefined ? 'ok' : 'catching up');
-}
-
-/** True if the member itself or the leader reports it as diverged. */
-function hasDiverged({ status }: MemberView, { leader }: ClusterView): boolean {
-  if (status === undefined) return false;
-  const isNamed = leader?.divergence.diverged.includes(status.nodeId) === true;
-  return status.divergence.fence !== undefined || isNamed;
-}
-
-function describeHealth(view: ClusterView): string {
-  if (view.leader === undefined) return 'unavailable';
-  const isHealthy = view.members.every(
-    (member) =>
-      member.status !== undefined &&
-      member.impairment === undefined &&
-      member.status.clock.kind !== 'off' &&
-      member.status.clock.kind !== 'disputed' &&
-      member.status.diskRoom?.isLow !== true &&
-      !hasDiverged(member, view),
-  );
-  return isHealthy ? 'healthy' : 'degraded';
-}
-
-/** Returns how many committed entries a follower lacks; undefined for the leader, or if unknown. */
-function lagOf(member: MemberView, { leader }: ClusterView): number | undefined {
-  if (leader === undefined || member.status?.nodeId === leader.nodeId) return undefined;
-  const seen = leader.members.find(({ id }) => id === member.status?.nodeId);
-  const matchIndex = seen && knownMatchIndex(seen);
-  return matchIndex === undefined ? undefined : Math.max(0, leader.commitIndex - matchIndex);
-}
-
-/** A voter's match index of 0 means unknown: a new leader has not probed its log yet. */
-export function knownMatchIndex({ matchIndex, voter }: MemberStatus): number | undefined {
-  return voter && matchIndex === 0 ? undefined : matchIndex;
-}
-
 export function formatLag(lag: number | undefined): string {
   return lag === undefined ? '–' : String(lag);
-}
-
-/** Formats as seconds, negative for a clock that is behind. */
-function formatSkew(ms: number): string {
-  return `${(ms / 1000).toFixed(1)} s`;
-}
-
-export function formatBytes(bytes: number): string {
-  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
-  let amount = bytes;
-  let unit = 0;
-  while (amount >= 1024 && unit < units.length - 1) {
-    amount /= 1024;
-    unit++;
-  }
-  return `${unit === 0 ? amount : amount.toFixed(1)} ${units[unit]}`;
 }
 
 function toJson(view: ClusterView): unknown {

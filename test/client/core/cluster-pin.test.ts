@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { asClusterId } from '../../../base/brand.ts';
 import { ClusterClient } from '../../../cmd/cli/cluster/cluster-client.ts';
-import { viewCluster } from '../../../cmd/cli/cluster/cluster-view.ts';
+import { viewCluster } from '../../../doctor/index.ts';
 import { kvorum } from '../../../protos/gen/admin.js';
 import { defaultAccess } from '../../../service/admin/access.ts';
 import { ClusterPin } from '../../../client/core/cluster-pin.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { asLogIndex } from '../../../../base/brand.ts';
-import { viewCluster } from '../../../../cmd/cli/cluster/cluster-view.ts';
+import { viewCluster } from '../../../../doctor/index.ts';
 import { readGlobalOptions } from '../../../../cmd/cli/global-options.ts';
 import { Output } from '../../../../cmd/cli/output.ts';
 import { formatView, showStatus } from '../../../../cmd/cli/cluster/status.ts';

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { asTerm } from '../../../../base/brand.ts';
-import { viewCluster } from '../../../../cmd/cli/cluster/cluster-view.ts';
-import { KvorumCallError } from '../../../../client/core/errors.ts';
-import type { NodeStatus } from '../../../../api/gateway.ts';
-import { FakeClient } from '../../fake-client.ts';
-import { addressOf, idOf, sampleLeader, sampleStatus } from '../../node-status.ts';
+import { asTerm } from '../../base/brand.ts';
+import { viewCluster } from '../../doctor/index.ts';
+import { KvorumCallError } from '../../client/core/errors.ts';
+import type { NodeStatus } from '../../api/gateway.ts';
+import { FakeClient } from '../cmd/fake-client.ts';
+import { addressOf, idOf, sampleLeader, sampleStatus } from '../cmd/node-status.ts';
 
 function clientOf(statuses: Readonly<Record<string, NodeStatus>>): FakeClient {
   const client = new FakeClient();

@@ -1,9 +1,7 @@
 /** Combines every member's status into one view of the cluster. Only a leader of the highest term counts. */
-import { KvorumError } from '../../../base/errors.ts';
-import { reasonOf } from '../errors.ts';
-import { locateMember } from '../../../net/index.ts';
-import type { MemberStatus, NodeStatus, MemberRole } from '../../../api/index.ts';
-import type { KvClient } from '../client-port.ts';
+import { KvorumError } from '../base/errors.ts';
+import { locateMember } from '../net/index.ts';
+import type { MemberStatus, NodeStatus, MemberRole } from '../api/index.ts';
 
 /** One member, with its status if it responded. */
 export type MemberView = {
@@ -41,7 +39,7 @@ export const silentMsMax = 2000;
 
 /** Queries every endpoint and every member that they list. Never throws. */
 export async function viewCluster(
-  client: Pick<KvClient, 'status'>,
+  client: { status(endpoint: string): Promise<NodeStatus> },
   endpoints: readonly string[],
 ): Promise<ClusterView> {
   const responses = new Map<string, NodeStatus>();
@@ -58,7 +56,7 @@ export async function viewCluster(
       else if (isConnectionError(error)) connectionError = error;
       else if (error instanceof KvorumError && error.code === 'WRONG_CLUSTER')
         foreign.push(error.message);
-      problems.set(addressIn(endpoint), reasonOf(error));
+      problems.set(addressIn(endpoint), error instanceof Error ? error.message : String(error));
     }
   };
   await Promise.all(endpoints.map(query));

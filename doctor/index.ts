@@ -1,0 +1,22 @@
+/**
+ * Judges a cluster by what its nodes report, for `kvorum status`, `kvorum doctor` and the console.
+ *
+ *   cluster-view   asks every node for its status, and combines the responses; all else is pure
+ *   health         the state and lag of each member, and the health of the whole
+ *   diagnose       runs the checks in checks/, and orders their findings
+ */
+export { explainMissingLeader, isCutOff, silentMsMax, viewCluster } from './cluster-view.ts';
+export type { ClusterView, MemberView } from './cluster-view.ts';
+export { diagnose } from './diagnose.ts';
+export type { Diagnosis, Finding } from './finding.ts';
+export { formatBytes, formatSkew } from './format.ts';
+export {
+  backupOf,
+  describeHealth,
+  describePendingChanges,
+  describeUpgrade,
+  knownMatchIndex,
+  lagOf,
+  stateOf,
+  warningsOf,
+} from './health.ts';
