@@ -1,0 +1,44 @@
+/** The console as a function from request to response: guards first, then the areas, then the pages. */
+import { Hono } from 'hono';
+import type { Backend } from './backend.ts';
+import { ApiError, describeFailure } from './errors.ts';
+import { allowHosts, isWrite, sameOriginOnly, secureResponses } from './guards.ts';
+import { pageRoutes } from './pages.ts';
+import { requireSession, sessionRoutes } from './session/routes.ts';
+import { Sessions } from './session/sessions.ts';
+
+export type AppOptions = {
+  readonly secret: string;
+  /** The names by which browsers reach the console, besides localhost and IP addresses. */
+  readonly allowedHosts: readonly string[];
+  /** The directory of the built UI. */
+  readonly publicDirectory: string;
+  readonly version: string;
+};
+
+/** `close` ends the sessions and their streams. The backend stays open. */
+export function createApp(
+  backend: Backend,
+  options: AppOptions,
+): { readonly app: Hono; readonly close: () => void } {
+  const sessions = new Sessions(backend.clock);
+  const api = new Hono()
+    .use(sameOriginOnly)
+    .route('/session', sessionRoutes(backend, { ...options, sessions }))
+    .use(requireSession(sessions))
+    .all('*', noSuchRoute);
+  const app = new Hono()
+    .use(secureResponses, allowHosts(options.allowedHosts))
+    .route('/api', api)
+    .route('/', pageRoutes(options.publicDirectory))
+    .all('*', noSuchRoute)
+    .onError((error, c) => {
+      const { status, body } = describeFailure(error, { isWrite: isWrite(c) });
+      return c.json(body, status);
+    });
+  return { app, close: () => sessions.close() };
+}
+
+function noSuchRoute(): never {
+  throw new ApiError(404, 'NOT_FOUND', 'there is no such route');
+}

@@ -1,0 +1,13 @@
+/** The JSON that all routes share. Like every `types.ts`, it imports nothing of Node.js, because the UI reads it. */
+
+/** The body of a response whose status is not 2xx, and the data of a stream's last event, `failure`. */
+export type ApiFailure = {
+  readonly error: {
+    /**
+     * A code of docs/reference/errors.md. `LOGIN_REQUIRED` asks for the console's secret, whereas `UNAUTHENTICATED` and
+     * `PERMISSION_DENIED` concern its token. Only after `OUTCOME_UNKNOWN` may a failed write have been applied.
+     */
+    readonly code: string;
+    readonly message: string;
+  };
+};
