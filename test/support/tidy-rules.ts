@@ -36,6 +36,8 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   transfer: ['tagged-json', 'client/core', 'rpc', 'api', 'storage/kv', 'base'],
   doctor: ['net', 'api', 'base'],
   launcher: [],
+  console: ['console/server'],
+  'console/server': ['launcher', 'client/core', 'net', 'api', 'base'],
   chaos: ['backup', 'node', 'launcher', 'client', 'client/core', 'api', 'sim', 'storage', 'base'],
   cmd: [
     'backup',
