@@ -87,7 +87,7 @@ export async function startServices(
     deps.end(cause);
   };
   const ports = { dataDir, clock, random, logger, opened, onFatal };
-  const { gateway, streams } = await startNode(
+  const { gateway, requests, streams } = await startNode(
     { ...settings, ...overrides },
     {
       ...ports,
@@ -100,6 +100,7 @@ export async function startServices(
   const guard = { admit: () => defaultAccess, isAuthenticated: () => true };
   const services = new ClientServices({
     gateway,
+    requests,
     watch,
     changes,
     queues,

@@ -16,6 +16,7 @@ import {
   ForwardClient,
   GrpcBootstrapPeers,
   PeerTransport,
+  RequestMeter,
   SnapshotClient,
 } from '../rpc/index.ts';
 import {
@@ -56,6 +57,8 @@ export type NodeParts = {
   readonly node: RaftNode<Applied>;
   readonly stores: OpenStores;
   readonly gateway: RequestGateway;
+  /** Front ends count their requests into it. */
+  readonly requests: RequestMeter;
   readonly streams: NodeStreams;
   readonly admin: ClusterAdmin;
   readonly backup: ContinuousBackup;
@@ -171,6 +174,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
 
   const diskUsage = new DiskUsage(dataDir.directory, clock, stats);
   opened.add(() => diskUsage.close());
+  const requests = new RequestMeter(clock);
   const status = (): NodeStatus => {
     const core = node.status();
     const { status: backupStatus } = backup;
@@ -378,6 +382,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     node,
     stores,
     gateway,
+    requests,
     streams,
     admin,
     backup,

@@ -48,3 +48,4 @@ export { PeerService } from './peer/service.ts';
 export type { ClusterDecision, LocalCluster, StreamSink } from './peer/service.ts';
 export { SnapshotClient } from './peer/snapshot-client.ts';
 export { PeerTransport } from './peer/transport.ts';
+export { RequestMeter } from './request-meter.ts';

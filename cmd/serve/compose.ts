@@ -125,7 +125,7 @@ async function compose(
       },
     },
   );
-  const { clusterId, node, gateway, streams, admin, hello } = parts;
+  const { clusterId, node, gateway, requests, streams, admin, hello } = parts;
   const { watches, changes, queues } = streams;
   const { nodeId } = dataDir.identity;
   const secondCluster: SecondClusterWatch = new SecondClusterWatch({
@@ -162,6 +162,7 @@ async function compose(
     },
     {
       gateway,
+      requests,
       watch: watches,
       changes,
       queues,
@@ -191,11 +192,12 @@ async function compose(
     {
       gate,
       onBodyDropped,
-      admit: (head) => admitKvConnect(head, callers),
+      admit: (head) => admitKvConnect(head, callers, requests),
       handler: makeKvConnectHandler({
         gateway,
         clock: parts.callerClock,
         callers,
+        requests,
         watches,
         services: server.services,
       }),

@@ -18,6 +18,7 @@ import type {
 import { AdminService } from './admin-service.ts';
 import { BackupService, type OpenBackup } from './backup-service.ts';
 import { BlobService } from './blob-service.ts';
+import { CallOutlet } from './call-outlet.ts';
 import type { CatalogService } from './catalog-service.ts';
 import { ChangesService } from './changes-service.ts';
 import { continuousBackupMethods } from './continuous-backup-service.ts';
@@ -42,6 +43,7 @@ import type { ListenSession } from './queue-listen.ts';
 import type { QueueService } from './queue-service.ts';
 import { SharedBarrier } from '../../service/index.ts';
 import { describeFailure, encodeFailure, isReportable } from '../codec/status.ts';
+import { RequestMeter, type OperationMeter } from '../request-meter.ts';
 import { writeStream, type StreamedMessage } from './stream-writer.ts';
 import { WatchService, type LongLivedCall } from './watch-service.ts';
 
@@ -50,6 +52,8 @@ export type ClientServicesDeps = {
   readonly clock: Clock;
   /** The clock as clients see it; defaults to `clock`. */
   readonly callerClock?: Clock;
+  /** Absent: nothing reads the counts of requests. */
+  readonly requests?: RequestMeter;
   /** Absent: Watch is not served. */
   readonly watch?: WatchPort;
   /** Absent: the Backup service is not served. */
@@ -104,16 +108,19 @@ export class ClientServices {
   readonly handlers: ReadonlyMap<string, MethodHandler>;
   readonly pipelines: PipelineService;
   readonly #deps: ClientServicesDeps;
+  readonly #meters: RequestMeter['operations'];
   /** Shared by calls with an unknown token, so together they cost the leader one read index request at a time. */
   readonly #barrier: SharedBarrier;
 
   constructor(deps: ClientServicesDeps) {
     this.#deps = deps;
+    this.#meters = (deps.requests ?? new RequestMeter(deps.clock)).operations;
     this.#barrier = new SharedBarrier(deps, limits.electionHoldMs);
     const kv = new KvService({ ...deps, clock: deps.callerClock ?? deps.clock });
     this.pipelines = new PipelineService({
       ...deps,
       kv,
+      meters: this.#meters,
       admit: (...args) => this.#admit(...args),
       isAuthenticated: (head) => deps.guard.isAuthenticated(head),
       toFailure: (error) => {
@@ -169,22 +176,23 @@ export class ClientServices {
     const watchService = watch && new WatchService({ ...this.#deps, watch });
     const changesService = changes && new ChangesService({ ...this.#deps, changes });
     const blobs = new BlobService(this.#deps);
+    const { get, list, atomic, session, blobWrite, blobRead } = this.#meters;
     return {
       ...(watchService && {
-        Watch: this.#longLived((...call) => watchService.watch(...call)),
+        Watch: this.#longLived(this.#meters.watch, (...call) => watchService.watch(...call)),
       }),
       ...(changesService && {
-        Changes: this.#longLived((...call) => changesService.changes(...call)),
+        Changes: this.#longLived(this.#meters.changes, (...call) => changesService.changes(...call)),
       }),
-      Get: this.#unary((...call) => kv.get(...call)),
-      List: this.#streaming((...call) => kv.list(...call)),
-      Atomic: this.#unary((...call) => kv.atomic(...call)),
-      OpenSession: this.#unary((...call) => kv.openSession(...call)),
-      CloseSession: this.#unary((...call) => kv.closeSession(...call)),
-      BeginBlob: this.#unary(async (...call) => await blobs.begin(...call)),
-      WriteBlob: this.#unary(async (...call) => await blobs.write(...call)),
-      AbortBlob: this.#unary(async (...call) => await blobs.abort(...call)),
-      ReadBlob: this.#streaming((...call) => blobs.read(...call)),
+      Get: this.#unary(get, (...call) => kv.get(...call)),
+      List: this.#streaming(list, (...call) => kv.list(...call)),
+      Atomic: this.#unary(atomic, (...call) => kv.atomic(...call)),
+      OpenSession: this.#unary(session, (...call) => kv.openSession(...call)),
+      CloseSession: this.#unary(session, (...call) => kv.closeSession(...call)),
+      BeginBlob: this.#unary(blobWrite, async (...call) => await blobs.begin(...call)),
+      WriteBlob: this.#unary(blobWrite, async (...call) => await blobs.write(...call)),
+      AbortBlob: this.#unary(blobWrite, async (...call) => await blobs.abort(...call)),
+      ReadBlob: this.#streaming(blobRead, (...call) => blobs.read(...call)),
     };
   }
 
@@ -213,19 +221,24 @@ export class ClientServices {
   #queueMethods(): Readonly<Record<string, MethodHandler>> {
     const { queues } = this.#deps;
     if (queues === undefined) return {};
+    const { queuePoll, queueRead, queueWrite } = this.#meters;
     const change = (isRetry: boolean): MethodHandler =>
       this.#unary(
+        queueWrite,
         async (request, deadline, access) =>
           await queues.changeDeadLetters(request, { deadline, isRetry }, access),
       );
     return {
       Listen: { kind: 'stream', isLongLived: true, open: (call) => this.#listen(call, queues) },
-      Poll: this.#unary(async (...call) => await queues.poll(...call)),
-      Settle: this.#unary(async (...call) => await queues.settle(...call)),
-      Extend: this.#unary(async (...call) => await queues.extend(...call)),
-      Peek: this.#unary(async (...call) => await queues.peek(...call)),
-      Stats: this.#unary(async (...call) => await queues.stats(...call)),
-      ListDeadLetters: this.#unary(async (...call) => await queues.listDeadLetters(...call)),
+      Poll: this.#unary(queuePoll, async (...call) => await queues.poll(...call)),
+      Settle: this.#unary(queueWrite, async (...call) => await queues.settle(...call)),
+      Extend: this.#unary(queueWrite, async (...call) => await queues.extend(...call)),
+      Peek: this.#unary(queueRead, async (...call) => await queues.peek(...call)),
+      Stats: this.#unary(queueRead, async (...call) => await queues.stats(...call)),
+      ListDeadLetters: this.#unary(
+        queueRead,
+        async (...call) => await queues.listDeadLetters(...call),
+      ),
       RetryDeadLetters: change(true),
       PurgeDeadLetters: change(false),
     };
@@ -243,7 +256,7 @@ export class ClientServices {
       await backups.save(call, request, { deadline, checkAccess });
     };
     const handle = (call: ServerCall, request: Uint8Array): void => {
-      save(call, request).catch((error: unknown) => call.fail(this.toFailure(error)));
+      save(call, request).catch(this.#beginStream(this.#meters.backup, call));
     };
     return { Save: { kind: 'single', handle } };
   }
@@ -251,12 +264,10 @@ export class ClientServices {
   /** Decodes no message before the client is authorized. */
   #listen(call: ServerCall, queues: QueueService): RequestSink {
     let session: ListenSession | undefined;
-    const begun = this.#beginListening(call, queues).then(
-      (opened) => {
-        session = opened;
-      },
-      (error: unknown) => call.fail(this.toFailure(error)),
-    );
+    const fail = this.#beginStream(this.#meters.queueListen, call);
+    const begun = this.#beginListening(call, queues, fail).then((opened) => {
+      session = opened;
+    }, fail);
     return {
       onMessage: (bytes) =>
         session === undefined
@@ -268,7 +279,11 @@ export class ClientServices {
     };
   }
 
-  async #beginListening(call: ServerCall, queues: QueueService): Promise<ListenSession> {
+  async #beginListening(
+    call: ServerCall,
+    queues: QueueService,
+    fail: (error: unknown) => void,
+  ): Promise<ListenSession> {
     const { clock, guard } = this.#deps;
     const access =
       guard.admit(call.head, 'data') ??
@@ -281,9 +296,7 @@ export class ClientServices {
       { database, deadline, signal: abort.signal, checkAccess },
       access,
     );
-    writeStream(call, session.messages(), { clock, onGone: () => abort.abort() }).catch(
-      (error: unknown) => call.fail(this.toFailure(error)),
-    );
+    writeStream(call, session.messages(), { clock, onGone: () => abort.abort() }).catch(fail);
     return session;
   }
 
@@ -305,7 +318,7 @@ export class ClientServices {
 
   /** Needs no leader for a known token, because operators call it to diagnose an isolated node. */
   #status(handle: (request: Uint8Array) => Uint8Array): MethodHandler {
-    return this.#responding((call, request) => {
+    return this.#responding(this.#meters.status, (call, request) => {
       const deadline = this.#deadlineOf(call);
       return this.#deps.guard.admit(call.head, 'status') === undefined
         ? this.#admitAfterCatchUp(call, 'status', deadline).then(() => handle(request))
@@ -313,8 +326,8 @@ export class ClientServices {
     });
   }
 
-  #unary(handle: UnaryHandler): MethodHandler {
-    return this.#responding((call, request) => this.#admit(call, request, handle));
+  #unary(meter: OperationMeter, handle: UnaryHandler): MethodHandler {
+    return this.#responding(meter, (call, request) => this.#admit(call, request, handle));
   }
 
   #admit(
@@ -334,7 +347,7 @@ export class ClientServices {
   #administrative(
     handle: (request: Uint8Array, deadline: MonotonicMs) => UnaryResponse,
   ): MethodHandler {
-    return this.#responding((call, request) => {
+    return this.#responding(this.#meters.admin, (call, request) => {
       const deadline = this.#deadlineOf(call);
       return this.#deps.guard.admit(call.head, 'admin') === undefined
         ? this.#admitAfterCatchUp(call, 'admin', deadline).then(() => handle(request, deadline))
@@ -346,7 +359,7 @@ export class ClientServices {
   #strictlyAdministrative(
     handle: (request: Uint8Array, deadline: MonotonicMs) => Promise<Uint8Array>,
   ): MethodHandler {
-    return this.#responding(async (call, request) => {
+    return this.#responding(this.#meters.admin, async (call, request) => {
       const deadline = this.#deadlineOf(call);
       const { gateway, guard } = this.#deps;
       if (guard.admit(call.head, 'admin') === undefined)
@@ -372,64 +385,80 @@ export class ClientServices {
     return access;
   }
 
-  #responding(handle: (call: ServerCall, request: Uint8Array) => UnaryResponse): MethodHandler {
+  #responding(
+    meter: OperationMeter,
+    handle: (call: ServerCall, request: Uint8Array) => UnaryResponse,
+  ): MethodHandler {
+    const fail = (call: ServerCall, startedAt: number, error: unknown): void => {
+      meter.end(startedAt, call.head, error);
+      call.fail(this.toFailure(error));
+    };
+    // A write's response is always small enough to be accepted, so overload never hides a write's outcome.
+    const succeed = (call: ServerCall, startedAt: number, response: Uint8Array): void => {
+      if (call.tryRespond(response)) meter.end(startedAt, call.head);
+      else fail(call, startedAt, new OverloadedError(unreadResponsesMessage));
+    };
     return {
       kind: 'single',
       handle: (call, request) => {
+        const startedAt = meter.begin();
         try {
           const response = handle(call, request);
-          if (response instanceof Uint8Array) this.#succeed(call, response);
+          if (response instanceof Uint8Array) succeed(call, startedAt, response);
           else {
             response.then(
-              (message) => this.#succeed(call, message),
-              (error: unknown) => call.fail(this.toFailure(error)),
+              (message) => succeed(call, startedAt, message),
+              (error: unknown) => fail(call, startedAt, error),
             );
           }
         } catch (error) {
-          call.fail(this.toFailure(error));
+          fail(call, startedAt, error);
         }
       },
     };
   }
 
-  /** A write's response is always small enough to be accepted, so overload never hides a write's outcome. */
-  #succeed(call: ServerCall, response: Uint8Array): void {
-    if (!call.tryRespond(response)) {
-      call.fail(this.toFailure(new OverloadedError(unreadResponsesMessage)));
-    }
+  #streaming(meter: OperationMeter, handle: StreamHandler): MethodHandler {
+    const { clock, guard } = this.#deps;
+    const stream = async (call: ServerCall, request: Uint8Array): Promise<void> => {
+      // Timed until the first message, because the client sets the pace of the others.
+      let startedAt: number | undefined = meter.begin();
+      try {
+        const deadline = this.#deadlineOf(call);
+        const access =
+          guard.admit(call.head, 'data') ?? (await this.#admitAfterCatchUp(call, 'data', deadline));
+        // A list can last minutes, so access is rechecked for each message.
+        const checkAccess = (): void => {
+          this.#requireDatabase(call, access.database);
+          if (startedAt !== undefined) meter.end(startedAt, call.head);
+          startedAt = undefined;
+        };
+        await writeStream(call, handle(request, deadline, access), { clock, checkAccess });
+      } catch (error) {
+        if (startedAt === undefined) meter.fail(error);
+        else meter.end(startedAt, call.head, error);
+        call.fail(this.toFailure(error));
+      }
+    };
+    return { kind: 'single', handle: (call, request) => void stream(call, request) };
   }
 
-  #streaming(handle: StreamHandler): MethodHandler {
-    return {
-      kind: 'single',
-      handle: (call, request) => {
-        this.#stream(call, request, handle).catch((error: unknown) => {
-          call.fail(this.toFailure(error));
-        });
-      },
+  /** Counts a stream that is not timed, and returns the function that fails it. */
+  #beginStream(meter: OperationMeter, call: ServerCall): (error: unknown) => void {
+    meter.begin();
+    return (error) => {
+      meter.fail(error);
+      call.fail(this.toFailure(error));
     };
   }
 
-  async #stream(call: ServerCall, request: Uint8Array, handle: StreamHandler): Promise<void> {
-    const deadline = this.#deadlineOf(call);
-    const access =
-      this.#deps.guard.admit(call.head, 'data') ??
-      (await this.#admitAfterCatchUp(call, 'data', deadline));
-    await writeStream(call, handle(request, deadline, access), {
-      clock: this.#deps.clock,
-      // A list can last minutes, so access is rechecked for each message.
-      checkAccess: () => this.#requireDatabase(call, access.database),
-    });
-  }
-
   /** A long-lived stream: it has no default deadline. */
-  #longLived(handle: LongLivedHandler): MethodHandler {
+  #longLived(meter: OperationMeter, handle: LongLivedHandler): MethodHandler {
     return {
       kind: 'single',
       handle: (call, request) => {
-        this.#runLongLived(call, request, handle).catch((error: unknown) => {
-          call.fail(this.toFailure(error));
-        });
+        const fail = this.#beginStream(meter, call);
+        this.#runLongLived(call, request, handle, fail).catch(fail);
       },
     };
   }
@@ -438,13 +467,14 @@ export class ClientServices {
     call: ServerCall,
     request: Uint8Array,
     handle: LongLivedHandler,
+    fail: (error: unknown) => void,
   ): Promise<void> {
     const { database } =
       this.#deps.guard.admit(call.head, 'data') ??
       (await this.#admitAfterCatchUp(call, 'data', this.#deadlineOf(call)));
     const deadline = call.timeoutMs === undefined ? undefined : this.#deadlineAfter(call.timeoutMs);
     const checkAccess = (): void => this.#requireDatabase(call, database);
-    const outlet = new CallOutlet(call, (error) => this.toFailure(error));
+    const outlet = new CallOutlet(call, fail);
     const stream = handle(request, { deadline, database, checkAccess }, outlet);
     const end = (): void => {
       stream.close();
@@ -481,26 +511,5 @@ export class ClientServices {
 
   #reportIfBug(error: unknown): void {
     if (!isReportable(error)) this.#deps.onBug(error);
-  }
-}
-
-/** Writes the messages of a long-lived stream to a gRPC call. */
-class CallOutlet implements Outlet {
-  readonly isTimed = true;
-  readonly #call: ServerCall;
-  readonly #toFailure: (error: unknown) => CallFailure;
-
-  constructor(call: ServerCall, toFailure: (error: unknown) => CallFailure) {
-    this.#call = call;
-    this.#toFailure = toFailure;
-  }
-
-  tryWrite(message: Uint8Array, onSent: () => void): boolean {
-    return this.#call.tryWrite(message, onSent);
-  }
-
-  end(error?: unknown): void {
-    if (error === undefined) this.#call.end();
-    else this.#call.fail(this.#toFailure(error));
   }
 }

@@ -5,6 +5,7 @@ import type { Gateway } from '../../api/index.ts';
 import type { MethodHandler, ServerCall } from '../../net/index.ts';
 import type { UnaryResponse, KvService } from './kv-service.ts';
 import type { PipelinedMethod, PipelineNode } from '../codec/pipeline-codec.ts';
+import type { RequestMeter } from '../request-meter.ts';
 import { PipelineStream, type PipelineStreamDeps } from './pipeline-stream.ts';
 
 type Handle = (request: Uint8Array, deadline: MonotonicMs, access: CallAccess) => UnaryResponse;
@@ -15,6 +16,7 @@ export type PipelineServiceDeps = Pick<
 > & {
   readonly gateway: Pick<Gateway, 'leaderAddress' | 'status'>;
   readonly kv: KvService;
+  readonly meters: RequestMeter['operations'];
   /** Authorizes and runs a request like a new call with these headers and this timeout. */
   readonly admit: (
     call: Pick<ServerCall, 'head' | 'timeoutMs'>,
@@ -26,6 +28,7 @@ export type PipelineServiceDeps = Pick<
 export class PipelineService {
   readonly #deps: PipelineServiceDeps;
   readonly #handles: Readonly<Record<PipelinedMethod, Handle>>;
+  readonly #meters: PipelineStreamDeps['meters'];
   readonly #streams = new Set<PipelineStream>();
   readonly #load = { requestCount: 0 };
   #node: PipelineNode = { isLeader: false, leader: '', term: 0, isStopping: false };
@@ -33,6 +36,8 @@ export class PipelineService {
   constructor(deps: PipelineServiceDeps) {
     this.#deps = deps;
     const { kv } = deps;
+    const { get, atomic, list, session } = deps.meters;
+    this.#meters = { get, atomic, list, openSession: session, closeSession: session };
     this.#handles = {
       get: kv.get.bind(kv),
       atomic: kv.atomic.bind(kv),
@@ -60,6 +65,7 @@ export class PipelineService {
       toFailure,
       toCallFailure,
       load: this.#load,
+      meters: this.#meters,
       node: () => this.#describeNode(),
       run: ({ head }, { method, timeoutMs, bytes }) =>
         admit({ head, timeoutMs }, bytes, this.#handles[method]),

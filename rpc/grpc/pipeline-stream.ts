@@ -30,12 +30,14 @@ import {
   failureOf,
   PipelinedRequests,
   weightOf,
+  type PipelinedMethod,
   type PipelinedResponse,
   type PipelinedRequest,
   type PipelineNode,
   type UnknownRequest,
 } from '../codec/pipeline-codec.ts';
 import type { PipelineFailure } from '../codec/status.ts';
+import type { OperationMeter } from '../request-meter.ts';
 
 /** Added to each request's size when a slice is measured, since even an empty request takes time. */
 const requestCostBytes = 32;
@@ -57,6 +59,7 @@ export type PipelineStreamDeps = {
   readonly node: () => PipelineNode;
   /** The pending requests of all streams on this node. */
   readonly load: { requestCount: number };
+  readonly meters: Readonly<Record<PipelinedMethod, OperationMeter>>;
   /** Called once, when the stream has ended and no request is pending. */
   readonly onClosed: (stream: PipelineStream) => void;
 };
@@ -187,19 +190,25 @@ export class PipelineStream implements RequestSink {
       return;
     }
     const { id, method, bytes } = request;
-    const { load } = this.#deps;
+    const { load, meters } = this.#deps;
+    const { head } = this.#call;
+    const meter = meters[method];
     if (load.requestCount >= pipelinedOnNodeMax) {
+      meter.reject(tooManyRequests);
       this.#fail(id, tooManyRequests);
       return;
     }
+    const startedAt = meter.begin();
     let response: UnaryResponse;
     try {
       response = this.#deps.run(this.#call, request);
     } catch (error) {
+      meter.end(startedAt, head, error);
       this.#fail(id, error);
       return;
     }
     if (response instanceof Uint8Array) {
+      meter.end(startedAt, head);
       this.#queueResponse(responseOf(id, method, response));
       return;
     }
@@ -209,7 +218,8 @@ export class PipelineStream implements RequestSink {
     load.requestCount += 1;
     this.#openRequests += weight;
     this.#openBytes += bytes.length;
-    const leave = (): void => {
+    const leave = (error?: unknown): void => {
+      meter.end(startedAt, head, error);
       load.requestCount -= 1;
       this.#openRequests -= weight;
       this.#openBytes -= bytes.length;
@@ -221,7 +231,7 @@ export class PipelineStream implements RequestSink {
         this.#queueResponse(responseOf(id, method, resolved));
       },
       (error: unknown) => {
-        leave();
+        leave(error);
         this.#fail(id, error);
       },
     );

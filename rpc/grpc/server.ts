@@ -75,7 +75,11 @@ export class KvorumServer {
         handlers: server.#makeHandlers(),
         clock: deps.clock,
         gate: options.gate,
-        refusal: (message) => server.services.toFailure(new OverloadedError(message)),
+        refusal: (message) => {
+          const error = new OverloadedError(message);
+          deps.requests?.operations.unknown.reject(error);
+          return server.services.toFailure(error);
+        },
         auth: {
           unauthenticated: {
             bounds: unauthenticatedBounds(bounds),

@@ -9,6 +9,7 @@ import {
 } from '../../api/index.ts';
 import type { DatabaseChoice } from '../../api/index.ts';
 import type { HttpAdmission, HttpHead, BufferedResponse } from '../http/http-port.ts';
+import type { RequestMeter } from '../request-meter.ts';
 import type { Callers } from './callers.ts';
 import { toErrorResponse, errorResponse } from './failures.ts';
 import { databaseNameOf, dataPath, hasIgnoredPath, isWebCall } from './paths.ts';
@@ -21,7 +22,11 @@ const firstVersions: ReadonlyMap<string, 2 | 3> = new Map([
 ]);
 
 /** Must be cheap: it runs for every request, before any limit on their number applies. */
-export function admitKvConnect(head: HttpHead, callers: Callers): HttpAdmission {
+export function admitKvConnect(
+  head: HttpHead,
+  callers: Callers,
+  requests?: RequestMeter,
+): HttpAdmission {
   if (callers.find(head) !== undefined) return 'authenticated';
   const { access } = callers;
   const rejection = rejectPath(head);
@@ -35,6 +40,7 @@ export function admitKvConnect(head: HttpHead, callers: Callers): HttpAdmission 
     if (!firstVersions.has(head.path)) return 'unauthenticated';
     const failure = toErrorResponse(error)?.response;
     if (failure === undefined) throw error;
+    requests?.operations.unknown.reject(error);
     return failure;
   }
 }

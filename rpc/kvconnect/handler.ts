@@ -13,6 +13,7 @@ import type { AtomicCommand, CommandResult } from '../../storage/index.ts';
 import { InvalidRequestError, MutationRejectedError, NoLeaderError } from '../../api/index.ts';
 import type { DatabaseChoice, Gateway, WatchPort } from '../../api/index.ts';
 import type { HttpResponse, HttpHandler, HttpRequest } from '../http/http-port.ts';
+import { RequestMeter, type OperationMeter } from '../request-meter.ts';
 import { SharedBarrier } from '../../service/index.ts';
 import {
   bearerToken,
@@ -40,9 +41,15 @@ export type KvConnectDeps = {
   readonly callers: Callers;
   readonly watches: WatchPort;
   readonly services: WebServices;
+  /** Absent: nothing reads the counts of requests. */
+  readonly requests?: RequestMeter;
 };
 
 type HandlerResult = HttpResponse | Promise<HttpResponse>;
+type Route = {
+  readonly meter: OperationMeter;
+  readonly respond: (request: HttpRequest) => HandlerResult;
+};
 
 /** Responds with 404 to unknown paths. Throws or rejects only for errors after which the node must exit. */
 export function makeKvConnectHandler(deps: KvConnectDeps): HttpHandler {
@@ -55,7 +62,9 @@ class KvConnect {
   readonly #reads: SnapshotReads;
   readonly #watchDeps: WatchDeps;
   readonly #tokens: TokenCheck;
-  readonly #routes: ReadonlyMap<string, (request: HttpRequest) => HandlerResult>;
+  readonly #meters: RequestMeter['operations'];
+  readonly #routes: ReadonlyMap<string, Route>;
+  readonly #metadataRoute: Route;
 
   constructor(deps: KvConnectDeps) {
     this.#deps = deps;
@@ -65,10 +74,13 @@ class KvConnect {
     });
     this.#watchDeps = { ...deps, barrier: new SharedBarrier(deps, limits.holdMs) };
     this.#tokens = new TokenCheck({ ...deps, access: deps.callers.access });
+    this.#meters = (deps.requests ?? new RequestMeter(deps.clock)).operations;
+    const { metadata, snapshotRead, atomicWrite, watch } = this.#meters;
+    this.#metadataRoute = { meter: metadata, respond: (request) => this.#metadata(request) };
     this.#routes = new Map([
-      [`${dataPath}/snapshot_read`, this.#onDataPath(this.#snapshotRead)],
-      [`${dataPath}/atomic_write`, this.#onDataPath(this.#atomicWrite)],
-      [`${dataPath}/watch`, this.#onDataPath(this.#watch)],
+      [`${dataPath}/snapshot_read`, this.#onDataPath(snapshotRead, this.#snapshotRead)],
+      [`${dataPath}/atomic_write`, this.#onDataPath(atomicWrite, this.#atomicWrite)],
+      [`${dataPath}/watch`, this.#onDataPath(watch, this.#watch)],
     ]);
   }
 
@@ -77,14 +89,28 @@ class KvConnect {
     if (rejection !== undefined) return rejection;
     const route = this.#routes.get(request.path);
     if (route === undefined && isWebCall(request)) {
-      return serveWebCall(request, this.#deps.services, this.#tokens);
+      return serveWebCall(request, this.#deps.services, this.#tokens, this.#meters.unknown);
     }
+    const { meter, respond } = route ?? this.#metadataRoute;
+    const startedAt = meter.begin();
     try {
-      const response = route === undefined ? this.#metadata(request) : route(request);
-      return response instanceof Promise
-        ? response.catch((error: unknown) => this.#respondToError(error))
-        : response;
+      const response = respond(request);
+      if (!(response instanceof Promise)) {
+        meter.end(startedAt, request);
+        return response;
+      }
+      return response.then(
+        (resolved) => {
+          meter.end(startedAt, request);
+          return resolved;
+        },
+        (error: unknown) => {
+          meter.end(startedAt, request, error);
+          return this.#respondToError(error);
+        },
+      );
     } catch (error) {
+      meter.end(startedAt, request, error);
       return this.#respondToError(error);
     }
   }
@@ -132,9 +158,10 @@ class KvConnect {
   }
 
   #onDataPath(
+    meter: OperationMeter,
     respond: (caller: Caller, request: HttpRequest) => HandlerResult,
-  ): (request: HttpRequest) => HandlerResult {
-    return (request) => {
+  ): Route {
+    const authorize = (request: HttpRequest): HandlerResult => {
       const known = this.#deps.callers.find(request);
       if (known !== undefined) return respond(known, request);
       requireVersion(request);
@@ -142,6 +169,7 @@ class KvConnect {
         respond(caller, request),
       );
     };
+    return { meter, respond: authorize };
   }
 
   /**

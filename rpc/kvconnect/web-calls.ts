@@ -10,6 +10,7 @@ import { grpcCodes } from '../codec/status.ts';
 import type { ClientServices } from '../grpc/client-services.ts';
 import type { HttpRequest, HttpResponse } from '../http/http-port.ts';
 import { failureResponse, unframe, WebCall } from '../http/web-call.ts';
+import type { OperationMeter } from '../request-meter.ts';
 import { bearerToken } from './admission.ts';
 import { dataPath } from './paths.ts';
 import type { TokenCheck } from './token-check.ts';
@@ -21,11 +22,12 @@ const notServed = failureResponse({
   message: 'this method is not served on the HTTP port',
 });
 
-/** Handles a request for which `isWebCall` is true. */
+/** Handles a request for which `isWebCall` is true. `rejected` counts those that reach no handler. */
 export async function serveWebCall(
   request: HttpRequest,
   services: WebServices,
   tokens: TokenCheck,
+  rejected: OperationMeter,
 ): Promise<HttpResponse> {
   try {
     const handler = services.handlers.get(request.path.slice(dataPath.length));
@@ -33,6 +35,7 @@ export async function serveWebCall(
     await tokens.open(bearerToken(request), name === undefined ? undefined : { name });
     return handler?.kind === 'single' ? await serve(request, handler) : notServed;
   } catch (error) {
+    rejected.reject(error);
     return failureResponse(services.toFailure(error));
   }
 }

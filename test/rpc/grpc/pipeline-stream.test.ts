@@ -12,6 +12,7 @@ import type { UnaryResponse } from '../../../rpc/grpc/kv-service.ts';
 import { PipelineStream } from '../../../rpc/grpc/pipeline-stream.ts';
 import { describeFailure, encodeFailure } from '../../../rpc/codec/status.ts';
 import { kvorum } from '../../../protos/gen/kv.js';
+import { RequestMeter } from '../../../rpc/request-meter.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
 /** A call whose messages are sent only when the test allows it. */
@@ -54,8 +55,10 @@ function open(
   const call = new HeldCall();
   let begun = 0;
   const node = { isLeader: true, leader: '', term: 1, isStopping: false };
+  const { get, list, atomic, session } = new RequestMeter(clock).operations;
   const stream = new PipelineStream(call, {
     clock,
+    meters: { get, list, atomic, openSession: session, closeSession: session },
     run: () => {
       begun += 1;
       return response;

@@ -1,0 +1,141 @@
+/** Counts and times clients' requests by operation. A front end binds each route to its meter once, at start. */
+import type { Clock } from '../base/clock.ts';
+import { KvorumError } from '../base/errors.ts';
+import { Histogram } from '../base/metrics.ts';
+import type { RequestTotals } from '../base/metrics.ts';
+import type { CallHead } from '../net/index.ts';
+import type { HttpHead } from './http/http-port.ts';
+
+/** A `stream` lasts as long as its client wants, so it is not timed. */
+type OperationKind = 'read' | 'write' | 'stream' | 'other';
+
+/** The headers of a gRPC call or an HTTP request. */
+type RequestHead = CallHead | HttpHead;
+
+export type SlowRequest = {
+  readonly operation: string;
+  readonly durationMs: number;
+  /** Set if it failed. */
+  readonly code: string | undefined;
+  /** Holds the client's token. */
+  readonly head: RequestHead;
+};
+
+type SlowWatch = { thresholdMs: number; onSlow: (request: SlowRequest) => void };
+
+export class OperationMeter {
+  readonly name: string;
+  readonly kind: OperationKind;
+  count = 0;
+  slowCount = 0;
+  /** By error code, of which there is a fixed set. */
+  readonly errors = new Map<string, number>();
+  readonly latency = new Histogram();
+  readonly #clock: Clock;
+  readonly #slow: SlowWatch;
+
+  constructor(name: string, kind: OperationKind, clock: Clock, slow: SlowWatch) {
+    this.name = name;
+    this.kind = kind;
+    this.#clock = clock;
+    this.#slow = slow;
+  }
+
+  /** Counts a request, and returns the start time to pass to `end`. */
+  begin(): number {
+    this.count += 1;
+    return this.#clock.monotonic();
+  }
+
+  /** Call once, when the response begins; with `error` if the request failed. */
+  end(startedAt: number, head: RequestHead, error?: unknown): void {
+    if (error !== undefined) this.fail(error);
+    if (this.kind === 'stream') return;
+    const durationMs = this.#clock.monotonic() - startedAt;
+    this.latency.observe(durationMs);
+    if (durationMs < this.#slow.thresholdMs) return;
+    this.slowCount += 1;
+    const code = error === undefined ? undefined : codeOf(error);
+    this.#slow.onSlow({ operation: this.name, durationMs, code, head });
+  }
+
+  /** Counts the failure of a request that is not timed, or whose response has begun. */
+  fail(error: unknown): void {
+    const code = codeOf(error);
+    this.errors.set(code, (this.errors.get(code) ?? 0) + 1);
+  }
+
+  /** Counts a request that is rejected before it has arrived in full. */
+  reject(error: unknown): void {
+    this.count += 1;
+    this.fail(error);
+  }
+}
+
+type Operation = keyof ReturnType<typeof makeMeters>;
+
+function makeMeters(meter: (name: string, kind: OperationKind) => OperationMeter) {
+  return {
+    get: meter('get', 'read'),
+    list: meter('list', 'read'),
+    snapshotRead: meter('snapshot_read', 'read'),
+    blobRead: meter('blob_read', 'read'),
+    queueRead: meter('queue_read', 'read'),
+    atomic: meter('atomic', 'write'),
+    atomicWrite: meter('atomic_write', 'write'),
+    blobWrite: meter('blob_write', 'write'),
+    queueWrite: meter('queue_write', 'write'),
+    watch: meter('watch', 'stream'),
+    changes: meter('changes', 'stream'),
+    queueListen: meter('queue_listen', 'stream'),
+    queuePoll: meter('queue_poll', 'stream'),
+    backup: meter('backup', 'stream'),
+    session: meter('session', 'other'),
+    metadata: meter('metadata', 'other'),
+    status: meter('status', 'other'),
+    admin: meter('admin', 'other'),
+    /** Rejected before it reached the handler of an operation. */
+    unknown: meter('unknown', 'other'),
+  };
+}
+
+export class RequestMeter {
+  readonly operations: Readonly<Record<Operation, OperationMeter>>;
+  readonly #slow: SlowWatch = { thresholdMs: Infinity, onSlow: () => undefined };
+
+  constructor(clock: Clock) {
+    this.operations = makeMeters((name, kind) => new OperationMeter(name, kind, clock, this.#slow));
+  }
+
+  /** From now on, calls `onSlow` for each request that takes at least `thresholdMs`. */
+  watchSlow(thresholdMs: number, onSlow: (request: SlowRequest) => void): void {
+    Object.assign(this.#slow, { thresholdMs, onSlow });
+  }
+
+  totals(): RequestTotals {
+    const meters = Object.values(this.operations);
+    const reads = meters.filter(({ kind }) => kind === 'read');
+    const writes = meters.filter(({ kind }) => kind === 'write');
+    return {
+      reads: sum(reads.map(({ count }) => count)),
+      writes: sum(writes.map(({ count }) => count)),
+      errors: sum([...reads, ...writes].flatMap(({ errors }) => [...errors.values()])),
+      readLatency: sumBuckets(reads),
+      writeLatency: sumBuckets(writes),
+    };
+  }
+}
+
+function codeOf(error: unknown): string {
+  return error instanceof KvorumError ? error.code : 'INTERNAL';
+}
+
+function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, number) => total + number, 0);
+}
+
+function sumBuckets(meters: readonly OperationMeter[]): number[] {
+  return Array.from(new Histogram().counts, (_, bucket) =>
+    sum(meters.map(({ latency }) => latency.counts[bucket] ?? 0)),
+  );
+}
