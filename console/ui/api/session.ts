@@ -1,0 +1,11 @@
+import { createContext, use } from 'react';
+import type { SessionInfo } from '../../server/session/types.ts';
+
+export const SessionContext = createContext<SessionInfo | undefined>(undefined);
+
+/** What the console is connected to, and what that offers. */
+export function useSession(): SessionInfo {
+  const session = use(SessionContext);
+  if (session === undefined) throw new Error('pages are rendered only within a session');
+  return session;
+}

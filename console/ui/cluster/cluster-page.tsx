@@ -1,0 +1,6 @@
+import type { ReactNode } from 'react';
+import { PageHeader } from '../components/index.ts';
+
+export function ClusterPage(): ReactNode {
+  return <PageHeader title="Cluster" />;
+}

@@ -1,0 +1,15 @@
+export { Badge } from './badge.tsx';
+export type { Tone } from './badge.tsx';
+export { Button } from './button.tsx';
+export { Copyable, CopyButton } from './copy.tsx';
+export { ConfirmDialog, Dialog } from './dialog.tsx';
+export { Field } from './field.tsx';
+export * from './format.ts';
+export { Icon } from './icon.tsx';
+export type { IconName } from './icon.tsx';
+export { Card, PageHeader } from './layout.tsx';
+export { EmptyState, ErrorState, Loaded, Loading, Notice } from './states.tsx';
+export { Table } from './table.tsx';
+export type { Column } from './table.tsx';
+export { RelativeTime } from './time.tsx';
+export { toast, Toasts } from './toast.tsx';

@@ -1,0 +1,127 @@
+/** The navigation, and the page that the address names. */
+import { useEffect, useRef } from 'react';
+import type { ReactNode } from 'react';
+import { Link, Redirect, useLocation, useSearchParams } from 'wouter';
+import { api, useSession, withQuery } from '../api/index.ts';
+import { setSessionKey } from '../api/session-key.ts';
+import { Button, EmptyState, Icon, Notice, PageHeader, toast } from '../components/index.ts';
+import { pages } from '../pages.ts';
+import type { Page } from '../pages.ts';
+import { ErrorBoundary } from './error-boundary.tsx';
+import { Logo } from './logo.tsx';
+import { ThemeSwitch } from './theme.tsx';
+
+export function Frame({ isStopped }: { isStopped: boolean }): ReactNode {
+  const { capabilities } = useSession();
+  const [path] = useLocation();
+  const offered = pages.filter(({ needs }) => needs === undefined || capabilities[needs]);
+  const page = pages.find((other) => `${path}/`.startsWith(`${other.path}/`));
+  const main = useRef<HTMLElement>(null);
+  const shown = useRef(page);
+  // As after loading a page, the keyboard and screen readers continue in the new content.
+  useEffect(() => {
+    if (shown.current !== undefined && shown.current !== page) {
+      main.current?.focus({ preventScroll: true });
+      scrollTo(0, 0);
+    }
+    shown.current = page;
+  }, [page]);
+  return (
+    <div className="frame">
+      <Sidebar offered={offered} current={page} />
+      <main id="content" ref={main} className="stack" tabIndex={-1}>
+        {isStopped && (
+          <Notice tone="warning" title="Console stopped">
+            What you see is out of date. Start the console again, and open the link that it prints.
+          </Notice>
+        )}
+        <ErrorBoundary key={page?.path}>
+          {path === '/' && offered[0] ? (
+            <Redirect to={offered[0].path + location.search} replace />
+          ) : page && offered.includes(page) ? (
+            <page.component />
+          ) : (
+            <MissingPage page={page} />
+          )}
+        </ErrorBoundary>
+      </main>
+    </div>
+  );
+}
+
+function Sidebar({ offered, current }: { offered: Page[]; current: Page | undefined }): ReactNode {
+  const { target, version } = useSession();
+  const [search] = useSearchParams();
+  const places = target.kind === 'cluster' ? target.endpoints : [target.directory];
+  return (
+    <header className="sidebar">
+      <a className="skip-link button" href="#content">
+        Skip to content
+      </a>
+      <div className="brand">
+        <Logo size={22} />
+        <strong>Kvorum</strong>
+        <span className="muted">{version}</span>
+      </div>
+      <nav aria-label="Pages">
+        {offered.map((page) => (
+          <Link
+            key={page.path}
+            // The chosen database stays chosen on other pages.
+            href={withQuery(page.path, { db: search.get('db') })}
+            aria-current={page === current ? 'page' : undefined}
+          >
+            <Icon name={page.icon} />
+            {page.label}
+          </Link>
+        ))}
+      </nav>
+      <div className="target">
+        <p className="muted">{target.kind === 'cluster' ? 'Endpoints' : 'Embedded directory'}</p>
+        {places.map((place) => (
+          <p key={place} className="mono truncate" title={place}>
+            {place}
+          </p>
+        ))}
+      </div>
+      <div className="preferences">
+        <ThemeSwitch />
+        <Button
+          variant="ghost"
+          icon="logout"
+          aria-label="Sign out"
+          onClick={() => void signOut()}
+        />
+      </div>
+    </header>
+  );
+}
+
+async function signOut(): Promise<void> {
+  // Without its key the session is of no use, even if the server never hears that it has ended.
+  await api.delete('/session').catch(() => undefined);
+  setSessionKey(null);
+  toast('Signed out');
+}
+
+function MissingPage({ page }: { page: Page | undefined }): ReactNode {
+  const home = (
+    <Link className="button" href="/">
+      Go to the start page
+    </Link>
+  );
+  return (
+    <>
+      <PageHeader title={page?.label ?? 'Not found'} />
+      <div className="card">
+        {page ? (
+          <EmptyState icon={page.icon} title="This page needs a cluster" action={home}>
+            The console shows an embedded directory, which has data and queues only.
+          </EmptyState>
+        ) : (
+          <EmptyState icon="search" title="There is no such page" action={home} />
+        )}
+      </div>
+    </>
+  );
+}

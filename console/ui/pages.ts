@@ -1,0 +1,18 @@
+import type { ComponentType } from 'react';
+import type { Capabilities } from '../server/session/types.ts';
+import { ClusterPage } from './cluster/cluster-page.tsx';
+import type { IconName } from './components/index.ts';
+
+export type Page = {
+  readonly path: string;
+  readonly label: string;
+  readonly icon: IconName;
+  readonly component: ComponentType;
+  /** Without this capability, the page is not offered. */
+  readonly needs?: keyof Capabilities;
+};
+
+/** In the order of the navigation. The first that is offered is the start page. */
+export const pages: readonly Page[] = [
+  { path: '/cluster', label: 'Cluster', icon: 'cluster', component: ClusterPage, needs: 'cluster' },
+];

@@ -1,0 +1,2 @@
+// A module imports its style sheet, and esbuild joins them all into one file.
+declare module '*.css';
