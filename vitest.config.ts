@@ -40,6 +40,7 @@ function isLong({ moduleId }: TestSpecification): boolean {
 
 const processFolders = ['test/cluster/**', 'test/clients/**', 'test/interop/**', 'test/support/**'];
 const slow = 'test/**/*.slow.test.ts';
+const browser = 'test/console/**/*.browser.test.ts';
 const smoke = 'test/cluster/smoke.test.ts';
 
 const inProcess = {
@@ -71,11 +72,11 @@ export default defineConfig({
           ...inProcess,
           name: 'unit',
           include: ['test/**/*.test.ts'],
-          exclude: [...processFolders, slow],
+          exclude: [...processFolders, slow, browser],
         },
       },
       { test: { ...withProcesses, name: 'smoke', include: [smoke] } },
-      // The full tier, `npm run test:full`: the next four projects.
+      // The full tier, `npm run test:full`: the next five projects.
       {
         test: {
           ...inProcess,
@@ -103,6 +104,7 @@ export default defineConfig({
           exclude: [...measured, ...long, smoke],
         },
       },
+      { test: { ...withProcesses, name: 'console', include: [browser] } },
       {
         test: {
           ...withProcesses,

@@ -37,6 +37,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   doctor: ['net', 'api', 'base'],
   launcher: [],
   console: ['console/server'],
+  'console/ui': ['console/server'],
   'console/server': ['launcher', 'client/core', 'net', 'api', 'base'],
   chaos: ['backup', 'node', 'launcher', 'client', 'client/core', 'api', 'sim', 'storage', 'base'],
   cmd: [
@@ -87,14 +88,24 @@ const packages: Readonly<Record<string, Allowed>> = {
   node: [],
   'tagged-json': ['jsonc-parser'],
   transfer: ['libsql'],
+  'console/ui': [
+    '@tanstack/react-query',
+    'eventsource-parser',
+    'react',
+    'react-dom',
+    'uplot',
+    'wouter',
+  ],
   cmd: ['@peculiar/x509', 'commander', 'pino', 'reflect-metadata', 'yaml'],
   client: [],
   bin: [],
   examples: [],
   'examples/client': ['kvorum'],
-  scripts: ['@grpc/proto-loader', 'classic-level', 'commander', 'protobufjs'],
+  scripts: ['@grpc/proto-loader', 'classic-level', 'commander', 'esbuild', 'protobufjs'],
   test: [
     'vitest',
+    'axe-core',
+    'playwright-core',
     'commander',
     'fast-check',
     'classic-level',
@@ -147,7 +158,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
 const samplesFolder = 'test/support/lint-samples/';
 
 function isCode(path: string): boolean {
-  return /\.(?:ts|mjs|js)$/.test(path) && !path.startsWith(samplesFolder);
+  return /\.(?:tsx?|mjs|js)$/.test(path) && !path.startsWith(samplesFolder);
 }
 
 /** Removes comments by pattern, without parsing. */
@@ -368,13 +379,17 @@ export function brokenLinks(tree: Tree): readonly string[] {
   });
 }
 
-/** Finds TypeScript files outside `include` of tsconfig.json, which would be linted with weaker types. */
+/**
+ * Finds TypeScript files outside `include` of tsconfig.json, which would be linted with weaker types. The console's UI
+ * has its own.
+ */
 export function outsideTsconfig(tree: Tree): readonly string[] {
   const text = tree.get('tsconfig.json') ?? '{}';
   const list = /"include":\s*\[([^\]]*)\]/.exec(text)?.[1] ?? '';
   const include = [...list.matchAll(/"([^"]+)"/g)].flatMap(([, entry]) => entry ?? []);
   return [...tree.keys()]
-    .filter((path) => path.endsWith('.ts') && !path.startsWith(samplesFolder))
+    .filter((path) => /\.tsx?$/.test(path) && !path.startsWith(samplesFolder))
+    .filter((path) => !path.startsWith('console/ui/'))
     .filter((path) => !include.some((entry) => path === entry || path.startsWith(`${entry}/`)))
     .map((path) => `${path} is not covered by include in tsconfig.json`);
 }
