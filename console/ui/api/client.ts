@@ -1,5 +1,6 @@
 /** Requests to the console's server. Paths are relative to `/api`, and their JSON types are in its `types.ts` files. */
 import type { ApiFailure } from '../../server/types.ts';
+import { sentence } from '../components/format.ts';
 import { sessionKey, setSessionKey } from './session-key.ts';
 
 export class ApiError extends Error {
@@ -9,12 +10,7 @@ export class ApiError extends Error {
   readonly code: string;
 
   constructor(status: number, { code, message }: ApiFailure['error']) {
-    // The server's messages are phrases, as on the command line. One that starts with a name keeps its case.
-    const text = message.replace(
-      /^[a-z]+ /,
-      (word) => word.charAt(0).toUpperCase() + word.slice(1),
-    );
-    super(/[.?!]$/.test(text) ? text : `${text}.`);
+    super(sentence(message));
     this.status = status;
     this.code = code;
   }

@@ -1,6 +1,147 @@
+import './cluster.css';
+import { useState } from 'react';
 import type { ReactNode } from 'react';
-import { PageHeader } from '../components/index.ts';
+import type { ClusterHealth, ClusterSnapshot, Sample } from '../../server/cluster/types.ts';
+import { useSession } from '../api/index.ts';
+import {
+  Badge,
+  Card,
+  EmptyState,
+  ErrorState,
+  Loading,
+  Notice,
+  PageHeader,
+  plural,
+  sentence,
+} from '../components/index.ts';
+import type { Tone } from '../components/index.ts';
+import { Charts } from './charts.tsx';
+import { ClusterControls, NodeControls } from './controls.tsx';
+import { Events } from './events.tsx';
+import { Findings, FindingsLink } from './findings.tsx';
+import { NodeTable } from './node-table.tsx';
+import { Topology } from './topology.tsx';
+import { useCluster } from './use-cluster.ts';
+
+const healths: Readonly<Record<ClusterHealth, { label: string; tone: Tone }>> = {
+  connecting: { label: 'Connecting', tone: 'neutral' },
+  healthy: { label: 'Healthy', tone: 'ok' },
+  degraded: { label: 'Degraded', tone: 'warning' },
+  unavailable: { label: 'Unavailable', tone: 'danger' },
+  unreachable: { label: 'Unreachable', tone: 'danger' },
+  refused: { label: 'Not permitted', tone: 'neutral' },
+};
 
 export function ClusterPage(): ReactNode {
-  return <PageHeader title="Cluster" />;
+  const { snapshot, samples, error } = useCluster();
+  if (snapshot === undefined || snapshot.nodes.length === 0 || snapshot.health === 'refused') {
+    return (
+      <>
+        <PageHeader title="Cluster" />
+        <div className="card">
+          {error ? <ErrorState error={error} /> : <NoNodes snapshot={snapshot} />}
+        </div>
+      </>
+    );
+  }
+  const { controls, leader, findings } = snapshot;
+  const { label, tone } = error
+    ? ({ label: 'Not live', tone: 'neutral' } as const)
+    : healths[snapshot.health];
+  const badge = (
+    <output aria-label="Health of the cluster" className="row">
+      <Badge tone={tone} dot>
+        {label}
+      </Badge>
+    </output>
+  );
+  const description = (
+    <>
+      {summarize(snapshot)} <FindingsLink findings={findings} />
+    </>
+  );
+  return (
+    <>
+      <PageHeader title="Cluster" badge={badge} description={description}>
+        {controls && !error && <ClusterControls controls={controls} leader={leader} />}
+      </PageHeader>
+      {/* The frame reports a stopped console. */}
+      {error && error.status !== 0 && <Notice tone="warning">{error.message}</Notice>}
+      <div className={error ? 'stack is-stale' : 'stack'}>
+        <div className="overview">
+          <Replication
+            snapshot={error ? { ...snapshot, controls: null } : snapshot}
+            latest={error ? undefined : samples.at(-1)}
+          />
+          <Events events={snapshot.events} />
+        </div>
+        <Charts samples={samples} />
+        <NodeTable snapshot={snapshot} />
+        <Findings findings={findings} />
+      </div>
+    </>
+  );
+}
+
+/** Takes one line in every state, so that the page does not jump during a failover. */
+function summarize({ health, leader, nodes, problem, toleratedFailures }: ClusterSnapshot): string {
+  if (health === 'unreachable') return 'No node responds. These are the last known members.';
+  if (problem !== null || leader === null) return sentence(problem ?? 'there is no leader');
+  const margin =
+    toleratedFailures > 0
+      ? `The cluster survives ${plural(toleratedFailures, 'failure')}.`
+      : 'One more failure would stop the cluster.';
+  return `${leader} leads ${plural(nodes.length, 'node')}. ${margin}`;
+}
+
+function Replication({
+  snapshot,
+  latest,
+}: {
+  snapshot: ClusterSnapshot;
+  latest: Sample | undefined;
+}): ReactNode {
+  const { controls, leader } = snapshot;
+  const [chosen, choose] = useState<string>();
+  const selection = { name: chosen ?? leader ?? controls?.nodes[0]?.name ?? '', choose };
+  return (
+    <Card
+      title="Replication"
+      className="replication"
+      actions={controls && <NodeControls controls={controls} {...selection} />}
+      flush
+    >
+      <Topology
+        snapshot={snapshot}
+        isWriting={(latest?.writesPerSecond ?? 0) > 0}
+        selection={controls ? selection : undefined}
+      />
+    </Card>
+  );
+}
+
+function NoNodes({ snapshot }: { snapshot: ClusterSnapshot | undefined }): ReactNode {
+  const { target } = useSession();
+  if (snapshot === undefined || snapshot.health === 'connecting') {
+    return <Loading label="Connecting to the cluster" />;
+  }
+  const problem = snapshot.problem !== null && <p>{sentence(snapshot.problem)}</p>;
+  return (
+    <div role="alert">
+      {snapshot.health === 'refused' ? (
+        <EmptyState icon="lock" title="Not permitted with this token">
+          {problem}
+          <p>This page needs an admin token. The other pages show what this one permits.</p>
+        </EmptyState>
+      ) : (
+        <EmptyState icon="unlink" tone="danger" title="Cluster unreachable">
+          {problem}
+          <p>
+            The console keeps trying {target.kind === 'cluster' && target.endpoints.join(', ')}, and
+            shows the cluster as soon as a node responds.
+          </p>
+        </EmptyState>
+      )}
+    </div>
+  );
 }

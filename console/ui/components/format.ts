@@ -66,3 +66,9 @@ export function formatDateTime(atMs: number): string {
   const day = [date.getFullYear(), date.getMonth() + 1, date.getDate()].map(twoDigits).join('-');
   return `${day} ${formatClock(atMs)}`;
 }
+
+/** The server's messages are phrases, as on the command line. One that starts with a name such as `n1` keeps its case. */
+export function sentence(phrase: string): string {
+  const text = phrase.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase());
+  return /[.?!:]$/.test(text) ? text : `${text}.`;
+}

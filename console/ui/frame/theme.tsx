@@ -17,6 +17,18 @@ export function applySavedTheme(): void {
   document.documentElement.dataset['theme'] = savedTheme();
 }
 
+/** For what is drawn on a canvas. Returns a function that unsubscribes. */
+export function onThemeChange(listener: () => void): () => void {
+  const system = matchMedia('(prefers-color-scheme: dark)');
+  const chosen = new MutationObserver(listener);
+  system.addEventListener('change', listener);
+  chosen.observe(document.documentElement, { attributeFilter: ['data-theme'] });
+  return () => {
+    system.removeEventListener('change', listener);
+    chosen.disconnect();
+  };
+}
+
 export function ThemeSwitch(): ReactNode {
   const [theme, setTheme] = useState(savedTheme);
   const choose = (name: string): void => {

@@ -1,0 +1,48 @@
+import type { ReactNode } from 'react';
+import type { ClusterFinding } from '../../server/cluster/types.ts';
+import { Badge, Card, Copyable, EmptyState, Icon, plural, sentence } from '../components/index.ts';
+
+const severities = {
+  critical: { label: 'Critical', tone: 'danger' },
+  warning: { label: 'Warning', tone: 'warning' },
+  info: { label: 'Note', tone: 'neutral' },
+} as const;
+
+type FindingsProps = { findings: readonly ClusterFinding[] };
+
+export function Findings({ findings }: FindingsProps): ReactNode {
+  return (
+    <div id="doctor">
+      <Card title="Doctor" flush>
+        {findings.length === 0 ? (
+          <EmptyState icon="check" tone="ok" title="Nothing to fix" />
+        ) : (
+          <ul className="findings">
+            {findings.map(({ code, severity, message, advice, command }) => (
+              <li key={`${code} ${command ?? message}`}>
+                <Badge tone={severities[severity].tone}>{severities[severity].label}</Badge>
+                <div>
+                  <h3>{sentence(message)}</h3>
+                  <p className="muted">{sentence(advice)}</p>
+                  {command !== null && <Copyable text={command} />}
+                </div>
+              </li>
+            ))}
+          </ul>
+        )}
+      </Card>
+    </div>
+  );
+}
+
+/** The findings are below the fold, so the top of the page points to them. */
+export function FindingsLink({ findings }: FindingsProps): ReactNode {
+  const [worst] = findings;
+  if (worst === undefined) return null;
+  return (
+    <a className={`findings-link tone-${severities[worst.severity].tone}`} href="#doctor">
+      <Icon name={worst.severity === 'info' ? 'info' : 'alert'} size={14} />
+      {plural(findings.length, 'finding')}
+    </a>
+  );
+}

@@ -1,0 +1,53 @@
+import type { ReactNode } from 'react';
+import type { ClusterSnapshot, NodeStats, NodeView } from '../../server/cluster/types.ts';
+import {
+  Badge,
+  Card,
+  formatBytes,
+  formatCount,
+  formatDuration,
+  Table,
+} from '../components/index.ts';
+import type { Column } from '../components/index.ts';
+import { roleOf, statusOf } from './node-status.ts';
+
+const unknown = <span className="muted">–</span>;
+
+function statistic(header: string, show: (stats: NodeStats) => string): Column<NodeView> {
+  return { header, numeric: true, cell: ({ stats }) => (stats === null ? unknown : show(stats)) };
+}
+
+export function NodeTable({ snapshot }: { snapshot: ClusterSnapshot }): ReactNode {
+  const health = (node: NodeView): ReactNode => {
+    const { label, tone } = statusOf(node, snapshot);
+    return (
+      <span title={node.problem ?? undefined}>
+        <Badge tone={tone} dot>
+          {label}
+        </Badge>
+      </span>
+    );
+  };
+  const columns: Column<NodeView>[] = [
+    { header: 'Node', cell: ({ name }) => <strong>{name}</strong> },
+    { header: 'Health', cell: health },
+    { header: 'Role', cell: (node) => roleOf(node) ?? unknown },
+    { header: 'Address', cell: ({ address }) => <code>{address}</code> },
+    {
+      header: 'Lag',
+      numeric: true,
+      cell: ({ lagEntries }) => (lagEntries === null ? unknown : formatCount(lagEntries)),
+    },
+    statistic('Applied', ({ appliedIndex }) => formatCount(appliedIndex)),
+    statistic('Fsync p99', ({ fsyncP99Ms }) => formatDuration(fsyncP99Ms)),
+    statistic('Disk', ({ diskBytes }) => formatBytes(diskBytes)),
+    statistic('Memory', ({ memoryBytes }) => formatBytes(memoryBytes)),
+    statistic('Uptime', ({ uptimeMs }) => formatDuration(uptimeMs)),
+    statistic('Version', ({ version }) => version),
+  ];
+  return (
+    <Card title="Nodes" className="node-table" flush>
+      <Table label="Nodes" columns={columns} rows={snapshot.nodes} rowKey={({ name }) => name} />
+    </Card>
+  );
+}
