@@ -29,6 +29,8 @@ export type ReadConsistency =
 
 /** Permission to serve one strong read from the local state. */
 export interface ReadPermit {
+  /** What proves that the state is current: the leader's lease, or a round to a quorum. */
+  readonly kind: 'lease' | 'readIndex';
   /** Must be called after the read. The value may be returned only if this is true. */
   confirm(): boolean;
 }

@@ -24,16 +24,6 @@ export class Histogram {
   }
 }
 
-/** The reads and writes that clients sent to one node since it started. Both include those that failed. */
-export type RequestTotals = {
-  readonly reads: number;
-  readonly writes: number;
-  readonly errors: number;
-  /** Requests per bucket of `latencyBoundsMs`, not cumulative; one more than there are bounds. */
-  readonly readLatency: readonly number[];
-  readonly writeLatency: readonly number[];
-};
-
 export type Labels = Readonly<Record<string, string>>;
 
 /** One metric, as of one scrape. Durations are exposed in seconds. */

@@ -66,6 +66,13 @@ export class NodeStreams {
     });
   }
 
+  /** What this node's clients have open. `claims` are the messages that its consumers hold. */
+  get load(): Readonly<Record<'watches' | 'changeFeeds' | 'consumers' | 'claims', number>> {
+    const { consumers, messages: claims } = this.#queueHub.load;
+    const { watches } = this.watches.load;
+    return { watches, changeFeeds: this.changes.readerCount, consumers, claims };
+  }
+
   /** Call after the node has applied entries or installed a snapshot. */
   onApplied(): void {
     this.watches.onApplied();

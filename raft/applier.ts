@@ -6,6 +6,7 @@ import { ApplyQueue } from './apply-queue.ts';
 import type { RaftCore } from './core/core.ts';
 import { hashInterval } from './core/health/divergence.ts';
 import type { Entry, EntryId } from './core/types.ts';
+import type { RaftMeters } from './meters.ts';
 import type { NodeDeps } from './node-options.ts';
 import type { Requests } from './requests/requests.ts';
 import type { LogCompactor } from './snapshot/log-compactor.ts';
@@ -19,6 +20,7 @@ type Parts<Result> = {
   readonly core: Pick<RaftCore, 'onApplied' | 'onStateHash'>;
   readonly requests: Requests<Result>;
   readonly compactor: Pick<LogCompactor, 'onApplied'>;
+  readonly meters: RaftMeters;
   /** Schedules a turn. */
   readonly wake: () => void;
   readonly onFailed: (error: unknown) => void;
@@ -57,7 +59,8 @@ export class Applier<Result> {
   /** Returns how many of the `offered` entries were applied. */
   #apply(offered: readonly Entry[], mayContinue: () => boolean): number {
     const { stateMachine, clock } = this.#deps;
-    const { core, requests, compactor } = this.#parts;
+    const { core, requests, compactor, meters } = this.#parts;
+    const startedAt = clock.monotonic();
     const results = stateMachine.apply(offered, mayContinue);
     const entries = results.length === offered.length ? offered : offered.slice(0, results.length);
     const last = entries.at(-1);
@@ -65,7 +68,9 @@ export class Applier<Result> {
       last !== undefined && stateMachine.lastApplied === last.index,
       'every entry is applied',
     );
-    core.onApplied(last.index, clock.monotonic());
+    const now = clock.monotonic();
+    meters.apply.observe(now - startedAt);
+    core.onApplied(last.index, now);
     this.#reportHash();
     entries.forEach((entry, position) => {
       const result = results[position];

@@ -35,6 +35,7 @@ export type {
   HashReport,
   ClockStatus,
 } from './core/types.ts';
+export type { RaftMeters } from './meters.ts';
 export { RaftNode } from './node.ts';
 export type { ProposalOutcome } from './requests/pending-proposals.ts';
 export type {

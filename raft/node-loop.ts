@@ -15,6 +15,7 @@ import type { CoreEvent, Ready } from './core/ready.ts';
 import { LogContradictedError } from './errors.ts';
 import { logEvent } from './event-log.ts';
 import { LogWrites } from './log-writes.ts';
+import type { RaftMeters } from './meters.ts';
 import type { NodeClock } from './node-clock.ts';
 import type { NodeDeps } from './node-options.ts';
 import type { Requests } from './requests/requests.ts';
@@ -32,6 +33,7 @@ type Parts<Result> = {
   readonly requests: Requests<Result>;
   readonly applyQueue: ApplyQueue;
   readonly sending: SnapshotSending;
+  readonly meters: RaftMeters;
 };
 
 export class NodeLoop<Result> {
@@ -232,6 +234,7 @@ export class NodeLoop<Result> {
   }
 
   #perform(ready: Ready): void {
+    this.#parts.meters.onReady(ready, this.#core.role === 'leader', this.#deps.clock.monotonic());
     if (ready.messages.length > 0) this.#deps.transport.send(ready.messages);
     if (ready.write !== undefined) this.#writes.issue(ready.write);
     for (const event of ready.events) this.#onEvent(event);

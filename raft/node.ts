@@ -8,6 +8,7 @@ import type { Envelope } from './core/message.ts';
 import type { ReadTicket, Role } from './core/ready.ts';
 import type { CoreStatus } from './core/status.ts';
 import type { EntryId } from './core/types.ts';
+import { RaftMeters } from './meters.ts';
 import { NodeClock } from './node-clock.ts';
 import { NodeLoop } from './node-loop.ts';
 import type { NodeDeps, NodeOptions } from './node-options.ts';
@@ -24,6 +25,7 @@ import type { SnapshotOfferResult, SnapshotOffer } from './snapshot/snapshot-ins
 import { SnapshotSending } from './snapshot/snapshot-sender.ts';
 
 export class RaftNode<Result> {
+  readonly meters = new RaftMeters();
   readonly #options: NodeOptions;
   readonly #deps: NodeDeps<Result>;
   readonly #core: RaftCore;
@@ -90,9 +92,11 @@ export class RaftNode<Result> {
       onCompacted: (index) => core.onCompacted(index),
       onFailed,
     });
-    const applier = new Applier(deps, { core, requests, compactor, wake, onFailed });
+    const { meters } = this;
+    const applier = new Applier(deps, { core, requests, compactor, meters, wake, onFailed });
     const applyQueue = applier.queue;
-    this.#loop = new NodeLoop(deps, { nodeId, core, nodeClock, requests, applyQueue, sending });
+    const parts = { nodeId, core, nodeClock, requests, applyQueue, sending, meters };
+    this.#loop = new NodeLoop(deps, parts);
     this.#installer = new SnapshotInstaller(deps, { core, loop: this.#loop, applier, compactor });
     this.#core = core;
     this.#requests = requests;

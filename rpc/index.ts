@@ -21,6 +21,8 @@ export type { GrpcServerKind } from './grpc/server.ts';
 export { bytesOfMessage } from './grpc/stream-writer.ts';
 export { WatchService } from './grpc/watch-service.ts';
 export type { WatchServiceDeps } from './grpc/watch-service.ts';
+export { withMetrics } from './http/metrics-route.ts';
+export type { HttpRoutes, MetricsRouteDeps } from './http/metrics-route.ts';
 export { HttpServer } from './http/server.ts';
 export { admitKvConnect } from './kvconnect/admission.ts';
 export { Callers } from './kvconnect/callers.ts';
@@ -49,3 +51,4 @@ export type { ClusterDecision, LocalCluster, StreamSink } from './peer/service.t
 export { SnapshotClient } from './peer/snapshot-client.ts';
 export { PeerTransport } from './peer/transport.ts';
 export { RequestMeter } from './request-meter.ts';
+export type { OperationMeter, SlowRequest } from './request-meter.ts';

@@ -1,8 +1,8 @@
 /** Counts and times clients' requests by operation. A front end binds each route to its meter once, at start. */
+import type { RequestTotals } from '../api/index.ts';
 import type { Clock } from '../base/clock.ts';
 import { KvorumError } from '../base/errors.ts';
-import { Histogram } from '../base/metrics.ts';
-import type { RequestTotals } from '../base/metrics.ts';
+import { Histogram, latencyBoundsMs } from '../base/metrics.ts';
 import type { CallHead } from '../net/index.ts';
 import type { HttpHead } from './http/http-port.ts';
 
@@ -14,6 +14,7 @@ type RequestHead = CallHead | HttpHead;
 
 export type SlowRequest = {
   readonly operation: string;
+  readonly kind: OperationKind;
   readonly durationMs: number;
   /** Set if it failed. */
   readonly code: string | undefined;
@@ -56,7 +57,7 @@ export class OperationMeter {
     if (durationMs < this.#slow.thresholdMs) return;
     this.slowCount += 1;
     const code = error === undefined ? undefined : codeOf(error);
-    this.#slow.onSlow({ operation: this.name, durationMs, code, head });
+    this.#slow.onSlow({ operation: this.name, kind: this.kind, durationMs, code, head });
   }
 
   /** Counts the failure of a request that is not timed, or whose response has begun. */
@@ -65,7 +66,7 @@ export class OperationMeter {
     this.errors.set(code, (this.errors.get(code) ?? 0) + 1);
   }
 
-  /** Counts a request that is rejected before it has arrived in full. */
+  /** Counts a request that is rejected without being timed. */
   reject(error: unknown): void {
     this.count += 1;
     this.fail(error);
@@ -101,6 +102,8 @@ function makeMeters(meter: (name: string, kind: OperationKind) => OperationMeter
 
 export class RequestMeter {
   readonly operations: Readonly<Record<Operation, OperationMeter>>;
+  /** Reads by how they were ordered; `LocalReads` counts them. */
+  readonly reads = { lease: 0, readIndex: 0, eventual: 0 };
   readonly #slow: SlowWatch = { thresholdMs: Infinity, onSlow: () => undefined };
 
   constructor(clock: Clock) {
@@ -112,16 +115,18 @@ export class RequestMeter {
     Object.assign(this.#slow, { thresholdMs, onSlow });
   }
 
+  /** Of the reads and writes that have ended. */
   totals(): RequestTotals {
-    const meters = Object.values(this.operations);
-    const reads = meters.filter(({ kind }) => kind === 'read');
-    const writes = meters.filter(({ kind }) => kind === 'write');
+    const meters = Object.values(this.operations).filter(
+      ({ kind }) => kind === 'read' || kind === 'write',
+    );
+    const countIn = (buckets: number): number =>
+      sum(meters.flatMap(({ latency }) => [...latency.counts.subarray(0, buckets)]));
     return {
-      reads: sum(reads.map(({ count }) => count)),
-      writes: sum(writes.map(({ count }) => count)),
-      errors: sum([...reads, ...writes].flatMap(({ errors }) => [...errors.values()])),
-      readLatency: sumBuckets(reads),
-      writeLatency: sumBuckets(writes),
+      requests: countIn(latencyBoundsMs.length + 1),
+      errors: sum(meters.flatMap(({ errors }) => [...errors.values()])),
+      latencySumMs: sum(meters.map(({ latency }) => latency.sumMs)),
+      latencyBuckets: latencyBoundsMs.map((upToMs, at) => ({ upToMs, count: countIn(at + 1) })),
     };
   }
 }
@@ -132,10 +137,4 @@ function codeOf(error: unknown): string {
 
 function sum(numbers: readonly number[]): number {
   return numbers.reduce((total, number) => total + number, 0);
-}
-
-function sumBuckets(meters: readonly OperationMeter[]): number[] {
-  return Array.from(new Histogram().counts, (_, bucket) =>
-    sum(meters.map(({ latency }) => latency.counts[bucket] ?? 0)),
-  );
 }

@@ -8,7 +8,7 @@
  *   admin/   access control, membership changes and the cluster version
  *   backup/  continuous backup
  */
-export { CatalogAccess, defaultAccess } from './admin/access.ts';
+export { bearerOf, CatalogAccess, defaultAccess } from './admin/access.ts';
 export type { CallAccess, CallGuard, RequiredAccess } from './admin/access.ts';
 export { ClusterAdmin } from './admin/cluster-admin.ts';
 export { describeMembers, describeMembership } from './admin/member-status.ts';

@@ -65,6 +65,11 @@ export type NodeConfig = {
   /** The same for an admin token. If it is set, this node's gRPC port always requires a token. */
   readonly adminTokenFile?: string | undefined;
   readonly adminTokenHash?: string | undefined;
+  /** The same for the token that opens only `/metrics`. */
+  readonly metricsTokenFile?: string | undefined;
+  readonly metricsTokenHash?: string | undefined;
+  /** Requests that take at least this long are logged. 0 disables that. */
+  readonly slowRequestMs: number;
   readonly logLevel: LogLevel;
 };
 
@@ -75,6 +80,7 @@ const ranges = {
   compactAfter: { min: 100, max: 1e9 },
   changeLogBytes: { max: 2 ** 40 },
   changeLogAgeMs: { max: dayMs },
+  slowRequestMs: { max: dayMs },
   clusterVersion: { min: 1, max: latestClusterVersion },
 };
 const heartbeatsPerElectionTimeoutMin = 10;
@@ -145,6 +151,12 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
   const tokenFile = reader.readPath('token-file');
   const adminTokenFile = reader.readPath('admin-token-file');
   reader.refuseBlank(['admin-token-file'], 'accept gRPC calls without a token');
+  const metricsTokenFile = reader.readPath('metrics-token-file');
+  const slowRequestMs = reader.read(
+    'slow-request-threshold',
+    (text) => parseDuration(text, ranges.slowRequestMs),
+    byDefault('500ms'),
+  );
   const logLevel = reader.read(
     'log-level',
     (text) => parseChoice(text, logLevels),
@@ -169,6 +181,7 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
     changeLogBytesMax === undefined ||
     changeLogAgeMsMax === undefined ||
     maxClusterVersion === undefined ||
+    slowRequestMs === undefined ||
     logLevel === undefined
   ) {
     return { kind: 'invalid', problems, origins, tlsFiles, peerCredentialPaths };
@@ -198,6 +211,8 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
     maxClusterVersion,
     tokenFile: tokenFile === undefined ? undefined : resolve(tokenFile),
     adminTokenFile: adminTokenFile === undefined ? undefined : resolve(adminTokenFile),
+    metricsTokenFile: metricsTokenFile === undefined ? undefined : resolve(metricsTokenFile),
+    slowRequestMs,
     logLevel,
   });
   return { kind: 'valid', config, origins, tlsFiles, peerCredentialPaths };

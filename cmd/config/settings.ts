@@ -148,6 +148,16 @@ export const nodeSettings: readonly {
     description: 'file with an admin token; the gRPC port then always requires a token',
   },
   {
+    name: 'metrics-token-file',
+    argument: '<file>',
+    description: 'file with a token that only opens /metrics (default: it needs an admin token)',
+  },
+  {
+    name: 'slow-request-threshold',
+    argument: '<duration>',
+    description: 'log requests that take at least this long; 0 disables it (default: 500ms)',
+  },
+  {
     name: 'log-level',
     argument: '<level>',
     description: 'least severe level to log (default: info)',

@@ -20,11 +20,15 @@ import {
   makeKvConnectHandler,
   networkDialer,
   PeerServer,
+  withMetrics,
 } from '../../rpc/index.ts';
+import type { HttpRoutes } from '../../rpc/index.ts';
 import { NodeDisk } from '../../storage/index.ts';
 import { formatAddress } from '../input/address.ts';
 import type { NodeConfig } from '../config/config.ts';
 import { NodeRecovery } from '../recover/node-recovery.ts';
+import { findExpiries } from './certificates.ts';
+import { startMonitoring } from './monitoring.ts';
 import { startAccess } from './node-access.ts';
 import { renewClientCertificate, startPeerSecurity } from './node-credentials.ts';
 import type { RenewedCredentials } from './node-credentials.ts';
@@ -83,7 +87,14 @@ async function compose(
   );
 
   const wasMember = dataDir.identity.clusterId !== undefined || dataDir.isSeeded;
-  const security = startPeerSecurity(config, { clock, logger, opened, onRenewed: deps.onRenewed });
+  let credentials = config;
+  let certificates = findExpiries(config);
+  const onRenewed = (renewed: RenewedCredentials): void => {
+    credentials = { ...credentials, ...renewed };
+    certificates = findExpiries(credentials);
+    deps.onRenewed?.(renewed);
+  };
+  const security = startPeerSecurity(config, { clock, logger, opened, onRenewed });
   const dialer = networkDialer(security, { clock, logger });
   const trustsCallers = !config.peerAcceptsClearText;
   const recovery = await NodeRecovery.open({ ...deps, dataDir, trustsCallers, dialer, opened });
@@ -150,6 +161,15 @@ async function compose(
     otherClusters: [secondCluster, recovery],
   });
   recovery.start(parts, catalog);
+  const metrics = startMonitoring(config, {
+    ...deps,
+    parts,
+    access,
+    warnings,
+    certificates: () => certificates,
+    opened,
+    onRenewed,
+  });
   const callers = new Callers(access);
   const server = await KvorumServer.open(
     {
@@ -170,6 +190,7 @@ async function compose(
       openBackup: (database) =>
         openFullBackup(parts.stores.stateMachine, { clusterId, clock, database }),
       warnings,
+      measurements: () => ({ totals: requests.totals(), certificates }),
       admin,
       continuousBackup: parts.backup,
       compaction: parts.compaction,
@@ -187,20 +208,23 @@ async function compose(
     await Promise.all([server.stop(), httpServer?.stop(drainMs)]);
     finishTimer.cancel();
   });
+  const kvConnect: HttpRoutes = {
+    admit: (head) => admitKvConnect(head, callers, requests),
+    handler: makeKvConnectHandler({
+      gateway,
+      clock: parts.callerClock,
+      callers,
+      requests,
+      watches,
+      services: server.services,
+    }),
+  };
   httpServer = await HttpServer.open(
     { address: formatAddress(config.http), tls: config.tls },
     {
       gate,
       onBodyDropped,
-      admit: (head) => admitKvConnect(head, callers, requests),
-      handler: makeKvConnectHandler({
-        gateway,
-        clock: parts.callerClock,
-        callers,
-        requests,
-        watches,
-        services: server.services,
-      }),
+      ...withMetrics(kvConnect, metrics),
       readiness: () => {
         const { isFenced, lacksState } = node;
         return describeUnready({ isFenced, lacksState, leader: node.leadership().leader });
@@ -210,12 +234,7 @@ async function compose(
       clock,
     },
   );
-  renewClientCertificate(config, [server, httpServer], {
-    clock,
-    logger,
-    opened,
-    onRenewed: deps.onRenewed,
-  });
+  renewClientCertificate(config, [server, httpServer], { clock, logger, opened, onRenewed });
   // Added last, so closed first: streams never end by themselves, and their clients then move to another node.
   opened.add(() => streams.stop());
   listening = server;

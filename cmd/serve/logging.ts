@@ -1,6 +1,6 @@
 /**
  * The process logger: JSON lines on stderr. Writes are synchronous, so that the last lines before a crash survive. That
- * is cheap, because nothing is logged per request.
+ * is cheap, because only slow requests are logged, and at a bounded rate.
  */
 import { pino } from 'pino';
 import type { Logger } from '../../base/logger.ts';

@@ -9,12 +9,13 @@ import type { TlsIdentity } from '../../net/index.ts';
 import { readTokenFiles } from '../access-token.ts';
 import type { NodeConfig } from '../config/config.ts';
 import { watchCredential } from '../config/credential-files.ts';
+import { metricsTokenFiles } from '../config/metrics-token-file.ts';
 import { peerCredentialFiles } from '../config/peer-credential-files.ts';
 import { readBoundedFile } from '../process-io.ts';
 import { tlsIdentityFiles } from '../config/tls-files.ts';
 
 /** Reloaded credentials, which replace those in the configuration. */
-export type RenewedCredentials = Partial<Pick<NodeConfig, 'peerCredentials' | 'tls'>>;
+export type RenewedCredentials = Partial<Pick<NodeConfig, 'peerCredentials' | 'tls' | 'metricsTokenHash'>>;
 
 type Deps = {
   readonly clock: Clock;
@@ -70,6 +71,22 @@ export function renewClientCertificate(
   opened.add(
     watchCredential(tlsIdentityFiles(tlsFiles), tls, { clock, logger, input, onRenewed: renew }),
   );
+}
+
+/** Watches the metrics token's file, and returns a function that gives the hash of the token in use. */
+export function watchMetricsToken(
+  { metricsTokenFile, metricsTokenHash }: NodeConfig,
+  { clock, logger, opened, onRenewed }: Deps,
+): () => string | undefined {
+  if (metricsTokenFile === undefined || metricsTokenHash === undefined) return () => undefined;
+  let hash = metricsTokenHash;
+  const renew = (renewed: string): void => {
+    hash = renewed;
+    onRenewed?.({ metricsTokenHash: renewed });
+  };
+  const files = metricsTokenFiles(metricsTokenFile);
+  opened.add(watchCredential(files, hash, { clock, logger, input, onRenewed: renew }));
+  return () => hash;
 }
 
 /** Returns `config` with the tokens that its files contain now. An unusable file yields no token. */

@@ -9,6 +9,7 @@ import type { SettingOrigin } from '../config/config-sources.ts';
 import { loadCredential } from '../config/credential-files.ts';
 import type { CredentialFiles } from '../config/credential-files.ts';
 import { exitCodes } from '../exit-codes.ts';
+import { metricsTokenFiles } from '../config/metrics-token-file.ts';
 import { nodeSettings } from '../config/settings.ts';
 import { tlsIdentityFiles } from '../config/tls-files.ts';
 import { suggest } from '../input/choice.ts';
@@ -39,12 +40,15 @@ export async function start(
   const { peerCredentialFiles } = await import('../config/peer-credential-files.ts');
   const peer = await load(paths && peerCredentialFiles(paths, () => deps.clock.wall()), io);
   const tokens = resolved.kind === 'valid' ? await readTokenFiles(resolved.config, io) : undefined;
+  const metricsPath = resolved.kind === 'valid' ? resolved.config.metricsTokenFile : undefined;
+  const metrics = await load(metricsPath === undefined ? undefined : metricsTokenFiles(metricsPath), io);
   const problems = [
     ...given.excess.map((text) => describeExcess(text)),
     ...(resolved.kind === 'invalid' ? resolved.problems : []),
     ...tls.problems,
     ...peer.problems,
     ...(tokens?.problems ?? []),
+    ...metrics.problems,
   ];
   const { printConfig } = given;
   if (printConfig === 'json') await io.writeOut(`${JSON.stringify(resolved.origins)}\n`);
@@ -55,7 +59,7 @@ export async function start(
   }
   if (printConfig !== false) return exitCodes.done;
   const config = { ...resolved.config, tls: tls.value, peerCredentials: peer.value };
-  return await deps.serve(Object.freeze({ ...config, ...tokens?.hashes }));
+  return await deps.serve(Object.freeze({ ...config, ...tokens?.hashes, metricsTokenHash: metrics.value }));
 }
 
 function describeExcess(argument: string): string {

@@ -193,12 +193,12 @@ export class PipelineStream implements RequestSink {
     const { load, meters } = this.#deps;
     const { head } = this.#call;
     const meter = meters[method];
+    const startedAt = meter.begin();
     if (load.requestCount >= pipelinedOnNodeMax) {
-      meter.reject(tooManyRequests);
+      meter.end(startedAt, head, tooManyRequests);
       this.#fail(id, tooManyRequests);
       return;
     }
-    const startedAt = meter.begin();
     let response: UnaryResponse;
     try {
       response = this.#deps.run(this.#call, request);

@@ -92,6 +92,11 @@ export class BenchCluster {
   }
 
   /** Empty for etcd. */
+  get httpUrls(): readonly string[] {
+    return this.#plans.map(({ httpUrl }) => httpUrl);
+  }
+
+  /** Empty for etcd. */
   get dataDirectories(): readonly string[] {
     return this.#plans.map(({ directory }) => directory);
   }

@@ -89,6 +89,10 @@ export class MeasuredCluster {
     return this.#cluster.pids;
   }
 
+  get httpUrls(): readonly string[] {
+    return this.#cluster.httpUrls;
+  }
+
   /** Waits for background work such as compactions, which would take CPU from the next run. */
   async settle(): Promise<void> {
     for (let waitedMs = 0; waitedMs < idle.waitMsMax; waitedMs += idle.ms) {

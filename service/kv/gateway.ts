@@ -244,6 +244,7 @@ export class RequestGateway implements Gateway {
 
   #permitFor(ticket: ReadTicket): ReadPermit {
     return {
+      kind: ticket.kind,
       confirm: () => !this.isFenced && !this.#isDamaged && this.#requireNode().holds(ticket),
     };
   }

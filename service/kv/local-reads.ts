@@ -12,7 +12,7 @@
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { DivergedError, NoLeaderError, TooStaleError } from '../../api/index.ts';
-import type { Gateway, ReadConsistency } from '../../api/index.ts';
+import type { Gateway, ReadConsistency, ReadPermit } from '../../api/index.ts';
 
 /** One attempt to read. `read` is synchronous; `discard` releases a result that must not be returned. */
 export type Reading<T> = {
@@ -23,6 +23,9 @@ export type Reading<T> = {
 /** A result, and an upper bound on its staleness if one is known. The bound is never negative. */
 export type WithStaleness<T> = { readonly result: T; readonly stalenessMs: number | undefined };
 
+/** The reads that were served, by how they were ordered. */
+type ReadCounts = Record<ReadPermit['kind'] | 'eventual', number>;
+
 /** Attempts to confirm one read. Each costs a round trip to a quorum. */
 const permitAttemptsMax = 10;
 
@@ -30,16 +33,19 @@ export class LocalReads {
   readonly #gateway: Gateway;
   readonly #clock: Clock;
   readonly #holdMs: number | undefined;
+  readonly #counts: ReadCounts;
 
   /** See `RequestTimes` for `holdMs`. */
   constructor(deps: {
     readonly gateway: Gateway;
     readonly clock: Clock;
     readonly holdMs?: number;
+    readonly requests?: { readonly reads: ReadCounts };
   }) {
     this.#gateway = deps.gateway;
     this.#clock = deps.clock;
     this.#holdMs = deps.holdMs;
+    this.#counts = deps.requests?.reads ?? { lease: 0, readIndex: 0, eventual: 0 };
   }
 
   /** Returns synchronously where possible. Throws, or rejects with, a `KvorumError`. */
@@ -68,8 +74,10 @@ export class LocalReads {
     if (this.#gateway.lacksState) return this.#confirmed(deadline, reading);
     const result = reading.read();
     const stalenessMs = this.#gateway.ageMs();
-    if (maxStalenessMs === undefined) return { result, stalenessMs };
-    if (stalenessMs !== undefined && stalenessMs <= maxStalenessMs) return { result, stalenessMs };
+    if (maxStalenessMs === undefined || (stalenessMs !== undefined && stalenessMs <= maxStalenessMs)) {
+      this.#counts.eventual += 1;
+      return { result, stalenessMs };
+    }
     reading.discard?.(result);
     return this.#confirmed(deadline, reading).catch((error: unknown) => {
       if (!(error instanceof NoLeaderError)) throw error;
@@ -84,7 +92,7 @@ export class LocalReads {
     const permit = this.#gateway.tryLeaseRead();
     if (permit !== undefined) {
       const result = reading.read();
-      if (permit.confirm()) return { result, stalenessMs: 0 };
+      if (permit.confirm()) return this.#served(result, permit);
       reading.discard?.(result);
     }
     return this.#confirmed(deadline, reading);
@@ -94,10 +102,16 @@ export class LocalReads {
     for (let attempt = 0; attempt < permitAttemptsMax; attempt++) {
       const permit = await this.#gateway.readBarrier({ deadline, holdMs: this.#holdMs });
       const result = reading.read();
-      if (permit.confirm()) return { result, stalenessMs: 0 };
+      if (permit.confirm()) return this.#served(result, permit);
       reading.discard?.(result);
       if (this.#clock.monotonic() >= deadline) break;
     }
     throw new NoLeaderError();
+  }
+
+  #served<T>(result: T, { kind }: ReadPermit): WithStaleness<T> {
+    if (kind === 'lease') this.#counts.lease += 1;
+    else this.#counts.readIndex += 1;
+    return { result, stalenessMs: 0 };
   }
 }

@@ -9,6 +9,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
+import { Histogram } from '../../base/metrics.ts';
 import type { HardState } from '../../raft/index.ts';
 import type { Disk, DiskFile } from '../disk/disk.ts';
 import { measureSpace } from '../disk/measure-space.ts';
@@ -77,6 +78,7 @@ export type WrittenSegment = {
 type Spare = { readonly file: DiskFile; readonly capacity: number };
 
 export class SegmentChain {
+  readonly fsyncLatency = new Histogram();
   readonly #options: ChainOptions;
   readonly #deps: ChainDeps;
   /** By number, in order. */
@@ -290,7 +292,9 @@ export class SegmentChain {
     const startedAt = clock.monotonic();
     await file.writeDurable(bytes, position);
     throwIfFailed();
-    this.#latencies.record(clock.monotonic() - startedAt);
+    const durationMs = clock.monotonic() - startedAt;
+    this.#latencies.record(durationMs);
+    this.fsyncLatency.observe(durationMs);
   }
 
   /** Marks all written frames as durable and schedules a hint update. */

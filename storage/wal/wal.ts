@@ -14,6 +14,7 @@ import type { ClusterId, LogIndex, NodeId, Term } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
+import type { Histogram } from '../../base/metrics.ts';
 import type {
   Entry,
   EntryId,
@@ -234,6 +235,10 @@ export class Wal implements LogStore {
 
   get fsyncP99Us(): number {
     return this.#chain.fsyncP99Us;
+  }
+
+  get fsyncLatency(): Histogram {
+    return this.#chain.fsyncLatency;
   }
 
   get sizeBytes(): number {

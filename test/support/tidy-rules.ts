@@ -29,6 +29,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   service: ['api', 'storage', 'raft', 'base'],
   rpc: ['backup', 'service', 'net', 'api', 'storage', 'raft', 'base', 'protos/gen'],
   node: ['rpc', 'service', 'net', 'api', 'storage', 'raft', 'base'],
+  metrics: ['rpc', 'api', 'storage', 'raft', 'base'],
   'client/core': ['rpc', 'net', 'api', 'storage', 'storage/kv', 'base', 'protos/gen'],
   client: ['client/core', 'node', 'net', 'storage/kv', 'base'],
   sim: ['client/core', 'node', 'rpc', 'service', 'api', 'storage', 'raft', 'base'],
@@ -46,6 +47,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
     'chaos',
     'doctor',
     'launcher',
+    'metrics',
     'tagged-json',
     'transfer',
     'sim',
@@ -86,6 +88,7 @@ const packages: Readonly<Record<string, Allowed>> = {
   sim: [],
   chaos: [],
   node: [],
+  metrics: ['prom-client'],
   'tagged-json': ['jsonc-parser'],
   transfer: ['libsql'],
   'console/ui': [
@@ -104,6 +107,7 @@ const packages: Readonly<Record<string, Allowed>> = {
   scripts: ['@grpc/proto-loader', 'classic-level', 'commander', 'esbuild', 'protobufjs'],
   test: [
     'vitest',
+    'yaml',
     'axe-core',
     'playwright-core',
     'commander',

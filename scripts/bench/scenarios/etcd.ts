@@ -22,6 +22,7 @@ import { MeasuredCluster } from '../measured-cluster.ts';
 import { Processes } from '../processes.ts';
 import { comparePeerTls } from '../peer-tls.ts';
 import { plotRatios } from '../ratio-plot.ts';
+import { Scraper } from '../scraper.ts';
 import type { ClusterName } from '../cluster.ts';
 
 /**
@@ -42,6 +43,7 @@ type Options = {
   plot?: string;
   output?: string;
   peerTls?: true;
+  scrape?: true;
 };
 
 async function main(options: Options): Promise<void> {
@@ -54,13 +56,16 @@ async function main(options: Options): Promise<void> {
   const chosen = chooseCases(options.cases);
   const names = (['etcd', 'kvorum'] as const).filter((name) => name === (options.only ?? name));
   await using processes = new Processes();
+  const scraper = options.scrape && new Scraper(processes.folder('metrics-token'));
+  const flags = scraper?.flags ?? [];
   const runs: Run[] = [];
   try {
     const clusters: MeasuredCluster[] = [];
     for (const name of names) {
       progress(`starting and filling ${describe(name)}`);
-      clusters.push(await MeasuredCluster.start(name, { processes, keys, basePort }));
+      clusters.push(await MeasuredCluster.start(name, { processes, keys, basePort, flags }));
     }
+    scraper?.start(clusters.flatMap(({ httpUrls }) => httpUrls));
     const plan = inRounds(chosen, rounds).flatMap((step) =>
       step.one.subjects.flatMap((subject) => {
         const cluster = clusters.find(({ name }) => name === clusterOf(subject));
@@ -88,6 +93,7 @@ async function main(options: Options): Promise<void> {
       );
     }
   } finally {
+    if (scraper !== undefined) print(scraper.stop());
     if (runs.length > 0) {
       print(`${names.map(describe).join(', ')}\n\n${formatComparison(runs)}`);
       if (options.plot !== undefined) writeFileSync(options.plot, plotRatios(checkRatios(runs)));
@@ -121,6 +127,7 @@ export const command = new Command()
   .addOption(new Option('--only <cluster>', 'measure only one').choices(['etcd', 'kvorum']))
   .option('--cases <list>', 'measure only these, such as put:1,list:64')
   .option('--peer-tls', 'compare Kvorum with and without a cluster secret instead (put:64)')
+  .option('--scrape', 'scrape the metrics of each Kvorum node every second')
   .option('--plot <file>', 'draw the ratios to etcd as SVG')
   .option('--output <file>', 'write every run as JSON')
   .action(main);

@@ -1,6 +1,6 @@
 /** Paged reads of queues from a view. */
 import type { KeyText } from '../model/keyspace.ts';
-import { queuesPrefixBytes } from '../model/keyspace.ts';
+import { asBuffer, bytesOfText, queuesPrefix, queuesPrefixBytes } from '../model/keyspace.ts';
 import type { QueueName } from './queue-keys.ts';
 import {
   deadLetterKey,
@@ -51,6 +51,16 @@ export async function readSummaries(
     summary: decodeQueueSummary(record),
   }));
   return { ...found, items };
+}
+
+/** Returns the lowest number, from `first` on, of a database that has queue records. It may have been dropped. */
+export async function findDatabaseWithQueues(
+  view: ReadView,
+  first: number,
+): Promise<number | undefined> {
+  const range = { start: queuesPrefix(first), end: queuesPrefix(0xffff_ffff) };
+  const [found] = (await read(view, range, { countMax: 1, bytesMax: 1 })).items;
+  return found && asBuffer(bytesOfText(found.key.slice(1, queuesPrefixBytes))).readUInt32BE();
 }
 
 /** Reads a queue's dead letters with numbers above `after`, in order. */

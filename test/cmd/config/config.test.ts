@@ -53,6 +53,7 @@ test('the defaults match the documentation, and the result is frozen', () => {
     changeLogBytesMax: 268_435_456,
     changeLogAgeMsMax: 86_400_000,
     maxClusterVersion: 2,
+    slowRequestMs: 500,
     logLevel: 'info',
   });
   expect(Object.isFrozen(config)).toBe(true);

@@ -78,7 +78,7 @@ export class FakeGateway implements Gateway {
 
   #permit(): ReadPermit {
     const isGood = this.permits.length > 1 ? this.permits.shift() : this.permits[0];
-    return { confirm: () => isGood === true };
+    return { kind: this.leads ? 'lease' : 'readIndex', confirm: () => isGood === true };
   }
 
   view(): ReadView {

@@ -1,0 +1,69 @@
+/** Connects a running node to its metrics, and to the log of slow requests. */
+import type { CertificateExpiry, NodeWarning } from '../../api/index.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { collectMetrics, formatForPrometheus } from '../../metrics/index.ts';
+import { QueueSurvey, watchEventLoop } from '../../metrics/index.ts';
+import type { NodeParts, OpenResources } from '../../node/index.ts';
+import type { MetricsRouteDeps } from '../../rpc/index.ts';
+import type { CatalogAccess } from '../../service/index.ts';
+import { hashToken } from '../access-token.ts';
+import type { NodeConfig } from '../config/config.ts';
+import { watchMetricsToken } from './node-credentials.ts';
+import type { RenewedCredentials } from './node-credentials.ts';
+import { logSlowRequests } from './slow-requests.ts';
+
+export type MonitoringDeps = {
+  readonly parts: NodeParts;
+  readonly access: CatalogAccess;
+  readonly warnings: () => readonly NodeWarning[];
+  readonly certificates: () => readonly CertificateExpiry[];
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly opened: OpenResources;
+  readonly onRenewed: (renewed: RenewedCredentials) => void;
+  readonly onFatal: (error: unknown) => void;
+};
+
+export function startMonitoring(config: NodeConfig, deps: MonitoringDeps): MetricsRouteDeps {
+  const { parts, access, clock, logger, opened, onFatal } = deps;
+  const { clusterId, node, gateway, requests, streams } = parts;
+  const { log, stateMachine } = parts.stores;
+  if (config.slowRequestMs > 0) {
+    const onSlow = logSlowRequests({ clusterId, catalog: () => stateMachine.catalog, clock, logger });
+    requests.watchSlow(config.slowRequestMs, onSlow);
+  }
+  const eventLoop = watchEventLoop(clock);
+  opened.add(eventLoop.stop);
+  const survey = new QueueSurvey({ state: stateMachine, clock, onFatal });
+  opened.add(async () => await survey.close());
+  const tokenHash = watchMetricsToken(config, deps);
+  return {
+    authorize: (token) => {
+      // Hashes are compared, so the time that it takes says nothing about the token.
+      if (hashToken(token) === tokenHash()) return 'granted';
+      if (access.authenticate(token) === undefined) return 'unknown';
+      return access.isAdmin(token) ? 'granted' : 'denied';
+    },
+    scrape: async () => {
+      // One node reports the queues, and not one whose state may be old.
+      const queues = node.leaderTerm === undefined ? undefined : await survey.latest();
+      const metrics = collectMetrics({
+        status: parts.status(),
+        requests,
+        writesInFlight: gateway.writesInFlight,
+        raft: node.meters,
+        fsync: log.fsyncLatency,
+        logBytes: log.sizeBytes,
+        streams: streams.load,
+        queues,
+        warnings: deps.warnings(),
+        certificates: deps.certificates(),
+        eventLoopDelay: eventLoop.delay,
+        startedAtMs: performance.timeOrigin,
+        heapBytes: process.memoryUsage().heapUsed,
+      });
+      return await formatForPrometheus(metrics);
+    },
+  };
+}

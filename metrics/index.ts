@@ -1,0 +1,5 @@
+/** A node's metrics: what they are, how those without a counter are measured, and their text for Prometheus. */
+export { watchEventLoop } from './event-loop.ts';
+export { collectMetrics } from './node-metrics.ts';
+export { formatForPrometheus } from './prometheus.ts';
+export { QueueSurvey } from './queue-survey.ts';
