@@ -1,0 +1,88 @@
+import { expect, test } from 'vitest';
+import { NoLeaderError } from '../../../api/index.ts';
+import { logSlowRequests } from '../../../cmd/serve/slow-requests.ts';
+import { RequestMeter } from '../../../rpc/index.ts';
+import type { SlowRequest } from '../../../rpc/index.ts';
+import { defaultDatabaseId } from '../../../storage/index.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
+import { CATALOG_CLUSTER, CatalogFixture, tokenIdOf, uuidOf } from '../../support/rpc/catalog-fixture.ts';
+import { captureLog } from '../single-node.ts';
+
+const anonymous = grpc(undefined);
+
+function grpc(token: string | undefined, database?: string): SlowRequest['head'] {
+  return { authorization: token && `Bearer ${token}`, database, cluster: undefined };
+}
+
+function http(token: string, id: string): SlowRequest['head'] {
+  const header = (name: string) => (name === 'authorization' ? `Bearer ${token}` : id);
+  return { method: 'POST', path: '/v2/snapshot_read', header, identity: {} };
+}
+
+function open() {
+  const clock = new ManualClock();
+  const fixture = new CatalogFixture();
+  fixture.createDatabases('shop');
+  fixture.createToken(1, 'secret-of-shop', 'full', 1);
+  fixture.createToken(2, 'secret-of-admin', 'admin');
+  const { logger, lines } = captureLog();
+  const requests = new RequestMeter(clock);
+  const catalog = () => fixture.catalog;
+  requests.watchSlow(500, logSlowRequests({ clusterId: CATALOG_CLUSTER, catalog, clock, logger }));
+  const take = (ms: number, head = anonymous, error?: Error, meter = requests.operations.get) =>
+    meter.end(meter.begin() - ms, head, error);
+  const logged = () => lines.map((line) => JSON.parse(line) as Record<string, unknown>);
+  return { clock, requests, take, lines, logged };
+}
+
+test('a request is logged from the threshold on, unless it is a stream', () => {
+  const { requests, take, logged } = open();
+  take(499);
+  take(500, anonymous, new NoLeaderError());
+  take(60_000, anonymous, undefined, requests.operations.queuePoll);
+  expect(logged()).toMatchObject([
+    { level: 'warn', msg: 'slow request', operation: 'get', durationMs: 500, code: 'NO_LEADER' },
+  ]);
+});
+
+test.each([
+  [anonymous, undefined, 'default'],
+  [grpc('secret-of-shop'), tokenIdOf(1), 'shop'],
+  [grpc('secret-of-admin', 'shop'), tokenIdOf(2), 'shop'],
+  [grpc('secret-of-admin', 'misplaced-secret'), tokenIdOf(2), undefined],
+  [grpc('mistyped-secret'), undefined, undefined],
+  [http('secret-of-admin', uuidOf(1)), tokenIdOf(2), 'shop'],
+  [http('secret-of-admin', defaultDatabaseId(CATALOG_CLUSTER)), tokenIdOf(2), 'default'],
+])('the caller is named from the catalog, never from a header (%#)', (head, tokenId, database) => {
+  const { take, lines, logged } = open();
+  take(600, head);
+  expect(logged().map((line) => [line['tokenId'], line['database']])).toEqual([[tokenId, database]]);
+  expect(lines.join('')).not.toContain('secret');
+});
+
+test('at most 10 lines are logged in 10 seconds, and the next one counts the others', () => {
+  const { clock, requests, take, logged } = open();
+  for (let count = 0; count < 1000; count += 1) take(600);
+  expect(logged()).toHaveLength(10);
+  clock.jump(10_000);
+  take(600);
+  take(600);
+  expect(logged().slice(9).map(({ skipped }) => skipped)).toEqual([undefined, 990, undefined]);
+  expect(requests.operations.get.slowCount).toBe(1002);
+});
+
+test('the totals cover reads and writes that have ended', () => {
+  const { requests, take } = open();
+  const { atomic, status } = requests.operations;
+  take(1);
+  take(20_000, anonymous, new NoLeaderError(), atomic);
+  take(1, anonymous, new NoLeaderError(), status);
+  atomic.begin();
+  const totals = requests.totals();
+  expect(totals).toMatchObject({ requests: 2, errors: 1, latencySumMs: 20_001 });
+  expect(totals.latencyBuckets.slice(2, 4)).toEqual([
+    { upToMs: 0.5, count: 0 },
+    { upToMs: 1, count: 1 },
+  ]);
+  expect(totals.latencyBuckets.at(-1)).toEqual({ upToMs: 10_000, count: 1 });
+});
