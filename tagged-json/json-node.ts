@@ -12,14 +12,11 @@ const quotedCharactersMax = 60;
 export class JsonError extends Error {
   override readonly name = 'JsonError';
   readonly isSyntax: boolean;
-  /** The position in the text, in UTF-16 code units. */
-  readonly offset: number;
 
   constructor(problem: string, at: { text: string; offset: number; isSyntax: boolean }) {
     const lines = at.text.slice(0, at.offset).split(/\r\n?|\n/);
     super(`line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}: ${problem}`);
     this.isSyntax = at.isSyntax;
-    this.offset = at.offset;
   }
 }
 

@@ -1,0 +1,121 @@
+/** Writes entries. Each write checks the versionstamp that the user saw, so repeating one is always safe. */
+import { KvorumCallError } from '../../../client/core/index.ts';
+import type { KvorumClient } from '../../../client/core/index.ts';
+import { inlineBlob, inlineChunkKeys } from '../../../storage/kv/model/index.ts';
+import type { Expiry, Mutation } from '../../../storage/kv/model/index.ts';
+import { ApiError, invalidRequest } from '../errors.ts';
+import { findBlob, findBlobReason, hasCode, readEntries } from './entries.ts';
+import type { BlobHeader, Stored } from './entries.ts';
+import { append, hexOf, pathOf, readKey } from './keys.ts';
+import type { ExpiryChange, Saved, SaveRequest } from './types.ts';
+import { readSource } from './value-source.ts';
+
+type Current = { readonly stored: Stored | undefined; readonly blob: BlobHeader | undefined };
+
+export async function saveEntry(
+  kv: KvorumClient,
+  request: SaveRequest,
+  nowMs: number,
+): Promise<Saved> {
+  const key = readKey(request.key);
+  const edited = request.text === undefined ? undefined : readSource(request.text);
+  const { stored, blob } = await readCurrent(kv, key, request.versionstamp);
+  const chosen = resolveExpiry(request.expiry, stored, nowMs);
+  const expiry = chosen && { expiry: chosen };
+  const value = edited ?? stored?.value;
+  if (value === undefined) throw invalidRequest('a new entry needs a value');
+  const refusal = findBlobReason(key, blob);
+  let mutations: readonly Mutation[];
+  if (blob !== undefined && edited === undefined) {
+    mutations = keysOf(key, blob).map((each) => ({ kind: 'setExpiry', key: each, ...expiry }));
+  } else if (refusal === undefined) {
+    mutations = [{ kind: 'set', key, value, ...expiry }];
+  } else {
+    throw invalidRequest(refusal);
+  }
+  return { key: pathOf(key), versionstamp: await commit(kv, key, stored, mutations) };
+}
+
+export async function deleteEntry(
+  kv: KvorumClient,
+  request: { readonly key: string; readonly versionstamp: string },
+): Promise<void> {
+  const key = readKey(request.key);
+  const { stored, blob } = await readCurrent(kv, key, request.versionstamp);
+  const mutations = keysOf(key, blob).map((each): Mutation => ({ kind: 'delete', key: each }));
+  await commit(kv, key, stored, mutations);
+}
+
+/** As in a list, the entry at `prefix` is not under it, and stays. */
+export async function deleteFolder(kv: KvorumClient, prefix: Uint8Array): Promise<void> {
+  const range = { key: append(prefix, 0), end: append(prefix, 0xff) };
+  await kv.atomic({ checks: [], mutations: [{ kind: 'deleteRange', ...range }] });
+}
+
+/** No call reports a token's rights. But a node checks them before it validates a write, and an empty key is invalid. */
+export async function isReadOnly(kv: KvorumClient): Promise<boolean> {
+  try {
+    await kv.atomic({ checks: [], mutations: [{ kind: 'delete', key: new Uint8Array() }] });
+    return false;
+  } catch (error) {
+    if (hasCode(error, 'INVALID_REQUEST')) return false;
+    if (!hasCode(error, 'PERMISSION_DENIED')) throw error;
+    // Fails too if the token is not for this database.
+    await kv.get([]);
+    return true;
+  }
+}
+
+async function readCurrent(
+  kv: KvorumClient,
+  key: Uint8Array,
+  expected: string | null,
+): Promise<Current> {
+  try {
+    const [stored] = await readEntries(kv, [key]);
+    if ((stored ? hexOf(stored.versionstamp) : null) !== expected) throw conflict(expected === null);
+    return { stored, blob: stored && (await findBlob(kv, stored)) };
+  } catch (error) {
+    // Nothing has been written yet.
+    throw error instanceof KvorumCallError ? error.withOutcome('not-applied') : error;
+  }
+}
+
+function resolveExpiry(
+  change: ExpiryChange,
+  stored: Stored | undefined,
+  nowMs: number,
+): Expiry | undefined {
+  if (change.kind === 'at' && change.ms <= nowMs) {
+    throw invalidRequest('the expiry is in the past, so the entry would be deleted at once');
+  }
+  if ('ms' in change) return change;
+  if (change.kind === 'never' || stored === undefined) return undefined;
+  const ms = stored.expireAtMs;
+  if (ms !== undefined) return ms === null ? undefined : { kind: 'at', ms };
+  const problem = 'the node runs an older release, which does not report the expiry';
+  throw new ApiError(409, 'UPGRADE_REQUIRED', `${problem}; choose one, or finish the upgrade`);
+}
+
+/** An inline blob is readable only if one commit wrote its header and all its chunks. */
+function keysOf(key: Uint8Array, blob: BlobHeader | undefined): readonly Uint8Array[] {
+  if (blob?.layout !== 'inline') return [key];
+  return [key, ...inlineChunkKeys(key).slice(0, Math.ceil(blob.bytes / inlineBlob.chunkBytes))];
+}
+
+async function commit(
+  kv: KvorumClient,
+  key: Uint8Array,
+  stored: Stored | undefined,
+  mutations: readonly Mutation[],
+): Promise<string> {
+  const checks = [{ key, versionstamp: stored?.versionstamp }];
+  const outcome = await kv.atomic({ checks, mutations });
+  if (outcome.kind === 'committed') return hexOf(outcome.versionstamp);
+  throw conflict(stored === undefined);
+}
+
+function conflict(isNew: boolean): ApiError {
+  const problem = isNew ? 'the key already has an entry' : 'the entry has changed meanwhile';
+  return new ApiError(409, 'CHECK_FAILED', `${problem}, so nothing was written`);
+}
