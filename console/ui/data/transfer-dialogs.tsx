@@ -1,0 +1,239 @@
+/** Export and import. The server runs them, and these dialogs poll their status. */
+import { skipToken, useMutation, useQuery } from '@tanstack/react-query';
+import type { UseQueryResult } from '@tanstack/react-query';
+import { useEffect, useRef, useState } from 'react';
+import type { ReactNode } from 'react';
+import type { IfExists, Part, TransferStatus } from '../../server/data/types.ts';
+import { api, downloadUrl, withQuery } from '../api/index.ts';
+import { Button, Dialog, Field, formatBytes, formatCount, Notice, plural, toast } from '../components/index.ts';
+import { Scope } from './text.tsx';
+import { pathOf } from './view.ts';
+import type { Db } from './view.ts';
+
+const pollMs = 250;
+/** In base64, a piece fits the body of a request. */
+const pieceBytes = 2 * 1024 * 1024;
+
+const formats = {
+  ndjson: ['NDJSON', 'One entry on each line. @deno/kv-utils and kv-toolbox read it.'],
+  sqlite: ['SQLite', 'A file that Deno.openKv opens. The download starts once it is complete.'],
+} as const;
+const choices = {
+  fail: ['Import nothing', 'The first such key is reported.'],
+  skip: ['Skip it', 'The stored entry stays.'],
+  overwrite: ['Overwrite it', 'The entry in the file replaces the stored one.'],
+} as const;
+
+export function ExportDialog(props: { db: Db; parts: readonly Part[]; onClose: () => void }): ReactNode {
+  const { db, parts, onClose } = props;
+  const [format, setFormat] = useState<keyof typeof formats>('ndjson');
+  const start = useMutation({
+    mutationFn: async () => {
+      const path = await openTransfer();
+      const href = downloadUrl(`${path}/export`, { db, prefix: pathOf(parts), format });
+      Object.assign(document.createElement('a'), { href, download: '' }).click();
+      return path;
+    },
+  });
+  const status = useStatus(start.data);
+  const isBusy = start.isPending || (start.isSuccess && !hasEnded(status));
+  return (
+    <Dialog
+      title="Export"
+      onClose={onClose}
+      onSubmit={() => start.mutate()}
+      footer={
+        <>
+          <Button onClick={onClose}>Close</Button>
+          <Button type="submit" variant="primary" icon="download" busy={isBusy}>
+            Download
+          </Button>
+        </>
+      }
+    >
+      <p>
+        Downloads the entries <Scope parts={parts} />
+        {parts.length === 0 && ', and its queued messages'}.
+      </p>
+      <Choice legend="Format" options={formats} value={format} onChange={setFormat} />
+      {start.error && <Notice tone="danger">{start.error.message}</Notice>}
+      <Progress status={status} verb="Exported" />
+    </Dialog>
+  );
+}
+
+export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): ReactNode {
+  const [file, setFile] = useState<File>();
+  const [ifExists, setIfExists] = useState<IfExists>('fail');
+  const [sentBytes, setSentBytes] = useState(0);
+  const transfer = useRef<string>(undefined);
+  const start = useMutation({
+    mutationFn: async (chosen: File) => {
+      stop(transfer.current);
+      const path = await openTransfer();
+      transfer.current = path;
+      for (let offset = 0; offset < chosen.size; offset += pieceBytes) {
+        setSentBytes(offset);
+        const base64 = await toBase64(chosen.slice(offset, offset + pieceBytes));
+        await api.post(`${path}/upload`, { offset, base64 });
+      }
+      await api.post(withQuery(`${path}/import`, { db }), { ifExists });
+      return path;
+    },
+  });
+  useEffect(() => () => stop(transfer.current), []);
+  const status = useStatus(start.data);
+  const isBusy = start.isPending || (start.isSuccess && !hasEnded(status));
+  const close = (): void => {
+    if (isBusy) toast('Import stopped. What it has written stays; import the same file to continue.', 'danger');
+    onClose();
+  };
+  return (
+    <Dialog
+      title="Import"
+      onClose={close}
+      onSubmit={() => file && !isBusy && start.mutate(file)}
+      footer={
+        <>
+          <Button onClick={close}>{isBusy ? 'Stop' : 'Close'}</Button>
+          <Button type="submit" variant="primary" icon="upload" busy={isBusy}>
+            Import
+          </Button>
+        </>
+      }
+    >
+      <Field label="File" hint="NDJSON or Deno's SQLite file, gzipped or not. All of it is checked before anything is written.">
+        {(control) => <input {...control} type="file" required onChange={(event) => setFile(event.target.files?.[0])} />}
+      </Field>
+      <Choice legend="If a key already exists" options={choices} value={ifExists} onChange={setIfExists} />
+      {start.isPending && (
+        <Meter value={sentBytes} max={start.variables.size}>
+          Uploading: {formatBytes(sentBytes)} of {formatBytes(start.variables.size)}
+        </Meter>
+      )}
+      {start.error && <Notice tone="danger">{start.error.message}</Notice>}
+      <Progress status={status} verb="Imported" />
+    </Dialog>
+  );
+}
+
+/** Returns the path of the new transfer. */
+async function openTransfer(): Promise<string> {
+  const { id } = await api.post<{ id: string }>('/data/transfers');
+  return `/data/transfers/${id}`;
+}
+
+function stop(path: string | undefined): void {
+  // A transfer that the server no longer knows has stopped already.
+  if (path !== undefined) api.delete(path).catch(() => undefined);
+}
+
+async function toBase64(piece: Blob): Promise<string> {
+  return await new Promise((resolve, reject) => {
+    const reader = new FileReader();
+    reader.addEventListener('loadend', () => {
+      const { result } = reader;
+      if (typeof result === 'string') resolve(result.slice(result.lastIndexOf(',') + 1));
+      else reject(new Error('The file cannot be read. If it has changed, choose it again.'));
+    });
+    reader.readAsDataURL(piece);
+  });
+}
+
+function useStatus(path: string | undefined): UseQueryResult<TransferStatus> {
+  return useQuery({
+    queryKey: ['transfer', path],
+    queryFn: path === undefined ? skipToken : async () => await api.get<TransferStatus>(path),
+    refetchInterval: ({ state }) => (hasEnded(state) ? false : pollMs),
+    refetchIntervalInBackground: true,
+    refetchOnWindowFocus: false,
+  });
+}
+
+function hasEnded({ data, error }: { data: TransferStatus | undefined; error: Error | null }): boolean {
+  return error !== null || data?.state === 'done' || data?.state === 'failed';
+}
+
+function Progress({ status, verb }: { status: UseQueryResult<TransferStatus>; verb: string }): ReactNode {
+  if (status.error) {
+    return (
+      <Notice tone="warning" title="Outcome unknown">
+        {status.error.message}
+      </Notice>
+    );
+  }
+  if (status.data === undefined) return null;
+  const { state, entries, messages, skipped, expired, total, notes, problem = '' } = status.data;
+  const counts = [
+    plural(entries, 'entry', 'entries'),
+    ...(messages > 0 ? [plural(messages, 'message')] : []),
+  ].join(' and ');
+  if (state === 'failed') {
+    return (
+      <Notice tone="danger" title="Failed">
+        {sentence(problem)}
+      </Notice>
+    );
+  }
+  if (state !== 'done') {
+    const done = state === 'importing' ? entries + messages + skipped + expired : undefined;
+    return (
+      <Meter value={done} max={total}>
+        {state === 'waiting' ? 'Waiting for the browser to download' : sentence(`${state}: ${counts}`)}
+      </Meter>
+    );
+  }
+  const remarks = [
+    ...(skipped > 0 ? [`${formatCount(skipped)} skipped because the key exists`] : []),
+    ...(expired > 0 ? [`${formatCount(expired)} already expired`] : []),
+    ...notes,
+  ];
+  return (
+    <Notice tone="ok" title={`${verb} ${counts}`}>
+      {remarks.map((remark) => (
+        <p key={remark}>{sentence(remark)}</p>
+      ))}
+    </Notice>
+  );
+}
+
+/** The server's messages are phrases. A name keeps its case. */
+function sentence(phrase: string): string {
+  return `${phrase.replace(/^[a-z](?=[a-z]*:? )/, (letter) => letter.toUpperCase())}.`;
+}
+
+function Meter(props: { value: number | undefined; max: number | undefined; children: ReactNode }): ReactNode {
+  return (
+    <label className="meter">
+      {props.children}
+      <progress value={props.value} max={props.max} />
+    </label>
+  );
+}
+
+type ChoiceProps<Value extends string> = {
+  legend: string;
+  options: Readonly<Record<Value, readonly [label: string, hint: string]>>;
+  value: Value;
+  onChange: (value: Value) => void;
+};
+
+function Choice<Value extends string>({ legend, options, value, onChange }: ChoiceProps<Value>): ReactNode {
+  const radios: ReactNode[] = [];
+  for (const option in options) {
+    const [label, hint] = options[option];
+    radios.push(
+      <label key={option}>
+        <input type="radio" name={legend} checked={option === value} onChange={() => onChange(option)} />
+        <span>{label}</span>
+        <span className="muted">{hint}</span>
+      </label>,
+    );
+  }
+  return (
+    <fieldset className="choice">
+      <legend>{legend}</legend>
+      {radios}
+    </fieldset>
+  );
+}
