@@ -1,6 +1,7 @@
 /** The console as a function from request to response: guards first, then the areas, then the pages. */
 import { Hono } from 'hono';
 import type { Backend } from './backend.ts';
+import { clusterRoutes } from './cluster/routes.ts';
 import { ApiError, describeFailure } from './errors.ts';
 import { allowHosts, isWrite, sameOriginOnly, secureResponses } from './guards.ts';
 import { pageRoutes } from './pages.ts';
@@ -16,16 +17,18 @@ export type AppOptions = {
   readonly version: string;
 };
 
-/** `close` ends the sessions and their streams. The backend stays open. */
+/** `close` ends the sessions, their streams and the polling. The backend stays open. */
 export function createApp(
   backend: Backend,
   options: AppOptions,
 ): { readonly app: Hono; readonly close: () => void } {
   const sessions = new Sessions(backend.clock);
+  const closing = new AbortController();
   const api = new Hono()
     .use(sameOriginOnly)
     .route('/session', sessionRoutes(backend, { ...options, sessions }))
     .use(requireSession(sessions))
+    .route('/cluster', clusterRoutes(backend, closing.signal))
     .all('*', noSuchRoute);
   const app = new Hono()
     .use(secureResponses, allowHosts(options.allowedHosts))
@@ -36,7 +39,11 @@ export function createApp(
       const { status, body } = describeFailure(error, { isWrite: isWrite(c) });
       return c.json(body, status);
     });
-  return { app, close: () => sessions.close() };
+  const close = (): void => {
+    sessions.close();
+    closing.abort();
+  };
+  return { app, close };
 }
 
 function noSuchRoute(): never {

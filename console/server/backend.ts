@@ -77,7 +77,7 @@ export function connectToCluster(options: ClusterOptions, clock: Clock): Backend
     const node =
       nodes.get(endpoint) ?? new KvorumClient({ ...options, endpoints: [endpoint] }, deps);
     nodes.set(endpoint, node);
-    return await node.status(endpoint, { timeoutMs });
+    return await node.status(endpoint, { timeoutMs, details: true });
   };
   return {
     clock,

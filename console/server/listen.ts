@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import { isIPv6 } from 'node:net';
+import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { getRequestListener } from '@hono/node-server';
 import { invariant } from '../../base/invariant.ts';
@@ -19,6 +20,8 @@ export type ConsoleOptions = {
   readonly host: string;
   /** 0 picks a free port. */
   readonly port: number;
+  /** Takes a free port if `port` cannot be had. */
+  readonly isPortOptional?: boolean;
   readonly version: string;
   /** Default: a random one. */
   readonly secret?: string | undefined;
@@ -31,7 +34,7 @@ export type ConsoleOptions = {
 export type RunningConsole = {
   /** Such as `http://127.0.0.1:4510`. */
   readonly url: string;
-  readonly secret: string;
+  readonly isLoopback: boolean;
   /** Signs in. The secret is in the fragment, which browsers put in no request. */
   readonly loginUrl: string;
   /** Closes the port and all connections. The backend stays open. */
@@ -55,30 +58,39 @@ export async function startConsole(
   const server = tls === undefined ? createServer(limits) : createTlsServer({ ...limits, ...tls });
   server.on('request', (request, response) => void listener(request, response));
   server.maxConnections = connectionsMax;
-  try {
-    await once(server.listen({ host, port }), 'listening');
-  } catch (error) {
-    close();
-    throw error;
-  }
+  // `closeAllConnections` would miss those that are still in the TLS handshake.
+  const sockets = new Set<Socket>();
+  server.on('connection', (socket: Socket) => {
+    sockets.add(socket.once('close', () => sockets.delete(socket)));
+  });
+  const listenAt = async (chosen: number): Promise<void> => {
+    await once(server.listen({ host, port: chosen }), 'listening');
+  };
+  await listenAt(port).catch(async (error: unknown) => {
+    if (options.isPortOptional !== true) throw error;
+    await listenAt(0);
+  });
+  // A failed accept, such as EMFILE, affects only that browser.
+  server.on('error', () => undefined);
   const address = server.address();
   invariant(typeof address === 'object' && address !== null, 'a TCP server has a port');
-  const url = `${tls === undefined ? 'http' : 'https'}://${hostInUrl(host)}:${address.port}`;
+  const name = hostInUrl(host, allowedHosts);
+  const url = `${tls === undefined ? 'http' : 'https'}://${name}:${address.port}`;
   return {
     url,
-    secret,
+    isLoopback: /^(?:127\.|::1$|::ffff:127\.)/.test(address.address),
     loginUrl: `${url}/#secret=${encodeURIComponent(secret)}`,
     close: async () => {
       close();
-      server.close();
-      server.closeAllConnections();
-      await Promise.resolve();
+      const closed = once(server.close(), 'close');
+      for (const socket of sockets) socket.destroy();
+      await closed;
     },
   };
 }
 
 /** A browser cannot open the wildcard address. */
-function hostInUrl(host: string): string {
-  if (host === '0.0.0.0' || host === '::') return 'localhost';
-  return isIPv6(host) ? `[${host}]` : host;
+function hostInUrl(host: string, [allowed = 'localhost']: readonly string[]): string {
+  const name = host === '0.0.0.0' || host === '::' ? allowed : host;
+  return isIPv6(name) ? `[${name}]` : name;
 }

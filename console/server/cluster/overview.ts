@@ -1,0 +1,120 @@
+/** The nodes and the health of a cluster, as the UI shows them. Pure. */
+import type { NodeStatus } from '../../../api/index.ts';
+import {
+  describeHealth,
+  diagnose,
+  explainMissingLeader,
+  lagOf,
+  stateOf,
+} from '../../../doctor/index.ts';
+import type { ClusterView, Finding, MemberView } from '../../../doctor/index.ts';
+import { explain } from '../errors.ts';
+import type { ClusterFinding, ClusterSnapshot, NodeStats, NodeView } from './types.ts';
+
+export type Overview = Omit<ClusterSnapshot, 'atMs' | 'events' | 'controls'>;
+
+export const connecting: Overview = {
+  health: 'connecting',
+  problem: null,
+  clusterId: null,
+  leader: null,
+  term: null,
+  toleratedFailures: -1,
+  nodes: [],
+  findings: [],
+};
+
+/** If no node responds, the members are those of `previous`. */
+export function overviewOf(
+  view: ClusterView,
+  previous: Overview,
+  endpoints: readonly string[],
+): Overview {
+  const statuses = view.members.flatMap(({ status }) => status ?? []);
+  const [first] = statuses;
+  if (first === undefined) return withoutStatus(view, previous, endpoints);
+  const { leader, toleratedFailures } = view;
+  // A leader with a lease has a quorum, even if the console cannot reach its followers.
+  const hasQuorum = leader !== undefined && (toleratedFailures >= 0 || leader.leaseHeld);
+  const noQuorum =
+    leader === undefined
+      ? explainMissingLeader(view)
+      : 'the leader is not in contact with a quorum';
+  return {
+    health: hasQuorum
+      ? describeHealth(view) === 'healthy'
+        ? 'healthy'
+        : 'degraded'
+      : 'unavailable',
+    problem: hasQuorum ? null : noQuorum,
+    clusterId: first.clusterId ?? null,
+    leader: leader?.name ?? null,
+    term: Math.max(...statuses.map(({ term }) => term)),
+    toleratedFailures,
+    nodes: view.members.map((member) => nodeOf(member, view)),
+    findings: diagnose(view).findings.map(findingOf),
+  };
+}
+
+function withoutStatus(
+  { refusal, connectionError, foreign }: ClusterView,
+  { clusterId, nodes }: Overview,
+  endpoints: readonly string[],
+): Overview {
+  const problem =
+    refusal === undefined
+      ? (connectionError?.message ?? foreign?.[0] ?? `no node responds at ${endpoints.join(', ')}`)
+      : explain(refusal);
+  const unknown = { role: null, health: 'unreachable', lagEntries: null, stats: null } as const;
+  return {
+    ...connecting,
+    health: refusal === undefined ? 'unreachable' : 'refused',
+    problem,
+    clusterId,
+    nodes: nodes.map((node) => ({ ...node, ...unknown, problem: null })),
+  };
+}
+
+function nodeOf(member: MemberView, view: ClusterView): NodeView {
+  const { name, grpcAddress, voter, status } = member;
+  const isLeader = status !== undefined && status.nodeId === view.leader?.nodeId;
+  return {
+    name,
+    address: grpcAddress,
+    isVoter: voter,
+    role: isLeader ? 'leader' : roleOf(member),
+    ...healthOf(member, view),
+    lagEntries: isLeader ? 0 : (lagOf(member, view) ?? null),
+    stats: status === undefined ? null : statsOf(status),
+  };
+}
+
+function roleOf({ status, voter }: MemberView): NodeView['role'] {
+  if (status === undefined) return null;
+  if (!voter) return 'learner';
+  return status.role === 'candidate' || status.role === 'preCandidate' ? 'candidate' : 'follower';
+}
+
+function healthOf(member: MemberView, view: ClusterView): Pick<NodeView, 'health' | 'problem'> {
+  const { status, problem = null } = member;
+  if (status === undefined) return { health: 'unreachable', problem };
+  const state = stateOf(member, view);
+  if (state === 'cut off') return { health: 'cut-off', problem };
+  if (state === 'catching up') return { health: 'catching-up', problem };
+  if (state !== 'ok' && state !== 'incoming' && state !== 'outgoing') {
+    return { health: 'impaired', problem: state };
+  }
+  if (status.leaderId === undefined) return { health: 'cut-off', problem: 'it knows no leader' };
+  return { health: 'healthy', problem: null };
+}
+
+function statsOf(status: NodeStatus): NodeStats {
+  const { version, term, commitIndex, appliedIndex, uptimeMs, diskBytes, memoryBytes } = status;
+  const fsyncP99Ms = status.fsyncP99Us / 1000;
+  return { version, term, commitIndex, appliedIndex, uptimeMs, diskBytes, memoryBytes, fsyncP99Ms };
+}
+
+function findingOf({ code, severity, problem, remedy, command }: Finding): ClusterFinding {
+  const level = severity === 'note' ? 'info' : severity;
+  return { code, severity: level, message: problem, advice: remedy, command };
+}

@@ -1,0 +1,39 @@
+/** The routes that types.ts lists. */
+import { Hono } from 'hono';
+import * as v from 'valibot';
+import type { Backend } from '../backend.ts';
+import { ApiError, notApplicable } from '../errors.ts';
+import { streamEvents } from '../events.ts';
+import { readBody } from '../input.ts';
+import { ClusterMonitor } from './monitor.ts';
+import type { ControlAction } from './types.ts';
+
+const actionSchema: v.GenericSchema<ControlAction> = v.variant('action', [
+  v.object({ action: v.picklist(['load-on', 'load-off', 'heal']) }),
+  v.object({
+    action: v.picklist(['kill', 'restart', 'pause', 'resume', 'partition', 'reconnect']),
+    node: v.pipe(v.string(), v.maxLength(64)),
+  }),
+]);
+
+/** The polling of the nodes ends when `signal` aborts. */
+export function clusterRoutes(backend: Backend, signal: AbortSignal): Hono {
+  const { clock, controls } = backend;
+  let opened: ClusterMonitor | undefined;
+  const monitor = (): ClusterMonitor =>
+    (opened ??= new ClusterMonitor({ cluster: backend.cluster(), controls, clock, signal }));
+  return new Hono()
+    .get('/', async (c) => c.json(await monitor().snapshot()))
+    .get('/history', (c) => c.json(monitor().history()))
+    .get('/live', (c) => {
+      const followed = monitor();
+      return streamEvents(c, clock, (ending) => followed.follow(ending));
+    })
+    .post('/controls', async (c) => {
+      if (controls === undefined) throw notApplicable('only kvorum up has controls');
+      const result = await controls.act(await readBody(c, actionSchema));
+      if ('problem' in result) throw new ApiError(409, 'CONFLICT', result.problem);
+      opened?.showControls();
+      return c.json(controls.state());
+    });
+}
