@@ -8,8 +8,6 @@
  *   checks/    checkers of those results
  *   report/    the HTML report
  */
-export { NodeLinks } from './cluster/node-links.ts';
-export type { LinkedNode } from './cluster/node-links.ts';
 export { portsOfRun } from './cluster/cluster.ts';
 export { writeArtifacts } from './artifacts.ts';
 export { faultKinds, parseFaultKinds } from './faults/catalog.ts';

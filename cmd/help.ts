@@ -7,15 +7,14 @@ Exit codes: 0 success, 1 other error, 2 invalid usage or configuration, 3 not fo
 
 export const upHelp = `
 In a terminal, you can press keys to inject and heal faults. Press l to start or stop a sample load; a status line
-then shows the longest time that a client waited. With --chaos, press c to partition the leader from the other nodes.
-That option routes all peer traffic through a proxy, which is slower.
+then shows the longest time that a client waited. The web console, whose link is printed, has buttons for the same.
 
 If the cluster requires an admin token, pass it with --token-file.
 
 Examples:
   kvorum up
   kvorum up --nodes 5 --dir /tmp/five --base-port 14512
-  kvorum up --chaos`;
+  kvorum up --no-console`;
 
 export const databaseHelp = `
 Databases are isolated from each other. The database "default" always exists.

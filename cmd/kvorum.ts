@@ -31,10 +31,7 @@ const exitCode = await runProgram(process.argv.slice(2), {
       io,
       openClient,
       openLoadClient: (how) => new KvorumClient(how, { clock }),
-      openLinks: async (nodes) => {
-        const { NodeLinks } = await import('../chaos/index.ts');
-        return await NodeLinks.open(nodes);
-      },
+      version: readVersion(),
       randomBytes: randomBytes,
       spawner: new ProcessSpawner({ entryPath: fileURLToPath(import.meta.url) }),
       onKey: onTerminalKey,

@@ -2,7 +2,7 @@
  * Defines the `kvorum` command line with commander; the actions live in other files. Nothing here exits the process:
  * `runProgram` prints any failure and returns the exit code.
  */
-import { Command, CommanderError } from 'commander';
+import { Command, CommanderError, Option } from 'commander';
 import type { Clock } from '../base/clock.ts';
 import { decodeKey, encodeKey } from '../storage/kv/model/index.ts';
 import type { KeyPart } from '../storage/kv/model/index.ts';
@@ -43,6 +43,7 @@ import { formatFailure, describeUsageError, requireKnownCommand } from './cli/us
 import { completionCommand, completionRequest } from './completion/command.ts';
 import { listCandidates } from './completion/candidates.ts';
 import type { NodeConfig } from './config/config.ts';
+import { consoleCommand } from './console/command.ts';
 import { exitCodes } from './exit-codes.ts';
 import { benchHelp, exitCodeHelp, chaosHelp, simHelp, statusHelp, upHelp } from './help.ts';
 import { setupCommands } from './init/commands.ts';
@@ -156,6 +157,7 @@ class ProgramRun {
       ...setupCommands(this.#deps),
       startNode,
       this.#statusCommand(),
+      consoleCommand(this.#deps),
       ...this.#clusterCommands(),
       ...this.#catalogCommands(),
       this.#kvCommand(),
@@ -206,9 +208,11 @@ class ProgramRun {
         'token for the default database (default: the existing one, or random)',
       )
       .option(
-        '--chaos',
-        'proxy the traffic between nodes, so that a keypress can partition the leader',
+        '--console-port <port>',
+        'port of the web console; if it is 0 or in use, a free one (default: the base port + 9)',
       )
+      .option('--no-console', 'do not start the web console')
+      .addOption(new Option('--chaos').hideHelp())
       .addHelpText('after', upHelp)
       .action(async (options: Readonly<Record<string, string>>, command: Command) => {
         const { io } = this.#deps;
@@ -226,6 +230,8 @@ class ProgramRun {
           color,
           verbose,
           chaos: 'chaos' in options,
+          hasConsole: command.getOptionValue('console') === true,
+          consolePort: options['consolePort'],
         });
       });
   }

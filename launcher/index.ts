@@ -1,6 +1,7 @@
 /**
  * Local clusters of real processes, for `kvorum up`, chaos runs, tests and benchmarks. `plan` computes names, ports and arguments,
  * `process` spawns, signals and stops a process, and `ports` and `poll` await readiness. Restart policy is left to the caller.
+ * `redirects` and `routes` send a process's connections elsewhere, for network faults that need no root.
  */
 export { planCluster, planJoiningNode, planNodes, portsOf } from './plan.ts';
 export type { ClusterShape, NodeLaunch, NodePlan } from './plan.ts';
@@ -8,3 +9,6 @@ export { poll } from './poll.ts';
 export { findUsedPorts, isListening, tryListen } from './ports.ts';
 export { buildRoot, kvorumProgram, LocalProcess, nodeCommand } from './process.ts';
 export type { ProcessExit } from './process.ts';
+export { dialDirectly, redirectConnections } from './redirects.ts';
+export { launchWithRoutes } from './routes.ts';
+export type { Routes } from './routes.ts';

@@ -8,13 +8,18 @@ import { asLogIndex } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { AdminClient, KvorumCallError, KvorumClient } from '../../client/core/index.ts';
 import type { AdminChange, NodeStatus } from '../../api/index.ts';
-import { planJoiningNode, planNodes, poll, portsOf } from '../../launcher/index.ts';
+import {
+  planJoiningNode,
+  planNodes,
+  poll,
+  portsOf,
+  redirectConnections,
+} from '../../launcher/index.ts';
 import type { ClusterShape, NodePlan } from '../../launcher/index.ts';
 import type { HealthSample } from '../record.ts';
 import { ChaosNode, installedMessage } from './chaos-node.ts';
 import type { ChaosNodeOptions } from './chaos-node.ts';
 import { noFaults } from './conditions.ts';
-import { redirectConnections } from './redirects.ts';
 import { Network, clientsParty } from './network.ts';
 
 const statusMs = 1000;
@@ -272,7 +277,7 @@ export class ChaosCluster {
       this.#nodes[position]?.begin(name, args);
     }
     // Redirects in this process, so that clients also use the links when they follow a leader hint.
-    redirectConnections(clients);
+    redirectConnections((port) => clients.get(port));
     await this.leader();
   }
 

@@ -8,9 +8,9 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { redirectConnections } from '../../launcher/index.ts';
 import { noFaults, powerOff, setupVariable } from './conditions.ts';
 import type { Conditions, HarnessSetup, HealthReport } from './conditions.ts';
-import { redirectConnections } from './redirects.ts';
 import { UnsyncedWrites } from './unsynced-writes.ts';
 
 const reportMs = 1000;
@@ -22,9 +22,7 @@ const unsynced = new UnsyncedWrites();
 /** The open flags of each descriptor of storage/disk. */
 const openFlags = new Map<unknown, number>();
 
-redirectConnections(
-  new Map(Object.entries(setup.redirects ?? {}).map(([port, other]) => [Number(port), other])),
-);
+redirectConnections((port) => setup.redirects?.[port]);
 followFiles();
 injectDiskFaults();
 syncBuiltinESMExports();

@@ -10,7 +10,7 @@ import { createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
 import { invariant } from '../../base/invariant.ts';
 import type { Random } from '../../base/random.ts';
-import { dialDirectly } from './redirects.ts';
+import { dialDirectly } from '../../launcher/index.ts';
 
 const delayedBytesMax = 1024 * 1024;
 /** TCP's retransmission timeout, which doubles with each loss. */

@@ -12,6 +12,8 @@ import { decodeShape, encodeShape, tokenPathIn } from './plan.ts';
 import { rotateLog } from './node-logs.ts';
 import { describeUsedPorts } from './used-ports.ts';
 
+const consoleUrlFile = 'console-url';
+
 export class ClusterDirectory {
   readonly #path: string;
 
@@ -73,15 +75,20 @@ export class ClusterDirectory {
     const token = requested ?? kept ?? draw();
     if (token === kept) return token;
     makeDirectory(this.#path);
-    rmSync(`${path}.new`, { force: true });
-    writeFileSync(`${path}.new`, `${token}\n`, { mode: 0o600 });
-    renameSync(`${path}.new`, path);
+    writeSecret(path, token);
     return token;
+  }
+
+  /** Stores the link that signs in to the console, and returns the path of its file, which only the owner can read. */
+  storeConsoleUrl(loginUrl: string): string {
+    const path = join(this.#path, consoleUrlFile);
+    writeSecret(path, loginUrl);
+    return path;
   }
 
   /** Removes the record of this process, but not the data. */
   release(): void {
-    rmSync(join(this.#path, 'up.json'), { force: true });
+    for (const name of [consoleUrlFile, 'up.json']) rmSync(join(this.#path, name), { force: true });
   }
 
   #findRunningSupervisor(): number | undefined {
@@ -98,6 +105,12 @@ export class ClusterDirectory {
     writeFileSync(`${path}.new`, text);
     renameSync(`${path}.new`, path);
   }
+}
+
+function writeSecret(path: string, line: string): void {
+  rmSync(`${path}.new`, { force: true });
+  writeFileSync(`${path}.new`, `${line}\n`, { mode: 0o600 });
+  renameSync(`${path}.new`, path);
 }
 
 /** Process ids are reused, so the command line must match too, where /proc shows it. */

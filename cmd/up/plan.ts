@@ -4,6 +4,7 @@ import { portsOf } from '../../launcher/index.ts';
 import type { ClusterShape } from '../../launcher/index.ts';
 import { initialMembersMax } from '../config/cluster-settings.ts';
 import { parseInteger } from '../input/number.ts';
+import type { Parsed } from '../input/parsed.ts';
 
 const portMax = 65_535;
 export const defaultNodeCount = 3;
@@ -45,6 +46,15 @@ export function decideShape(
     );
   }
   return problems.length > 0 ? { problems } : { shape: { nodes, basePort } };
+}
+
+/** The default is the last port before the second node's, so that a cluster needs no wider range of ports. */
+export function decideConsolePort(flag: string | undefined, shape: ClusterShape): Parsed<number> {
+  if (flag === undefined) return { value: portsOf(shape.basePort, 1)[0] - 1 };
+  const parsed = parseInteger(flag, { max: portMax });
+  const ofNodes = Array.from({ length: shape.nodes }, (_, at) => portsOf(shape.basePort, at));
+  const isTaken = 'value' in parsed && ofNodes.flat().includes(parsed.value);
+  return isTaken ? { problem: `${flag} is a port of a node` } : parsed;
 }
 
 /** Returns the path of the default database's token. */

@@ -26,6 +26,8 @@ export function welcome(cluster: {
   readonly hasKeys: boolean;
   /** Whether the leader can be partitioned. */
   readonly hasLinks: boolean;
+  /** From `describeConsole`. */
+  readonly consoleLine?: string | undefined;
 }): string {
   const { plans, upCount, leader, directory, token } = cluster;
   const endpoints = plans.map(({ grpcAddress }) => grpcAddress).join(',');
@@ -43,10 +45,20 @@ export function welcome(cluster: {
     `    npx kvorum kv set users/ada '{"name":"Ada"}'`,
     '    npx kvorum kv get users/ada',
     '    npx kvorum status',
+    ...(cluster.consoleLine === undefined ? [] : [cluster.consoleLine]),
     cluster.hasKeys
       ? `  keys: ${keys.faults}  ${cluster.hasLinks ? '[c]ut leader off  ' : ''}${keys.others}`
       : '  stop it with SIGTERM or Ctrl-C',
   ].join('\n');
+}
+
+/** With `linkPath`, the line names the file that holds the link, and has no secret. */
+export function describeConsole(
+  { url, loginUrl }: { readonly url: string; readonly loginUrl: string },
+  linkPath: string | undefined,
+): string {
+  const shown = linkPath === undefined ? loginUrl : `${url}   sign in with the link in ${linkPath}`;
+  return `  console  ${shown}`;
 }
 
 /** Quotes a path as one POSIX shell word that cannot be taken for an option. */

@@ -10,13 +10,14 @@
  * A process that was killed on purpose stays dead until it is healed; a paused one until it is resumed.
  */
 import type { Clock, Timer } from '../../base/clock.ts';
-import type { NodePlan, ProcessExit } from '../../launcher/index.ts';
+import type { NodePlan, ProcessExit, Routes } from '../../launcher/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 
-/** Signals after the exit do nothing. */
+/** Signals and messages after the exit do nothing. */
 export interface NodeProcess {
   readonly pid: number | undefined;
   signal(signal: NodeJS.Signals): void;
+  send(routes: Routes): void;
 }
 
 export interface NodeSpawner {
@@ -109,19 +110,36 @@ export class Supervisor {
     return true;
   }
 
+  /** Returns false if the node is not paused. */
+  resume(name: string): boolean {
+    const node = this.#find(name);
+    if (node?.state !== 'paused' || this.#stopping) return false;
+    node.state = 'running';
+    node.process?.signal('SIGCONT');
+    return true;
+  }
+
+  /** Starts the node, after killing its process if it has one. */
+  restart(name: string): boolean {
+    const node = this.#find(name);
+    if (node === undefined || this.#stopping) return false;
+    if (node.process === undefined) {
+      this.#spawn(node);
+      return true;
+    }
+    const isDying = node.state === 'killed' || node.state === 'backingOff';
+    // In this state, it is started as soon as the process has exited.
+    node.state = 'backingOff';
+    if (!isDying) node.process.signal('SIGKILL');
+    return true;
+  }
+
   /** Resumes paused nodes, restarts dead ones, and returns their names. */
   heal(): readonly string[] {
-    if (this.#stopping) return [];
-    const healed: string[] = [];
-    for (const node of this.#nodes) {
-      if (node.state === 'running') continue;
-      // A killed process is restarted as soon as it has exited.
-      if (node.state === 'killed' && node.process !== undefined) node.state = 'backingOff';
-      else if (node.state === 'paused') this.#resume(node);
-      else if (node.process === undefined) this.#spawn(node);
-      healed.push(node.plan.name);
-    }
-    return healed;
+    return this.#nodes
+      .filter(({ state }) => state !== 'running')
+      .map(({ plan }) => plan.name)
+      .filter((name) => this.resume(name) || this.restart(name));
   }
 
   /** Stops all nodes gracefully, kills those that take too long, and waits for them. Idempotent. */
@@ -164,11 +182,6 @@ export class Supervisor {
       return;
     }
     this.#report({ kind: 'started', node: node.plan, pid: node.process.pid });
-  }
-
-  #resume(node: Supervised): void {
-    node.state = 'running';
-    node.process?.signal('SIGCONT');
   }
 
   #onExit(node: Supervised, exit: ProcessExit): void {

@@ -1,6 +1,6 @@
-/** `kvorum up`: a local cluster with one process per node, under a supervisor. On a terminal, keys inject faults. */
+/** `kvorum up`: a local cluster with one process per node, under a supervisor. Keys and the console inject faults. */
+import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
-import type { LinkedNode, NodeLinks } from '../../chaos/index.ts';
 import { isListening } from '../../launcher/index.ts';
 import type { NodePlan } from '../../launcher/index.ts';
 import { generateToken, findTokenProblem } from '../access-token.ts';
@@ -9,44 +9,49 @@ import type { ClientOptions, KvClient, OpenClient } from '../cli/client-port.ts'
 import { viewCluster } from '../../doctor/index.ts';
 import type { ClusterView } from '../../doctor/index.ts';
 import type { CommandIo } from '../cli/command-io.ts';
-import { CommandError, UsageError } from '../cli/errors.ts';
-import { formatView } from '../cli/cluster/status.ts';
+import { CommandError, reasonOf, UsageError } from '../cli/errors.ts';
+import { findConsoleSecret } from '../console/options.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
+import { valueOf } from '../input/parsed.ts';
 import { ClusterDirectory } from './cluster-directory.ts';
+import { LocalControls } from './controls.ts';
+import { onKey } from './keys.ts';
+import { Links } from './links.ts';
 import { LoadDisplay } from './load-display.ts';
-import { boundLog, readLogSince, readLogTail } from './node-logs.ts';
+import { followLogs } from './log-follower.ts';
+import { readLogTail } from './node-logs.ts';
 import type { ShapeFlags } from './plan.ts';
-import { decideShape, tokenPathIn } from './plan.ts';
+import { decideConsolePort, decideShape, tokenPathIn } from './plan.ts';
 import { Printer } from './printer.ts';
 import type { LoadClient } from './sample-load.ts';
-import { describeEvent, describeRefusal, describeFault, welcome } from './screen.ts';
-import type { LeaderFault } from './screen.ts';
+import { describeConsole, describeEvent, describeRefusal, welcome } from './screen.ts';
 import { Supervisor } from './supervisor.ts';
 import type { NodeSpawner } from './supervisor.ts';
+import { openUpConsole } from './up-console.ts';
+import type { UpConsole, UpConsoleOptions } from './up-console.ts';
 
 const readyTimeoutMs = 60_000;
 const readyPollMs = 50;
-const logPollMs = 500;
-/** How long `up` polls for a new leader after a fault. */
-const successorTimeoutMs = 10_000;
+const quitKeys = ['q', '\u0003', '\u0004'];
 
 export type UpOptions = ShapeFlags & {
   readonly directory: string;
   /** The default database's token. Undefined: the stored one, or a new one. */
   readonly token: string | undefined;
-  /** The token for `up`'s own status requests; needed if the cluster has an admin token. */
+  /** The token for `up`'s own status requests and its console; needed if the cluster has an admin token. */
   readonly callerToken: string | undefined;
   /** Prints only warnings. */
   readonly quiet: boolean;
   readonly color: boolean;
   /** Also prints the log lines of all nodes. */
   readonly verbose: boolean;
-  /** Puts proxies between the nodes, so that the leader can be partitioned. */
+  /** Has no effect: every cluster of several nodes can be partitioned. Release 0.1.0 needed it for that. */
   readonly chaos: boolean;
+  readonly hasConsole: boolean;
+  /** The flag as given. */
+  readonly consolePort: string | undefined;
 };
-
-export type Links = Pick<NodeLinks, 'launchOf' | 'isolated' | 'isolate' | 'heal' | 'close'>;
 
 export type UpDeps = {
   readonly clock: Clock;
@@ -55,7 +60,7 @@ export type UpDeps = {
   readonly openClient: OpenClient;
   /** Opens a client of the default database. */
   readonly openLoadClient: (options: ClientOptions) => LoadClient;
-  readonly openLinks: (nodes: readonly LinkedNode[]) => Promise<Links>;
+  readonly version: string;
   readonly randomBytes: RandomBytes;
   /** Calls `listener` with each key press. Returns a function that unsubscribes. */
   readonly onKey: (listener: (key: string) => void) => () => void;
@@ -74,8 +79,22 @@ export async function up(options: UpOptions, deps: UpDeps): Promise<ExitCode> {
   if (options.chaos && decided.shape.nodes === 1) {
     throw new UsageError('--chaos: a cluster of one node has no links; use it with more nodes');
   }
+  if (!options.hasConsole && options.consolePort !== undefined) {
+    throw new UsageError('--console-port and --no-console exclude each other');
+  }
+  const consoleOptions = options.hasConsole
+    ? {
+        port: valueOf('--console-port', decideConsolePort(options.consolePort, decided.shape)),
+        secret: findConsoleSecret(deps.io.environment),
+      }
+    : undefined;
   const logLevel = options.verbose ? 'debug' : 'info';
-  const flags = [`--log-level=${logLevel}`, `--token-file=${tokenPathIn(options.directory)}`];
+  const tokenPath = tokenPathIn(options.directory);
+  const flags = [
+    `--log-level=${logLevel}`,
+    `--token-file=${tokenPath}`,
+    `--metrics-token-file=${tokenPath}`,
+  ];
   const plans = directory.planNodes(decided.shape, flags);
   const obstacles = await directory.findProblems(plans);
   if (obstacles.length > 0) {
@@ -88,15 +107,12 @@ export async function up(options: UpOptions, deps: UpDeps): Promise<ExitCode> {
     directory.claim(decided.shape, plans);
     return directory.loadOrCreateToken(options.token, () => generateToken(deps.randomBytes));
   });
-  let links: Links | undefined;
   try {
-    if (options.chaos) {
-      const nodes = plans.map(({ name, ports }) => ({ name, peerPort: ports[2] }));
-      links = await deps.openLinks(nodes);
-    }
-    return await new LocalCluster({ ...options, token }, plans, deps, links).run();
+    return await new LocalCluster({ ...options, token, consoleOptions }, plans, {
+      ...deps,
+      directory,
+    }).run();
   } finally {
-    await links?.close();
     directory.release();
   }
 }
@@ -105,40 +121,38 @@ function claim(make: () => string): string {
   try {
     return make();
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new UsageError(`--dir: the directory can't be used: ${reason}`, { cause: error });
+    const message = `--dir: the directory can't be used: ${reasonOf(error)}`;
+    throw new UsageError(message, { cause: error });
   }
 }
 
+type RunOptions = UpOptions & {
+  readonly token: string;
+  readonly consoleOptions: Pick<UpConsoleOptions, 'port' | 'secret'> | undefined;
+};
+type RunDeps = UpDeps & { readonly directory: ClusterDirectory };
+
 /** One run of `up`. */
 class LocalCluster {
-  readonly #options: UpOptions & { readonly token: string };
+  readonly #options: RunOptions;
   readonly #plans: readonly NodePlan[];
-  readonly #deps: UpDeps;
-  /** Undefined without `--chaos`. */
-  readonly #links: Links | undefined;
+  readonly #deps: RunDeps;
+  readonly #links: Links;
+  readonly #controls: LocalControls;
   readonly #client: KvClient;
   readonly #supervisor: Supervisor;
   readonly #printer: Printer;
-  readonly #logOffsets = new Map<string, number>();
-  /** The nodes whose logs could not be read at the last poll. */
-  readonly #lostLogs = new Set<string>();
   readonly #stopped: Promise<void>;
   #requestStop: () => void = () => undefined;
   #isStopping = false;
   #onGiveUp: (code: ExitCode) => void = () => undefined;
-  #load: LoadDisplay | undefined;
+  #console: Promise<UpConsole | undefined> | undefined;
 
-  constructor(
-    options: UpOptions & { readonly token: string },
-    plans: readonly NodePlan[],
-    deps: UpDeps,
-    links: Links | undefined,
-  ) {
+  constructor(options: RunOptions, plans: readonly NodePlan[], deps: RunDeps) {
     this.#options = options;
     this.#plans = plans;
     this.#deps = deps;
-    this.#links = links;
+    this.#links = new Links(plans, deps.spawner);
     this.#printer = new Printer(deps.io, options);
     this.#client = deps.openClient({
       endpoints: this.#endpoints,
@@ -148,17 +162,19 @@ class LocalCluster {
     this.#stopped = new Promise((settle) => {
       this.#requestStop = settle;
     });
-    const linked = plans.map((plan) =>
-      links === undefined ? plan : { ...plan, launch: links.launchOf(plan.name) },
-    );
-    this.#supervisor = new Supervisor(linked, {
+    this.#supervisor = new Supervisor(plans, {
       clock: deps.clock,
-      spawner: deps.spawner,
+      spawner: this.#links,
       report: (event) => {
         const text = describeEvent(event, readLogTail(event.node.logPath));
         if (text !== undefined) this.#warn(text);
         if (event.kind === 'gaveUp') this.#onGiveUp(toExitCode(event.exit.code));
       },
+    });
+    this.#controls = new LocalControls({
+      supervisor: this.#supervisor,
+      links: this.#links,
+      startLoad: () => this.#startLoad(),
     });
   }
 
@@ -168,15 +184,15 @@ class LocalCluster {
     });
     const startedAt = this.#deps.clock.monotonic();
     this.#supervisor.start();
-    this.#followLogs();
+    this.#console = this.#openConsole();
+    const { verbose } = this.#options;
+    const endLogs = followLogs(this.#plans, { ...this.#deps, printer: this.#printer, verbose });
     let endKeys: (() => void) | undefined;
     try {
       const problem = await this.#waitUntilReady(startedAt);
       if (problem !== undefined) return problem;
       if (this.#deps.io.stdinIsTerminal && !this.#isStopping) {
-        endKeys = this.#deps.onKey((key) => {
-          void this.#onKey(key);
-        });
+        endKeys = this.#deps.onKey((key) => this.#onKey(key));
       }
       await this.#stopped;
       return exitCodes.done;
@@ -184,8 +200,11 @@ class LocalCluster {
       this.#isStopping = true;
       endKeys?.();
       this.#print('stopping');
-      await this.#endLoad();
+      await (await this.#console)?.close();
+      await this.#controls.close();
       await this.#supervisor.stop();
+      await this.#links.close();
+      endLogs();
       this.#client.close();
       endSignals();
       this.#print('stopped; the data stay where they are');
@@ -211,10 +230,12 @@ class LocalCluster {
       if (gaveUp !== undefined && able.length < this.#quorum) return gaveUp;
       const view = await this.#view(able.length);
       if (view?.refusal !== undefined) {
-        this.#print(`the nodes are up\n${this.#refusal}`);
+        const consoleLine = await this.#announceConsole();
+        this.#print(['the nodes are up', this.#refusal, consoleLine ?? []].flat().join('\n'));
         return undefined;
       }
       if (view?.leader !== undefined) {
+        const consoleLine = await this.#announceConsole();
         this.#print(
           welcome({
             plans: this.#plans,
@@ -225,7 +246,8 @@ class LocalCluster {
             token: this.#deps.io.stdoutIsTerminal ? this.#options.token : undefined,
             tookMs: clock.monotonic() - startedAt,
             hasKeys: this.#deps.io.stdinIsTerminal,
-            hasLinks: this.#links !== undefined,
+            hasLinks: this.#plans.length > 1,
+            consoleLine,
           }),
         );
         return undefined;
@@ -237,7 +259,7 @@ class LocalCluster {
         );
         return exitCodes.unavailable;
       }
-      await this.#pause(readyPollMs);
+      await pause(clock, readyPollMs);
     }
     return undefined;
   }
@@ -254,128 +276,48 @@ class LocalCluster {
     return countResponding(view) < countMin ? undefined : view;
   }
 
-  async #onKey(key: string): Promise<void> {
-    switch (key) {
-      case 'k':
-      case 'p':
-        await this.#injectLeaderFault(key === 'k' ? 'kill' : 'pause');
-        return;
-      case 'c':
-        if (this.#links !== undefined) await this.#injectLeaderFault('cut off');
-        else this.#print('to cut the leader off from the others, start again with --chaos');
-        return;
-      case 'l':
-        if (this.#load === undefined) this.#beginLoad();
-        else await this.#endLoad();
-        return;
-      case 's':
-        await this.#showStatus();
-        return;
-      case 'h':
-        this.#heal();
-        return;
-      case 'q':
-      case '\u0003':
-      case '\u0004':
-        this.#interrupt();
-        return;
-      default:
-    }
+  async #openConsole(): Promise<UpConsole | undefined> {
+    const { consoleOptions, callerToken, token } = this.#options;
+    if (consoleOptions === undefined) return undefined;
+    const { clock, version } = this.#deps;
+    return await openUpConsole(
+      { ...consoleOptions, endpoints: this.#endpoints, token: callerToken ?? token, version },
+      { controls: this.#controls, printer: this.#printer, clock },
+    );
   }
 
-  #heal(): void {
-    const healed = new Set([...(this.#links?.isolated ?? []), ...this.#supervisor.heal()]);
-    this.#links?.heal();
-    this.#print(healed.size === 0 ? 'every node runs' : `healed ${[...healed].join(', ')}`);
+  /** Stores the console's link, and returns its line of the first screen. */
+  async #announceConsole(): Promise<string | undefined> {
+    const running = await this.#console;
+    if (running === undefined) return undefined;
+    const { directory, io } = this.#deps;
+    const linkPath = claim(() => directory.storeConsoleUrl(running.loginUrl));
+    return describeConsole(running, io.stdoutIsTerminal ? undefined : linkPath);
   }
 
-  async #injectLeaderFault(fault: LeaderFault): Promise<void> {
-    const view = await viewCluster(this.#client, this.#endpoints);
-    const name = view.leader?.name;
-    if (name === undefined) {
-      const noLeader = 'there is no leader now; press h to heal, or wait for an election';
-      this.#print(view.refusal === undefined ? noLeader : this.#refusal);
-      return;
-    }
-    if (fault === 'cut off') this.#links?.isolate(name);
-    else if (!this.#supervisor[fault](name)) return;
-    this.#load?.onFault(`${fault} ${name}`);
-    const hasQuorum = this.#connectedCount >= this.#quorum;
-    this.#print(describeFault({ fault, name, hasQuorum }));
-    if (hasQuorum) await this.#announceSuccessor(name);
+  #onKey(key: string): void {
+    if (quitKeys.includes(key)) return this.#interrupt();
+    void onKey(key, {
+      controls: this.#controls,
+      clock: this.#deps.clock,
+      view: async () => await viewCluster(this.#client, this.#endpoints),
+      print: (text) => this.#print(text),
+      isStopping: () => this.#isStopping,
+      refusal: this.#refusal,
+      color: this.#options.color,
+    });
   }
 
-  async #announceSuccessor(formerLeader: string): Promise<void> {
-    const { clock } = this.#deps;
-    const deadline = clock.monotonic() + successorTimeoutMs;
-    while (!this.#isStopping && clock.monotonic() < deadline) {
-      const { leader } = await viewCluster(this.#client, this.#endpoints);
-      if (leader !== undefined && leader.name !== formerLeader) {
-        this.#print(`${leader.name} leads now`);
-        return;
-      }
-      await this.#pause(readyPollMs);
-    }
-  }
-
-  #beginLoad(): void {
+  #startLoad(): LoadDisplay {
     const { clock, io, openLoadClient } = this.#deps;
     const { token } = this.#options;
-    this.#print('clients write and read from now on; press l to end them');
-    this.#load = new LoadDisplay({
+    return new LoadDisplay({
       client: openLoadClient({ endpoints: this.#endpoints, timeoutMs: 1_000, token }),
       clock,
       printer: this.#printer,
       isTerminal: io.stdoutIsTerminal,
       findLeader: async () => (await viewCluster(this.#client, this.#endpoints)).leader?.name,
     });
-  }
-
-  /** Stops the load, which deletes its entries. */
-  async #endLoad(): Promise<void> {
-    const load = this.#load;
-    this.#load = undefined;
-    await load?.stop();
-  }
-
-  async #showStatus(): Promise<void> {
-    const view = await viewCluster(this.#client, this.#endpoints);
-    const notRunning = [...this.#supervisor.states]
-      .filter(([, state]) => state !== 'running')
-      .map(([name, state]) => `${name} is ${state}`);
-    const cutOff = [...(this.#links?.isolated ?? [])].map((name) => `${name} is cut off`);
-    const isRefused = view.refusal !== undefined && view.leader === undefined;
-    const table = isRefused ? this.#refusal : formatView(view, { color: this.#options.color });
-    this.#print([table, ...notRunning, ...cutOff].join('\n'));
-  }
-
-  /** Bounds the log files, and prints new lines in verbose mode. */
-  #followLogs(): void {
-    this.#deps.clock.after(logPollMs, () => {
-      for (const plan of this.#plans) this.#followLog(plan);
-      if (!this.#isStopping) this.#followLogs();
-    });
-  }
-
-  /** Warns once about a log that cannot be read or copied. The cluster keeps running. */
-  #followLog({ name, logPath }: NodePlan): void {
-    try {
-      if (this.#options.verbose) this.#showLog(name, logPath);
-      boundLog(logPath);
-      this.#lostLogs.delete(name);
-    } catch (error) {
-      if (this.#lostLogs.has(name)) return;
-      this.#lostLogs.add(name);
-      const reason = error instanceof Error ? error.message : String(error);
-      this.#warn(`the log of ${name} can't be followed: ${reason}`);
-    }
-  }
-
-  #showLog(name: string, logPath: string): void {
-    const { text, offset } = readLogSince(logPath, this.#logOffsets.get(name) ?? 0);
-    this.#logOffsets.set(name, offset);
-    const lines = text.trimEnd();
-    if (lines !== '') this.#print(lines.replace(/^/gm, `${name}  `));
   }
 
   #warn(text: string): void {
@@ -386,25 +328,12 @@ class LocalCluster {
     this.#printer.print(text);
   }
 
-  async #pause(delayMs: number): Promise<void> {
-    await new Promise<void>((settle) => {
-      this.#deps.clock.after(delayMs, settle);
-    });
-  }
-
   get #refusal(): string {
     return describeRefusal({ hasToken: this.#options.callerToken !== undefined });
   }
 
   get #quorum(): number {
     return Math.floor(this.#plans.length / 2) + 1;
-  }
-
-  /** How many nodes run and are not partitioned. */
-  get #connectedCount(): number {
-    return [...this.#supervisor.states].filter(
-      ([name, state]) => state === 'running' && this.#links?.isolated.has(name) !== true,
-    ).length;
   }
 
   get #endpoints(): readonly string[] {

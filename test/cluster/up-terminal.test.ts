@@ -54,7 +54,7 @@ beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), 'kvorum-terminal-'));
   const basePort = await freeBasePort();
   endpoint = `127.0.0.1:${basePort + 1}`;
-  up = new TerminalProcess(['up', '--chaos', '--dir', directory, '--base-port', String(basePort)]);
+  up = new TerminalProcess(['up', '--dir', directory, '--base-port', String(basePort)]);
   await up.sees('keys: [k]ill leader');
 });
 afterAll(async () => {

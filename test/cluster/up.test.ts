@@ -5,6 +5,8 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { ClusterSnapshot, Sample } from '../../console/server/cluster/types.ts';
+import { signIn } from '../console/server/sign-in.ts';
 import { TestClient } from '../support/cluster/cluster-client.ts';
 import { program, TestProcess, waitFor } from '../support/cluster/cluster-process.ts';
 import { freeBasePort } from '../support/free-ports.ts';
@@ -88,10 +90,49 @@ test('a node killed from outside is reported and restarted', async () => {
   expect(up.output).toMatch(/n\d ended \(signal SIGKILL\); it is started again in 0\.5 s/);
 });
 
-test('SIGTERM stops every node, and a second start finds the data', async () => {
+test('the console shows a failover under load, and stays live without a quorum', async () => {
+  const call = await signIn(readFileSync(join(directory, 'console-url'), 'utf8'));
+  const act = async (action: string, node?: string | null) =>
+    await call('/api/cluster/controls', { action, node });
+  const until = async (what: string, holds: (snapshot: ClusterSnapshot) => boolean) =>
+    await waitFor(what, async () => {
+      const snapshot = await call<ClusterSnapshot>('/api/cluster');
+      return holds(snapshot) ? snapshot : undefined;
+    });
+  const first = await until('health', ({ health }) => health === 'healthy');
+  await act('load-on');
+  await act('partition', first.leader);
+  const second = await until(
+    'a successor',
+    ({ leader, nodes: shown }) =>
+      leader !== null && shown.find(({ name }) => name === first.leader)?.health === 'cut-off',
+  );
+  await waitFor('writes in the charts', async () =>
+    (await call<Sample[]>('/api/cluster/history')).find(
+      ({ atMs, writeP99Ms }) => atMs > second.atMs && writeP99Ms !== null,
+    ),
+  );
+  await act('load-off');
+  await act('pause', second.leader);
+  await until('no quorum', ({ health }) => health === 'unavailable');
+  await act('heal');
+  const healed = await until('health', ({ health }) => health === 'healthy');
+  expect(healed.events.map(({ message }) => message)).toContain(`${second.leader} was paused`);
+});
+
+test('the console refuses a directory that a node has open', async () => {
+  const refused = new TestProcess(['console', join(directory, 'n1'), '--listen', '127.0.0.1:0']);
+  expect(await refused.exited).toEqual({ code: 6, signal: null });
+  expect(refused.output).toContain('is open in another process');
+});
+
+test('SIGTERM stops every node, even paused or partitioned, and a second start finds the data', async () => {
   const client = new TestClient(endpoints[1] ?? '');
   expect(await client.set('kept', 'over the restart')).toMatchObject({ kind: 'committed' });
   const children = childrenOf(up.pid);
+  const call = await signIn(readFileSync(join(directory, 'console-url'), 'utf8'));
+  await call('/api/cluster/controls', { action: 'pause', node: 'n1' });
+  await call('/api/cluster/controls', { action: 'partition', node: 'n2' });
   up.signal('SIGTERM');
   expect(await up.exited).toEqual({ code: 0, signal: null });
   expect(children.filter(isAlive)).toEqual([]);

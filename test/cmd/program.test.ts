@@ -112,6 +112,7 @@ test('help for a subcommand includes its examples and the global options', async
 test.each([
   'status',
   'up',
+  'console',
   'start',
   'bench',
   'members',
@@ -193,6 +194,7 @@ test('up receives its own options and the global ones', async () => {
     color: false,
     verbose: true,
     chaos: false,
+    hasConsole: true,
   });
 });
 

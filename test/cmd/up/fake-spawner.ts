@@ -1,11 +1,12 @@
 /** Fake processes. The test sees their signals and decides when they exit. */
-import type { NodePlan, ProcessExit } from '../../../launcher/index.ts';
+import type { NodePlan, ProcessExit, Routes } from '../../../launcher/index.ts';
 import type { NodeProcess, NodeSpawner } from '../../../cmd/up/supervisor.ts';
 
 type Spawned = {
   readonly name: string;
   readonly launch: NodePlan['launch'];
   readonly signals: string[];
+  readonly messages: Routes[];
   readonly end: (exit: ProcessExit) => void;
 };
 
@@ -23,9 +24,11 @@ export class FakeSpawner implements NodeSpawner {
   spawn(plan: NodePlan, onExit: (exit: ProcessExit) => void): NodeProcess {
     if (this.failure !== undefined) throw this.failure;
     const signals: string[] = [];
-    this.spawned.push({ name: plan.name, launch: plan.launch, signals, end: onExit });
+    const messages: Routes[] = [];
+    this.spawned.push({ name: plan.name, launch: plan.launch, signals, messages, end: onExit });
     return {
       pid: 1_000 + this.spawned.length,
+      send: (routes) => messages.push(routes),
       signal: (signal) => {
         signals.push(signal);
         if (!this.#obeys) return;

@@ -1,5 +1,6 @@
 import {
   appendFileSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
@@ -15,12 +16,14 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { exitCodes } from '../../../cmd/exit-codes.ts';
 import { SystemClock } from '../../../base/system.ts';
+import { tryListen } from '../../../launcher/index.ts';
 import type { NodePlan, ProcessExit } from '../../../launcher/index.ts';
 import type { NodeProcess } from '../../../cmd/up/supervisor.ts';
 import { up } from '../../../cmd/up/up.ts';
-import type { Links, UpOptions } from '../../../cmd/up/up.ts';
+import type { UpOptions } from '../../../cmd/up/up.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import type { NodeStatus } from '../../../api/gateway.ts';
+import { signIn } from '../../console/server/sign-in.ts';
 import { waitFor } from '../../support/cluster/cluster-process.ts';
 import { freeBasePort } from '../../support/free-ports.ts';
 import { FakeClient } from '../fake-client.ts';
@@ -63,34 +66,6 @@ function statusOf(plan: NodePlan, leads: boolean): NodeStatus {
   return { ...status, members };
 }
 
-/** Only records which nodes are partitioned. */
-class FakeLinks implements Links {
-  readonly isolated = new Set<string>();
-  isClosed = false;
-  readonly #names: readonly string[];
-
-  constructor(names: readonly string[]) {
-    this.#names = names;
-  }
-
-  launchOf(name: string): ReturnType<Links['launchOf']> {
-    return { nodeArgs: [`--others-than=${name}`], environment: { names: this.#names.join(',') } };
-  }
-
-  isolate(name: string): void {
-    this.isolated.add(name);
-  }
-
-  heal(): void {
-    this.isolated.clear();
-  }
-
-  async close(): Promise<void> {
-    this.isClosed = true;
-    await Promise.resolve();
-  }
-}
-
 let directory = '';
 let basePort = '';
 beforeEach(async () => {
@@ -105,7 +80,6 @@ class Run {
   readonly io = new FakeIo();
   readonly client = new FakeClient();
   readonly loadClient = new FakeLoadClient();
-  links: FakeLinks | undefined;
   readonly loadTokens: (string | undefined)[] = [];
   /** The bytes from which tokens are drawn. */
   chance = 7;
@@ -123,7 +97,7 @@ class Run {
     const switches = { quiet: false, color: false, verbose: false, chaos: false };
     const tokens = { token: undefined, callerToken: undefined };
     return await up(
-      { ...flags, ...switches, ...tokens, ...options },
+      { ...flags, ...switches, ...tokens, hasConsole: false, consolePort: undefined, ...options },
       {
         clock: new SystemClock(),
         io: this.io,
@@ -136,10 +110,7 @@ class Run {
           this.loadTokens.push(token);
           return this.loadClient;
         },
-        openLinks: async (nodes) => {
-          this.links = new FakeLinks(nodes.map(({ name }) => name));
-          return await Promise.resolve(this.links);
-        },
+        version: '1.2.3',
         randomBytes: (count) => new Uint8Array(count).fill(this.chance),
         onKey: (listener) => {
           this.#press = listener;
@@ -228,36 +199,71 @@ test('a key starts and stops a load, whose statistics name the last fault', asyn
   expect(run.loadClient.entries.size).toBe(0);
 });
 
-test('with links, a key partitions the leader and another heals it', async () => {
+test.each([false, true])(
+  'a key partitions the leader and another heals it (--chaos: %s)',
+  async (chaos) => {
+    const run = terminal();
+    const code = run.start({ chaos });
+    await run.sees('[c]ut leader off');
+    run.press('c');
+    await run.sees('cut n1, the leader, off from the other nodes; the others elect a new one');
+    run.press('s');
+    await run.sees('n1 is cut off');
+    run.press('k');
+    await run.sees('killed n1, the leader; the others elect a new one');
+    run.press('h');
+    await run.sees('healed n1\n');
+    const routed = run.spawner.get('n2').messages.map((routes) => Object.keys(routes));
+    expect(routed).toEqual([[String(Number(basePort) + 2)], []]);
+    run.press('q');
+    expect(await code).toBe(exitCodes.done);
+  },
+);
+
+test('the console is announced with a link, and its buttons act on any node', async () => {
   const run = terminal();
-  const code = run.start({ chaos: true });
-  await run.sees('[c]ut leader off');
-  expect(run.spawner.get('n2').launch).toEqual({
-    nodeArgs: ['--others-than=n2'],
-    environment: { names: 'n1,n2,n3' },
+  const code = run.start({ hasConsole: true });
+  await run.sees(`  console  http://127.0.0.1:${Number(basePort) + 9}/#secret=`);
+  const call = await signIn(/ console +(\S+)/.exec(run.io.stdout)?.[1] ?? '');
+  const act = async (action: string, node?: string) =>
+    await call('/api/cluster/controls', { action, node });
+  for (const action of ['pause', 'resume', 'restart', 'partition', 'kill']) await act(action, 'n2');
+  expect(run.spawner.spawned[1]?.signals).toEqual(['SIGSTOP', 'SIGCONT', 'SIGKILL']);
+  expect(await act('pause', 'n2')).toMatchObject({
+    error: { message: 'cannot pause n2: it is killed' },
   });
-  run.press('c');
-  await run.sees('cut n1, the leader, off from the other nodes; the others elect a new one');
-  run.press('s');
-  await run.sees('n1 is cut off');
-  run.press('k');
-  await run.sees('killed n1, the leader; the others elect a new one');
-  run.press('h');
-  await run.sees('healed n1\n');
-  expect(run.links?.isolated.size).toBe(0);
+  expect(await act('kill', 'n9')).toMatchObject({
+    error: { message: 'there is no such node; use n1, n2, n3' },
+  });
+  expect(await act('load-on')).toMatchObject({
+    isLoadOn: true,
+    nodes: [{}, { name: 'n2', process: 'killed', isPartitioned: true }, {}],
+  });
+  await act('restart', 'n2');
+  const { KVORUM_UP_ROUTES = '' } = run.spawner.get('n2').launch?.environment ?? {};
+  expect(Object.keys(JSON.parse(KVORUM_UP_ROUTES) as object)).toHaveLength(2);
+  await act('pause', 'n3');
+  await run.sees('console: paused n3');
   run.press('q');
   expect(await code).toBe(exitCodes.done);
-  expect(run.links?.isClosed).toBe(true);
+  expect(run.spawner.get('n3').signals).toEqual(['SIGSTOP', 'SIGCONT', 'SIGTERM']);
+  expect(run.loadClient.isClosed).toBe(true);
 });
 
-test('without links the key says how to get them', async () => {
-  const run = terminal();
-  const code = run.start();
-  await run.sees('keys: [k]ill leader');
-  run.press('c');
-  await run.sees('start again with --chaos');
-  run.press('q');
+test("without a terminal the console's link is in a private file, and a busy port is no obstacle", async () => {
+  const busy = await tryListen(Number(basePort) + 9);
+  const run = new Run();
+  const code = run.start({ hasConsole: true });
+  const path = join(directory, 'data', 'console-url');
+  await run.sees(`sign in with the link in ${path}\n  stop it with`);
+  expect(run.io.stdout).not.toContain('secret');
+  expect(statSync(path).mode & 0o777).toBe(0o600);
+  const call = await signIn(readFileSync(path, 'utf8'));
+  expect(await call('/api/session')).toMatchObject({ capabilities: { controls: true } });
+  run.io.interrupt();
   expect(await code).toBe(exitCodes.done);
+  expect(existsSync(path)).toBe(false);
+  busy?.close();
 });
 
 test('a fault in the only node reports that no majority is left', async () => {
@@ -322,6 +328,9 @@ test.each([
     { nodes: 'x', basePort: '0' },
     '--nodes: "x" is not a whole number from 1 to 7\n--base-port: "0"',
   ],
+  [{ hasConsole: true, consolePort: '70000' }, '--console-port: "70000" must be at most 65535'],
+  [{ hasConsole: true, basePort: '4512', consolePort: '4523' }, '4523 is a port of a node'],
+  [{ consolePort: '1' }, '--console-port and --no-console exclude each other'],
   [{ directory: '' }, '--dir: must not be empty'],
   [{ nodes: '1', chaos: true }, '--chaos: a cluster of one node has no links'],
 ])('%j is refused before anything is started', async (options, problem) => {

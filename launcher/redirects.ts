@@ -13,14 +13,16 @@ export function dialDirectly(port: number): Socket {
   return socket;
 }
 
-/** Redirects every later connection to a port in `redirects` to the port that it maps to. */
-export function redirectConnections(redirects: ReadonlyMap<number, number>): void {
+/** Makes every later connection go to the port that `redirect` returns for its own port, if it returns one. */
+export function redirectConnections(
+  redirect: (port: number, socket: Socket) => number | undefined,
+): void {
   const connect = function (this: Socket, ...args: unknown[]): unknown {
     // Node.js passes the arguments of its own calls as one array, with the options first.
     const [first] = args;
     const options: unknown = Array.isArray(first) ? first[0] : first;
     if (hasPort(options)) {
-      const port = redirects.get(Number(options.port));
+      const port = redirect(Number(options.port), this);
       if (port !== undefined) options.port = port;
     }
     return Reflect.apply(direct, this, args);

@@ -1,0 +1,116 @@
+/** `kvorum console`: opens the cluster or the directory, and serves the console until a signal stops it. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Command } from 'commander';
+import { KvorumError } from '../../base/errors.ts';
+import { SystemRandom } from '../../base/system.ts';
+import { connectToCluster, connectToEmbedded, startConsole } from '../../console/index.ts';
+import type { Backend, ConsoleOptions, RunningConsole } from '../../console/index.ts';
+import { findClientToken } from '../cli/client-token.ts';
+import { CommandError, reasonOf, UsageError } from '../cli/errors.ts';
+import { readGlobalOptions, requireTextOutput } from '../cli/global-options.ts';
+import type { GlobalOptions, RawGlobalOptions } from '../cli/global-options.ts';
+import { readTlsTrust } from '../config/tls-files.ts';
+import { exitCodes } from '../exit-codes.ts';
+import { formatAddress } from '../input/address.ts';
+import { expandHome } from '../input/path.ts';
+import { readConsoleOptions } from './options.ts';
+import type { ConsoleDeps, RawConsoleOptions } from './options.ts';
+
+type Opened = { readonly backend: Backend; readonly stopNode?: () => Promise<void> };
+
+export async function runConsole(
+  command: Command,
+  directory: string | undefined,
+  deps: ConsoleDeps,
+): Promise<void> {
+  const { io } = deps;
+  requireTextOutput(command);
+  const raw = command.optsWithGlobals<RawGlobalOptions & RawConsoleOptions>();
+  const global = readGlobalOptions(raw, io);
+  const options = await readConsoleOptions(raw, deps);
+  if (directory !== undefined) rejectClusterOptions(raw);
+  const { backend, stopNode } = await (directory === undefined
+    ? openCluster(global, deps)
+    : openDirectory(expandHome(directory), global, deps));
+  let running: RunningConsole | undefined;
+  let endInterrupts: (() => void) | undefined;
+  try {
+    const interrupted = new Promise<void>((resolve) => {
+      endInterrupts = io.onInterrupt(resolve);
+    });
+    running = await listen(backend, options);
+    if (options.tls === undefined && !running.isLoopback) io.writeError(clearTextWarning);
+    if (!global.quiet) io.writeError(describeStart(backend, options));
+    // A secret that the user chose outlives this run, so it stays out of logs.
+    await io.writeOut(`${options.secret === undefined ? running.loginUrl : running.url}\n`);
+    await interrupted;
+  } finally {
+    await running?.close();
+    backend.close();
+    await stopNode?.();
+    endInterrupts?.();
+  }
+}
+
+const clearTextWarning =
+  'warning: the console is open to the network without TLS, so its secret and your data can be read on the way; ' +
+  'use --tls-cert and --tls-key, a proxy with TLS, or an SSH tunnel to 127.0.0.1\n';
+
+function describeStart({ target }: Backend, { secret }: ConsoleOptions): string {
+  const shown = target.kind === 'cluster' ? target.endpoints.join(',') : target.directory;
+  const link = secret === undefined ? 'this link signs you in' : 'sign in there with your secret';
+  return `the console of ${shown} runs until you press Ctrl-C; ${link}:\n`;
+}
+
+async function listen(backend: Backend, options: ConsoleOptions): Promise<RunningConsole> {
+  try {
+    return await startConsole(backend, options);
+  } catch (error) {
+    const message = `cannot listen on ${formatAddress(options)}: ${reasonOf(error)}; choose another --listen`;
+    throw new CommandError(message, { exitCode: exitCodes.otherError, code: 'IN_USE' });
+  }
+}
+
+async function openCluster(options: GlobalOptions, { io, clock }: ConsoleDeps): Promise<Opened> {
+  const { endpoints, timeoutMs, database, tokenFile, caFile } = options;
+  const token = await findClientToken(tokenFile, io);
+  const tls = await readTlsTrust(caFile, io);
+  return { backend: connectToCluster({ endpoints, timeoutMs, database, token, tls }, clock) };
+}
+
+/** The variables of the environment are ignored instead, since they are set for other commands. */
+function rejectClusterOptions({ endpoint, tokenFile, tlsCa, db }: RawGlobalOptions): void {
+  const given = { endpoint, 'token-file': tokenFile, 'tls-ca': tlsCa, db };
+  const [name] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
+  if (name !== undefined) throw new UsageError(`--${name} is for a cluster, not for a directory`);
+}
+
+async function openDirectory(
+  directory: string,
+  { timeoutMs }: GlobalOptions,
+  { clock }: ConsoleDeps,
+): Promise<Opened> {
+  // Imported here, so that the console of a cluster loads no storage engine.
+  const { isDataDirectory, openEmbeddedNode } = await import('../../node/index.ts');
+  // Opening would create a database where the path is mistyped.
+  if (directory === '' || !isDataDirectory(directory)) throw new UsageError(explainPath(directory));
+  try {
+    const node = await openEmbeddedNode(directory, { clock, random: new SystemRandom() });
+    const backend = connectToEmbedded({ directory, connect: node.connect }, { clock, timeoutMs });
+    return { backend, stopNode: node.close };
+  } catch (error) {
+    if (!(error instanceof KvorumError) || error.code !== 'LOCKED') throw error;
+    const message = `${directory} is open in another process; stop that program first, or, if it is a node, use --endpoint`;
+    throw new CommandError(message, { exitCode: exitCodes.unavailable, code: error.code });
+  }
+}
+
+function explainPath(path: string): string {
+  if (path !== '' && existsSync(join(path, 'cluster.json'))) {
+    return `${path} holds a cluster; kvorum up --dir ${path} starts it, with a console`;
+  }
+  if (existsSync(path)) return `${path} is not the data directory of an embedded database`;
+  const hint = /:\d+$|^https?:/.test(path) ? '; for a cluster, use --endpoint' : '';
+  return `there is no directory "${path}"${hint}`;
+}
