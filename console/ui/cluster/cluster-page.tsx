@@ -34,7 +34,8 @@ const healths: Readonly<Record<ClusterHealth, { label: string; tone: Tone }>> = 
 
 export function ClusterPage(): ReactNode {
   const { snapshot, samples, error } = useCluster();
-  if (snapshot === undefined || snapshot.nodes.length === 0 || snapshot.health === 'refused') {
+  if (
+ snapshot === undefined || snapshot.nodes.length === 0 || snapshot.health === 'refused' || snapshot.health === 'connecting') {
     return (
       <>
         <PageHeader title="Cluster" />

@@ -5,6 +5,7 @@ type NodeStatus = { label: string; tone: 'ok' | 'warning' | 'danger' };
 const byHealth: Readonly<Record<NodeView['health'], NodeStatus>> = {
   healthy: { label: 'Healthy', tone: 'ok' },
   'catching-up': { label: 'Catching up', tone: 'warning' },
+  impaired: { label: 'Impaired', tone: 'warning' },
   'cut-off': { label: 'Cut off', tone: 'warning' },
   unreachable: { label: 'Unreachable', tone: 'danger' },
 };

@@ -51,7 +51,7 @@ export function Topology({ snapshot, isWriting, selection }: TopologyProps): Rea
 
 function captionOf(node: NodeView, snapshot: ClusterSnapshot): string {
   const { label, tone } = statusOf(node, snapshot);
-  if (tone !== 'ok') return label;
+  if (tone !== 'ok') return node.health === 'impaired' ? `${roleOf(node)}, impaired` : label;
   return node.role === 'leader' ? `Leader, term ${node.stats?.term ?? 0}` : (roleOf(node) ?? label);
 }
 
