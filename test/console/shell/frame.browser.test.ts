@@ -16,7 +16,7 @@ test('a shared address asks for the secret, and then shows its page', async () =
   await page.keyboard.type('wrong\n');
   await page.getByRole('alert').filter({ hasText: "not the console's secret" }).waitFor();
   await expectAccessible(page);
-  await page.getByLabel('Secret').fill(served.secret);
+  await page.getByLabel('Secret').fill(served.loginUrl.split('#secret=')[1] ?? '');
   await page.keyboard.press('Enter');
   await page.getByText('This page needs a cluster').waitFor();
   expect([page.url(), await page.title()]).toEqual([address, 'Cluster · Kvorum']);
