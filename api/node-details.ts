@@ -30,7 +30,7 @@ export type CertificateExpiry = {
 export type NodeDetails = {
   /** The node's wall clock, by which the other times are to be judged. */
   readonly wallTimeMs: number;
-  readonly totals: RequestTotals | undefined;
+  readonly totals: { readonly reads: RequestTotals; readonly writes: RequestTotals } | undefined;
   /** The certificates in use. */
   readonly certificates: readonly CertificateExpiry[];
   /** Since the node started, oldest first. Only admins get those of the kind `admin`. */

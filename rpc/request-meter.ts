@@ -116,10 +116,12 @@ export class RequestMeter {
   }
 
   /** Of the reads and writes that have ended. */
-  totals(): RequestTotals {
-    const meters = Object.values(this.operations).filter(
-      ({ kind }) => kind === 'read' || kind === 'write',
-    );
+  totals(): { readonly reads: RequestTotals; readonly writes: RequestTotals } {
+    return { reads: this.#totalsOf('read'), writes: this.#totalsOf('write') };
+  }
+
+  #totalsOf(wanted: OperationKind): RequestTotals {
+    const meters = Object.values(this.operations).filter(({ kind }) => kind === wanted);
     const countIn = (buckets: number): number =>
       sum(meters.flatMap(({ latency }) => [...latency.counts.subarray(0, buckets)]));
     return {

@@ -11,6 +11,9 @@ export namespace kvorum {
 
             /** Properties of a StatusRequest. */
             interface IStatusRequest {
+
+                /** StatusRequest details */
+                details?: (boolean|null);
             }
 
             /** Represents a StatusRequest. */
@@ -21,6 +24,9 @@ export namespace kvorum {
                  * @param [properties] Properties to set
                  */
                 constructor(properties?: kvorum.admin.v1.IStatusRequest);
+
+                /** StatusRequest details. */
+                public details: boolean;
 
                 /**
                  * Encodes the specified StatusRequest message. Does not implicitly {@link kvorum.admin.v1.StatusRequest.verify|verify} messages.
@@ -349,6 +355,9 @@ export namespace kvorum {
 
                 /** StatusResponse backup */
                 backup?: (kvorum.admin.v1.IContinuousBackup|null);
+
+                /** StatusResponse details */
+                details?: (kvorum.admin.v1.IDetails|null);
             }
 
             /** Represents a StatusResponse. */
@@ -438,6 +447,9 @@ export namespace kvorum {
                 /** StatusResponse backup. */
                 public backup?: (kvorum.admin.v1.IContinuousBackup|null);
 
+                /** StatusResponse details. */
+                public details?: (kvorum.admin.v1.IDetails|null);
+
                 /**
                  * Encodes the specified StatusResponse message. Does not implicitly {@link kvorum.admin.v1.StatusResponse.verify|verify} messages.
                  * @param message StatusResponse message or plain object to encode
@@ -455,6 +467,274 @@ export namespace kvorum {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.StatusResponse;
+            }
+
+            /** Properties of a Details. */
+            interface IDetails {
+
+                /** Details wallTimeMs */
+                wallTimeMs?: (number|null);
+
+                /** Details reads */
+                reads?: (kvorum.admin.v1.IRequestTotals|null);
+
+                /** Details writes */
+                writes?: (kvorum.admin.v1.IRequestTotals|null);
+
+                /** Details certificates */
+                certificates?: (kvorum.admin.v1.ICertificateExpiry[]|null);
+
+                /** Details events */
+                events?: (kvorum.admin.v1.IEvent[]|null);
+
+                /** Details backupSavedAtMs */
+                backupSavedAtMs?: (number|null);
+            }
+
+            /** Represents a Details. */
+            class Details implements IDetails {
+
+                /**
+                 * Constructs a new Details.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.IDetails);
+
+                /** Details wallTimeMs. */
+                public wallTimeMs: number;
+
+                /** Details reads. */
+                public reads?: (kvorum.admin.v1.IRequestTotals|null);
+
+                /** Details writes. */
+                public writes?: (kvorum.admin.v1.IRequestTotals|null);
+
+                /** Details certificates. */
+                public certificates: kvorum.admin.v1.ICertificateExpiry[];
+
+                /** Details events. */
+                public events: kvorum.admin.v1.IEvent[];
+
+                /** Details backupSavedAtMs. */
+                public backupSavedAtMs: number;
+
+                /**
+                 * Encodes the specified Details message. Does not implicitly {@link kvorum.admin.v1.Details.verify|verify} messages.
+                 * @param message Details message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.IDetails, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Details message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Details
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.Details;
+            }
+
+            /** Properties of a RequestTotals. */
+            interface IRequestTotals {
+
+                /** RequestTotals requests */
+                requests?: (number|null);
+
+                /** RequestTotals errors */
+                errors?: (number|null);
+
+                /** RequestTotals latencySumUs */
+                latencySumUs?: (number|null);
+
+                /** RequestTotals latencyBuckets */
+                latencyBuckets?: (kvorum.admin.v1.ILatencyBucket[]|null);
+            }
+
+            /** Represents a RequestTotals. */
+            class RequestTotals implements IRequestTotals {
+
+                /**
+                 * Constructs a new RequestTotals.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.IRequestTotals);
+
+                /** RequestTotals requests. */
+                public requests: number;
+
+                /** RequestTotals errors. */
+                public errors: number;
+
+                /** RequestTotals latencySumUs. */
+                public latencySumUs: number;
+
+                /** RequestTotals latencyBuckets. */
+                public latencyBuckets: kvorum.admin.v1.ILatencyBucket[];
+
+                /**
+                 * Encodes the specified RequestTotals message. Does not implicitly {@link kvorum.admin.v1.RequestTotals.verify|verify} messages.
+                 * @param message RequestTotals message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.IRequestTotals, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a RequestTotals message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns RequestTotals
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.RequestTotals;
+            }
+
+            /** Properties of a LatencyBucket. */
+            interface ILatencyBucket {
+
+                /** LatencyBucket upToUs */
+                upToUs?: (number|null);
+
+                /** LatencyBucket count */
+                count?: (number|null);
+            }
+
+            /** Represents a LatencyBucket. */
+            class LatencyBucket implements ILatencyBucket {
+
+                /**
+                 * Constructs a new LatencyBucket.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.ILatencyBucket);
+
+                /** LatencyBucket upToUs. */
+                public upToUs: number;
+
+                /** LatencyBucket count. */
+                public count: number;
+
+                /**
+                 * Encodes the specified LatencyBucket message. Does not implicitly {@link kvorum.admin.v1.LatencyBucket.verify|verify} messages.
+                 * @param message LatencyBucket message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.ILatencyBucket, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a LatencyBucket message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns LatencyBucket
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.LatencyBucket;
+            }
+
+            /** Properties of a CertificateExpiry. */
+            interface ICertificateExpiry {
+
+                /** CertificateExpiry setting */
+                setting?: (string|null);
+
+                /** CertificateExpiry expiresAtMs */
+                expiresAtMs?: (number|null);
+            }
+
+            /** Represents a CertificateExpiry. */
+            class CertificateExpiry implements ICertificateExpiry {
+
+                /**
+                 * Constructs a new CertificateExpiry.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.ICertificateExpiry);
+
+                /** CertificateExpiry setting. */
+                public setting: string;
+
+                /** CertificateExpiry expiresAtMs. */
+                public expiresAtMs: number;
+
+                /**
+                 * Encodes the specified CertificateExpiry message. Does not implicitly {@link kvorum.admin.v1.CertificateExpiry.verify|verify} messages.
+                 * @param message CertificateExpiry message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.ICertificateExpiry, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a CertificateExpiry message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns CertificateExpiry
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.CertificateExpiry;
+            }
+
+            /** Properties of an Event. */
+            interface IEvent {
+
+                /** Event timeMs */
+                timeMs?: (number|null);
+
+                /** Event kind */
+                kind?: (string|null);
+
+                /** Event message */
+                message?: (string|null);
+
+                /** Event actor */
+                actor?: (string|null);
+            }
+
+            /** Represents an Event. */
+            class Event implements IEvent {
+
+                /**
+                 * Constructs a new Event.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.IEvent);
+
+                /** Event timeMs. */
+                public timeMs: number;
+
+                /** Event kind. */
+                public kind: string;
+
+                /** Event message. */
+                public message: string;
+
+                /** Event actor. */
+                public actor: string;
+
+                /**
+                 * Encodes the specified Event message. Does not implicitly {@link kvorum.admin.v1.Event.verify|verify} messages.
+                 * @param message Event message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.IEvent, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes an Event message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Event
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.Event;
             }
 
             /** Properties of a ContinuousBackup. */

@@ -44,6 +44,7 @@ export const kvorum = $root.kvorum = (() => {
                  * Properties of a StatusRequest.
                  * @memberof kvorum.admin.v1
                  * @interface IStatusRequest
+                 * @property {boolean|null} [details] StatusRequest details
                  */
 
                 /**
@@ -62,6 +63,14 @@ export const kvorum = $root.kvorum = (() => {
                 }
 
                 /**
+                 * StatusRequest details.
+                 * @member {boolean} details
+                 * @memberof kvorum.admin.v1.StatusRequest
+                 * @instance
+                 */
+                StatusRequest.prototype.details = false;
+
+                /**
                  * Encodes the specified StatusRequest message. Does not implicitly {@link kvorum.admin.v1.StatusRequest.verify|verify} messages.
                  * @function encode
                  * @memberof kvorum.admin.v1.StatusRequest
@@ -77,6 +86,8 @@ export const kvorum = $root.kvorum = (() => {
                         q = 0;
                     if (q > $util.recursionLimit)
                         throw Error("max depth exceeded");
+                    if (message.details != null && Object.hasOwnProperty.call(message, "details"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).bool(message.details);
                     return writer;
                 };
 
@@ -114,6 +125,10 @@ export const kvorum = $root.kvorum = (() => {
                         if (tag === error)
                             break;
                         switch (tag >>> 3) {
+                        case 1: {
+                                message.details = reader.bool();
+                                break;
+                            }
                         default:
                             reader.skipType(tag & 7, long);
                             break;
@@ -772,6 +787,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {number|null} [maxClusterVersion] StatusResponse maxClusterVersion
                  * @property {Array.<kvorum.admin.v1.IWarning>|null} [warnings] StatusResponse warnings
                  * @property {kvorum.admin.v1.IContinuousBackup|null} [backup] StatusResponse backup
+                 * @property {kvorum.admin.v1.IDetails|null} [details] StatusResponse details
                  */
 
                 /**
@@ -999,6 +1015,14 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 StatusResponse.prototype.backup = null;
 
+                /**
+                 * StatusResponse details.
+                 * @member {kvorum.admin.v1.IDetails|null|undefined} details
+                 * @memberof kvorum.admin.v1.StatusResponse
+                 * @instance
+                 */
+                StatusResponse.prototype.details = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
@@ -1076,6 +1100,8 @@ export const kvorum = $root.kvorum = (() => {
                     if (message.warnings != null && message.warnings.length)
                         for (let i = 0; i < message.warnings.length; ++i)
                             $root.kvorum.admin.v1.Warning.encode(message.warnings[i], writer.uint32(/* id 40, wireType 2 =*/322).fork(), q + 1).ldelim();
+                    if (message.details != null && Object.hasOwnProperty.call(message, "details"))
+                        $root.kvorum.admin.v1.Details.encode(message.details, writer.uint32(/* id 41, wireType 2 =*/330).fork(), q + 1).ldelim();
                     if (message.backup != null && Object.hasOwnProperty.call(message, "backup"))
                         $root.kvorum.admin.v1.ContinuousBackup.encode(message.backup, writer.uint32(/* id 120, wireType 2 =*/962).fork(), q + 1).ldelim();
                     return writer;
@@ -1223,6 +1249,10 @@ export const kvorum = $root.kvorum = (() => {
                                 message.backup = $root.kvorum.admin.v1.ContinuousBackup.decode(reader, reader.uint32(), undefined, long + 1);
                                 break;
                             }
+                        case 41: {
+                                message.details = $root.kvorum.admin.v1.Details.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
                         default:
                             reader.skipType(tag & 7, long);
                             break;
@@ -1237,6 +1267,748 @@ export const kvorum = $root.kvorum = (() => {
                 };
 
                 return StatusResponse;
+            })();
+
+            v1.Details = (function() {
+
+                /**
+                 * Properties of a Details.
+                 * @memberof kvorum.admin.v1
+                 * @interface IDetails
+                 * @property {number|null} [wallTimeMs] Details wallTimeMs
+                 * @property {kvorum.admin.v1.IRequestTotals|null} [reads] Details reads
+                 * @property {kvorum.admin.v1.IRequestTotals|null} [writes] Details writes
+                 * @property {Array.<kvorum.admin.v1.ICertificateExpiry>|null} [certificates] Details certificates
+                 * @property {Array.<kvorum.admin.v1.IEvent>|null} [events] Details events
+                 * @property {number|null} [backupSavedAtMs] Details backupSavedAtMs
+                 */
+
+                /**
+                 * Constructs a new Details.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a Details.
+                 * @implements IDetails
+                 * @constructor
+                 * @param {kvorum.admin.v1.IDetails=} [properties] Properties to set
+                 */
+                function Details(properties) {
+                    this.certificates = [];
+                    this.events = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Details wallTimeMs.
+                 * @member {number} wallTimeMs
+                 * @memberof kvorum.admin.v1.Details
+                 * @instance
+                 */
+                Details.prototype.wallTimeMs = 0;
+
+                /**
+                 * Details reads.
+                 * @member {kvorum.admin.v1.IRequestTotals|null|undefined} reads
+                 * @memberof kvorum.admin.v1.Details
+                 * @instance
+                 */
+                Details.prototype.reads = null;
+
+                /**
+                 * Details writes.
+                 * @member {kvorum.admin.v1.IRequestTotals|null|undefined} writes
+                 * @memberof kvorum.admin.v1.Details
+                 * @instance
+                 */
+                Details.prototype.writes = null;
+
+                /**
+                 * Details certificates.
+                 * @member {Array.<kvorum.admin.v1.ICertificateExpiry>} certificates
+                 * @memberof kvorum.admin.v1.Details
+                 * @instance
+                 */
+                Details.prototype.certificates = $util.emptyArray;
+
+                /**
+                 * Details events.
+                 * @member {Array.<kvorum.admin.v1.IEvent>} events
+                 * @memberof kvorum.admin.v1.Details
+                 * @instance
+                 */
+                Details.prototype.events = $util.emptyArray;
+
+                /**
+                 * Details backupSavedAtMs.
+                 * @member {number} backupSavedAtMs
+                 * @memberof kvorum.admin.v1.Details
+                 * @instance
+                 */
+                Details.prototype.backupSavedAtMs = 0;
+
+                /**
+                 * Encodes the specified Details message. Does not implicitly {@link kvorum.admin.v1.Details.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.Details
+                 * @static
+                 * @param {kvorum.admin.v1.IDetails} message Details message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Details.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.wallTimeMs != null && Object.hasOwnProperty.call(message, "wallTimeMs"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.wallTimeMs);
+                    if (message.reads != null && Object.hasOwnProperty.call(message, "reads"))
+                        $root.kvorum.admin.v1.RequestTotals.encode(message.reads, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                    if (message.certificates != null && message.certificates.length)
+                        for (let i = 0; i < message.certificates.length; ++i)
+                            $root.kvorum.admin.v1.CertificateExpiry.encode(message.certificates[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                    if (message.events != null && message.events.length)
+                        for (let i = 0; i < message.events.length; ++i)
+                            $root.kvorum.admin.v1.Event.encode(message.events[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
+                    if (message.backupSavedAtMs != null && Object.hasOwnProperty.call(message, "backupSavedAtMs"))
+                        writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.backupSavedAtMs);
+                    if (message.writes != null && Object.hasOwnProperty.call(message, "writes"))
+                        $root.kvorum.admin.v1.RequestTotals.encode(message.writes, writer.uint32(/* id 6, wireType 2 =*/50).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Details message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.Details
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.Details} Details
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Details.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.Details();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.wallTimeMs = $number(reader.uint64());
+                                break;
+                            }
+                        case 2: {
+                                message.reads = $root.kvorum.admin.v1.RequestTotals.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 6: {
+                                message.writes = $root.kvorum.admin.v1.RequestTotals.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 3: {
+                                if (!(message.certificates && message.certificates.length))
+                                    message.certificates = [];
+                                message.certificates.push($root.kvorum.admin.v1.CertificateExpiry.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
+                        case 4: {
+                                if (!(message.events && message.events.length))
+                                    message.events = [];
+                                message.events.push($root.kvorum.admin.v1.Event.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
+                        case 5: {
+                                message.backupSavedAtMs = $number(reader.uint64());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Details;
+            })();
+
+            v1.RequestTotals = (function() {
+
+                /**
+                 * Properties of a RequestTotals.
+                 * @memberof kvorum.admin.v1
+                 * @interface IRequestTotals
+                 * @property {number|null} [requests] RequestTotals requests
+                 * @property {number|null} [errors] RequestTotals errors
+                 * @property {number|null} [latencySumUs] RequestTotals latencySumUs
+                 * @property {Array.<kvorum.admin.v1.ILatencyBucket>|null} [latencyBuckets] RequestTotals latencyBuckets
+                 */
+
+                /**
+                 * Constructs a new RequestTotals.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a RequestTotals.
+                 * @implements IRequestTotals
+                 * @constructor
+                 * @param {kvorum.admin.v1.IRequestTotals=} [properties] Properties to set
+                 */
+                function RequestTotals(properties) {
+                    this.latencyBuckets = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * RequestTotals requests.
+                 * @member {number} requests
+                 * @memberof kvorum.admin.v1.RequestTotals
+                 * @instance
+                 */
+                RequestTotals.prototype.requests = 0;
+
+                /**
+                 * RequestTotals errors.
+                 * @member {number} errors
+                 * @memberof kvorum.admin.v1.RequestTotals
+                 * @instance
+                 */
+                RequestTotals.prototype.errors = 0;
+
+                /**
+                 * RequestTotals latencySumUs.
+                 * @member {number} latencySumUs
+                 * @memberof kvorum.admin.v1.RequestTotals
+                 * @instance
+                 */
+                RequestTotals.prototype.latencySumUs = 0;
+
+                /**
+                 * RequestTotals latencyBuckets.
+                 * @member {Array.<kvorum.admin.v1.ILatencyBucket>} latencyBuckets
+                 * @memberof kvorum.admin.v1.RequestTotals
+                 * @instance
+                 */
+                RequestTotals.prototype.latencyBuckets = $util.emptyArray;
+
+                /**
+                 * Encodes the specified RequestTotals message. Does not implicitly {@link kvorum.admin.v1.RequestTotals.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.RequestTotals
+                 * @static
+                 * @param {kvorum.admin.v1.IRequestTotals} message RequestTotals message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                RequestTotals.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.requests != null && Object.hasOwnProperty.call(message, "requests"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.requests);
+                    if (message.errors != null && Object.hasOwnProperty.call(message, "errors"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.errors);
+                    if (message.latencySumUs != null && Object.hasOwnProperty.call(message, "latencySumUs"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.latencySumUs);
+                    if (message.latencyBuckets != null && message.latencyBuckets.length)
+                        for (let i = 0; i < message.latencyBuckets.length; ++i)
+                            $root.kvorum.admin.v1.LatencyBucket.encode(message.latencyBuckets[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a RequestTotals message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.RequestTotals
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.RequestTotals} RequestTotals
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                RequestTotals.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.RequestTotals();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.requests = $number(reader.uint64());
+                                break;
+                            }
+                        case 2: {
+                                message.errors = $number(reader.uint64());
+                                break;
+                            }
+                        case 3: {
+                                message.latencySumUs = $number(reader.uint64());
+                                break;
+                            }
+                        case 4: {
+                                if (!(message.latencyBuckets && message.latencyBuckets.length))
+                                    message.latencyBuckets = [];
+                                message.latencyBuckets.push($root.kvorum.admin.v1.LatencyBucket.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return RequestTotals;
+            })();
+
+            v1.LatencyBucket = (function() {
+
+                /**
+                 * Properties of a LatencyBucket.
+                 * @memberof kvorum.admin.v1
+                 * @interface ILatencyBucket
+                 * @property {number|null} [upToUs] LatencyBucket upToUs
+                 * @property {number|null} [count] LatencyBucket count
+                 */
+
+                /**
+                 * Constructs a new LatencyBucket.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a LatencyBucket.
+                 * @implements ILatencyBucket
+                 * @constructor
+                 * @param {kvorum.admin.v1.ILatencyBucket=} [properties] Properties to set
+                 */
+                function LatencyBucket(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * LatencyBucket upToUs.
+                 * @member {number} upToUs
+                 * @memberof kvorum.admin.v1.LatencyBucket
+                 * @instance
+                 */
+                LatencyBucket.prototype.upToUs = 0;
+
+                /**
+                 * LatencyBucket count.
+                 * @member {number} count
+                 * @memberof kvorum.admin.v1.LatencyBucket
+                 * @instance
+                 */
+                LatencyBucket.prototype.count = 0;
+
+                /**
+                 * Encodes the specified LatencyBucket message. Does not implicitly {@link kvorum.admin.v1.LatencyBucket.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.LatencyBucket
+                 * @static
+                 * @param {kvorum.admin.v1.ILatencyBucket} message LatencyBucket message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                LatencyBucket.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.upToUs != null && Object.hasOwnProperty.call(message, "upToUs"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.upToUs);
+                    if (message.count != null && Object.hasOwnProperty.call(message, "count"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.count);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a LatencyBucket message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.LatencyBucket
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.LatencyBucket} LatencyBucket
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                LatencyBucket.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.LatencyBucket();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.upToUs = $number(reader.uint64());
+                                break;
+                            }
+                        case 2: {
+                                message.count = $number(reader.uint64());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return LatencyBucket;
+            })();
+
+            v1.CertificateExpiry = (function() {
+
+                /**
+                 * Properties of a CertificateExpiry.
+                 * @memberof kvorum.admin.v1
+                 * @interface ICertificateExpiry
+                 * @property {string|null} [setting] CertificateExpiry setting
+                 * @property {number|null} [expiresAtMs] CertificateExpiry expiresAtMs
+                 */
+
+                /**
+                 * Constructs a new CertificateExpiry.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a CertificateExpiry.
+                 * @implements ICertificateExpiry
+                 * @constructor
+                 * @param {kvorum.admin.v1.ICertificateExpiry=} [properties] Properties to set
+                 */
+                function CertificateExpiry(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * CertificateExpiry setting.
+                 * @member {string} setting
+                 * @memberof kvorum.admin.v1.CertificateExpiry
+                 * @instance
+                 */
+                CertificateExpiry.prototype.setting = "";
+
+                /**
+                 * CertificateExpiry expiresAtMs.
+                 * @member {number} expiresAtMs
+                 * @memberof kvorum.admin.v1.CertificateExpiry
+                 * @instance
+                 */
+                CertificateExpiry.prototype.expiresAtMs = 0;
+
+                /**
+                 * Encodes the specified CertificateExpiry message. Does not implicitly {@link kvorum.admin.v1.CertificateExpiry.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.CertificateExpiry
+                 * @static
+                 * @param {kvorum.admin.v1.ICertificateExpiry} message CertificateExpiry message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                CertificateExpiry.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.setting != null && Object.hasOwnProperty.call(message, "setting"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.setting);
+                    if (message.expiresAtMs != null && Object.hasOwnProperty.call(message, "expiresAtMs"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.expiresAtMs);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a CertificateExpiry message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.CertificateExpiry
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.CertificateExpiry} CertificateExpiry
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                CertificateExpiry.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.CertificateExpiry();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.setting = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.expiresAtMs = $number(reader.uint64());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return CertificateExpiry;
+            })();
+
+            v1.Event = (function() {
+
+                /**
+                 * Properties of an Event.
+                 * @memberof kvorum.admin.v1
+                 * @interface IEvent
+                 * @property {number|null} [timeMs] Event timeMs
+                 * @property {string|null} [kind] Event kind
+                 * @property {string|null} [message] Event message
+                 * @property {string|null} [actor] Event actor
+                 */
+
+                /**
+                 * Constructs a new Event.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents an Event.
+                 * @implements IEvent
+                 * @constructor
+                 * @param {kvorum.admin.v1.IEvent=} [properties] Properties to set
+                 */
+                function Event(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Event timeMs.
+                 * @member {number} timeMs
+                 * @memberof kvorum.admin.v1.Event
+                 * @instance
+                 */
+                Event.prototype.timeMs = 0;
+
+                /**
+                 * Event kind.
+                 * @member {string} kind
+                 * @memberof kvorum.admin.v1.Event
+                 * @instance
+                 */
+                Event.prototype.kind = "";
+
+                /**
+                 * Event message.
+                 * @member {string} message
+                 * @memberof kvorum.admin.v1.Event
+                 * @instance
+                 */
+                Event.prototype.message = "";
+
+                /**
+                 * Event actor.
+                 * @member {string} actor
+                 * @memberof kvorum.admin.v1.Event
+                 * @instance
+                 */
+                Event.prototype.actor = "";
+
+                /**
+                 * Encodes the specified Event message. Does not implicitly {@link kvorum.admin.v1.Event.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.Event
+                 * @static
+                 * @param {kvorum.admin.v1.IEvent} message Event message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Event.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.timeMs != null && Object.hasOwnProperty.call(message, "timeMs"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.timeMs);
+                    if (message.kind != null && Object.hasOwnProperty.call(message, "kind"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.kind);
+                    if (message.message != null && Object.hasOwnProperty.call(message, "message"))
+                        writer.uint32(/* id 3, wireType 2 =*/26).string(message.message);
+                    if (message.actor != null && Object.hasOwnProperty.call(message, "actor"))
+                        writer.uint32(/* id 4, wireType 2 =*/34).string(message.actor);
+                    return writer;
+                };
+
+                /**
+                 * Decodes an Event message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.Event
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.Event} Event
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Event.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.Event();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.timeMs = $number(reader.uint64());
+                                break;
+                            }
+                        case 2: {
+                                message.kind = reader.string();
+                                break;
+                            }
+                        case 3: {
+                                message.message = reader.string();
+                                break;
+                            }
+                        case 4: {
+                                message.actor = reader.string();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Event;
             })();
 
             v1.ContinuousBackup = (function() {

@@ -69,7 +69,7 @@ function encodeDetails(details: NodeDetails): kvorum.admin.v1.IDetails {
   const { wallTimeMs, totals, certificates, events, backupSavedAtMs = 0 } = details;
   return {
     wallTimeMs,
-    totals: totals ? encodeTotals(totals) : null,
+    ...(totals && { reads: encodeTotals(totals.reads), writes: encodeTotals(totals.writes) }),
     certificates: [...certificates],
     events: [...events],
     backupSavedAtMs,

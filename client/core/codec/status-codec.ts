@@ -82,10 +82,10 @@ export function decodeStatusResponse(bytes: Uint8Array): NodeStatus {
 }
 
 function decodeDetails(details: kvorum.admin.v1.IDetails): NodeDetails {
-  const { wallTimeMs, totals, certificates, events, backupSavedAtMs } = details;
+  const { wallTimeMs, reads, writes, certificates, events, backupSavedAtMs } = details;
   return {
     wallTimeMs: requireCount(wallTimeMs ?? 0),
-    totals: totals ? decodeTotals(totals) : undefined,
+    totals: reads && writes ? { reads: decodeTotals(reads), writes: decodeTotals(writes) } : undefined,
     certificates: (certificates ?? []).map(({ setting, expiresAtMs }) => ({
       setting: setting ?? '',
       expiresAtMs: requireCount(expiresAtMs ?? 0),

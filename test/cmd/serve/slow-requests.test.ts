@@ -78,11 +78,12 @@ test('the totals cover reads and writes that have ended', () => {
   take(20_000, anonymous, new NoLeaderError(), atomic);
   take(1, anonymous, new NoLeaderError(), status);
   atomic.begin();
-  const totals = requests.totals();
-  expect(totals).toMatchObject({ requests: 2, errors: 1, latencySumMs: 20_001 });
-  expect(totals.latencyBuckets.slice(2, 4)).toEqual([
+  const { reads, writes } = requests.totals();
+  expect(reads).toMatchObject({ requests: 1, errors: 0, latencySumMs: 1 });
+  expect(writes).toMatchObject({ requests: 1, errors: 1, latencySumMs: 20_000 });
+  expect(reads.latencyBuckets.slice(2, 4)).toEqual([
     { upToMs: 0.5, count: 0 },
     { upToMs: 1, count: 1 },
   ]);
-  expect(totals.latencyBuckets.at(-1)).toEqual({ upToMs: 10_000, count: 1 });
+  expect(reads.latencyBuckets.at(-1)).toEqual({ upToMs: 10_000, count: 1 });
 });
