@@ -55,7 +55,9 @@ export class CatchUp {
     const { lastIndex, matchIndex, silentMs } = view;
     if (silentMs === undefined || silentMs > limits.silentMsMax) return 'is unreachable';
     const lag = lastIndex - matchIndex;
-    if (lag > limits.lagEntriesMax) return `is ${lag} entries behind`;
+    // Indexes jump at a restore, so their distance from 0 is no count of entries.
+    const behind = matchIndex === 0 ? 'has no entries yet' : `is ${lag} entries behind`;
+    if (lag > limits.lagEntriesMax) return behind;
     if (this.#lastRoundMs === undefined) return 'has not caught up yet';
     if (this.#lastRoundMs >= limits.roundMsMax) {
       return `took ${Math.round(this.#lastRoundMs)} ms to catch up`;

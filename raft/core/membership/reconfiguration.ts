@@ -183,10 +183,11 @@ export class Reconfiguration {
     if (this.#catchUps.size === 0) return undefined;
     const catchUp = this.#catchUps.get(learner);
     if (catchUp === undefined) return undefined;
-    const { last } = this.#view.shared.persistence.log;
+    const { base, last } = this.#view.shared.persistence.log;
+    // A learner without entries starts from a snapshot. Indexes jump at a restore, so those before it count nothing.
     return {
-      lagEntries: last.index - this.#view.peers.matchOf(learner),
-      unappliedEntries: Math.max(0, last.index - catchUp.appliedIndex),
+      lagEntries: last.index - (this.#view.peers.matchOf(learner) || base.index),
+      unappliedEntries: Math.max(0, last.index - (catchUp.appliedIndex || base.index)),
       obstacle: this.#findObstacle(learner, now),
     };
   }

@@ -64,6 +64,7 @@ describe('a learner', () => {
   it.each([
     ['never responded', 5, 5, undefined, 'is unreachable'],
     ['is silent', 5, 5, 251, 'is unreachable'],
+    ['is empty in a restored cluster', 0, 1.8e15, 10, 'has no entries yet'],
     ['is far behind', 5, 1006, 10, 'is 1001 entries behind'],
   ])('may not vote when it %s', (_, matchIndex, last, silentMs, problem) => {
     const { heard, obstacle } = follow(5);
