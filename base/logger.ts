@@ -1,5 +1,6 @@
 /**
- * Injected structured logging: fields, then a fixed message. User keys and values are never logged.
+ * Injected structured logging: fields, then a fixed message. User keys and values are never logged, except
+ * for the bounds of a deleted range in the audit log.
  *
  * Levels: error needs an operator; warn may become an error; info is a state change; debug is per message.
  */
@@ -10,6 +11,8 @@ export interface Logger {
   warn(fields: LogFields, message: string): void;
   info(fields: LogFields, message: string): void;
   debug(fields: LogFields, message: string): void;
+  /** Writes a line of the audit log, at every level. A logger without it keeps none. */
+  audit?(fields: LogFields, message: string): void;
   /** A logger that adds `fields` to every line. */
   child(fields: LogFields): Logger;
 }

@@ -20,11 +20,14 @@ import {
   SnapshotClient,
 } from '../rpc/index.ts';
 import {
+  auditJoin,
+  AuditLog,
   ClusterAdmin,
   ContinuousBackup,
   describeMembers,
   describeMembership,
   readsOf,
+  RecentEvents,
   RequestGateway,
   Roster,
   ScanScheduler,
@@ -61,6 +64,8 @@ export type NodeParts = {
   readonly requests: RequestMeter;
   readonly streams: NodeStreams;
   readonly admin: ClusterAdmin;
+  readonly audit: AuditLog;
+  readonly events: RecentEvents;
   readonly backup: ContinuousBackup;
   readonly compaction: CompactionPort;
   /** Asks the node at a peer address for its identity. */
@@ -209,6 +214,9 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
 
   const isRemoved = (id: NodeId): boolean =>
     roster.isRemoved(id) && node.status().isMembershipCommitted;
+  const nameOf = (id: NodeId): string => roster.latest.members.get(id)?.name ?? id;
+  const events = new RecentEvents({ clock, nameOf });
+  const audit = new AuditLog({ logger, clock, events });
   const scanScheduler = new ScanScheduler();
   const gateway = new RequestGateway(
     { nodeId, incarnation },
@@ -219,7 +227,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       state: readsOf(stateMachine, (view) => scanScheduler.wrap(view)),
       status,
       grpcAddressOf: (id) => roster.latest.members.get(id)?.grpcAddress,
-      nameOf: (id) => roster.latest.members.get(id)?.name ?? id,
+      nameOf,
       isRemoved: () => isRemoved(nodeId),
     },
   );
@@ -244,6 +252,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     hello,
     clock,
     logger,
+    audit,
     onFatal,
   });
   const backup: ContinuousBackup = new ContinuousBackup({
@@ -304,6 +313,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
           backup.update();
         }
         gateway.onEvent(event);
+        events.onCoreEvent(event);
         if (event.kind === 'diverged' || event.kind === 'snapshotInstalled') {
           ports.onHealthChange?.();
         }
@@ -366,7 +376,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     onContact: (id, address) => transport.recordHandshake(id, address),
     watchWrite: (write) => node.watchWrite(write),
     offerSnapshot: async (offer) => await node.offerSnapshot(offer),
-    join: async (request) => await admin.join(request),
+    join: async (request) => await auditJoin(audit, request, admin.join(request)),
     receive: (from, envelopes) => {
       transport.recordActivity(from);
       receive(envelopes);
@@ -385,6 +395,8 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     requests,
     streams,
     admin,
+    audit,
+    events,
     backup,
     compaction: diskCare.compaction,
     hello,

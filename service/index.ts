@@ -5,13 +5,17 @@
  *   kv/      writes (batching, forwarding, safe retries) and reads (lease, ReadIndex, bounded staleness)
  *   watch/   watches and change streams
  *   queue/   consumers on each node, and the dispatcher on the leader
- *   admin/   access control, membership changes and the cluster version
+ *   admin/   access control, membership changes, the cluster version, and the audit log
  *   backup/  continuous backup
  */
 export { bearerOf, CatalogAccess, defaultAccess } from './admin/access.ts';
 export type { CallAccess, CallGuard, RequiredAccess } from './admin/access.ts';
+export { AuditLog, endOfError, endOfFailure } from './admin/audit-log.ts';
+export type { ActionEnd, Actor, AuditedAction } from './admin/audit-log.ts';
+export { auditJoin } from './admin/audited-join.ts';
 export { ClusterAdmin } from './admin/cluster-admin.ts';
 export { describeMembers, describeMembership } from './admin/member-status.ts';
+export { RecentEvents } from './admin/recent-events.ts';
 export { Roster } from './admin/roster.ts';
 export { VersionKeeper } from './admin/version-keeper.ts';
 export { ContinuousBackup } from './backup/continuous-backup.ts';

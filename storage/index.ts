@@ -97,7 +97,7 @@ export {
 } from './kv/command-codec.ts';
 export { decodeKey, encodeKey, validateKey } from './kv/model/key-codec.ts';
 export type { KeyPart } from './kv/model/key-codec.ts';
-export { encodeCursor, resolveSelector } from './kv/model/selector.ts';
+export { encodeCursor, resolveSelector, selectorOfRange } from './kv/model/selector.ts';
 export type { SelectorOutcome } from './kv/model/selector.ts';
 export { KvStateMachine, stateMachineDefaults } from './kv/state-machine.ts';
 export { detachState, foundState, writeState } from './kv/seeded-state.ts';

@@ -8,6 +8,7 @@ import { RecoveryCalls } from '../../rpc/index.ts';
 import type { CatalogService, PeerDialer, RecoveryHandlers } from '../../rpc/index.ts';
 import { readRecoveryRecord } from '../../storage/index.ts';
 import type { RecoveryRecord } from '../../storage/index.ts';
+import { auditRecovery } from './audited-recovery.ts';
 import { OldMembers } from './old-members.ts';
 import { resetAdmin } from './reset-admin-handler.ts';
 import { supersedeHandler } from './supersede.ts';
@@ -32,8 +33,8 @@ export class NodeRecovery {
   /** For the peer port, which opens before the node has started. */
   readonly handlers: RecoveryHandlers = {
     lineage: () => this.#started().lineage(),
-    supersede: async (successor) => await this.#started().supersede(successor),
-    resetAdmin: async (request) => await this.#started().resetAdmin(request),
+    supersede: async (...call) => await this.#started().supersede(...call),
+    resetAdmin: async (...call) => await this.#started().resetAdmin(...call),
   };
 
   static async open(deps: Deps): Promise<NodeRecovery> {
@@ -63,7 +64,7 @@ export class NodeRecovery {
     return this.#record?.formerClusterIds.includes(caller.clusterId) === true;
   }
 
-  start({ clusterId, node, hello }: NodeParts, catalog: CatalogService): void {
+  start({ clusterId, node, hello, audit }: NodeParts, catalog: CatalogService): void {
     const { dataDir, dialer, clock, opened } = this.#deps;
     const deps = {
       ...this.#deps,
@@ -71,12 +72,12 @@ export class NodeRecovery {
       memberAddresses: () =>
         Array.from(node.status().membership.members.values(), ({ peerAddress }) => peerAddress),
     };
-    this.#handlers = {
+    this.#handlers = auditRecovery(audit, {
       lineage: () => ({ clusterId, formerClusterIds: this.#record?.formerClusterIds ?? [] }),
       supersede: supersedeHandler({ ...deps, clusterId }),
       resetAdmin: async (request) =>
         await resetAdmin(request, { ...deps, directory: dataDir.directory, catalog }),
-    };
+    });
     this.#oldMembers = this.#record && new OldMembers(clusterId, this.#record, { ...deps, hello });
     opened.add(() => this.#oldMembers?.stop());
   }

@@ -154,7 +154,7 @@ async function compose(
     );
     logger.info({ clusterId }, 'this node is already a member; ignoring the join option');
   }
-  const { access, catalog, warnings, gate, onBodyDropped } = startAccess(config, {
+  const { access, catalog, warnings, audit, gate, onBodyDropped } = startAccess(config, {
     ...deps,
     parts,
     opened,
@@ -191,6 +191,12 @@ async function compose(
         openFullBackup(parts.stores.stateMachine, { clusterId, clock, database }),
       warnings,
       measurements: () => ({ totals: requests.totals(), certificates }),
+      history: (head) => ({
+        wallTimeMs: Math.floor(clock.wall()),
+        events: parts.events.list({ isAdmin: access.mayAdminister(head) }),
+        backupSavedAtMs: parts.audit.backupSavedAtMs,
+      }),
+      audit,
       admin,
       continuousBackup: parts.backup,
       compaction: parts.compaction,

@@ -16,6 +16,8 @@ export function createLogger(options: {
   return pino(
     {
       level: options.level,
+      // Above every level that can be set.
+      customLevels: { audit: 70 },
       base: null,
       timestamp: pino.stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },

@@ -4,7 +4,7 @@ import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
 import type { NodeParts, OpenResources } from '../../node/index.ts';
 import { CatalogAccess } from '../../service/index.ts';
-import { CatalogService, makeDroppedBodyHandler } from '../../rpc/index.ts';
+import { CallAudit, CatalogService, makeDroppedBodyHandler } from '../../rpc/index.ts';
 import { ConnectionGate } from '../../net/index.ts';
 import { connectionsMax } from '../../api/index.ts';
 import type { NodeWarning } from '../../api/index.ts';
@@ -33,6 +33,7 @@ export type NodeAccess = {
   readonly access: CatalogAccess;
   readonly catalog: CatalogService;
   readonly warnings: () => readonly NodeWarning[];
+  readonly audit: CallAudit;
   /** For both client ports. */
   readonly gate: ConnectionGate;
   readonly onBodyDropped: ReturnType<typeof makeDroppedBodyHandler>;
@@ -49,7 +50,14 @@ export function startAccess(
     TokenKeeper.start(token, {
       clock,
       logger,
-      ensure: async (request, deadline) => await catalog.ensureToken(request, deadline),
+      ensure: async (request, deadline) => {
+        const { tokenKind: kind, label, hash } = request;
+        const isNew = reads().findToken(hash) === undefined;
+        const id = await catalog.ensureToken(request, deadline);
+        const action = { action: 'token.load', actor: { kind: 'node' } } as const;
+        if (isNew) parts.audit.record({ ...action, arguments: { id, kind, label } }, { outcome: 'done' });
+        return id;
+      },
     }),
   );
   opened.add(() => {
@@ -90,6 +98,7 @@ export function startAccess(
     access,
     catalog,
     warnings,
+    audit: new CallAudit({ log: parts.audit, access, catalog: reads }),
     gate: makeGate(clock, logger),
     onBodyDropped: makeDroppedBodyHandler({ gateway, clock, access }),
   };

@@ -33,6 +33,8 @@ export interface ServerCall {
   readonly head: CallHead;
   /** The `grpc-timeout`, counted from the request headers. */
   readonly timeoutMs: number | undefined;
+  /** The client's IP address, while it is connected. */
+  readonly remoteAddress?: string | undefined;
   /** True once the client has disconnected, cancelled or been dropped. */
   readonly isCancelled: boolean;
   /** Called at most once, if the stream closes before the handler ends the call. Must not throw. */
@@ -169,6 +171,10 @@ export class ServerStream implements ServerCall, Stream {
 
   get contentLength(): number | undefined {
     return this.head.contentLength;
+  }
+
+  get remoteAddress(): string | undefined {
+    return this.#output.remoteAddress;
   }
 
   get isCancelled(): boolean {

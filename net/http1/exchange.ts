@@ -77,6 +77,10 @@ export class Http1Exchange implements Exchange {
     return this.head.target;
   }
 
+  get remoteAddress(): string | undefined {
+    return this.#connection.socket.remoteAddress;
+  }
+
   get identity(): object {
     return this.head;
   }

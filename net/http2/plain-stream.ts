@@ -208,6 +208,10 @@ class PlainStream implements Stream, Exchange {
     return this.#head;
   }
 
+  get remoteAddress(): string | undefined {
+    return this.#output.remoteAddress;
+  }
+
   get isCancelled(): boolean {
     return this.#isClosed;
   }

@@ -73,6 +73,10 @@ export class ServerOutput {
     this.#owner = owner;
   }
 
+  get remoteAddress(): string | undefined {
+    return this.#socket.remoteAddress;
+  }
+
   /** The initial send window of a new stream. */
   get streamWindow(): number {
     return this.#streamWindow;

@@ -35,6 +35,8 @@ export type Admit = (head: ExchangeHead, socket: Socket) => Admission;
 export interface Exchange extends ExchangeHead {
   /** The handler may keep it. */
   readonly body: Uint8Array;
+  /** The client's IP address, while it is connected. */
+  readonly remoteAddress?: string | undefined;
   /** True once the client has disconnected, cancelled or been dropped. */
   readonly isCancelled: boolean;
   /** Called at most once, if the exchange closes before the handler ends it. Must not throw. */

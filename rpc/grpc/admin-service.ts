@@ -10,7 +10,15 @@ import {
   encodeStatus,
   encodeTransferResponse,
 } from '../codec/admin-codec.ts';
-import type { AdminPort, CompactionPort, Gateway, NodeWarning } from '../../api/index.ts';
+import type {
+  AdminPort,
+  CompactionPort,
+  Gateway,
+  NodeDetails,
+  NodeMeasurements,
+  NodeWarning,
+} from '../../api/index.ts';
+import type { CallHead } from '../../net/index.ts';
 import { countFields, decodeMessage } from '../codec/wire.ts';
 import { NotLeaderError } from '../../api/index.ts';
 
@@ -19,29 +27,36 @@ const { CompactRequest, CompactResponse, StatusRequest } = kvorum.admin.v1;
 /** Allows for fields that later versions may add. */
 const fieldsMax = 64;
 
-export class AdminService {
-  readonly #gateway: Gateway;
-  readonly #admin: AdminPort | undefined;
-  readonly #warnings: (() => readonly NodeWarning[]) | undefined;
+export type AdminServiceDeps = {
+  readonly gateway: Gateway;
+  /** Absent: Status is served, but membership calls fail. */
+  readonly admin?: AdminPort;
+  /** Added to the node's status. */
+  readonly warnings?: () => readonly NodeWarning[];
+  /** What this caller may know of the node's recent past. Absent: the status has no details. */
+  readonly history?: (head: CallHead) => Omit<NodeDetails, keyof NodeMeasurements>;
+  readonly measurements?: () => NodeMeasurements;
+};
 
-  constructor(deps: {
-    readonly gateway: Gateway;
-    readonly admin?: AdminPort;
-    readonly warnings?: () => readonly NodeWarning[];
-  }) {
-    this.#warnings = deps.warnings;
-    this.#gateway = deps.gateway;
-    this.#admin = deps.admin;
+export class AdminService {
+  readonly #deps: AdminServiceDeps;
+
+  constructor(deps: AdminServiceDeps) {
+    this.#deps = deps;
   }
 
-  status(request: Uint8Array): Uint8Array {
+  status(request: Uint8Array, head: CallHead): Uint8Array {
     countFields(request, {
       shape: {},
       fieldsMax,
       message: 'The status request has too many fields.',
     });
-    decodeMessage(request, (source) => StatusRequest.decode(source));
-    return encodeStatus({ ...this.#gateway.status(), warnings: this.#warnings?.() ?? [] });
+    const { details } = decodeMessage(request, (source) => StatusRequest.decode(source));
+    const { gateway, warnings, history, measurements } = this.#deps;
+    const status = { ...gateway.status(), warnings: warnings?.() ?? [] };
+    if (!details || history === undefined) return encodeStatus(status);
+    const measured = measurements?.() ?? { totals: undefined, certificates: [] };
+    return encodeStatus({ ...status, details: { ...history(head), ...measured } });
   }
 
   members(request: Uint8Array): Uint8Array {
@@ -72,8 +87,9 @@ export class AdminService {
   }
 
   #requireAdmin(): AdminPort {
-    if (this.#admin === undefined)
+    const { admin } = this.#deps;
+    if (admin === undefined)
       throw new NotLeaderError('this node does not accept membership requests');
-    return this.#admin;
+    return admin;
   }
 }

@@ -7,18 +7,12 @@ import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { CallAccess, CallGuard, RequiredAccess, Outlet } from '../../service/index.ts';
 import type { ContinuousBackupPort } from '../../api/index.ts';
-import type {
-  AdminPort,
-  CompactionPort,
-  ChangesPort,
-  Gateway,
-  NodeWarning,
-  WatchPort,
-} from '../../api/index.ts';
-import { AdminService } from './admin-service.ts';
+import type { CompactionPort, ChangesPort, WatchPort } from '../../api/index.ts';
+import { AdminService, type AdminServiceDeps } from './admin-service.ts';
 import { BackupService, type OpenBackup } from './backup-service.ts';
 import { BlobService } from './blob-service.ts';
 import { CallOutlet } from './call-outlet.ts';
+import type { CallAudit } from './call-audit.ts';
 import type { CatalogService } from './catalog-service.ts';
 import { ChangesService } from './changes-service.ts';
 import { continuousBackupMethods } from './continuous-backup-service.ts';
@@ -47,8 +41,7 @@ import { RequestMeter, type OperationMeter } from '../request-meter.ts';
 import { writeStream, type StreamedMessage } from './stream-writer.ts';
 import { WatchService, type LongLivedCall } from './watch-service.ts';
 
-export type ClientServicesDeps = {
-  readonly gateway: Gateway;
+export type ClientServicesDeps = AdminServiceDeps & {
   readonly clock: Clock;
   /** The clock as clients see it; defaults to `clock`. */
   readonly callerClock?: Clock;
@@ -64,16 +57,14 @@ export type ClientServicesDeps = {
   readonly queues?: QueueService;
   /** Authorizes every call. */
   readonly guard: CallGuard;
-  /** Absent: Status is served, but membership calls fail. */
-  readonly admin?: AdminPort;
   /** Absent: the calls for continuous backup are not served. */
   readonly continuousBackup?: ContinuousBackupPort;
   /** Absent: Compact is not served. */
   readonly compaction?: CompactionPort;
-  /** Added to the node's status. */
-  readonly warnings?: () => readonly NodeWarning[];
   /** Absent: the database and token calls are not served. */
   readonly catalog?: CatalogService;
+  /** Absent: no audit log is kept. */
+  readonly audit?: CallAudit;
   /** Called for an error that is not meant for the client: a bug or corruption. The process must exit (rule C-4). */
   readonly onBug: (error: unknown) => void;
 };
@@ -137,7 +128,10 @@ export class ClientServices {
     };
     this.handlers = new Map(
       Object.entries(services).flatMap(([service, methods]) =>
-        Object.entries(methods).map(([name, handler]) => [`/${service}/${name}`, handler] as const),
+        Object.entries(methods).map(([name, handler]) => {
+          const path = `/${service}/${name}`;
+          return [path, deps.audit?.wrap(path, handler) ?? handler] as const;
+        }),
       ),
     );
   }
@@ -186,7 +180,9 @@ export class ClientServices {
       }),
       Get: this.#unary(get, (...call) => kv.get(...call)),
       List: this.#streaming(list, (...call) => kv.list(...call)),
-      Atomic: this.#unary(atomic, (...call) => kv.atomic(...call)),
+      Atomic: this.#responding(atomic, (call, request) =>
+        this.#admit(call, request, (...args) => kv.atomic(...args, call)),
+      ),
       OpenSession: this.#unary(session, (...call) => kv.openSession(...call)),
       CloseSession: this.#unary(session, (...call) => kv.closeSession(...call)),
       BeginBlob: this.#unary(blobWrite, async (...call) => await blobs.begin(...call)),
@@ -200,7 +196,7 @@ export class ClientServices {
     const admin = new AdminService(this.#deps);
     const { compaction } = this.#deps;
     return {
-      Status: this.#status((request) => admin.status(request)),
+      Status: this.#status((request, head) => admin.status(request, head)),
       ...continuousBackupMethods(this.#deps.continuousBackup, (handle) =>
         this.#strictlyAdministrative(handle),
       ),
@@ -317,12 +313,12 @@ export class ClientServices {
   }
 
   /** Needs no leader for a known token, because operators call it to diagnose an isolated node. */
-  #status(handle: (request: Uint8Array) => Uint8Array): MethodHandler {
+  #status(handle: (request: Uint8Array, head: CallHead) => Uint8Array): MethodHandler {
     return this.#responding(this.#meters.status, (call, request) => {
       const deadline = this.#deadlineOf(call);
       return this.#deps.guard.admit(call.head, 'status') === undefined
-        ? this.#admitAfterCatchUp(call, 'status', deadline).then(() => handle(request))
-        : handle(request);
+        ? this.#admitAfterCatchUp(call, 'status', deadline).then(() => handle(request, call.head))
+        : handle(request, call.head);
     });
   }
 

@@ -1,6 +1,6 @@
 /** The Admin service's calls for continuous backup. Any node serves them. */
 import { backupLimits } from '../../api/index.ts';
-import type { ContinuousBackupPort } from '../../api/index.ts';
+import type { BackupProbe, ContinuousBackupPort } from '../../api/index.ts';
 import { isCount } from '../../base/brand.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { MethodHandler } from '../../net/index.ts';
@@ -20,12 +20,7 @@ export function continuousBackupMethods(
   if (backup === undefined) return {};
   return {
     ProbeBackupTarget: authorized(async (request, deadline) => {
-      const { target, probeId, remove } = decodeAdminMessage(request, (source) =>
-        wire.ProbeBackupTargetRequest.decode(source),
-      );
-      requireValid(/^[\da-f]{16}$/.test(probeId), 'probe_id must be 16 hex digits.');
-      const probe = { target: requireTarget(target), id: probeId, removes: remove };
-      const nodeIds = [...(await backup.probe(probe, deadline))];
+      const nodeIds = [...(await backup.probe(decodeProbe(request), deadline))];
       return wire.ProbeBackupTargetResponse.encode({ nodeIds }).finish();
     }),
     StartBackup: authorized(async (request, deadline) => {
@@ -40,8 +35,16 @@ export function continuousBackupMethods(
   };
 }
 
+export function decodeProbe(request: Uint8Array): BackupProbe {
+      const { target, probeId, remove } = decodeAdminMessage(request, (source) =>
+        wire.ProbeBackupTargetRequest.decode(source),
+      );
+      requireValid(/^[\da-f]{16}$/.test(probeId), 'probe_id must be 16 hex digits.');
+      return { target: requireTarget(target), id: probeId, removes: remove };
+}
+
 /** Errors do not repeat a target or recipient, which may hold a secret by mistake. */
-function decodeSetting(request: Uint8Array): BackupSetting {
+export function decodeSetting(request: Uint8Array): BackupSetting {
   const { target, everyMs, keepMs, recipients } = decodeAdminMessage(request, (source) =>
     wire.StartBackupRequest.decode(source),
   );

@@ -41,6 +41,7 @@ import {
   encodeSessionOpened,
   toSessionError,
 } from '../codec/session-codec.ts';
+import type { CallAudit, Caller } from './call-audit.ts';
 import { bytesOfMessage, type StreamedMessage } from './stream-writer.ts';
 
 /** Synchronous where possible, so that the fast path allocates no promise. */
@@ -50,11 +51,13 @@ export class KvService {
   readonly #gateway: Gateway;
   readonly #clock: Clock;
   readonly #reads: LocalReads;
+  readonly #audit: CallAudit | undefined;
   #openLists = 0;
   /** Bytes that gets have read but not yet encoded. */
   #foundBytes = 0;
 
-  constructor(deps: { readonly gateway: Gateway; readonly clock: Clock }) {
+  constructor(deps: { readonly gateway: Gateway; readonly clock: Clock; readonly audit?: CallAudit }) {
+    this.#audit = deps.audit;
     this.#gateway = deps.gateway;
     this.#clock = deps.clock;
     this.#reads = new LocalReads(deps);
@@ -87,11 +90,15 @@ export class KvService {
   }
 
   /** Throws, or rejects with, a `KvorumError` whose outcome is "unknown" if the write may have been applied. */
-  atomic(request: Uint8Array, deadline: MonotonicMs, access: CallAccess): Promise<Uint8Array> {
+  atomic(request: Uint8Array, deadline: MonotonicMs, access: CallAccess, caller?: Caller): Promise<Uint8Array> {
+    const context = { database: access.database, now: this.#clock.wall() };
+    if (access.isReadOnly && caller !== undefined)
+      this.#audit?.recordReadOnlyWrite(caller, () => decodeAtomicRequest(request, context));
     requireWriting(access);
-    const { database } = access;
-    const now = this.#clock.wall();
-    return this.#write(decodeAtomicRequest(request, { database, now }), deadline);
+    const command = decodeAtomicRequest(request, context);
+    const write = this.#write(command, deadline);
+    if (caller !== undefined) this.#audit?.observeWrite(caller, command, write);
+    return write;
   }
 
   /** Fails like `atomic`. A session whose response was lost expires on its own. */

@@ -227,6 +227,10 @@ class AdaptedCall implements ServerCall {
     return this.#isClosed;
   }
 
+  get remoteAddress(): string | undefined {
+    return this.peer.replace(/:\d+$/, '');
+  }
+
   get peer(): string {
     return this.#call.getPeer();
   }

@@ -27,7 +27,7 @@ export type PipelineServiceDeps = Pick<
 
 export class PipelineService {
   readonly #deps: PipelineServiceDeps;
-  readonly #handles: Readonly<Record<PipelinedMethod, Handle>>;
+  readonly #handles: Readonly<Record<Exclude<PipelinedMethod, 'atomic'>, Handle>>;
   readonly #meters: PipelineStreamDeps['meters'];
   readonly #streams = new Set<PipelineStream>();
   readonly #load = { requestCount: 0 };
@@ -40,7 +40,6 @@ export class PipelineService {
     this.#meters = { get, atomic, list, openSession: session, closeSession: session };
     this.#handles = {
       get: kv.get.bind(kv),
-      atomic: kv.atomic.bind(kv),
       list: kv.listPage.bind(kv),
       openSession: kv.openSession.bind(kv),
       closeSession: kv.closeSession.bind(kv),
@@ -58,7 +57,9 @@ export class PipelineService {
   }
 
   #open(call: ServerCall): PipelineStream {
-    const { clock, isAuthenticated, toFailure, toCallFailure, admit } = this.#deps;
+    const { clock, isAuthenticated, toFailure, toCallFailure, admit, kv } = this.#deps;
+    const atomic: Handle = (request, deadline, access) =>
+      kv.atomic(request, deadline, access, call);
     const stream = new PipelineStream(call, {
       clock,
       isAuthenticated,
@@ -68,7 +69,7 @@ export class PipelineService {
       meters: this.#meters,
       node: () => this.#describeNode(),
       run: ({ head }, { method, timeoutMs, bytes }) =>
-        admit({ head, timeoutMs }, bytes, this.#handles[method]),
+        admit({ head, timeoutMs }, bytes, method === 'atomic' ? atomic : this.#handles[method]),
       onClosed: () => this.#streams.delete(stream),
     });
     this.#streams.add(stream);

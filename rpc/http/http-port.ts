@@ -13,6 +13,8 @@ export type HttpHead = {
 export type HttpRequest = HttpHead & {
   /** Complete, and within the server's size limit. */
   readonly body: Uint8Array;
+  /** The client's IP address, while it is connected. */
+  readonly remoteAddress?: string | undefined;
   /** Aborted when the client disconnects, cancels or is dropped; at shutdown, only after the grace period. */
   readonly signal: AbortSignal;
 };

@@ -93,6 +93,10 @@ class ServedRequest implements HttpRequest {
     return this.#exchange.method;
   }
 
+  get remoteAddress(): string | undefined {
+    return this.#exchange.remoteAddress;
+  }
+
   get identity(): object {
     return this.#exchange.identity;
   }

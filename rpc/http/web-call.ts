@@ -48,6 +48,7 @@ type Chunk = { readonly bytes: Buffer; readonly onSent?: () => void };
 export class WebCall implements ServerCall {
   readonly head: CallHead;
   readonly timeoutMs: number | undefined;
+  readonly remoteAddress: string | undefined;
   onCancelled: (() => void) | undefined = undefined;
   isCancelled = false;
   readonly #respond: (response: HttpResponse) => void;
@@ -58,11 +59,12 @@ export class WebCall implements ServerCall {
 
   /** Calls `respond` once, as soon as the handler writes or ends. */
   constructor(
-    request: Pick<ServerCall, 'head' | 'timeoutMs'> & { readonly signal: AbortSignal },
+    request: Pick<ServerCall, 'head' | 'timeoutMs' | 'remoteAddress'> & { readonly signal: AbortSignal },
     respond: (response: HttpResponse) => void,
   ) {
     this.head = request.head;
     this.timeoutMs = request.timeoutMs;
+    this.remoteAddress = request.remoteAddress;
     this.#respond = respond;
     this.isCancelled = request.signal.aborted;
     request.signal.addEventListener('abort', () => this.#cancel());

@@ -41,7 +41,7 @@ export async function serveWebCall(
 }
 
 function serve(
-  { header, body, signal }: HttpRequest,
+  { header, body, signal, remoteAddress }: HttpRequest,
   handler: Extract<MethodHandler, { readonly kind: 'single' }>,
 ): Promise<HttpResponse> {
   const message = unframe(body);
@@ -56,6 +56,6 @@ function serve(
     cluster: header('kvorum-cluster'),
   };
   return new Promise((respond) => {
-    handler.handle(new WebCall({ head, timeoutMs, signal }, respond), message);
+    handler.handle(new WebCall({ head, timeoutMs, remoteAddress, signal }, respond), message);
   });
 }

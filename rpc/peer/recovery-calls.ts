@@ -34,30 +34,32 @@ export type AdminResetResult = {
   readonly otherIds: readonly string[];
 };
 
-/** Each throws `PeerUnreachableError` if a retry may help, and `PeerRefusedError` if not. */
+/** Each throws `PeerUnreachableError` if a retry may help, and `PeerRefusedError` if not. `address` is the caller's. */
 export type RecoveryHandlers = {
   readonly lineage: () => Lineage;
-  readonly supersede: (successor: Lineage) => Promise<void>;
-  readonly resetAdmin: (request: AdminReset) => Promise<AdminResetResult>;
+  readonly supersede: (successor: Lineage, address?: string) => Promise<void>;
+  readonly resetAdmin: (request: AdminReset, address?: string) => Promise<AdminResetResult>;
 };
+
+type Method = (request: Uint8Array, address?: string) => Uint8Array | Promise<Uint8Array>;
 
 /** Returns the handlers as functions over bytes, by method. */
 export function recoveryMethods(
   handlers: RecoveryHandlers,
-): ReadonlyMap<string, (request: Uint8Array) => Uint8Array | Promise<Uint8Array>> {
-  const supersede = async (request: Uint8Array): Promise<Uint8Array> => {
-    await handlers.supersede(decodeLineage(request));
+): ReadonlyMap<string, Method> {
+  const supersede = async (request: Uint8Array, address?: string): Promise<Uint8Array> => {
+    await handlers.supersede(decodeLineage(request), address);
     return wire.SupersedeResponse.encode({}).finish();
   };
-  const resetAdmin = async (request: Uint8Array): Promise<Uint8Array> => {
+  const resetAdmin = async (request: Uint8Array, address?: string): Promise<Uint8Array> => {
     const { hash, revokesOthers, timeoutMs } = decodeWire(() =>
       wire.ResetAdminRequest.decode(new Uint8Array(request)),
     );
     if (!/^[0-9a-f]{64}$/.test(hash)) throw new PeerProtocolError('invalid token hash');
-    const { id, otherIds } = await handlers.resetAdmin({ hash, revokesOthers, timeoutMs });
+    const { id, otherIds } = await handlers.resetAdmin({ hash, revokesOthers, timeoutMs }, address);
     return wire.ResetAdminResponse.encode({ id, otherIds: [...otherIds] }).finish();
   };
-  return new Map<string, (request: Uint8Array) => Uint8Array | Promise<Uint8Array>>([
+  return new Map<string, Method>([
     [peerMethods.lineage, () => encodeLineage(handlers.lineage())],
     [peerMethods.supersede, supersede],
     [peerMethods.resetAdmin, resetAdmin],

@@ -113,11 +113,11 @@ export class PeerServer {
   }
 }
 
-function unary(handler: (request: Buffer) => Uint8Array | Promise<Uint8Array>): MethodHandler {
+function unary(handler: (request: Buffer, address: string | undefined) => Uint8Array | Promise<Uint8Array>): MethodHandler {
   return {
     kind: 'single',
     handle: (call, request) => {
-      void respond(call, () => handler(request));
+      void respond(call, () => handler(request, call.remoteAddress));
     },
   };
 }

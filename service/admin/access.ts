@@ -160,6 +160,16 @@ export class CatalogAccess implements AccessControl, CallGuard {
     return this.#findToken(token)?.tokenKind === 'admin';
   }
 
+  /** Returns the valid token that a call carries. This authorizes nothing. */
+  tokenOf({ authorization }: CallHead): Token | undefined {
+    return this.#findToken(bearerOf(authorization ?? ''));
+  }
+
+  /** True if the caller may administer the cluster. `admit` grants `status` to others too; see `RequiredAccess`. */
+  mayAdminister(head: CallHead): boolean {
+    return (this.isOpen && this.isCurrent) || this.tokenOf(head)?.tokenKind === 'admin';
+  }
+
   choose(
     token: string,
     choice: DatabaseChoice,

@@ -9,9 +9,17 @@ import type { Logger } from '../../base/logger.ts';
 import type { RaftNode } from '../../raft/index.ts';
 import { encodeCommand, firstClusterVersion, latestClusterVersion } from '../../storage/index.ts';
 import type { PeerInfo } from '../../api/index.ts';
+import type { AuditLog } from './audit-log.ts';
 
 /** The pause between two rounds of polling the members. */
 const intervalMs = 1000;
+
+const ends = {
+  committed: { outcome: 'done' },
+  lost: { outcome: 'failed', code: 'NOT_LEADER' },
+  refused: { outcome: 'failed', code: 'NO_LEADER' },
+  unknown: { outcome: 'unknown', code: 'OUTCOME_UNKNOWN' },
+} as const;
 
 export type VersionKeeperDeps = {
   readonly nodeId: NodeId;
@@ -23,6 +31,7 @@ export type VersionKeeperDeps = {
   readonly hello: (address: string) => Promise<Pick<PeerInfo, 'nodeId' | 'maxClusterVersion'>>;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly audit: Pick<AuditLog, 'record'>;
   readonly onFatal: (error: unknown) => void;
 };
 
@@ -71,7 +80,7 @@ export class VersionKeeper {
   }
 
   async #check(term: Term): Promise<void> {
-    const { nodeId, node, allowed, logger } = this.#deps;
+    const { nodeId, node, allowed, logger, audit } = this.#deps;
     if (allowed() <= this.required) return;
     const { membership, membershipIndex } = node().status();
     const versions = await Promise.all(
@@ -87,8 +96,12 @@ export class VersionKeeper {
     logger.info({ version }, 'all members support a new cluster version; raising it');
     this.#proposed = { term, version };
     const command = encodeCommand({ kind: 'raiseClusterVersion', term, version });
-    node().proposeInternal(term, command, () => {
+    node().proposeInternal(term, command, ({ kind }) => {
       this.#proposed = undefined;
+      audit.record(
+        { action: 'version.raise', actor: { kind: 'node' }, arguments: { version } },
+        ends[kind],
+      );
     });
   }
 

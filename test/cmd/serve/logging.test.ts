@@ -37,6 +37,14 @@ test('lines below the level are dropped, also by child loggers', () => {
   expect(levels).toEqual(['warn', 'error', 'warn', 'error']);
 });
 
+test('audit lines are written at every level, also by child loggers', () => {
+  const { logger, lines } = capture('error');
+  logger.child({ node: 'n1' }).audit?.({ action: 'backup.stop' }, 'administrative action');
+  expect(lines.map((line): unknown => JSON.parse(line))).toMatchObject([
+    { level: 'audit', node: 'n1', action: 'backup.stop' },
+  ]);
+});
+
 test('an error is shown with its message, code and stack', () => {
   const { logger, lines } = capture('error');
   logger.error({ err: Object.assign(new Error('disk gone'), { code: 'EIO' }) }, 'fatal error');

@@ -18,6 +18,7 @@ import { FakeAdmin, sampleMembers } from './fake-admin.ts';
 import { FakeGateway, sampleStatus } from './fake-gateway.ts';
 
 const deadline = asMonotonicMs(1);
+const head = { authorization: undefined, database: undefined };
 const garbage = Buffer.of(0x0f);
 
 function setUp() {
@@ -28,7 +29,7 @@ function setUp() {
 
 test('the status of a node reaches the caller unchanged', () => {
   const { service } = setUp();
-  expect(decodeStatusResponse(service.status(encodeStatusRequest()))).toEqual(sampleStatus);
+  expect(decodeStatusResponse(service.status(encodeStatusRequest(), head))).toEqual(sampleStatus);
 });
 
 test('the status carries the membership and the log position', () => {
@@ -40,12 +41,40 @@ test('the status carries the membership and the log position', () => {
     logBaseIndex: asLogIndex(0),
   };
   gateway.status = () => status;
-  expect(decodeStatusResponse(service.status(encodeStatusRequest()))).toEqual(status);
+  expect(decodeStatusResponse(service.status(encodeStatusRequest(), head))).toEqual(status);
+});
+
+test('details reach the caller unchanged, and only on request', () => {
+  const history = {
+    wallTimeMs: 1_700_000_000_000,
+    events: [
+      { timeMs: 1, kind: 'election', message: 'n1 leads in term 2' },
+      { timeMs: 2, kind: 'admin', message: 'backup.stop done', actor: 'no token' },
+    ],
+    backupSavedAtMs: 3,
+  };
+  const latencyBuckets = [{ upToMs: 0.25, count: 7 }];
+  const measurements = {
+    totals: {
+      reads: { requests: 2 ** 40, errors: 1, latencySumMs: 1.5, latencyBuckets },
+      writes: { requests: 0, errors: 0, latencySumMs: 0, latencyBuckets: [] },
+    },
+    certificates: [{ setting: 'tls-cert', expiresAtMs: 4 }],
+  };
+  const service = new AdminService({
+    gateway: new FakeGateway(),
+    history: () => history,
+    measurements: () => measurements,
+  });
+  const ask = (details: boolean) =>
+    decodeStatusResponse(service.status(encodeStatusRequest({ details }), head));
+  expect(ask(true)).toEqual({ ...sampleStatus, details: { ...history, ...measurements } });
+  expect(ask(false)).toEqual(sampleStatus);
 });
 
 test('garbage is an invalid request', async () => {
   const { service, admin } = setUp();
-  expect(() => service.status(garbage)).toThrow(InvalidRequestError);
+  expect(() => service.status(garbage, head)).toThrow(InvalidRequestError);
   expect(() => service.members(garbage)).toThrow(InvalidRequestError);
   await expect(service.changeMembership(garbage, deadline)).rejects.toThrow(InvalidRequestError);
   await expect(service.transferLeadership(garbage, deadline)).rejects.toThrow(InvalidRequestError);
@@ -55,7 +84,7 @@ test('garbage is an invalid request', async () => {
 
 test('a long status request with many fields is refused without being decoded', () => {
   const { service } = setUp();
-  expect(() => service.status(Buffer.alloc(1_000_000, Buffer.from([0x32, 0x00])))).toThrow(
+  expect(() => service.status(Buffer.alloc(1_000_000, Buffer.from([0x32, 0x00])), head)).toThrow(
     'The status request has too many fields.',
   );
 });

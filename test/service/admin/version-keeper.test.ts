@@ -22,13 +22,14 @@ function leader() {
     peers: new Map(['b', 'c'].map((name) => [name, { nodeId: idOf(name), maxClusterVersion: 2 }])),
     duringHello: (): void => undefined,
     helloCount: 0,
-    proposals: [] as { command: unknown; settle: () => void }[],
+    audited: [] as unknown[],
+    proposals: [] as { command: unknown; settle: (outcome: { kind: string }) => void }[],
   };
   const members = new Map(['a', 'b', 'c'].map((name) => [idOf(name), { peerAddress: name }]));
   const node = () => ({
     leaderTerm: world.term,
     status: () => ({ membership: { members }, membershipIndex: world.membershipIndex }),
-    proposeInternal: (_: Term, bytes: Uint8Array, settle: () => void) => {
+    proposeInternal: (_: Term, bytes: Uint8Array, settle: (outcome: { kind: string }) => void) => {
       world.proposals.push({ command: decodeCommand(bytes), settle });
     },
   });
@@ -46,6 +47,7 @@ function leader() {
     },
     clock,
     logger: silentLogger,
+    audit: { record: (action, end) => world.audited.push({ ...action, ...end }) },
     onFatal: (error) => expect.unreachable(String(error)),
   });
   keeper.wake();
@@ -68,9 +70,12 @@ test('the version is raised once when all members support it, and polling then s
   // An old build must not join while the entry is being committed.
   expect(keeper.required).toBe(2);
   world.current = 2;
-  world.proposals[0]?.settle();
+  world.proposals[0]?.settle({ kind: 'committed' });
   await round();
   expect(world).toMatchObject({ helloCount: 2, proposals: { length: 1 } });
+  expect(world.audited).toEqual([
+    { action: 'version.raise', actor: { kind: 'node' }, arguments: { version: 2 }, outcome: 'done' },
+  ]);
 });
 
 test.each<[string, (world: World) => unknown]>([
@@ -108,9 +113,10 @@ test.each<[string, (world: World) => unknown]>([
 test('a proposal that was not applied is repeated', async () => {
   const { world, round } = leader();
   await round();
-  world.proposals[0]?.settle();
+  world.proposals[0]?.settle({ kind: 'lost' });
   await round();
   expect(world.proposals).toHaveLength(2);
+  expect(world.audited).toMatchObject([{ outcome: 'failed' }]);
 });
 
 test('a follower does not poll until it becomes the leader', async () => {
