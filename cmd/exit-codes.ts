@@ -18,6 +18,9 @@ export const exitCodes = {
   corruption: 9,
   /** A check or simulation found a violation. */
   violation: 10,
+  /** The worst finding of `doctor` is a warning, or critical. */
+  warningFinding: 11,
+  criticalFinding: 12,
   interrupted: 130,
 } as const;
 

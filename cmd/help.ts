@@ -3,7 +3,8 @@
 export const exitCodeHelp = `
 Exit codes: 0 success, 1 other error, 2 invalid usage or configuration, 3 not found, 4 check failed,
 5 not authorized, 6 unavailable (nothing was written), 7 outcome unknown (the write may have happened),
-8 limit exceeded, 9 corruption, 10 violation found by sim or chaos, 130 interrupted`;
+8 limit exceeded, 9 corruption, 10 violation found by sim or chaos,
+11 warning and 12 critical finding of doctor, 130 interrupted`;
 
 export const upHelp = `
 In a terminal, you can press keys to inject and heal faults. Press l to start or stop a sample load; a status line

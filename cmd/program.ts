@@ -18,6 +18,7 @@ import { clusterCommand, membersCommand } from './cli/cluster/cluster-commands.t
 import type { RunWithCluster } from './cli/cluster/cluster-commands.ts';
 import type { CommandIo } from './cli/command-io.ts';
 import { compactCommand } from './cli/compact.ts';
+import { doctorCommand } from './cli/doctor.ts';
 import { BrokenPipeError, describeFailure, InterruptedError, UsageError } from './cli/errors.ts';
 import type { Change } from './cli/errors.ts';
 import {
@@ -158,6 +159,9 @@ class ProgramRun {
       startNode,
       this.#statusCommand(),
       consoleCommand(this.#deps),
+      doctorCommand(async (command, action) => {
+        await this.#withClient(command, async (context, options) => await action({ ...context, options }));
+      }),
       ...this.#clusterCommands(),
       ...this.#catalogCommands(),
       this.#kvCommand(),

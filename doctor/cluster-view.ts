@@ -33,7 +33,7 @@ export type ClusterView = {
 /** Maximum rounds of querying the members that earlier responses listed. */
 const roundsMax = 3;
 /** Committed entries that a healthy voter may lack. The same bound applies to promoting a learner. */
-const lagEntriesMax = 1000;
+export const lagEntriesMax = 1000;
 /** How long the leader may go without hearing from a healthy voter: twice the longest default election timeout. */
 export const silentMsMax = 2000;
 
@@ -85,18 +85,24 @@ export async function viewCluster(
   };
 }
 
-/** Explains a view without a leader. A leader may exist but be unreachable, for example behind a port forward. */
-export function explainMissingLeader({ members }: ClusterView): string {
+/** Explains a view without a leader. */
+export function explainMissingLeader(view: ClusterView): string {
+  const unreached = findUnreachedLeader(view);
+  if (unreached === undefined)
+    return 'the cluster has no leader; start or repair nodes until a quorum is reachable';
+  const { follower, leader } = unreached;
+  return `no leader responded: ${follower} follows ${leader.name}, which cannot be reached from here at ${leader.grpcAddress}; if it is running, add a reachable address for it to --endpoint`;
+}
+
+/** A leader may exist but be unreachable, for example behind a port forward. */
+export function findUnreachedLeader({
+  members,
+}: ClusterView): { readonly follower: string; readonly leader: MemberStatus } | undefined {
   const newest = withHighestTerm(members.flatMap(({ status }) => status ?? []));
   const leader = newest?.members.find(({ id }) => id === newest.leaderId);
-  if (
-    newest === undefined ||
-    leader === undefined ||
-    members.some(({ status }) => status?.nodeId === leader.id)
-  ) {
-    return 'the cluster has no leader; start or repair nodes until a quorum is reachable';
-  }
-  return `no leader responded: ${newest.name} follows ${leader.name}, which cannot be reached from here at ${leader.grpcAddress}; if it is running, add a reachable address for it to --endpoint`;
+  if (newest === undefined || leader === undefined) return undefined;
+  if (members.some(({ status }) => status?.nodeId === leader.id)) return undefined;
+  return { follower: newest.name, leader };
 }
 
 /** Strips the scheme, because the member list holds host:port. */
@@ -154,7 +160,11 @@ function combine(
     members.push({ name, grpcAddress, status, ...nonMember });
   }
   members.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
-  return { members, leader: current, toleratedFailures: countTolerated(members) };
+  const toleratedFailures = countTolerated(
+    members,
+    ({ status, impairment }) => status !== undefined && impairment === undefined,
+  );
+  return { members, leader: current, toleratedFailures };
 }
 
 function standingOf({ standing, voter }: MemberStatus): MemberRole {
@@ -197,13 +207,10 @@ function isFarBehind(
 }
 
 /** Joint consensus needs a majority of both configurations (M-5), so the weaker one counts. */
-function countTolerated(members: readonly MemberView[]): number {
+export function countTolerated(members: readonly MemberView[], isHealthy: (member: MemberView) => boolean): number {
   const toleratedBy = (half: MemberRole): number => {
     const voters = members.filter(({ standing }) => standing === 'voter' || standing === half);
-    const alive = voters.filter(
-      ({ status, impairment }) => status !== undefined && impairment === undefined,
-    ).length;
-    return alive - (Math.floor(voters.length / 2) + 1);
+    return voters.filter(isHealthy).length - (Math.floor(voters.length / 2) + 1);
   };
   return Math.min(toleratedBy('incoming'), toleratedBy('outgoing'));
 }

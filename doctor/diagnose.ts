@@ -1,6 +1,81 @@
+/** Turns a view of a cluster into findings. It reads no clock: each node's times are judged by its own. */
+import { checkBackup } from './checks/backup.ts';
+import { checkNodes, checkVersions, responding } from './checks/nodes.ts';
+import {
+  checkChanges,
+  checkElections,
+  checkEndpoints,
+  checkLeader,
+  checkMargin,
+  checkReachability,
+} from './checks/quorum.ts';
+import { checkCertificates, checkWarnings } from './checks/security.ts';
 import type { ClusterView } from './cluster-view.ts';
-import type { Diagnosis } from './finding.ts';
+import type { Diagnosis, Finding, Severity, Unexamined } from './finding.ts';
+import { namesOf } from './format.ts';
 
-export function diagnose(view: ClusterView): Diagnosis {
-  return { findings: [], unexamined: [{ what: 'everything', reason: `${view.members.length}` }] };
+const severities: readonly Severity[] = ['critical', 'warning', 'note'];
+
+/** Among findings of one severity, those of an earlier check are more urgent. */
+const checks = [
+  checkLeader,
+  checkMargin,
+  checkReachability,
+  checkNodes,
+  checkWarnings,
+  checkCertificates,
+  checkBackup,
+  checkElections,
+  checkVersions,
+  checkEndpoints,
+  checkChanges,
+];
+
+/** `servesReads` is the result of a strong read, which is all that a caller without an admin token can try. */
+export function diagnose(view: ClusterView, servesReads?: boolean): Diagnosis {
+  if (responding(view).length === 0) return diagnoseUnseen(view, servesReads);
+  const findings = checks
+    .flatMap((check) => check(view))
+    .toSorted((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
+  return { findings, unexamined: findUnexamined(view) };
+}
+
+function diagnoseUnseen(view: ClusterView, servesReads: boolean | undefined): Diagnosis {
+  const { refusal, connectionError } = view;
+  const what = 'the quorum, lag, disks, clocks, versions, ports, backups and certificates';
+  const reason = refusal
+    ? "the nodes' status needs an admin token"
+    : (connectionError?.message ?? 'no node responds');
+  const outage: Finding = {
+    code: refusal ? 'NO_LEADER' : 'NO_RESPONSE',
+    severity: 'critical',
+    nodes: [],
+    problem: refusal ? 'a strong read fails: the cluster has no leader' : reason,
+    remedy: refusal
+      ? 'Start the voters that are down. An admin token shows which they are:'
+      : 'Check the endpoints, and start the nodes on their hosts.',
+    command: refusal ? 'kvorum doctor --token-file ADMIN_TOKEN_FILE' : 'systemctl start kvorum',
+    runbook: refusal ? 'no-leader' : 'a-node-is-down',
+  };
+  const isOut = refusal === undefined || servesReads === false;
+  return { findings: isOut ? [outage] : [], unexamined: [{ what, reason }] };
+}
+
+function findUnexamined(view: ClusterView): readonly Unexamined[] {
+  const silent = view.members.filter(({ status }) => status === undefined);
+  const older = responding(view).filter(({ status }) => status.details === undefined);
+  return [
+    view.leader === undefined && {
+      what: 'lag and the quorum margin',
+      reason: 'only a leader knows them',
+    },
+    silent.length > 0 && {
+      what: `the disk, clock, version, ports and certificates of ${namesOf(silent)}`,
+      reason: 'no response',
+    },
+    older.length > 0 && {
+      what: `the ports, certificates and recent elections of ${namesOf(older)}`,
+      reason: 'an older version does not report them',
+    },
+  ].filter((each) => each !== false);
 }

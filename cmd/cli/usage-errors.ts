@@ -77,6 +77,7 @@ export function formatFailure(failure: Failure, args: readonly string[]): string
 
 /** Scans the raw arguments, because the format is needed even if parsing failed. */
 function wantsJson(args: readonly string[]): boolean {
+  if (args.includes('doctor') && args.includes('--json')) return true;
   return args.some(
     (arg, position) =>
       /^(?:--output=)?(?:nd)?json$/i.test(arg) &&

@@ -18,6 +18,8 @@ test('the numbers that scripts rely on do not change', () => {
     limit: 8,
     corruption: 9,
     violation: 10,
+    warningFinding: 11,
+    criticalFinding: 12,
     interrupted: 130,
   });
 });

@@ -36,15 +36,18 @@ export async function findCluster({
 }: StatusContext): Promise<ClusterView> {
   const view = await viewCluster(client, options.endpoints);
   for (const reason of view.foreign ?? []) output.note(reason);
-  if (view.members.length === 0) {
-    const reason = view.refusal ?? view.connectionError;
-    if (reason !== undefined) throw reason;
-    throw new CommandError(
-      `no node responded at ${options.endpoints.join(', ')}; start one, or check --endpoint`,
-      { exitCode: exitCodes.unavailable, code: 'UNAVAILABLE' },
-    );
-  }
+  requireResponse(view, options);
   return view;
+}
+
+export function requireResponse(view: ClusterView, { endpoints }: GlobalOptions): void {
+  if (view.members.length > 0) return;
+  const reason = view.refusal ?? view.connectionError;
+  if (reason !== undefined) throw reason;
+  throw new CommandError(
+    `no node responded at ${endpoints.join(', ')}; start one, or check --endpoint`,
+    { exitCode: exitCodes.unavailable, code: 'UNAVAILABLE' },
+  );
 }
 
 export async function showStatus(context: StatusContext): Promise<ExitCode> {

@@ -1,0 +1,155 @@
+/** The checks of each node that responds: its state, disk, clock and version. */
+import type { NodeStatus } from '../../api/index.ts';
+import { lagEntriesMax } from '../cluster-view.ts';
+import type { ClusterView, MemberView } from '../cluster-view.ts';
+import type { Finding } from '../finding.ts';
+import { formatBytes, formatSkew, namesOf } from '../format.ts';
+import { describeUpgrade, hasDiverged, lagOf } from '../health.ts';
+
+/** A fifth of the default election timeout. */
+const fsyncP99MsMax = 100;
+
+type Responding = MemberView & { readonly status: NodeStatus };
+type NodeCheck = (member: Responding, view: ClusterView) => Omit<Finding, 'nodes'> | undefined;
+
+export function checkNodes(view: ClusterView): readonly Finding[] {
+  return [checkState, checkDiskSpace, checkClock, checkDiskSpeed, checkLag].flatMap(
+    (check: NodeCheck) =>
+      responding(view).flatMap((member) => {
+        const finding = check(member, view);
+        return finding === undefined ? [] : [{ ...finding, nodes: [member.name] }];
+      }),
+  );
+}
+
+export function responding({ members }: ClusterView): readonly Responding[] {
+  return members.filter((member): member is Responding => member.status !== undefined);
+}
+
+const checkState: NodeCheck = (member, view) => {
+  if (!hasDiverged(member, view)) return undefined;
+  return {
+    code: 'DIVERGED',
+    severity: 'critical',
+    problem: `the state of ${member.name} differs from the quorum's, so it serves nothing`,
+    remedy: 'On its host, set the state aside as evidence. The node then rebuilds it.',
+    command: 'systemctl stop kvorum && mv DATA_DIR/state EVIDENCE_DIR && systemctl start kvorum',
+    runbook: 'a-node-has-diverged',
+  };
+};
+
+const checkDiskSpace: NodeCheck = ({ name, status: { diskRoom, diskBytes } }) => {
+  if (diskRoom?.freeBytes === undefined) return undefined;
+  const { freeBytes, isLow } = diskRoom;
+  // A snapshot or a repair needs room for a second copy.
+  if (!isLow && freeBytes >= diskBytes) return undefined;
+  const free = formatBytes(freeBytes);
+  return {
+    code: isLow ? 'DISK_FULL' : 'DISK_FILLING',
+    severity: isLow ? 'critical' : 'warning',
+    problem: isLow
+      ? `the disk of ${name} is nearly full, with ${free} free; writes fail once a majority's are`
+      : `${name} has ${free} free, too little for a second copy of its ${formatBytes(diskBytes)} of data`,
+    remedy: 'Grow the volume or free space on it, but delete nothing in the data directory. If you have deleted entries, give their space back now.',
+    command: 'kvorum compact',
+    runbook: 'the-disk-is-full',
+  };
+};
+
+const checkClock: NodeCheck = ({ name, status: { clock } }) => {
+  const common = { severity: 'warning', command: 'chronyc makestep', runbook: 'clocks' } as const;
+  if (clock.kind === 'disputed') {
+    return {
+      ...common,
+      code: 'CLOCKS_DISAGREE',
+      problem: `the voters' clocks differ by ${formatSkew(clock.spreadMs)}, and no majority agrees`,
+      remedy: "Entries expire by the leader's clock. Check NTP on every host, and step the clocks that are wrong.",
+    };
+  }
+  if (clock.kind !== 'off') return undefined;
+  const direction = clock.skewMs < 0 ? 'behind' : 'ahead';
+  return {
+    ...common,
+    code: 'CLOCK_SKEW',
+    problem: `the clock of ${name} is ${formatSkew(Math.abs(clock.skewMs))} ${direction}, so it avoids leadership`,
+    remedy: 'Check NTP on its host, and step the clock.',
+  };
+};
+
+const checkDiskSpeed: NodeCheck = ({ name, status }) => {
+  const ms = Math.round(status.fsyncP99Us / 1000);
+  if (ms <= fsyncP99MsMax) return undefined;
+  const isLeader = status.role === 'leader';
+  return {
+    code: 'SLOW_DISK',
+    severity: 'warning',
+    problem: `the disk of ${name} is slow: the 99th percentile of fsync is ${ms} ms`,
+    remedy: isLeader
+      ? 'Give it a faster disk, or one of its own. Meanwhile, let another node lead.'
+      : 'Give it a faster disk, or one of its own. On its host, see what else uses the disk.',
+    command: isLeader ? 'kvorum cluster transfer-leader' : 'pidstat -d 1',
+    runbook: 'the-disk-is-slow',
+  };
+};
+
+const checkLag: NodeCheck = (member, view) => {
+  const { name, status, impairment, standing } = member;
+  const seen = view.leader?.members.find(({ id }) => id === status.nodeId);
+  if (seen === undefined || impairment === 'cut off') return undefined;
+  const lag = lagOf(member, view) ?? 0;
+  const isJoining = standing === 'learner' && seen.staysLearner !== true;
+  // A node that has applied nothing awaits a snapshot, and its indexes are no counts.
+  const unapplied = status.appliedIndex === 0 ? 0 : status.commitIndex - status.appliedIndex;
+  const reason = [
+    seen.isReceivingSnapshot === true && 'is receiving a snapshot',
+    lag > lagEntriesMax && `is ${lag} entries behind`,
+    unapplied > lagEntriesMax && `has ${unapplied} entries left to apply`,
+    isJoining && seen.learner?.obstacle,
+    impairment === 'catching up' && 'is catching up',
+  ].find((each) => typeof each === 'string');
+  if (reason === undefined) return undefined;
+  return {
+    code: isJoining ? 'NODE_JOINING' : 'NODE_LAGS',
+    severity: isJoining ? 'note' : 'warning',
+    problem: isJoining ? `${name} does not vote yet: it ${reason}` : `${name} ${reason}`,
+    remedy: 'Watch its LAG. If that does not shrink, its disk or network is slower than the writes: reduce the load, or use a faster machine.',
+    command: 'kvorum members',
+    runbook: 'a-node-lags',
+  };
+};
+
+export function checkVersions(view: ClusterView): readonly Finding[] {
+  const nodes = responding(view);
+  const versions = [...new Set(nodes.map(({ status }) => status.version))];
+  const common = { severity: 'warning', runbook: 'mixed-versions' } as const;
+  if (versions.length > 1) {
+    const running = (version: string): readonly MemberView[] =>
+      nodes.filter(({ status }) => status.version === version);
+    const [newest] = versions.toSorted((a, b) => compareVersions(b, a));
+    return [
+      {
+        ...common,
+        code: 'MIXED_VERSIONS',
+        nodes: nodes.filter(({ status }) => status.version !== newest).map(({ name }) => name),
+        problem: `the nodes run different versions: ${versions.map((each) => `${each} on ${namesOf(running(each))}`).join('; ')}`,
+        remedy: `Install ${newest} on the others, and restart them one at a time.`,
+        command: 'systemctl restart kvorum',
+      },
+    ];
+  }
+  // A member that does not respond has a finding of its own, and its version is unknown.
+  return describeUpgrade({ ...view, members: nodes }).map((problem) => ({
+    ...common,
+    code: 'UPGRADE_UNFINISHED',
+    nodes: [],
+    problem,
+    remedy: 'Upgrade them or remove their max-cluster-version, and restart them one at a time.',
+    command: 'systemctl restart kvorum',
+  }));
+}
+
+/** A release follows its pre-releases, such as 1.0.0-rc.1. */
+function compareVersions(a: string, b: string): number {
+  const keyOf = (version: string): string => (version.includes('-') ? version : `${version}-z`);
+  return keyOf(a).localeCompare(keyOf(b), 'en', { numeric: true });
+}

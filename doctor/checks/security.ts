@@ -1,0 +1,86 @@
+/** The nodes' own warnings, such as of open ports, and their certificates. */
+import type { ClusterView } from '../cluster-view.ts';
+import type { Finding } from '../finding.ts';
+import { dayMs, formatAge } from '../format.ts';
+import { warningsOf } from '../health.ts';
+import { responding } from './nodes.ts';
+
+const warningDays = 30;
+const criticalDays = 7;
+
+type Rating = Pick<Finding, 'severity' | 'command' | 'runbook'>;
+
+const openPort = { severity: 'critical', runbook: 'a-port-is-open' } as const;
+const secondCluster = { severity: 'critical', command: 'systemctl disable --now kvorum' } as const;
+
+/** By the code of a warning. Its message says what is wrong and what to do. */
+const ratings: ReadonlyMap<string, Rating> = new Map<string, Rating>([
+  [
+    'PEER_PORT_OPEN',
+    { ...openPort, command: '(umask 077 && openssl rand -base64 32 > cluster-secret)' },
+  ],
+  [
+    'GRPC_PORT_OPEN',
+    {
+      ...openPort,
+      command: '(umask 077 && kvorum token create --admin --output raw > admin-token)',
+    },
+  ],
+  [
+    'CLIENT_PORT_CLEAR_TEXT',
+    {
+      ...openPort,
+      severity: 'warning',
+      command: 'kvorum start --config NODE.yaml --tls-cert CERT.pem --tls-key KEY.pem',
+    },
+  ],
+  ['OLD_MEMBER', { ...secondCluster, runbook: 'an-old-member-runs' }],
+  ['SECOND_CLUSTER', { ...secondCluster, runbook: 'the-first-node-comes-back-empty' }],
+  ['ADDRESS_OUTDATED', { severity: 'warning', command: null, runbook: 'move-a-node' }],
+]);
+/** For a warning of a later version. */
+const unrated: Rating = { severity: 'warning', command: null, runbook: 'log-messages' };
+
+export function checkWarnings(view: ClusterView): readonly Finding[] {
+  const warnings = warningsOf(view);
+  const distinct = new Map(warnings.map(({ code, message }) => [message, code]));
+  return [...distinct].map(([message, code]) => {
+    const nodes = warnings.filter((each) => each.message === message).map(({ node }) => node);
+    const [text = message, ownCommand] = message.split(/, run: (?=kvorum )/);
+    const [, problem = text, remedy = 'see the runbook'] = /^(.*?)[.;] (.*)$/s.exec(text) ?? [];
+    const { severity, command, runbook } = ratings.get(code) ?? unrated;
+    return {
+      code,
+      severity,
+      nodes,
+      problem: `${nodes.join(', ')}: ${problem}`,
+      remedy: `${remedy.charAt(0).toUpperCase()}${remedy.slice(1)}${ownCommand ? ':' : '.'}`,
+      command: ownCommand ?? command,
+      runbook,
+    };
+  });
+}
+
+export function checkCertificates(view: ClusterView): readonly Finding[] {
+  return responding(view).flatMap(({ name, status: { details } }) =>
+    (details?.certificates ?? []).flatMap(({ setting, expiresAtMs }): readonly Finding[] => {
+      const leftMs = expiresAtMs - (details?.wallTimeMs ?? 0);
+      if (leftMs >= warningDays * dayMs) return [];
+      const when = leftMs > 0 ? `expires in ${formatAge(leftMs)}` : `expired ${formatAge(-leftMs)} ago`;
+      const isOwn = setting === 'tls-cert';
+      return [
+        {
+          code: 'CERTIFICATE_EXPIRES',
+          severity: leftMs < criticalDays * dayMs ? 'critical' : 'warning',
+          nodes: [name],
+          problem: `the ${setting} of ${name} ${when}, at ${new Date(expiresAtMs).toISOString()}`,
+          remedy: isOwn
+            ? 'Renew it and replace the files; the node loads them without a restart. If kvorum init issued it:'
+            : 'Have your CA issue a new one and replace the files; the node loads them without a restart.',
+          command: isOwn ? 'kvorum cert renew' : null,
+          runbook: 'a-certificate-expires',
+        },
+      ];
+    }),
+  );
+}

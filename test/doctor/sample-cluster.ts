@@ -1,0 +1,95 @@
+/** A cluster with nothing to find, which tests break in one place. */
+import type { BackupStatus, MemberStatus, NodeDetails, NodeStatus } from '../../api/index.ts';
+import { asLogIndex } from '../../base/brand.ts';
+import { FakeClient } from '../cmd/fake-client.ts';
+import { addressOf, idOf, sampleStatus } from '../cmd/node-status.ts';
+
+export const nowMs = Date.UTC(2030, 0, 31);
+export const hourMs = 3_600_000;
+export const dayMs = 24 * hourMs;
+export const point = { index: asLogIndex(99), timeMs: nowMs - 1000 };
+
+export const backup: BackupStatus = {
+  target: '/mnt/backups',
+  everyMs: dayMs,
+  keepMs: 7 * dayMs,
+  isEncrypted: false,
+  restorable: point,
+  lastFull: point,
+  problem: undefined,
+  gaps: [],
+};
+
+export class SampleCluster {
+  readonly client = new FakeClient();
+  readonly endpoints: readonly string[];
+
+  constructor(size = 3) {
+    const names = Array.from({ length: size }, (_, at) => `n${at + 1}`);
+    this.endpoints = names.map(addressOf);
+    const members = names.map((name) => ({
+      id: idOf(name),
+      name,
+      peerAddress: `${name}:4514`,
+      grpcAddress: addressOf(name),
+      voter: true,
+      matchIndex: asLogIndex(100),
+      silentMs: 10,
+    }));
+    const details = {
+      wallTimeMs: nowMs,
+      totals: undefined,
+      certificates: [{ setting: 'tls-cert', expiresAtMs: nowMs + 30 * dayMs }],
+      events: [],
+      backupSavedAtMs: undefined,
+    };
+    for (const name of names) {
+      const status = sampleStatus(name, {
+        role: name === 'n1' ? 'leader' : 'follower',
+        uptimeMs: dayMs,
+        diskRoom: { freeBytes: 2 ** 30, isLow: false },
+        clusterVersion: 2,
+        maxClusterVersion: 2,
+        members,
+        backup,
+        details,
+      });
+      this.client.statuses.set(addressOf(name), status);
+    }
+  }
+
+  /** Changes what the named nodes report; undefined removes a field. */
+  set(names: string, change: { [Field in keyof NodeStatus]?: NodeStatus[Field] | undefined }) {
+    for (const status of this.#statusesOf(names)) Object.assign(status, change);
+    return this;
+  }
+
+  setDetails(names: string, change: Partial<NodeDetails>) {
+    for (const status of this.#statusesOf(names))
+      Object.assign(status, { details: { ...status.details, ...change } });
+    return this;
+  }
+
+  /** Changes what the leader reports about a member. */
+  setMember(name: string, change: Partial<MemberStatus>) {
+    const members = this.#statusesOf('n1')[0]?.members ?? [];
+    return this.set('n1', {
+      members: members.map((each) => (each.name === name ? { ...each, ...change } : each)),
+    });
+  }
+
+  /** The node does not respond to the caller. */
+  hide(name: string) {
+    this.client.statuses.delete(addressOf(name));
+    return this;
+  }
+
+  kill(name: string) {
+    return this.setMember(name, { silentMs: 60_000 }).hide(name);
+  }
+
+  #statusesOf(names: string): readonly NodeStatus[] {
+    const all = [...this.client.statuses.values()];
+    return all.filter(({ name }) => names === 'all' || names.split(' ').includes(name));
+  }
+}
