@@ -26,6 +26,10 @@ await runScenario('bench', {
     'rate and memory of an import, compared with single puts',
     () => import('./bench/scenarios/import.ts'),
   ],
+  console: [
+    "time of the console's Data page on a million keys, against a thousand",
+    () => import('./bench/scenarios/console.ts'),
+  ],
   space: [
     'disk space after a mass deletion, and the cost to writers',
     () => import('./bench/scenarios/space.ts'),

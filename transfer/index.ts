@@ -17,4 +17,4 @@ export type { Format, Item } from './item.ts';
 export { Scratch } from './scratch.ts';
 export { openFile, openStream, openUrl } from './source.ts';
 export type { Source } from './source.ts';
-export { formatOfName, isReplaceable, writeFile, writeStream } from './target.ts';
+export { encodeItems, formatOfName, isReplaceable, writeFile, writeStream } from './target.ts';

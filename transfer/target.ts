@@ -37,7 +37,7 @@ export async function writeStream(
   pages: Pages,
   options: TargetOptions,
 ): Promise<void> {
-  for await (const bytes of encode(pages, options)) await write(bytes);
+  for await (const bytes of encodeItems(pages, options)) await write(bytes);
 }
 
 /** A name that ends in `.gz` is compressed. */
@@ -52,11 +52,11 @@ export async function writeFile(
     const path = existsSync(given) ? await realpath(given) : given;
     scratch = new Scratch(dirname(path));
     if (/\.gz$/i.test(given)) {
-      await pipeline(encode(pages, options), createGzip(), createWriteStream(scratch.path));
+      await pipeline(encodeItems(pages, options), createGzip(), createWriteStream(scratch.path));
     } else if (options.format === 'sqlite') {
       await writeSqlite(scratch.path, pages, options);
     } else {
-      await pipeline(encode(pages, options), createWriteStream(scratch.path));
+      await pipeline(encodeItems(pages, options), createWriteStream(scratch.path));
     }
     await sync(scratch.path, 'r+');
     await publish(scratch.path, path, options);
@@ -92,7 +92,11 @@ async function publish(
   await rename(from, to);
 }
 
-async function* encode(pages: Pages, options: TargetOptions): AsyncGenerator<Uint8Array> {
+/** Yields the bytes of the file. */
+export async function* encodeItems(
+  pages: Pages,
+  options: TargetOptions,
+): AsyncGenerator<Uint8Array> {
   if (options.format === 'ndjson') {
     yield* writeNdjson(pages, options.notes);
     return;

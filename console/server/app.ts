@@ -2,6 +2,7 @@
 import { Hono } from 'hono';
 import type { Backend } from './backend.ts';
 import { clusterRoutes } from './cluster/routes.ts';
+import { dataRoutes } from './data/routes.ts';
 import { ApiError, describeFailure } from './errors.ts';
 import { allowHosts, isWrite, sameOriginOnly, secureResponses } from './guards.ts';
 import { pageRoutes } from './pages.ts';
@@ -29,6 +30,7 @@ export function createApp(
     .route('/session', sessionRoutes(backend, { ...options, sessions }))
     .use(requireSession(sessions))
     .route('/cluster', clusterRoutes(backend, closing.signal))
+    .route('/data', dataRoutes(backend))
     .all('*', noSuchRoute);
   const app = new Hono()
     .use(secureResponses, allowHosts(options.allowedHosts))

@@ -2,6 +2,7 @@ import type { ComponentType } from 'react';
 import type { Capabilities } from '../server/session/types.ts';
 import { ClusterPage } from './cluster/cluster-page.tsx';
 import type { IconName } from './components/index.ts';
+import { DataPage } from './data/data-page.tsx';
 
 export type Page = {
   readonly path: string;
@@ -15,4 +16,5 @@ export type Page = {
 /** In the order of the navigation. The first that is offered is the start page. */
 export const pages: readonly Page[] = [
   { path: '/cluster', label: 'Cluster', icon: 'cluster', component: ClusterPage, needs: 'cluster' },
+  { path: '/data', label: 'Data', icon: 'table', component: DataPage },
 ];

@@ -39,7 +39,17 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   launcher: [],
   console: ['console/server'],
   'console/ui': ['console/server'],
-  'console/server': ['doctor', 'launcher', 'client/core', 'net', 'api', 'base'],
+  'console/server': [
+    'doctor',
+    'launcher',
+    'transfer',
+    'tagged-json',
+    'storage/kv',
+    'client/core',
+    'net',
+    'api',
+    'base',
+  ],
   chaos: ['backup', 'node', 'launcher', 'client', 'client/core', 'api', 'sim', 'storage', 'base'],
   cmd: [
     'backup',

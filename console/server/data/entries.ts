@@ -42,7 +42,12 @@ async function read(
   // Only a list reaches a key that its versionstamp has made longer than the limit.
   const prefix = new Uint8Array();
   const list = async (key: Uint8Array): Promise<ClientEntry | undefined> => {
-    for await (const page of kv.list({ prefix, ...startingAt(prefix, key), limit: 1, ...options })) {
+    for await (const page of kv.list({
+      prefix,
+      ...startingAt(prefix, key),
+      limit: 1,
+      ...options,
+    })) {
       return page.entries.find((entry) => Buffer.compare(entry.key, key) === 0);
     }
     return undefined;

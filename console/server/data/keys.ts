@@ -29,7 +29,9 @@ function encodeParsed(parse: () => readonly KeyPart[]): Uint8Array {
   try {
     const key = encodeKey(parse());
     if (key.length <= storedKeyBytesMax) return key;
-    throw invalidRequest(`key too large: it has ${key.length} bytes, and the limit is ${keyBytesMax}`);
+    throw invalidRequest(
+      `key too large: it has ${key.length} bytes, and the limit is ${keyBytesMax}`,
+    );
   } catch (error) {
     if (error instanceof RangeError) throw invalidRequest(`key too large: ${error.message}`);
     throw error instanceof KeySyntaxError ? invalidRequest(error.message) : error;

@@ -45,10 +45,15 @@ export class Transfer {
   /** A running transfer fails after its current batch. */
   stop(): void {
     this.#isStopped = true;
-    if (this.#progress.state === 'waiting') this.#end({ state: 'failed', problem: 'it was stopped' });
+    if (this.#progress.state === 'waiting')
+      this.#end({ state: 'failed', problem: 'it was stopped' });
   }
 
-  async *export(database: Database, prefix: Uint8Array, format: Format): AsyncGenerator<Uint8Array> {
+  async *export(
+    database: Database,
+    prefix: Uint8Array,
+    format: Format,
+  ): AsyncGenerator<Uint8Array> {
     this.#begin('exporting');
     let end: Partial<TransferStatus> = { state: 'failed', problem: 'the download was cancelled' };
     try {

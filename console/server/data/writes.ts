@@ -73,7 +73,8 @@ async function readCurrent(
 ): Promise<Current> {
   try {
     const [stored] = await readEntries(kv, [key]);
-    if ((stored ? hexOf(stored.versionstamp) : null) !== expected) throw conflict(expected === null);
+    if ((stored ? hexOf(stored.versionstamp) : null) !== expected)
+      throw conflict(expected === null);
     return { stored, blob: stored && (await findBlob(kv, stored)) };
   } catch (error) {
     // Nothing has been written yet.

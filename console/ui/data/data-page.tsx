@@ -33,7 +33,8 @@ export function DataPage(): ReactNode {
   const isReadOnly = useIsReadOnly(db);
   const [task, setTask] = useState<Task>();
   const onClose = (): void => setTask(undefined);
-  const create = (): void => setTask({ kind: 'edit', db, path: prefix && `${prefix}/`, entry: null });
+  const create = (): void =>
+    setTask({ kind: 'edit', db, path: prefix && `${prefix}/`, entry: null });
   const badges = (
     <>
       <DatabaseSelect db={db} onChange={(name) => navigate(hrefOf({ db: name, prefix: '' }))} />
@@ -73,7 +74,8 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
   const { status } = useLiveUpdates(view);
   const cameFrom = useRef<string>(undefined);
   const parts = query.data?.prefix ?? [];
-  const hasKeys = query.data !== undefined && (query.data.rows.length > 0 || query.data.previous !== null);
+  const hasKeys =
+    query.data !== undefined && (query.data.rows.length > 0 || query.data.previous !== null);
   const closeEntry = (): void => {
     document.querySelector<HTMLElement>('.row-link[tabindex="0"]')?.focus();
     navigate(hrefOf({ ...view, key: undefined }));
@@ -86,10 +88,19 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
     <div className="browser card" onKeyDown={onKeyDown}>
       <div className="browser-header">
         <Breadcrumbs db={db} parts={parts} />
-        <Badge tone={status === 'open' ? 'ok' : status === 'connecting' ? 'neutral' : 'warning'} dot>
+        <Badge
+          tone={status === 'open' ? 'ok' : status === 'connecting' ? 'neutral' : 'warning'}
+          dot
+        >
           {status === 'open' || status === 'connecting' ? 'Live' : 'Not live'}
         </Badge>
-        <Button small variant="ghost" icon="download" disabled={!hasKeys} onClick={() => onTask({ kind: 'export', db, parts })}>
+        <Button
+          small
+          variant="ghost"
+          icon="download"
+          disabled={!hasKeys}
+          onClick={() => onTask({ kind: 'export', db, parts })}
+        >
           Export
         </Button>
         <Button
@@ -107,7 +118,9 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
           {(folder) => (
             <>
               <div key={folder.address} className="folder-rows">
-                {(folder.rows.length > 0 || folder.own) && <FolderTable view={view} folder={folder} cameFrom={cameFrom} />}
+                {(folder.rows.length > 0 || folder.own) && (
+                  <FolderTable view={view} folder={folder} cameFrom={cameFrom} />
+                )}
                 {folder.rows.length === 0 && <NoKeys folder={folder} />}
               </div>
               {hasKeys && <Pager view={{ ...view, prefix: pathOf(parts) }} folder={folder} />}

@@ -13,7 +13,9 @@ const typedCountMin = 1000;
 
 type Props = { db: Db; parts: readonly Part[]; onClose: () => void };
 
-export function DeleteEntryDialog(props: Props & { entry: Entry; onDeleted: () => void }): ReactNode {
+export function DeleteEntryDialog(
+  props: Props & { entry: Entry; onDeleted: () => void },
+): ReactNode {
   const { db, parts, entry, onDeleted, onClose } = props;
   const refresh = useRefresh(db);
   const remove = async (): Promise<void> => {
@@ -23,7 +25,13 @@ export function DeleteEntryDialog(props: Props & { entry: Entry; onDeleted: () =
     onDeleted();
   };
   return (
-    <ConfirmDialog title="Delete this entry?" action="Delete entry" danger onConfirm={remove} onClose={onClose}>
+    <ConfirmDialog
+      title="Delete this entry?"
+      action="Delete entry"
+      danger
+      onConfirm={remove}
+      onClose={onClose}
+    >
       <p>
         The entry at <Key parts={parts} /> is deleted permanently. Keys under it stay.
       </p>
@@ -43,7 +51,11 @@ export function DeleteFolderDialog({ db, parts, onClose }: Props): ReactNode {
     return (
       <Dialog title={title} onClose={onClose} footer={<Button onClick={onClose}>Close</Button>}>
         {error && <Notice tone="danger">{error.message}</Notice>}
-        {count === 0 ? <p>There are no entries {where}.</p> : !error && <Loading label="Counting" />}
+        {count === 0 ? (
+          <p>There are no entries {where}.</p>
+        ) : (
+          !error && <Loading label="Counting" />
+        )}
       </Dialog>
     );
   }
@@ -63,9 +75,14 @@ export function DeleteFolderDialog({ db, parts, onClose }: Props): ReactNode {
     >
       <p>
         This permanently deletes <strong>{describeCount(counted)}</strong> {where}, and any that are
-        written there meanwhile. {isAll ? 'Queued messages stay.' : 'An entry at the prefix itself stays.'}
+        written there meanwhile.{' '}
+        {isAll ? 'Queued messages stay.' : 'An entry at the prefix itself stays.'}
       </p>
-      {error && <Notice tone="warning" title="Counting stopped">{error.message}</Notice>}
+      {error && (
+        <Notice tone="warning" title="Counting stopped">
+          {error.message}
+        </Notice>
+      )}
       {!isDone && !error && (
         <p className="row muted">
           <span className="spinner" /> Still counting. You need not wait.

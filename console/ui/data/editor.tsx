@@ -93,7 +93,9 @@ export function Editor({ start, onClose }: { start: EditorStart; onClose: () => 
     else return;
     event.preventDefault();
   };
-  const keyProblem = /^(?:a )?key\b/i.test(save.error?.message ?? '') ? save.error?.message : undefined;
+  const keyProblem = /^(?:a )?key\b/i.test(save.error?.message ?? '')
+    ? save.error?.message
+    : undefined;
 
   return (
     <>
@@ -148,8 +150,14 @@ export function Editor({ start, onClose }: { start: EditorStart; onClose: () => 
             )}
             {hasConflict && current && <StoredValue entry={current} draft={text ?? ''} />}
           </div>
-          <ExpiryField entry={current} value={expiry} onChange={(chosen) => change({ expiry: chosen })} />
-          {save.error && keyProblem === undefined && <Failure error={save.error} hasConflict={hasConflict} />}
+          <ExpiryField
+            entry={current}
+            value={expiry}
+            onChange={(chosen) => change({ expiry: chosen })}
+          />
+          {save.error && keyProblem === undefined && (
+            <Failure error={save.error} hasConflict={hasConflict} />
+          )}
         </Dialog>
       </div>
       {isLeaving && (
@@ -182,7 +190,12 @@ type ConflictProps = {
   onDiscard: () => void;
 };
 
-function Conflict({ draft: { base, text }, current, onOverwrite, onDiscard }: ConflictProps): ReactNode {
+function Conflict({
+  draft: { base, text },
+  current,
+  onOverwrite,
+  onDiscard,
+}: ConflictProps): ReactNode {
   const title =
     current === null
       ? 'This entry was deleted, or has expired'
@@ -210,7 +223,10 @@ function Failure({ error, hasConflict }: { error: Error; hasConflict: boolean })
   if (positionOf(error) || (hasConflict && hasCode(error, 'CHECK_FAILED'))) return null;
   const isUnknown = hasCode(error, 'OUTCOME_UNKNOWN');
   return (
-    <Notice tone={isUnknown ? 'warning' : 'danger'} title={isUnknown ? 'Outcome unknown' : 'Not saved'}>
+    <Notice
+      tone={isUnknown ? 'warning' : 'danger'}
+      title={isUnknown ? 'Outcome unknown' : 'Not saved'}
+    >
       {error.message} {isUnknown && 'Saving again is safe: it cannot replace a newer version.'}
     </Notice>
   );

@@ -55,11 +55,21 @@ export function EntryPane({ db, path, isReadOnly, onEdit, onClose }: Props): Rea
       )}
       <Loaded query={query}>
         {(data) =>
-          data.entry ? <Details entry={data.entry} /> : <Missing view={data} onCreate={isReadOnly ? undefined : edit} />
+          data.entry ? (
+            <Details entry={data.entry} />
+          ) : (
+            <Missing view={data} onCreate={isReadOnly ? undefined : edit} />
+          )
         }
       </Loaded>
       {doomed && key && (
-        <DeleteEntryDialog db={db} parts={key} entry={doomed} onDeleted={onClose} onClose={() => setDoomed(undefined)} />
+        <DeleteEntryDialog
+          db={db}
+          parts={key}
+          entry={doomed}
+          onDeleted={onClose}
+          onClose={() => setDoomed(undefined)}
+        />
       )}
     </section>
   );
@@ -71,7 +81,11 @@ function Content({ db, path, entry }: { db: Db; path: string; entry: Entry }): R
   return (
     <>
       {isBytes && (
-        <a className="button button-small" href={downloadUrl('/data/entry/content', { db, key: path })} download>
+        <a
+          className="button button-small"
+          href={downloadUrl('/data/entry/content', { db, key: path })}
+          download
+        >
           <Icon name="download" size={14} />
           Download
         </a>
@@ -97,7 +111,11 @@ function Details({ entry }: { entry: Entry }): ReactNode {
         <div>
           <dt>Expires</dt>
           <dd>
-            {typeof expireAtMs === 'number' ? <RelativeTime atMs={expireAtMs} /> : describeExpiry(expireAtMs)}
+            {typeof expireAtMs === 'number' ? (
+              <RelativeTime atMs={expireAtMs} />
+            ) : (
+              describeExpiry(expireAtMs)
+            )}
           </dd>
         </div>
         <div>
@@ -106,14 +124,22 @@ function Details({ entry }: { entry: Entry }): ReactNode {
         </div>
       </dl>
       <section className="entry-value stack" aria-label="Value" tabIndex={0}>
-        {'readOnlyReason' in source && <Notice title="Read-only value">{source.readOnlyReason}</Notice>}
+        {'readOnlyReason' in source && (
+          <Notice title="Read-only value">{source.readOnlyReason}</Notice>
+        )}
         {!isBlob && <ValueTree root={value} />}
       </section>
     </>
   );
 }
 
-function Missing({ view, onCreate }: { view: EntryView; onCreate: (() => void) | undefined }): ReactNode {
+function Missing({
+  view,
+  onCreate,
+}: {
+  view: EntryView;
+  onCreate: (() => void) | undefined;
+}): ReactNode {
   const numeral = view.key.find(({ type, text }) => type === 'string' && /^\d+$/.test(text));
   const action = onCreate && (
     <Button icon="plus" onClick={onCreate}>

@@ -23,7 +23,8 @@ export function ExpiryField({ entry, value: { kind }, onChange }: Props): ReactN
   const change = (chosen: string, changes: Partial<typeof inputs> = {}): void => {
     const next = { ...inputs, ...changes };
     setInputs(next);
-    if (chosen === 'in') onChange({ kind: chosen, ms: Math.round(Number(next.amount) * next.unitMs) });
+    if (chosen === 'in')
+      onChange({ kind: chosen, ms: Math.round(Number(next.amount) * next.unitMs) });
     else if (chosen === 'at') onChange({ kind: chosen, ms: new Date(next.time).getTime() });
     else onChange({ kind: chosen === 'keep' ? chosen : 'never' });
   };

@@ -27,7 +27,12 @@ export function FolderTable({ view, folder, cameFrom }: Props): ReactNode {
   const [focused, setFocused] = useState(() => view.key ?? cameFrom.current);
   const stop = lines.find(({ path }) => path === focused) ?? lines[0];
   // Versionstamps grow, so a greater one was written while the table was shown.
-  const [newest] = useState(() => lines.map(({ entry }) => entry?.versionstamp ?? '').toSorted().at(-1));
+  const [newest] = useState(() =>
+    lines
+      .map(({ entry }) => entry?.versionstamp ?? '')
+      .toSorted()
+      .at(-1),
+  );
   useEffect(() => {
     const link = body.current?.querySelector<HTMLElement>('[tabindex="0"]');
     link?.scrollIntoView({ block: 'nearest' });
@@ -39,7 +44,9 @@ export function FolderTable({ view, folder, cameFrom }: Props): ReactNode {
   const onKeyDown = (event: KeyboardEvent): void => {
     if (stop === undefined || event.altKey || event.ctrlKey || event.metaKey) return;
     const at = lines.indexOf(stop);
-    const target = { ArrowUp: at - 1, ArrowDown: at + 1, Home: 0, End: lines.length - 1 }[event.key];
+    const target = { ArrowUp: at - 1, ArrowDown: at + 1, Home: 0, End: lines.length - 1 }[
+      event.key
+    ];
     if (target !== undefined) body.current?.rows[target]?.querySelector('a')?.focus();
     else if (event.key === 'ArrowRight' && stop.isFolder) open(view, stop.path);
     else if (event.key === 'ArrowLeft' && prefix !== '') open(view, parentOf(prefix));
@@ -118,7 +125,11 @@ function KeyRow({ line, view, isStop, isFresh, onFocus }: RowProps): ReactNode {
       <td className="mono truncate">
         {entry && (
           <span key={entry.versionstamp} className={isFresh ? 'fresh' : undefined}>
-            {entry.isBlob ? <span className="muted">Blob</span> : <InlineValue node={entry.value} />}
+            {entry.isBlob ? (
+              <span className="muted">Blob</span>
+            ) : (
+              <InlineValue node={entry.value} />
+            )}
           </span>
         )}
       </td>

@@ -47,7 +47,8 @@ export function useRefresh(db: Db): () => Promise<void> {
   return async () => {
     const filter = { queryKey: ['data', db] };
     // A read in flight may be too old. Cancelling it could starve the page under constant changes.
-    if (client.isFetching(filter) > 0) await client.refetchQueries(filter, { cancelRefetch: false });
+    if (client.isFetching(filter) > 0)
+      await client.refetchQueries(filter, { cancelRefetch: false });
     await client.refetchQueries(filter, { cancelRefetch: false });
   };
 }

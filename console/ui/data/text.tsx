@@ -15,7 +15,9 @@ const shortEscapes: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r
 function escape(run: string): string {
   return run.replaceAll(/./gsu, (character) => {
     const hex = (character.codePointAt(0) ?? 0).toString(16);
-    return shortEscapes[character] ?? (hex.length > 4 ? `\\u{${hex}}` : `\\u${hex.padStart(4, '0')}`);
+    return (
+      shortEscapes[character] ?? (hex.length > 4 ? `\\u{${hex}}` : `\\u${hex.padStart(4, '0')}`)
+    );
   });
 }
 

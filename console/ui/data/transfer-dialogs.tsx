@@ -5,7 +5,16 @@ import { useEffect, useRef, useState } from 'react';
 import type { ReactNode } from 'react';
 import type { IfExists, Part, TransferStatus } from '../../server/data/types.ts';
 import { api, downloadUrl, withQuery } from '../api/index.ts';
-import { Button, Dialog, Field, formatBytes, formatCount, Notice, plural, toast } from '../components/index.ts';
+import {
+  Button,
+  Dialog,
+  Field,
+  formatBytes,
+  formatCount,
+  Notice,
+  plural,
+  toast,
+} from '../components/index.ts';
 import { Scope } from './text.tsx';
 import { pathOf } from './view.ts';
 import type { Db } from './view.ts';
@@ -24,7 +33,11 @@ const choices = {
   overwrite: ['Overwrite it', 'The entry in the file replaces the stored one.'],
 } as const;
 
-export function ExportDialog(props: { db: Db; parts: readonly Part[]; onClose: () => void }): ReactNode {
+export function ExportDialog(props: {
+  db: Db;
+  parts: readonly Part[];
+  onClose: () => void;
+}): ReactNode {
   const { db, parts, onClose } = props;
   const [format, setFormat] = useState<keyof typeof formats>('ndjson');
   const start = useMutation({
@@ -85,7 +98,11 @@ export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): 
   const status = useStatus(start.data);
   const isBusy = start.isPending || (start.isSuccess && !hasEnded(status));
   const close = (): void => {
-    if (isBusy) toast('Import stopped. What it has written stays; import the same file to continue.', 'danger');
+    if (isBusy)
+      toast(
+        'Import stopped. What it has written stays; import the same file to continue.',
+        'danger',
+      );
     onClose();
   };
   return (
@@ -102,10 +119,25 @@ export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): 
         </>
       }
     >
-      <Field label="File" hint="NDJSON or Deno's SQLite file, gzipped or not. All of it is checked before anything is written.">
-        {(control) => <input {...control} type="file" required onChange={(event) => setFile(event.target.files?.[0])} />}
+      <Field
+        label="File"
+        hint="NDJSON or Deno's SQLite file, gzipped or not. All of it is checked before anything is written."
+      >
+        {(control) => (
+          <input
+            {...control}
+            type="file"
+            required
+            onChange={(event) => setFile(event.target.files?.[0])}
+          />
+        )}
       </Field>
-      <Choice legend="If a key already exists" options={choices} value={ifExists} onChange={setIfExists} />
+      <Choice
+        legend="If a key already exists"
+        options={choices}
+        value={ifExists}
+        onChange={setIfExists}
+      />
       {start.isPending && (
         <Meter value={sentBytes} max={start.variables.size}>
           Uploading: {formatBytes(sentBytes)} of {formatBytes(start.variables.size)}
@@ -150,11 +182,23 @@ function useStatus(path: string | undefined): UseQueryResult<TransferStatus> {
   });
 }
 
-function hasEnded({ data, error }: { data: TransferStatus | undefined; error: Error | null }): boolean {
+function hasEnded({
+  data,
+  error,
+}: {
+  data: TransferStatus | undefined;
+  error: Error | null;
+}): boolean {
   return error !== null || data?.state === 'done' || data?.state === 'failed';
 }
 
-function Progress({ status, verb }: { status: UseQueryResult<TransferStatus>; verb: string }): ReactNode {
+function Progress({
+  status,
+  verb,
+}: {
+  status: UseQueryResult<TransferStatus>;
+  verb: string;
+}): ReactNode {
   if (status.error) {
     return (
       <Notice tone="warning" title="Outcome unknown">
@@ -179,7 +223,9 @@ function Progress({ status, verb }: { status: UseQueryResult<TransferStatus>; ve
     const done = state === 'importing' ? entries + messages + skipped + expired : undefined;
     return (
       <Meter value={done} max={total}>
-        {state === 'waiting' ? 'Waiting for the browser to download' : sentence(`${state}: ${counts}`)}
+        {state === 'waiting'
+          ? 'Waiting for the browser to download'
+          : sentence(`${state}: ${counts}`)}
       </Meter>
     );
   }
@@ -202,7 +248,11 @@ function sentence(phrase: string): string {
   return `${phrase.replace(/^[a-z](?=[a-z]*:? )/, (letter) => letter.toUpperCase())}.`;
 }
 
-function Meter(props: { value: number | undefined; max: number | undefined; children: ReactNode }): ReactNode {
+function Meter(props: {
+  value: number | undefined;
+  max: number | undefined;
+  children: ReactNode;
+}): ReactNode {
   return (
     <label className="meter">
       {props.children}
@@ -218,13 +268,23 @@ type ChoiceProps<Value extends string> = {
   onChange: (value: Value) => void;
 };
 
-function Choice<Value extends string>({ legend, options, value, onChange }: ChoiceProps<Value>): ReactNode {
+function Choice<Value extends string>({
+  legend,
+  options,
+  value,
+  onChange,
+}: ChoiceProps<Value>): ReactNode {
   const radios: ReactNode[] = [];
   for (const option in options) {
     const [label, hint] = options[option];
     radios.push(
       <label key={option}>
-        <input type="radio" name={legend} checked={option === value} onChange={() => onChange(option)} />
+        <input
+          type="radio"
+          name={legend}
+          checked={option === value}
+          onChange={() => onChange(option)}
+        />
         <span>{label}</span>
         <span className="muted">{hint}</span>
       </label>,

@@ -63,7 +63,13 @@ export function ValueField({ label, text, error, onChange }: Props): ReactNode {
       <div className="samples">
         <span className="muted">Insert</span>
         {Object.entries(samples).map(([name, sample]) => (
-          <Button key={name} small variant="ghost" aria-label={`Insert ${name}`} onClick={() => insert(sample())}>
+          <Button
+            key={name}
+            small
+            variant="ghost"
+            aria-label={`Insert ${name}`}
+            onClick={() => insert(sample())}
+          >
             {name}
           </Button>
         ))}
@@ -79,7 +85,9 @@ export function StoredValue({ entry, draft }: { entry: Entry; draft: string }): 
   const mark = (text: string): ReactNode => {
     const lines = text.split(/(?<=\n)/);
     if (lines.length > comparedLinesMax) return text;
-    return lines.map((line, at) => (own.has(contentOf(line)) ? line : <mark key={at}>{line}</mark>));
+    return lines.map((line, at) =>
+      own.has(contentOf(line)) ? line : <mark key={at}>{line}</mark>,
+    );
   };
   return (
     <div className="field">

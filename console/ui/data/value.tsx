@@ -65,7 +65,12 @@ export function InlineValue({ node, depth = 0 }: { node: ValueNode; depth?: numb
 
 function Leaf({ node: { type, text, isCut } }: { node: ValueNode }): ReactNode {
   if (type === 'holes') return <i className="muted">{text}</i>;
-  if (type === 'reference') return <i className="muted">same object as <Visible text={text} /></i>;
+  if (type === 'reference')
+    return (
+      <i className="muted">
+        same object as <Visible text={text} />
+      </i>
+    );
   return (
     <span className={`value-${colors[type] ?? 'object'}`}>
       {type === 'Date' && <span className="muted">Date </span>}
@@ -152,7 +157,12 @@ function Children({ list, depth }: { list: readonly ValueChild[]; depth: number 
   return (
     <>
       {list.slice(0, count).map((child) => (
-        <TreeNode key={child.name} node={child.value} label={<Label child={child} />} depth={depth} />
+        <TreeNode
+          key={child.name}
+          node={child.value}
+          label={<Label child={child} />}
+          depth={depth}
+        />
       ))}
       {more}
     </>
