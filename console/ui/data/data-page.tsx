@@ -72,6 +72,7 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
   const { db, key } = view;
   const query = useFolder(view);
   const { status } = useLiveUpdates(view);
+  const isLive = !query.isError && (status === 'open' || status === 'connecting');
   const cameFrom = useRef<string>(undefined);
   const parts = query.data?.prefix ?? [];
   const hasKeys =
@@ -89,10 +90,10 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
       <div className="browser-header">
         <Breadcrumbs db={db} parts={parts} />
         <Badge
-          tone={status === 'open' ? 'ok' : status === 'connecting' ? 'neutral' : 'warning'}
+          tone={isLive ? 'ok' : 'warning'}
           dot
         >
-          {status === 'open' || status === 'connecting' ? 'Live' : 'Not live'}
+          {isLive ? 'Live' : 'Not live'}
         </Badge>
         <Button
           small

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react';
 import type { Databases } from '../../server/data/types.ts';
 import { api, useSession } from '../api/index.ts';
 import { Badge } from '../components/index.ts';
+import { whileUnavailable } from './queries.ts';
 
 type Props = { db: string | undefined; onChange: (db: string) => void };
 
@@ -12,6 +13,7 @@ export function DatabaseSelect({ db, onChange }: Props): ReactNode {
   const { data: { names } = { names: [] } } = useQuery({
     queryKey: ['database names'],
     queryFn: async () => await api.get<Databases>('/data/databases'),
+refetchInterval: whileUnavailable,
   });
   const chosen = db ?? database;
   if (names.length === 0) return chosen !== null && <Badge>{chosen}</Badge>;

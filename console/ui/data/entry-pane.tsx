@@ -50,7 +50,7 @@ export function EntryPane({ db, path, isReadOnly, onEdit, onClose }: Props): Rea
           <Button small icon="trash" disabled={isReadOnly} onClick={() => setDoomed(entry)}>
             Delete
           </Button>
-          <Content db={db} path={path} entry={entry} />
+          <Download db={db} path={path} entry={entry} />
         </div>
       )}
       <Loaded query={query}>
@@ -75,23 +75,14 @@ export function EntryPane({ db, path, isReadOnly, onEdit, onClose }: Props): Rea
   );
 }
 
-function Content({ db, path, entry }: { db: Db; path: string; entry: Entry }): ReactNode {
-  const { isBlob, value, source } = entry;
-  const isBytes = isBlob || value.type === 'Uint8Array' || !('text' in source);
+/** Offered for what is of no use as text. */
+function Download({ db, path, entry }: { db: Db; path: string; entry: Entry }): ReactNode {
+  if ('text' in entry.source && entry.value.type !== 'Uint8Array') return null;
   return (
-    <>
-      {isBytes && (
-        <a
-          className="button button-small"
-          href={downloadUrl('/data/entry/content', { db, key: path })}
-          download
-        >
-          <Icon name="download" size={14} />
-          Download
-        </a>
-      )}
-      {'text' in source && <CopyButton text={source.text} label="Copy value as tagged JSON" />}
-    </>
+    <a className="button button-small" href={downloadUrl('/data/entry/content', { db, key: path })} download>
+      <Icon name="download" size={14} />
+      Download
+    </a>
   );
 }
 
@@ -127,7 +118,8 @@ function Details({ entry }: { entry: Entry }): ReactNode {
         {'readOnlyReason' in source && (
           <Notice title="Read-only value">{source.readOnlyReason}</Notice>
         )}
-        {!isBlob && <ValueTree root={value} />}
+        {'text' in source && <CopyButton text={source.text} label="Copy value as tagged JSON" />}
+{!isBlob && <ValueTree root={value} />}
       </section>
     </>
   );

@@ -55,7 +55,7 @@ export function FolderTable({ view, folder, cameFrom }: Props): ReactNode {
   };
 
   return (
-    <table className="table keys" aria-label="Keys">
+    <table className={`table keys keys-${widthOf(lines)}`} aria-label="Keys">
       <thead>
         <tr>
           <th scope="col">Key</th>
@@ -85,6 +85,12 @@ export function FolderTable({ view, folder, cameFrom }: Props): ReactNode {
       </tbody>
     </table>
   );
+}
+
+/** The key column is as wide as its keys need, up to a UUID. */
+function widthOf(lines: readonly Line[]): string {
+  const longest = Math.max(...lines.map(({ part }) => part.segment.length));
+  return longest <= 10 ? 'short' : longest <= 20 ? 'medium' : 'long';
 }
 
 function open({ db }: View, prefix: string): void {
@@ -137,7 +143,7 @@ function KeyRow({ line, view, isStop, isFresh, onFocus }: RowProps): ReactNode {
       <td className="numeric detail muted">{entry && <Expires entry={entry} />}</td>
       <td>
         {isFolder && (
-          <Link className="row-open" href={inside} tabIndex={-1} aria-label={`Keys under ${path}`}>
+          <Link className={entry ? 'row-open row-open-only' : 'row-open'} href={inside} tabIndex={-1} aria-label={`Keys under ${path}`}>
             <Icon name="chevron-right" size={14} />
           </Link>
         )}

@@ -3,8 +3,10 @@ import { keepPreviousData, skipToken, useQuery, useQueryClient } from '@tanstack
 import type { UseQueryResult } from '@tanstack/react-query';
 import { useEffect, useRef, useState } from 'react';
 import type { Access, CountStep, EntryView, FolderPage } from '../../server/data/types.ts';
-import { api, useEventStream, withQuery } from '../api/index.ts';
+import { api, ApiError, useEventStream, withQuery } from '../api/index.ts';
 import type { Db, View } from './view.ts';
+
+const retryMs = 2000;
 
 /** `address` tells pages apart, because the previous one stays while the next loads. */
 export type Folder = FolderPage & { readonly address: string };
@@ -31,12 +33,18 @@ export function useEntry(db: Db, key: string | undefined): UseQueryResult<EntryV
   });
 }
 
+/** A `refetchInterval` for what live updates do not refresh: it is read again until the cluster is back. */
+export function whileUnavailable({ state }: { state: { error: Error | null } }): number | false {
+  return state.error instanceof ApiError && state.error.status >= 500 && retryMs;
+}
+
 /** False until it is known. The cluster has the last word in any case. */
 export function useIsReadOnly(db: Db): boolean {
   const access = useQuery({
     queryKey: ['access', db],
     queryFn: async () => await api.get<Access>(withQuery('/data/access', { db })),
     staleTime: Infinity,
+refetchInterval: whileUnavailable,
   });
   return access.data?.isReadOnly === true;
 }

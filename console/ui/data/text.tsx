@@ -33,7 +33,7 @@ export function Visible({ text, breaksLines = false }: TextProps): ReactNode {
           run
         ) : (
           <Fragment key={at}>
-            <span className="escape">{escape(run)}</span>
+            <span className={/[^\n\r\t]/.test(run) ? 'escape tone-danger' : 'escape tone-neutral'}>{escape(run)}</span>
             {breaksLines && run.includes('\n') && <br />}
           </Fragment>
         ),

@@ -79,12 +79,12 @@ export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): 
   const [file, setFile] = useState<File>();
   const [ifExists, setIfExists] = useState<IfExists>('fail');
   const [sentBytes, setSentBytes] = useState(0);
-  const transfer = useRef<string>(undefined);
+  const transfer = useRef<Promise<string>>(undefined);
   const start = useMutation({
     mutationFn: async (chosen: File) => {
       stop(transfer.current);
-      const path = await openTransfer();
-      transfer.current = path;
+      transfer.current = openTransfer();
+const path = await transfer.current;
       for (let offset = 0; offset < chosen.size; offset += pieceBytes) {
         setSentBytes(offset);
         const base64 = await toBase64(chosen.slice(offset, offset + pieceBytes));
@@ -155,9 +155,9 @@ async function openTransfer(): Promise<string> {
   return `/data/transfers/${id}`;
 }
 
-function stop(path: string | undefined): void {
+function stop(transfer: Promise<string> | undefined): void {
   // A transfer that the server no longer knows has stopped already.
-  if (path !== undefined) api.delete(path).catch(() => undefined);
+  transfer?.then(async (path) => await api.delete(path)).catch(() => undefined);
 }
 
 async function toBase64(piece: Blob): Promise<string> {

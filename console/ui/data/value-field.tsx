@@ -96,7 +96,7 @@ export function StoredValue({ entry, draft }: { entry: Entry; draft: string }): 
         {'text' in source ? mark(source.text) : <ValueTree root={value} />}
       </section>
       <p>
-        Versionstamp <code>{versionstamp}</code>, expires {describeExpiry(expireAtMs)}
+        Versionstamp <code>{versionstamp}</code> · Expires: {describeExpiry(expireAtMs)}
       </p>
     </div>
   );

@@ -68,7 +68,7 @@ function Leaf({ node: { type, text, isCut } }: { node: ValueNode }): ReactNode {
   if (type === 'reference')
     return (
       <i className="muted">
-        same object as <Visible text={text} />
+        same object as {text === 'value' ? 'the whole value' : <Visible text={text} />}
       </i>
     );
   return (

@@ -108,9 +108,9 @@ test('only a commit can have an unknown outcome', async () => {
 
 test('the rights of the token are found without a write', async () => {
   const full = await open();
-  const before = await full.store.kv.read([]);
+  const atomic = vi.spyOn(full.store.kv, 'atomic');
   expect(await full.get('/access')).toEqual({ isReadOnly: false });
-  expect((await full.store.kv.read([])).readAt.versionstamp).toEqual(before.readAt.versionstamp);
+  expect(atomic.mock.settledResults).toMatchObject([{ value: { outcome: 'not-applied' } }]);
   const reader = await open();
   vi.spyOn(reader.store.kv, 'atomic').mockRejectedValue(callError('PERMISSION_DENIED'));
   expect(await reader.get('/access')).toEqual({ isReadOnly: true });
