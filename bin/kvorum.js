@@ -5,7 +5,7 @@
  */
 import { existsSync } from 'node:fs';
 
-const program = new URL('../dist/cmd/kvorum.js', import.meta.url);
+const program = new URL('../dist/bundle/kvorum.js', import.meta.url);
 if (existsSync(program)) await import(program.href);
 else {
   process.stderr.write(

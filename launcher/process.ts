@@ -10,7 +10,7 @@ export const buildRoot = join(
   '..',
   import.meta.url.endsWith('.ts') ? 'dist' : '',
 );
-export const kvorumProgram = join(buildRoot, 'cmd', 'kvorum.js');
+export const kvorumProgram = join(buildRoot, 'bundle', 'kvorum.js');
 
 /** Supervisors talk to their nodes in clear text, even where the environment names a certificate for other nodes. */
 const withoutTls = { KVORUM_TLS_CERT: undefined, KVORUM_TLS_KEY: undefined };
@@ -29,7 +29,6 @@ export type ProcessExit = {
 type Supervised = {
   readonly kind: 'supervised';
   readonly logPath: string;
-  readonly environment?: Readonly<Record<string, string>> | undefined;
   readonly onMessage?: (message: Serializable) => void;
 };
 
@@ -40,6 +39,8 @@ type ProcessOptions = (
   /** Shares the stderr of this process. */
   | { readonly kind: 'attached' }
 ) & {
+  /** Changes to the inherited environment. */
+  readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
   /** Called once, and never before the constructor returns. */
   readonly onExit?: (exit: ProcessExit) => void;
 };
@@ -116,10 +117,12 @@ function spawnChild(
   [file = '', ...args]: readonly string[],
   options: ProcessOptions,
 ): ChildProcess {
+  // oxlint-disable-next-line node/no-process-env -- the child inherits it
+  const env = { ...process.env, ...options.environment };
   if (options.kind === 'attached')
-    return spawn(file, args, { stdio: ['ignore', 'ignore', 'inherit'] });
+    return spawn(file, args, { env, stdio: ['ignore', 'ignore', 'inherit'] });
   if (options.kind === 'captured') {
-    const child = spawn(file, args, { cwd: options.cwd, stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = spawn(file, args, { cwd: options.cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
     child.stdout.setEncoding('utf8').on('data', options.onOutput);
     child.stderr.setEncoding('utf8').on('data', options.onOutput);
     return child;
@@ -127,8 +130,7 @@ function spawnChild(
   const log = openSync(options.logPath, 'a');
   try {
     const child = spawn(file, args, {
-      // oxlint-disable-next-line node/no-process-env -- the child inherits it
-      env: { ...process.env, ...withoutTls, ...options.environment },
+      env: { ...env, ...withoutTls, ...options.environment },
       stdio: ['ignore', log, log, 'ipc'],
       detached: true,
     });

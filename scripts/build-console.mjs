@@ -1,7 +1,8 @@
 // Bundles the console's browser code into dist/console/public, with the licenses of the libraries in it.
-import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
 import { build } from 'esbuild';
+import { writeLicenses } from './lib/licenses.mjs';
 
 const root = join(import.meta.dirname, '..');
 const source = join(root, 'console', 'ui');
@@ -21,24 +22,4 @@ const { metafile } = await build({
   logLevel: 'warning',
 });
 cpSync(join(source, 'public'), outdir, { recursive: true });
-
-const packages = new Set(
-  Object.values(metafile.outputs)
-    .flatMap(({ inputs }) => Object.keys(inputs))
-    .flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []),
-);
-const notices = [...packages].map((path) => noticeOf(resolve(root, path)));
-writeFileSync(
-  join(outdir, 'licenses.txt'),
-  notices.toSorted((a, b) => a.localeCompare(b)).join(`\n${'-'.repeat(80)}\n\n`),
-);
-
-function noticeOf(directory) {
-  const { name, version, license } = JSON.parse(
-    readFileSync(join(directory, 'package.json'), 'utf8'),
-  );
-  const file = readdirSync(directory).find((entry) => /^(?:un)?licen[cs]e/i.test(entry));
-  const text =
-    file === undefined ? '' : `\n${readFileSync(join(directory, file), 'utf8').trim()}\n`;
-  return `${name} ${version} (${license})\n${text}`;
-}
+writeLicenses(metafile, { workingDirectory: root, outdir });

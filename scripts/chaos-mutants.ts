@@ -1,5 +1,5 @@
 /** Applies mutants to copies of the build, and runs `kvorum chaos` from each copy until a check fails. Fails if a mutant survives. */
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command } from 'commander';
@@ -28,7 +28,7 @@ process.on('SIGINT', () => {
 
 /** Runs chaos from the build in `folder`. Returns the failed checks. */
 async function findFailedChecks(folder: string, options: readonly string[]): Promise<string[]> {
-  const program = join(folder, 'cmd/kvorum.js');
+  const program = join(folder, 'bundle/kvorum.js');
   const child = spawn(process.execPath, [program, 'chaos', ...options], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
@@ -52,6 +52,8 @@ async function search({ rule, faults }: (typeof mutants)[number]): Promise<strin
     const copy = join(folder, 'dist');
     cpSync(build, copy, { recursive: true });
     applyMutant(mutant, { folder: copy, ending: '.js' });
+    // The nodes run the bundle, which does not have the mutant yet.
+    execFileSync(process.execPath, [join(build, '..', 'scripts', 'bundle.mjs'), copy]);
     for (let seed = 1; seed <= seedsMax; seed += 1) {
       const options = `--seed ${seed} --minutes ${minutes} --faults ${faults}`;
       const directory = join(folder, `run-${seed}`);

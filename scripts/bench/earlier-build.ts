@@ -17,7 +17,7 @@ export function buildLastChangeOf(
   }
   const commit = run(root, 'git', ['log', '-1', '--format=%h', '--', path]);
   buildCommit(root, commit, folder);
-  return { commit, program: join(folder, 'dist', 'cmd', 'kvorum.js') };
+  return { commit, program: join(folder, 'bin', 'kvorum.js') };
 }
 
 /** Builds `commit` of the repository at `root` in `folder`, with the packages of its lock file. */

@@ -8,6 +8,7 @@ import { pathToFileURL } from 'node:url';
 
 import { Command } from 'commander';
 
+import { buildRoot } from '../../../launcher/index.ts';
 import { print, progress, sum, table } from '../../lib/report.ts';
 import { duration, integer } from '../../lib/runner.ts';
 import { waitFor } from '../cluster.ts';
@@ -38,7 +39,10 @@ async function main(options: Options): Promise<void> {
   const profiler = pathToFileURL(join(import.meta.dirname, '..', 'node-profiler.js'));
   profiler.searchParams.set('folder', folder);
   const nodeArgs = ['--import', profiler.href];
-  const cluster = await MeasuredCluster.start('kvorum', { processes, keys, basePort, nodeArgs });
+  // Not the bundle, because the areas are told apart by the paths of their modules.
+  const program = join(buildRoot, 'cmd', 'kvorum.js');
+  const launch = { processes, keys, basePort, nodeArgs, program };
+  const cluster = await MeasuredCluster.start('kvorum', launch);
   const signal = (): void => {
     for (const pid of cluster.pids) process.kill(pid, 'SIGUSR2');
   };

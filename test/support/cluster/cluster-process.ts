@@ -89,6 +89,8 @@ export class TestProcess {
     this.#child = new LocalProcess(mounted, {
       kind: 'captured',
       cwd: options.cwd ?? root,
+      // With this variable, Node.js parses all its CAs at start-up, which takes 0.1 s.
+      environment: { NODE_EXTRA_CA_CERTS: undefined },
       onOutput,
     });
     this.exited = this.#child.exited.then((exit) => {

@@ -1,0 +1,79 @@
+// Bundles the compiled command into dist/bundle/, because loading hundreds of modules takes longer than most commands do.
+// Each dynamic import gets a chunk, and each module is in one chunk only. Nothing is minified, so stack traces stay readable.
+//
+//     node scripts/bundle.mjs [COMPILED_TREE]
+import { readFileSync, rmSync } from 'node:fs';
+import { join, relative, resolve, sep } from 'node:path';
+import { build } from 'esbuild';
+import { writeLicenses } from './lib/licenses.mjs';
+
+const tree = resolve(process.argv[2] ?? join(import.meta.dirname, '..', 'dist'));
+const entry = join(tree, 'cmd', 'kvorum.js');
+const outdir = join(tree, 'bundle');
+
+/** The packages that every command or every node loads. The others stay in node_modules. */
+const bundledPackage = /^(?:classic-level|commander|jsonc-parser|pino|protobufjs)(?:\/|$)/;
+
+const isOurs = (path) => path.startsWith(tree + sep);
+
+function setup(bundler) {
+  bundler.onResolve({ filter: /^[^.]/ }, ({ path, importer }) =>
+    isOurs(importer) && !bundledPackage.test(path) ? { external: true } : undefined,
+  );
+  // This module finds LevelDB's binary from its own location.
+  bundler.onResolve({ filter: /^\.\/binding$/ }, ({ importer }) =>
+    importer.includes('classic-level')
+      ? { path: 'classic-level/binding.js', external: true }
+      : undefined,
+  );
+  bundler.onLoad({ filter: /\.js$/ }, ({ path }) => {
+    // The entry point spawns nodes from its own location, which must be the bundle.
+    if (!isOurs(path) || path === entry) return undefined;
+    return { contents: keepErrorNames(keepLocation(readFileSync(path, 'utf8'), path)) };
+  });
+}
+
+/** Makes `import.meta` name the compiled module instead of its chunk, so that relative paths stay right. */
+function keepLocation(source, path) {
+  const changed = source.replaceAll(/import\.meta(?=\.(?:url|filename|dirname)\b)/g, '$$meta');
+  if (changed === source) return source;
+  return `import * as $path from 'node:path';
+import * as $url from 'node:url';
+const $file = $path.join(import.meta.dirname, ${JSON.stringify(relative(outdir, path).replaceAll(sep, '/'))});
+const $meta = { url: $url.pathToFileURL($file).href, filename: $file, dirname: $path.dirname($file) };
+${changed}`;
+}
+
+/** esbuild renames some classes, and the log shows the class of an error. Its `keepNames` would slow down every closure. */
+function keepErrorNames(source) {
+  const names = [...source.matchAll(/^(?:export )?class (\w+Error) extends /gm)];
+  const lines = names.map(
+    ([, name]) => `Object.defineProperty(${name}, 'name', { value: '${name}' });`,
+  );
+  return [source, ...lines].join('\n');
+}
+
+rmSync(outdir, { recursive: true, force: true });
+const { metafile } = await build({
+  absWorkingDir: tree,
+  entryPoints: [entry],
+  outdir,
+  bundle: true,
+  splitting: true,
+  format: 'esm',
+  platform: 'node',
+  target: 'node20',
+  // The `main` of jsonc-parser hides its imports from a bundler.
+  mainFields: ['module', 'main'],
+  // Paths, and so the names of the chunks, must not depend on where node_modules is stored.
+  preserveSymlinks: true,
+  banner: {
+    js: `/*! Includes third-party software: see licenses.txt. */
+import { createRequire as $createRequire } from 'node:module';
+const require = $createRequire(import.meta.url);`,
+  },
+  metafile: true,
+  logLevel: 'warning',
+  plugins: [{ name: 'kvorum', setup }],
+});
+writeLicenses(metafile, { workingDirectory: tree, outdir });
