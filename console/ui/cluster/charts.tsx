@@ -31,6 +31,10 @@ const errors: Series[] = [
   { label: 'Failed requests', field: 'errorsPerSecond', color: '--danger' },
 ];
 
+function formatRate(perSecond: number): string {
+  return formatCompact(Number(perSecond.toFixed(perSecond < 10 ? 1 : 0)));
+}
+
 export function Charts({ samples }: { samples: readonly Sample[] }): ReactNode {
   const [search, setSearch] = useSearchParams();
   const percentile = search.get('latency') === 'p50' ? 'p50' : 'p99';
@@ -38,8 +42,20 @@ export function Charts({ samples }: { samples: readonly Sample[] }): ReactNode {
     setSearch({ ...Object.fromEntries(search), latency: name }, { replace: true });
   return (
     <div className="charts">
-      <Chart title="Requests per second" series={rate} format={formatCompact} samples={samples} />
-      <Chart title="Latency" series={latency[percentile]} format={formatDuration} samples={samples}>
+      <Chart
+        title="Requests per second"
+        empty="No requests"
+        series={rate}
+        format={formatRate}
+        samples={samples}
+      />
+      <Chart
+        title="Latency"
+        empty="No requests"
+        series={latency[percentile]}
+        format={formatDuration}
+        samples={samples}
+      >
         <fieldset className="percentiles" aria-label="Percentile">
           {Object.keys(latency).map((name) => (
             <button
@@ -53,13 +69,21 @@ export function Charts({ samples }: { samples: readonly Sample[] }): ReactNode {
           ))}
         </fieldset>
       </Chart>
-      <Chart title="Errors per second" series={errors} format={formatCompact} samples={samples} />
+      <Chart
+        title="Errors per second"
+        empty="No errors"
+        series={errors}
+        format={formatRate}
+        samples={samples}
+      />
     </div>
   );
 }
 
 type ChartProps = {
   title: string;
+  /** Shown while every value is zero or missing. */
+  empty: string;
   series: readonly Series[];
   format: (value: number) => string;
   samples: readonly Sample[];
@@ -67,9 +91,10 @@ type ChartProps = {
 };
 
 /** The legend has the values under the pointer, or else the latest. Screen readers also get each line's range. */
-function Chart({ title, series, format, samples, children }: ChartProps): ReactNode {
+function Chart({ title, empty, series, format, samples, children }: ChartProps): ReactNode {
   const [cursor, setCursor] = useState<number>();
   const shown = samples.at(cursor ?? -1);
+  const values = series.flatMap(({ field }) => samples.flatMap((sample) => sample[field] ?? []));
   return (
     <section className="card chart" aria-label={title}>
       <div className="chart-title">
@@ -92,8 +117,16 @@ function Chart({ title, series, format, samples, children }: ChartProps): ReactN
         })}
       </dl>
       <Plot series={series} format={format} samples={samples} onCursor={setCursor} />
+      {values.every((value) => value === 0) && (
+        <p className="chart-empty">{samples.some(isMeasured) ? empty : 'Nothing measured'}</p>
+      )}
     </section>
   );
+}
+
+/** Nodes of release 0.1.0 do not count their requests. */
+function isMeasured({ readsPerSecond }: Sample): boolean {
+  return readsPerSecond !== null;
 }
 
 function describeRange(
@@ -107,7 +140,9 @@ function describeRange(
   return ` now, ${range} since ${formatClock(samples[0]?.atMs ?? 0)}`;
 }
 
-type PlotProps = Omit<ChartProps, 'title'> & { onCursor: (index: number | undefined) => void };
+type PlotProps = Omit<ChartProps, 'title' | 'empty'> & {
+  onCursor: (index: number | undefined) => void;
+};
 
 function Plot({ series, format, samples, onCursor }: PlotProps): ReactNode {
   const ref = useRef<HTMLDivElement>(null);

@@ -8,6 +8,7 @@ import {
   Card,
   EmptyState,
   ErrorState,
+  formatClock,
   Loading,
   Notice,
   PageHeader,
@@ -35,7 +36,11 @@ const healths: Readonly<Record<ClusterHealth, { label: string; tone: Tone }>> = 
 export function ClusterPage(): ReactNode {
   const { snapshot, samples, error } = useCluster();
   if (
- snapshot === undefined || snapshot.nodes.length === 0 || snapshot.health === 'refused' || snapshot.health === 'connecting') {
+    snapshot === undefined ||
+    snapshot.nodes.length === 0 ||
+    snapshot.health === 'refused' ||
+    snapshot.health === 'connecting'
+  ) {
     return (
       <>
         <PageHeader title="Cluster" />
@@ -56,7 +61,9 @@ export function ClusterPage(): ReactNode {
       </Badge>
     </output>
   );
-  const description = (
+  const description = error ? (
+    `As of ${formatClock(snapshot.atMs)}.`
+  ) : (
     <>
       {summarize(snapshot)} <FindingsLink findings={findings} />
     </>
@@ -90,9 +97,10 @@ function summarize({ health, leader, nodes, problem, toleratedFailures }: Cluste
   if (problem !== null || leader === null) return sentence(problem ?? 'there is no leader');
   const margin =
     toleratedFailures > 0
-      ? `The cluster survives ${plural(toleratedFailures, 'failure')}.`
-      : 'One more failure would stop the cluster.';
-  return `${leader} leads ${plural(nodes.length, 'node')}. ${margin}`;
+      ? `The cluster tolerates ${plural(toleratedFailures, 'failure')}.`
+      : 'The next failure would stop the cluster.';
+  const healthy = nodes.filter((node) => node.health === 'healthy').length;
+  return `${healthy} of ${plural(nodes.length, 'node')} healthy, led by ${leader}. ${margin}`;
 }
 
 function Replication({

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 import type { ClusterEvent } from '../../server/cluster/types.ts';
-import { Card, EmptyState, formatClock, formatDateTime } from '../components/index.ts';
+import { capitalize, Card, EmptyState, formatClock, formatDateTime } from '../components/index.ts';
 
 export function Events({ events }: { events: readonly ClusterEvent[] }): ReactNode {
   return (
@@ -10,14 +10,14 @@ export function Events({ events }: { events: readonly ClusterEvent[] }): ReactNo
           Elections, failures and administrative actions appear here.
         </EmptyState>
       ) : (
-        // The list scrolls, which takes the focus if it is done by keyboard.
+        // The keyboard can scroll only what has the focus.
         <ol tabIndex={0} aria-label="Events, newest first">
           {events.map(({ id, atMs, level, node, message }) => (
             <li key={id} className={level === 'warning' ? 'tone-warning' : 'tone-neutral'}>
               <span className="dot" />
               <p>
                 {level === 'warning' && <span className="visually-hidden">Warning: </span>}
-                {message} {node !== null && <span className="muted">· {node}</span>}
+                {capitalize(message)} {node !== null && <span className="muted">· {node}</span>}
               </p>
               <span className="event-time" title={formatDateTime(atMs)}>
                 {formatClock(atMs)}

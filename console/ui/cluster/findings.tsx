@@ -11,6 +11,8 @@ const severities = {
 type FindingsProps = { findings: readonly ClusterFinding[] };
 
 export function Findings({ findings }: FindingsProps): ReactNode {
+  // Not the message, whose numbers change while its button has the focus.
+  const keys = findings.map(({ code }, index) => `${code} ${index}`);
   return (
     <div id="doctor">
       <Card title="Doctor" flush>
@@ -18,8 +20,8 @@ export function Findings({ findings }: FindingsProps): ReactNode {
           <EmptyState icon="check" tone="ok" title="Nothing to fix" />
         ) : (
           <ul className="findings">
-            {findings.map(({ code, severity, message, advice, command }) => (
-              <li key={`${code} ${command ?? message}`}>
+            {findings.map(({ severity, message, advice, command }, index) => (
+              <li key={keys[index]}>
                 <Badge tone={severities[severity].tone}>{severities[severity].label}</Badge>
                 <div>
                   <h3>{sentence(message)}</h3>

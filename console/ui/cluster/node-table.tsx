@@ -17,7 +17,7 @@ function statistic(header: string, show: (stats: NodeStats) => string): Column<N
   return { header, numeric: true, cell: ({ stats }) => (stats === null ? unknown : show(stats)) };
 }
 
-export function NodeTable({ snapshot }: { snapshot: ClusterSnapshot }): ReactNode {
+function columnsOf(snapshot: ClusterSnapshot): Column<NodeView>[] {
   const health = (node: NodeView): ReactNode => {
     const { label, tone } = statusOf(node, snapshot);
     return (
@@ -28,7 +28,7 @@ export function NodeTable({ snapshot }: { snapshot: ClusterSnapshot }): ReactNod
       </span>
     );
   };
-  const columns: Column<NodeView>[] = [
+  return [
     { header: 'Node', cell: ({ name }) => <strong>{name}</strong> },
     { header: 'Health', cell: health },
     { header: 'Role', cell: (node) => roleOf(node) ?? unknown },
@@ -45,9 +45,17 @@ export function NodeTable({ snapshot }: { snapshot: ClusterSnapshot }): ReactNod
     statistic('Uptime', ({ uptimeMs }) => formatDuration(uptimeMs)),
     statistic('Version', ({ version }) => version),
   ];
+}
+
+export function NodeTable({ snapshot }: { snapshot: ClusterSnapshot }): ReactNode {
   return (
     <Card title="Nodes" className="node-table" flush>
-      <Table label="Nodes" columns={columns} rows={snapshot.nodes} rowKey={({ name }) => name} />
+      <Table
+        label="Nodes"
+        columns={columnsOf(snapshot)}
+        rows={snapshot.nodes}
+        rowKey={({ name }) => name}
+      />
     </Card>
   );
 }

@@ -46,7 +46,7 @@ export function createPlot(element: HTMLElement, { colors, format, onCursor }: P
       },
       {
         ...axis,
-        size: 48,
+        size: 52,
         grid: { stroke: color('--border'), width: 1 },
         splits: (_, _axis, _least, most) => [0, most / 2, most],
         values: (_, values) => values.map((value) => (value === 0 ? '0' : format(value))),
@@ -58,7 +58,7 @@ export function createPlot(element: HTMLElement, { colors, format, onCursor }: P
         stroke: color(property),
         fill: () => color(property)().replace(/^rgb\((.*)\)$/, 'rgba($1, 0.07)'),
         width: 1.5,
-        points: { show: false },
+        points: { show: false, size: 4, fill: color(property), filter: lonePoints },
       })),
     ],
     hooks: { setCursor: [({ cursor }) => onCursor(cursor.idx ?? undefined)] },
@@ -72,6 +72,12 @@ function resolveColor(element: HTMLElement, property: string): string {
   const { color } = getComputedStyle(element);
   element.removeAttribute('style');
   return color;
+}
+
+/** A value between two gaps has no line, so it gets a dot. */
+function lonePoints({ data }: UPlot, series: number): number[] {
+  const isThere = Array.from(data[series] ?? [], (value) => typeof value === 'number');
+  return [...isThere.keys()].filter((at) => isThere[at] && !isThere[at - 1] && !isThere[at + 1]);
 }
 
 /** The next number whose half is round too. */

@@ -68,7 +68,10 @@ export function formatDateTime(atMs: number): string {
 }
 
 /** The server's messages are phrases, as on the command line. One that starts with a name such as `n1` keeps its case. */
+export function capitalize(phrase: string): string {
+  return phrase.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase());
+}
+
 export function sentence(phrase: string): string {
-  const text = phrase.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase());
-  return /[.?!:]$/.test(text) ? text : `${text}.`;
+  return capitalize(/[.?!:]$/.test(phrase) ? phrase : `${phrase}.`);
 }

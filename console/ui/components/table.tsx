@@ -21,7 +21,7 @@ export function Table<Row>(props: TableProps<Row>): ReactNode {
   const { label, columns, rows, rowKey, isCurrent } = props;
   const align = ({ numeric }: Column<Row>) => (numeric === true ? 'numeric' : undefined);
   return (
-    <div className="table-scroll">
+    <div ref={focusableWhileScrolling} className="table-scroll">
       <table className="table" aria-label={label}>
         <thead>
           <tr>
@@ -48,4 +48,14 @@ export function Table<Row>(props: TableProps<Row>): ReactNode {
       </table>
     </div>
   );
+}
+
+/** The keyboard can scroll only what has the focus, but a table that fits should not be a tab stop. */
+function focusableWhileScrolling(element: HTMLDivElement): () => void {
+  const observer = new ResizeObserver(() => {
+    if (element.scrollWidth > element.clientWidth) element.tabIndex = 0;
+    else element.removeAttribute('tabindex');
+  });
+  for (const observed of [element, ...element.children]) observer.observe(observed);
+  return () => observer.disconnect();
 }
