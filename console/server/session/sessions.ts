@@ -5,6 +5,7 @@
  *   key      private to the console's origin, but the URL of a stream or download carries it
  */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
 import type { Clock } from '../../../base/clock.ts';
 
 /** A further login ends the oldest session. */
@@ -32,6 +33,8 @@ export class Sessions {
   open(): Session {
     if (this.#sessions.size >= sessionsMax) this.#sessions.values().next().value?.end();
     const ending = new AbortController();
+    // Each of its streams listens, and they have a limit of their own.
+    setMaxListeners(Infinity, ending.signal);
     const cookie = generateSecret();
     const end = (): void => {
       timer.cancel();
