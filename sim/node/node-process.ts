@@ -335,6 +335,6 @@ function withoutReadBarrier(gateway: RequestGateway): WatchServiceDeps['gateway'
       return gateway.isFenced;
     },
     ageMs: () => gateway.ageMs(),
-    readBarrier: async () => await Promise.resolve({ confirm: () => true }),
+    readBarrier: async () => await Promise.resolve({ kind: 'lease', confirm: () => true }),
   };
 }

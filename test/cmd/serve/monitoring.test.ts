@@ -59,7 +59,7 @@ test('unary and streamed gRPC calls count once, with their errors and how they r
     await client.getText('key');
     await client.get([stringKey('key')], { eventual: true });
     await client.get([new Uint8Array(5000)]);
-    await client.list({ start: stringKey('a'), end: stringKey('z') });
+    await client.list({ start: stringKey('a'), end: stringKey('z'), limit: 10, reverse: false });
   });
   client.close();
   expect(growth).toMatchObject({

@@ -53,7 +53,7 @@ test.each([
   const readBarrier = async () => {
     await clock.advance(1900);
     state.clusterVersion = version;
-    return { confirm: () => true };
+    return { kind: 'lease', confirm: () => true } as const;
   };
   const gateway = { state, readBarrier, whenApplied: async () => false };
   const waiting = awaitClusterVersion(2, { deadline }, { gateway, clock });

@@ -55,7 +55,7 @@ class FakeSource {
   }
 }
 
-const confirmed = { confirm: () => true };
+const confirmed = { kind: 'lease', confirm: () => true } as const;
 
 function setUp(
   options: {
