@@ -18,44 +18,60 @@ export class EventLog {
 
   /** `statuses` are those that `after` was made from. Without `before`, nothing counts as a change. */
   record(before: State | undefined, after: State, statuses: readonly NodeStatus[]): void {
-    const leaderReports = statuses.some(({ name, details }) => name === after.leader && details);
     const changes =
       before === undefined
         ? []
         : [
             ...controlChanges(before, after),
             ...after.nodes.flatMap((node) => nodeChanges(before, node)),
-            ...clusterChanges(before, after, leaderReports),
+            ...healthChanges(before, after),
           ];
     const own = changes.map((change) => {
       this.#ownCount += 1;
       return { ...change, id: String(this.#ownCount), atMs: after.atMs, node: null };
     });
-    const known = new Set(this.#events.map(({ id }) => id));
-    const reported = statuses
-      .flatMap((status) => reportedBy(status, after.atMs))
-      .filter(({ id }) => !known.has(id));
-    this.#events = [...[...reported, ...own].toReversed(), ...this.#events]
-      .toSorted((a, b) => b.atMs - a.atMs)
-      .slice(0, eventsMax);
+    // Nodes of release 0.1.0 report no elections.
+    const isElected =
+      before !== undefined && after.leader !== null && after.leader !== before.leader;
+    const elected = isElected
+      ? [election(`${after.leader} leads in term ${after.term}`, after.atMs)]
+      : [];
+    const reported = statuses.flatMap((status) => reportedBy(status, after.atMs));
+    const events = new Map(this.#events.toReversed().map((event) => [event.id, event]));
+    for (const event of [...reported, ...own, ...elected].toSorted((a, b) => a.atMs - b.atMs)) {
+      if (!events.has(event.id)) events.set(event.id, event);
+    }
+    const oldestFirst = [...events.values()].toSorted((a, b) => a.atMs - b.atMs);
+    this.#events = oldestFirst.slice(-eventsMax).toReversed();
   }
 }
 
 /** A clock that is further off than this would put a node's events in the wrong order. */
 const skewMsMax = 2000;
 
+/** Leaves out what a node does by itself at every start, such as loading its token files. */
 function reportedBy({ name, details }: NodeStatus, nowMs: number): readonly ClusterEvent[] {
   if (details === undefined) return [];
   const skewMs = details.wallTimeMs - nowMs;
   const shiftMs = Math.abs(skewMs) > skewMsMax ? skewMs : 0;
-  const events = details.events.map(({ timeMs, kind, message, actor }): ClusterEvent => ({
-    id: `${name} ${timeMs} ${message}`,
-    atMs: timeMs - shiftMs,
-    level: kind === 'health' ? 'warning' : 'info',
-    node: name,
-    message: actor === undefined ? message : `${message} (${actor})`,
-  }));
-  return [...new Map(events.map((event) => [event.id, event])).values()];
+  return details.events
+    .filter(({ actor }) => actor !== 'this node')
+    .map(({ timeMs, kind, message, actor }) => {
+      const atMs = timeMs - shiftMs;
+      if (kind === 'election') return election(message, atMs);
+      return {
+        id: `${name} ${timeMs} ${message}`,
+        atMs,
+        level: kind === 'health' ? 'warning' : 'info',
+        node: name,
+        message: actor === undefined ? message : `${message} (${actor})`,
+      };
+    });
+}
+
+/** Every node reports an election in the same words, which name its term. The first report counts. */
+function election(message: string, atMs: number): ClusterEvent {
+  return { id: message, atMs, level: 'info', node: null, message };
 }
 
 function controlChanges(
@@ -103,19 +119,10 @@ function nodeChanges(before: State, { name, health }: NodeView): readonly Change
   ];
 }
 
-/** A leader of release 0.1.0 does not report its own election. */
-function clusterChanges(before: State, after: State, leaderReports: boolean): readonly Change[] {
-  const changes: Change[] = [];
-  if (after.leader !== null && after.leader !== before.leader && !leaderReports) {
-    changes.push(info(`${after.leader} is the leader in term ${after.term}`));
-  }
-  if (after.health !== before.health && after.health === 'unavailable') {
-    changes.push(warning('the cluster has no leader with a quorum'));
-  }
-  if (after.health !== before.health && after.health === 'healthy') {
-    changes.push(info('the cluster is healthy'));
-  }
-  return changes;
+function healthChanges(before: State, { health }: State): readonly Change[] {
+  if (health === before.health) return [];
+  if (health === 'unavailable') return [warning('the cluster has no leader with a quorum')];
+  return health === 'healthy' ? [info('the cluster is healthy')] : [];
 }
 
 function info(message: string): Change {

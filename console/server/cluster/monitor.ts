@@ -10,7 +10,7 @@ import type { ServerEvent } from '../events.ts';
 import { EventLog } from './event-log.ts';
 import { History, historyMs } from './history.ts';
 import { NodePoller } from './node-poller.ts';
-import { connecting, overviewOf } from './overview.ts';
+import { adviseUnderUp, connecting, overviewOf } from './overview.ts';
 import type { ClusterSnapshot, Sample } from './types.ts';
 
 const pollMs = 500;
@@ -118,7 +118,9 @@ export class ClusterMonitor {
     const statuses = view.members.flatMap(({ status }) => status ?? []);
     this.#log.record(this.#isCurrent ? this.#snapshot : undefined, state, statuses);
     this.#history.record(view.members, { atMs: state.atMs, monotonicMs });
-    return { ...state, events: this.#log.events };
+    const { controls } = state;
+    const findings = state.findings.map((one) => (controls ? adviseUnderUp(one, controls) : one));
+    return { ...state, findings, events: this.#log.events };
   }
 
   #rest(): void {

@@ -9,7 +9,13 @@ import {
 } from '../../../doctor/index.ts';
 import type { ClusterView, Finding, MemberView } from '../../../doctor/index.ts';
 import { explain } from '../errors.ts';
-import type { ClusterFinding, ClusterSnapshot, NodeStats, NodeView } from './types.ts';
+import type {
+  ClusterFinding,
+  ClusterSnapshot,
+  ControlsState,
+  NodeStats,
+  NodeView,
+} from './types.ts';
 
 export type Overview = Omit<ClusterSnapshot, 'atMs' | 'events' | 'controls'>;
 
@@ -117,4 +123,18 @@ function statsOf(status: NodeStatus): NodeStats {
 function findingOf({ code, severity, problem, remedy, command }: Finding): ClusterFinding {
   const level = severity === 'note' ? 'info' : severity;
   return { code, severity: level, message: problem, advice: remedy, command };
+}
+
+/** What a fault of `kvorum up` causes. */
+const faultCodes = new Set(['NO_LEADER', 'LEADER_UNREACHABLE', 'NODE_DOWN', 'NODE_CUT_OFF']);
+
+/** The doctor advises on a deployment under systemd, which `kvorum up` is not. */
+export function adviseUnderUp(finding: ClusterFinding, { nodes }: ControlsState): ClusterFinding {
+  const hasFault = nodes.some((node) => node.process !== 'running' || node.isPartitioned);
+  if (hasFault && faultCodes.has(finding.code)) {
+    return { ...finding, advice: 'Press Heal to undo the faults.', command: null };
+  }
+  return /^(?:systemctl|journalctl) /.test(finding.command ?? '')
+    ? { ...finding, command: null }
+    : finding;
 }

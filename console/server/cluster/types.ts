@@ -86,7 +86,7 @@ export type ClusterEvent = {
   readonly id: string;
   readonly atMs: number;
   readonly level: 'info' | 'warning';
-  /** The node that reported it; null for what the console saw or did. */
+  /** The node that reported it; null for an election, and for what the console saw or did. */
   readonly node: string | null;
   readonly message: string;
 };

@@ -78,7 +78,7 @@ test('a paused leader does not delay the news of its successor, though it is the
   const later = await lookAfter(1000);
   expect(later.health).toBe('degraded');
   expect(summaryOf(later).slice(0, 2)).toEqual(['n1 null unreachable', 'n2 leader healthy']);
-  expect(messagesOf(later)).toEqual(['n1 does not respond', 'n2 is the leader in term 4']);
+  expect(messagesOf(later)).toEqual(['n1 does not respond', 'n2 leads in term 4']);
   expect(asked.filter((endpoint) => endpoint === addressOf('n1'))).toHaveLength(2);
 });
 
@@ -135,6 +135,23 @@ test("a node's events appear once, by the console's clock, are bounded, and outl
   ]);
 });
 
+test('an election is one event, and what a node does by itself is none', async () => {
+  const { clock, nodes, look, lookAfter } = await open();
+  await look();
+  const wallTimeMs = clock.wall();
+  for (const [at, status] of [newLeader(), sampleStatus('n3')].entries()) {
+    const events = [
+      { timeMs: wallTimeMs, kind: 'admin', message: 'token.load done', actor: 'this node' },
+      { timeMs: wallTimeMs + 20 - at, kind: 'election', message: 'n2 leads in term 4' },
+    ];
+    const details = { wallTimeMs, events, totals: undefined, certificates: [] };
+    nodes.set(status.name, { ...status, details: { ...details, backupSavedAtMs: undefined } });
+  }
+  expect((await lookAfter(1000)).events).toMatchObject([
+    { message: 'n2 leads in term 4', node: null, atMs: wallTimeMs + 19 },
+  ]);
+});
+
 test('the live stream sends the history, then snapshots and samples as they come', async () => {
   const { clock, request } = await open();
   const seen: string[] = [];
@@ -167,7 +184,7 @@ test('controls exist only under up, are validated, and show at once', async () =
   const path = '/api/cluster/controls';
   expect((await (await open()).request('POST', path, { action: 'heal' })).status).toBe(404);
   let process: 'running' | 'killed' = 'running';
-  const { request, look } = await open({
+  const { request, nodes, look, lookAfter } = await open({
     state: () => ({
       isLoadOn: false,
       canPartition: true,
@@ -187,4 +204,9 @@ test('controls exist only under up, are validated, and show at once', async () =
   expect(messagesOf(await look())).toEqual(['n1 was killed']);
   const again = await request('POST', path, { action: 'kill', node: 'n1' });
   expect(await again.json()).toEqual({ error: { code: 'CONFLICT', message: 'it is dead' } });
+  nodes.delete('n1');
+  expect((await lookAfter(500)).findings.find(({ code }) => code === 'NODE_DOWN')).toMatchObject({
+    advice: 'Press Heal to undo the faults.',
+    command: null,
+  });
 });
