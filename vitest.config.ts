@@ -26,16 +26,25 @@ const long = [
 /** These take minutes, so they start first and other files run alongside. */
 const longest = ['test/clients/catalog.test.ts', 'test/clients/install/deploy.test.ts'];
 
-class LongestFirst extends BaseSequencer {
+/** These collect garbage many times, which takes ten times as long once other files have filled the worker's heap. */
+const collecting = [
+  'test/collect-garbage.test.ts',
+  'test/net/http2/server-attacks.test.ts',
+  'test/net/http2/server-connection.test.ts',
+  'test/raft/apply-queue.test.ts',
+  'test/rpc/grpc/health-service.test.ts',
+];
+
+class EarlyFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     // oxlint-disable-next-line unicorn/no-array-sort -- Vitest's method, not Array's
     const defaultOrder = await super.sort(files);
-    return defaultOrder.toSorted((a, b) => Number(isLong(b)) - Number(isLong(a)));
+    return defaultOrder.toSorted((a, b) => Number(isEarly(b)) - Number(isEarly(a)));
   }
 }
 
-function isLong({ moduleId }: TestSpecification): boolean {
-  return longest.some((name) => moduleId.endsWith(name));
+function isEarly({ moduleId }: TestSpecification): boolean {
+  return [...longest, ...collecting].some((name) => moduleId.endsWith(name));
 }
 
 const processFolders = ['test/cluster/**', 'test/clients/**', 'test/interop/**', 'test/support/**'];
@@ -43,7 +52,10 @@ const slow = 'test/**/*.slow.test.ts';
 const browser = 'test/console/**/*.browser.test.ts';
 const smoke = 'test/cluster/smoke.test.ts';
 
+const setupFiles = ['test/support/setup.ts'];
+
 const inProcess = {
+  setupFiles,
   // The longest take a few seconds, and several times that on a busy machine.
   testTimeout: 60_000,
   hookTimeout: 60_000,
@@ -55,6 +67,7 @@ const inProcess = {
 
 /** Tests that start processes. Two files at a time fill two cores; three are slower. The setup compiles Kvorum. */
 const withProcesses = {
+  setupFiles,
   globalSetup: ['test/support/cluster/cluster-setup.ts'],
   testTimeout: 180_000,
   hookTimeout: 60_000,
@@ -64,7 +77,7 @@ const withProcesses = {
 
 export default defineConfig({
   test: {
-    sequence: { sequencer: LongestFirst },
+    sequence: { sequencer: EarlyFirst },
     projects: [
       // The quick tier, `npm test`: these two projects need nothing but Node.js.
       {

@@ -11,6 +11,7 @@ describe('InFlight', () => {
       const model = new Map<number, number>();
       const table = new InFlight<number>();
       const keysMax = [8, 60, 300, 5000][seed % 4] ?? 8;
+      let mismatch: string | undefined;
       for (let step = 0; step < 5000; step++) {
         const key = randomKey(random, keysMax, seed);
         const isDelete = random.next() < 0.4;
@@ -19,8 +20,9 @@ describe('InFlight', () => {
           const change = isDelete ? map.delete(key) : map.set(key, step).has(key);
           return `${change} ${map.get(probed)} ${map.has(probed)} ${map.size}`;
         });
-        expect(seen, `seed ${seed}, step ${step}`).toBe(expected);
+        if (seen !== expected) mismatch ??= `seed ${seed}, step ${step}: ${seen}, not ${expected}`;
       }
+      expect(mismatch).toBeUndefined();
       expect(sorted(table.entries())).toEqual(sorted([...model]));
       expect(table.values().toSorted(byNumber)).toEqual([...model.values()].toSorted(byNumber));
       table.clear();

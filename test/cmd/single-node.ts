@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { openNode } from '../../cmd/serve/compose.ts';
 import type { RunningNode } from '../../cmd/serve/compose.ts';
@@ -9,9 +10,17 @@ import { resolveNodeConfig } from '../../cmd/config/config.ts';
 import type { NodeConfig } from '../../cmd/config/config.ts';
 import { createLogger } from '../../cmd/serve/logging.ts';
 import { SystemClock } from '../../base/system.ts';
+import { dialWaitMs } from '../../rpc/peer/directory-check.ts';
 import { waitFor } from '../support/cluster/cluster-process.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { seededRandom } from '../support/seeded-random.ts';
+
+/** Real time, except that a new node does not wait for an earlier cluster to dial its address: these tests have none. */
+export class QuickStartClock extends SystemClock {
+  override after(delayMs: number, callback: () => void): Timer {
+    return super.after(delayMs === dialWaitMs ? 0 : delayMs, callback);
+  }
+}
 
 /** Returns the configuration of a single-node cluster in `directory`, on ports that are currently free. */
 export async function singleNodeConfig(directory: string): Promise<NodeConfig> {
@@ -85,7 +94,7 @@ export class SingleNode {
 
 async function open(config: NodeConfig): Promise<RunningNode> {
   return await openNode(config, {
-    clock: new SystemClock(),
+    clock: new QuickStartClock(),
     random: seededRandom(1),
     logger: captureLog().logger,
     onFatal: (error) => {

@@ -7,11 +7,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { silentLogger } from '../../base/logger.ts';
-import { SystemClock } from '../../base/system.ts';
 import { openKv } from '../../client/index.ts';
 import { openNode } from '../../cmd/serve/compose.ts';
 import { exitCodeOfNode, exitCodes } from '../../cmd/exit-codes.ts';
-import { singleNodeConfig } from '../cmd/single-node.ts';
+import { QuickStartClock, singleNodeConfig } from '../cmd/single-node.ts';
 import { waitFor } from '../support/cluster/cluster-process.ts';
 import { contentsIn, filesIn, flipBits } from '../support/storage/file-damage.ts';
 import { seededRandom } from '../support/seeded-random.ts';
@@ -29,7 +28,7 @@ async function fill(directory: string, compactAfterEntries: number): Promise<num
   let count = 0;
   for (const rounds of [1, 1, 3]) {
     const node = await openNode(config, {
-      clock: new SystemClock(),
+      clock: new QuickStartClock(),
       random: seededRandom(1),
       logger: silentLogger,
       onFatal: (error) => expect.unreachable(String(error)),

@@ -8,12 +8,21 @@ import { walk, walkSteps } from '../support/raft/walk.ts';
 
 const seeds = Array.from({ length: 50 }, (_, position) => position + 1);
 
+const walked = new Map<number, ReturnType<typeof walk>>();
+
+/** Walks a seed only the first time that a test asks for it. */
+function reportOf(seed: number): ReturnType<typeof walk> {
+  const report = walked.get(seed) ?? walk({ seed, steps: walkSteps });
+  walked.set(seed, report);
+  return report;
+}
+
 it.each(seeds)('seed %i breaks no rule, and the cluster recovers', (seed) => {
-  expect(walk({ seed, steps: walkSteps }).committed).toBeGreaterThan(1);
+  expect(reportOf(seed).committed).toBeGreaterThan(1);
 });
 
 it('walks cover enough activity to be meaningful', () => {
-  const reports = seeds.slice(0, 16).map((seed) => walk({ seed, steps: walkSteps }));
+  const reports = seeds.slice(0, 16).map((seed) => reportOf(seed));
   const mean = (
     field:
       | 'elections'
@@ -35,7 +44,7 @@ it('walks cover enough activity to be meaningful', () => {
 
 it('the same seed gives the same walk, byte for byte', () => {
   for (const seed of seeds.slice(0, 4)) {
-    expect(walk({ seed, steps: walkSteps })).toEqual(walk({ seed, steps: walkSteps }));
+    expect(walk({ seed, steps: walkSteps })).toEqual(reportOf(seed));
   }
 });
 

@@ -16,13 +16,13 @@ import { hashOf, tokenIdOf, uuidOf } from '../../support/rpc/catalog-fixture.ts'
 import { framed, RawClient } from '../../support/rpc/raw-client.ts';
 import { waitFor } from '../../support/cluster/cluster-process.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
-import { captureLog, SingleNode, singleNodeConfig } from '../single-node.ts';
+import { captureLog, QuickStartClock, SingleNode, singleNodeConfig } from '../single-node.ts';
 
 const value = { encoding: 'bytes', bytes: Buffer.from('v') } as const;
 
 function depsOf(): Parameters<typeof openNode>[1] {
   return {
-    clock: new SystemClock(),
+    clock: new QuickStartClock(),
     random: seededRandom(2),
     logger: captureLog().logger,
     onFatal: (error) => {

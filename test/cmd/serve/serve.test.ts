@@ -6,12 +6,11 @@ import { hashToken } from '../../../cmd/access-token.ts';
 import type { NodeConfig } from '../../../cmd/config/config.ts';
 import { exitCodes } from '../../../cmd/exit-codes.ts';
 import { serve } from '../../../cmd/serve/serve.ts';
-import { SystemClock } from '../../../base/system.ts';
 import { CorruptionError, UnrepairableError } from '../../../storage/errors.ts';
 import { idOfSharedToken } from '../../../storage/index.ts';
 import { waitFor } from '../../support/cluster/cluster-process.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
-import { captureLog, singleNodeConfig } from '../single-node.ts';
+import { captureLog, QuickStartClock, singleNodeConfig } from '../single-node.ts';
 
 let directory = '';
 beforeEach(() => {
@@ -34,7 +33,7 @@ function run(config: NodeConfig): {
   const listeners: ((error: unknown) => void)[] = [];
   const stopping = new AbortController();
   const code = serve(config, {
-    clock: new SystemClock(),
+    clock: new QuickStartClock(),
     random: seededRandom(3),
     logger,
     exit: (exitCode) => exits.push(exitCode),
