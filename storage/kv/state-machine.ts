@@ -26,13 +26,10 @@ import { CheckpointTiming } from './memtable/checkpoint-timing.ts';
 import type { CheckpointBounds } from './memtable/checkpoint-timing.ts';
 import type { ChangeReads } from './changes/change-log.ts';
 import type { BackupState } from './model/backup.ts';
-import type { Applied, InternalCommand } from './model/command.ts';
-import type { ClearingStep } from './catalog/database-clearing.ts';
-import { DatabaseClearing } from './catalog/database-clearing.ts';
-import { wireOfExpiryKey } from './expiry/expiry-key.ts';
+import type { Applied } from './model/command.ts';
 import { findFence, putFence } from './fence-marker.ts';
 import { chunkKey, findBlobRecord, findOwnedBlob } from './blobs/blob-record.ts';
-import { findReclaimSteps, reclaimKeysMaxDefault } from './ranges/reclaim.ts';
+import { reclaimKeysMaxDefault } from './ranges/reclaim.ts';
 import type { KeyText } from './model/keyspace.ts';
 import { bytesOfText, textOfBytes, userDataPrefix } from './model/keyspace.ts';
 import type { EncodedList, ListLimit } from './read/list-cache.ts';
@@ -40,7 +37,6 @@ import { repairLookupsIfNeeded } from './lookup-marker.ts';
 import { pinnedBytesMaxDefault } from './memtable/pinned-memtables.ts';
 import { QueueChanges } from './queue/queue-changes.ts';
 import type { Delivery } from './queue/queue-keys.ts';
-import { findDueTimers, wireOfTimerKey } from './queue/queue-timers.ts';
 import type { QueuedMessage } from './queue/queued-message.ts';
 import { attemptsOfMessage, decodeQueuedMessage, rejectionSize } from './queue/queued-message.ts';
 import type { EncodedRange, ReadView, StateView } from './read/reader.ts';
@@ -49,6 +45,7 @@ import { findSnapshotMarker } from './snapshot/snapshot-marker.ts';
 import { StagedSnapshotSink } from './snapshot/snapshot-sink.ts';
 import { ViewSnapshotSource } from './snapshot/snapshot-source.ts';
 import { StateRecords } from './snapshot/state-records.ts';
+import { SweepSearches } from './sweep-searches.ts';
 import { WatchedKeys } from './changes/watched-keys.ts';
 import { WatchedRanges } from './changes/watched-ranges.ts';
 
@@ -108,6 +105,7 @@ export class KvStateMachine implements StateMachine<Applied> {
   readonly watchedKeys: WatchedKeys;
   readonly queueChanges: QueueChanges;
   readonly watchedRanges: WatchedRanges;
+  readonly sweeps: SweepSearches;
   readonly #options: KvStateMachineOptions;
   readonly #deps: KvStateMachineDeps;
   readonly #stateDeps: AppliedStateDeps;
@@ -125,7 +123,6 @@ export class KvStateMachine implements StateMachine<Applied> {
   /** The timer before the next migration step, or `due` once it has fired. */
   #migrationPause: Timer | 'due' | undefined;
   #closing: Promise<void> | undefined;
-  readonly #databaseClearing = new DatabaseClearing();
   /** Ends the last `whenDrained` early. */
   #onShortage: (() => void) | undefined;
 
@@ -147,6 +144,10 @@ export class KvStateMachine implements StateMachine<Applied> {
     this.watchedKeys = stateDeps.watchedKeys;
     this.queueChanges = stateDeps.queueChanges;
     this.watchedRanges = stateDeps.watchedRanges;
+    this.sweeps = new SweepSearches(options, {
+      state: () => this.#state,
+      isEnding: () => (this.#installing ?? this.#closing) !== undefined,
+    });
     deps.room?.onShortage(() => this.#onShortage?.());
     this.#leftoversTimer = deps.clock.after(leftoversMs, () => {
       this.#clearing = this.#clearLeftovers();
@@ -205,71 +206,6 @@ export class KvStateMachine implements StateMachine<Applied> {
   /** Returns the state hash at `index` (H-1), if it is among the last 1024 entries applied since the start. */
   hashAt(index: LogIndex): string | undefined {
     return this.#state.hashAt(index);
-  }
-
-  /** Returns a sweep command if one proposed at `wall` would remove a session (X-4). */
-  findSessionSweep(wall: WallMs, term: Term): InternalCommand | undefined {
-    const isDue = this.#state.executor.sessions.isDue(laterOf(wall, this.#state.applied.now));
-    return isDue ? { kind: 'sweepSessions', term } : undefined;
-  }
-
-  /** Returns a command that deletes the next keys expired at `wall` (N-3), if any. Calls must not overlap. */
-  async findExpiry(wall: WallMs, term: Term): Promise<InternalCommand | undefined> {
-    const now = laterOf(wall, this.#state.applied.now);
-    const { expiries } = this.#state.executor;
-    if (!expiries.isDue(now)) return undefined;
-    const due = await this.#search(
-      async (view) => await expiries.findDue(now, (start) => view.scanExpiries(start)),
-    );
-    return due.length === 0
-      ? undefined
-      : { kind: 'expireEntries', term, indexKeys: due.map(wireOfExpiryKey) };
-  }
-
-  /** Returns a command that fires the next queue timers due at `wall`, if any. */
-  async findQueueTimers(wall: WallMs, term: Term): Promise<InternalCommand | undefined> {
-    const due = await this.#search(
-      async (view) => await findDueTimers(laterOf(wall, this.now), view),
-    );
-    return due.length === 0
-      ? undefined
-      : { kind: 'endQueueTimers', term, timers: due.map(wireOfTimerKey) };
-  }
-
-  /** Returns a command that removes the next blobs due at `wall`, if any. */
-  async findBlobRemoval(wall: WallMs, term: Term): Promise<InternalCommand | undefined> {
-    const { blobs } = this.#state.executor;
-    if (blobs.count === 0) return undefined;
-    const due = await this.#search(
-      async (view) => await blobs.findDue(laterOf(wall, this.now), view),
-    );
-    return due.length === 0 ? undefined : { kind: 'removeBlobs', term, blobs: due };
-  }
-
-  /** Returns a command that deletes the next records of deleted ranges, if any. */
-  async findReclaim(term: Term): Promise<InternalCommand | undefined> {
-    const { tombstones } = this.#state.executor.deletedRanges;
-    if (tombstones.length === 0) return undefined;
-    const steps = await this.#search(
-      async (view) => await findReclaimSteps(tombstones, view, this.#options.reclaimKeysMax),
-    );
-    return steps.length === 0 ? undefined : { kind: 'reclaimRanges', term, steps };
-  }
-
-  /** Runs a sweeper's search on a view. It finds nothing if the state is replaced or closed; the next sweep retries. */
-  async #search<Found>(
-    search: (view: StateView) => Promise<readonly Found[]>,
-  ): Promise<readonly Found[]> {
-    if (this.#installing !== undefined || this.#closing !== undefined) return [];
-    const view = this.#openView();
-    try {
-      return await search(view);
-    } catch (error) {
-      if (error instanceof ViewEndedError || view.hasEnded) return [];
-      throw error;
-    } finally {
-      view.close();
-    }
   }
 
   /** The number of sessions, including expired ones. */
@@ -344,38 +280,6 @@ export class KvStateMachine implements StateMachine<Applied> {
   /** Do not retain the result: installing a snapshot replaces it. */
   get changes(): ChangeReads {
     return this.#state.changeLog;
-  }
-
-  /** Returns the next keys to delete from a dropped database, if there is one. */
-  async findClearingStep(): Promise<ClearingStep | undefined> {
-    const dropped = this.#state.executor.catalog.findDropped();
-    if (dropped === undefined || this.#installing !== undefined) return undefined;
-    if (this.#closing !== undefined) return undefined;
-    const tokenKeysOf = (countMax: number): readonly KeyText[] =>
-      this.#state.executor.catalog.tokenKeysOf(dropped, countMax);
-    const view = this.#openView();
-    try {
-      return await this.#databaseClearing.findStep(dropped, {
-        view,
-        tokenKeysOf,
-        find: this.#state.find,
-      });
-    } finally {
-      view.close();
-    }
-  }
-
-  /** Returns that step as a command. */
-  async findClearing(term: Term): Promise<InternalCommand | undefined> {
-    const step = await this.findClearingStep();
-    return step === undefined ? undefined : { kind: 'clearDatabase', term, ...step };
-  }
-
-  /** Returns a command that drops a staged database whose loader is silent at `wall`, if there is one. */
-  findAbandonedLoad(wall: WallMs, term: Term): InternalCommand | undefined {
-    const database = this.#state.executor.catalog.findAbandoned(laterOf(wall, this.now));
-    if (database === undefined) return undefined;
-    return { kind: 'clearDatabase', term, database, keys: [], isLast: false };
   }
 
   /** The last entry whose effects survive a crash without the log. */

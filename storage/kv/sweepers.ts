@@ -7,32 +7,33 @@ export function startSweepers(
   stateMachine: KvStateMachine,
   deps: Omit<SweeperDeps, 'findWork'>,
 ): readonly Sweeper[] {
+  const { sweeps } = stateMachine;
   return [
     Sweeper.start(sessionSweep, {
       ...deps,
-      findWork: (wall, term) => stateMachine.findSessionSweep(wall, term),
+      findWork: (wall, term) => sweeps.findSessionSweep(wall, term),
       progress: () => stateMachine.sessionCount,
     }),
     Sweeper.start(expirySweep, {
       ...deps,
-      findWork: async (wall, term) => await stateMachine.findExpiry(wall, term),
+      findWork: async (wall, term) => await sweeps.findExpiry(wall, term),
     }),
     Sweeper.start(queueSweep, {
       ...deps,
-      findWork: async (wall, term) => await stateMachine.findQueueTimers(wall, term),
+      findWork: async (wall, term) => await sweeps.findQueueTimers(wall, term),
     }),
     Sweeper.start(clearingSweep, {
       ...deps,
       findWork: async (wall, term) =>
-        stateMachine.findAbandonedLoad(wall, term) ?? (await stateMachine.findClearing(term)),
+        sweeps.findAbandonedLoad(wall, term) ?? (await sweeps.findClearing(term)),
     }),
     Sweeper.start(clearingSweep, {
       ...deps,
-      findWork: async (_, term) => await stateMachine.findReclaim(term),
+      findWork: async (_, term) => await sweeps.findReclaim(term),
     }),
     Sweeper.start(clearingSweep, {
       ...deps,
-      findWork: async (wall, term) => await stateMachine.findBlobRemoval(wall, term),
+      findWork: async (wall, term) => await sweeps.findBlobRemoval(wall, term),
     }),
   ];
 }

@@ -199,7 +199,7 @@ class Soak {
   async #expire(): Promise<void> {
     const { machine } = this.#leader;
     for (;;) {
-      const command = await machine.findExpiry(machine.now, asTerm(1));
+      const command = await machine.sweeps.findExpiry(machine.now, asTerm(1));
       if (command === undefined) break;
       const result = this.#apply(command);
       if (result?.kind !== 'entriesExpired' || result.count === 0)

@@ -52,10 +52,10 @@ export class DrivenMachine {
   async findCleanup(): Promise<Command[]> {
     const wall = asWallMs(this.now);
     const found = [
-      await this.machine.findExpiry(wall, term),
-      await this.machine.findReclaim(term),
-      await this.machine.findBlobRemoval(wall, term),
-      await this.machine.findClearing(term),
+      await this.machine.sweeps.findExpiry(wall, term),
+      await this.machine.sweeps.findReclaim(term),
+      await this.machine.sweeps.findBlobRemoval(wall, term),
+      await this.machine.sweeps.findClearing(term),
     ];
     return found.filter((command) => command !== undefined);
   }

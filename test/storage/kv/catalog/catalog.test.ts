@@ -71,7 +71,7 @@ function apply(...commands: readonly Command[]): readonly (CommandResult | undef
 /** Clears dropped databases as a leader would. Returns the number of steps. */
 async function clear(): Promise<number> {
   for (let steps = 0; ; steps += 1) {
-    const step = await machine.findClearingStep();
+    const step = await machine.sweeps.findClearingStep();
     if (step === undefined) return steps;
     apply({ kind: 'clearDatabase', term: asTerm(1), ...step });
   }
@@ -200,12 +200,12 @@ describe('clearing a dropped database', () => {
     expect(await clear()).toBe(2);
     expect(machine.get(1, key)).toBeUndefined();
     await restart();
-    expect(await machine.findClearingStep()).toBeUndefined();
+    expect(await machine.sweeps.findClearingStep()).toBeUndefined();
   });
 
   test('ignores a step from another term, and keys of a live database', async () => {
     apply(create(1, 'a'), create(2, 'b'), write(1), write(2), token(1, 2), drop(1));
-    const step = await machine.findClearingStep();
+    const step = await machine.sweeps.findClearingStep();
     if (step === undefined) throw new Error('a step was expected');
     expect(apply({ kind: 'clearDatabase', term: asTerm(2), ...step })).toMatchObject([
       { outcome: 'notFound' },
@@ -325,7 +325,7 @@ test('a snapshot carries databases, tokens and partly cleared databases', async 
   expect(other.catalog).not.toBe(before);
   expect(other.catalog.databasesAfter('', 10)).toEqual(machine.catalog.databasesAfter('', 10));
   expect(other.catalog.tokensAfter('', 10)).toEqual(machine.catalog.tokensAfter('', 10));
-  expect(await other.findClearingStep()).toEqual(await machine.findClearingStep());
+  expect(await other.sweeps.findClearingStep()).toEqual(await machine.sweeps.findClearingStep());
   await other.close();
 });
 

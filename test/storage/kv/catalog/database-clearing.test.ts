@@ -35,7 +35,7 @@ test('a leader clears a database in steps, each after the previous one settles',
   const sweeper = Sweeper.start(clearingSweep, {
     clock,
     logger: silentLogger,
-    findWork: async (_, leading) => await machine.findClearing(leading),
+    findWork: async (_, leading) => await machine.sweeps.findClearing(leading),
     leaderTerm: () => (term === undefined ? undefined : asTerm(term)),
     propose: (_, bytes, settle) => {
       proposed.push(() => {
@@ -63,7 +63,7 @@ test('a leader clears a database in steps, each after the previous one settles',
   }
   await advance(10_000);
   expect(proposed).toHaveLength(2);
-  expect(await machine.findClearingStep()).toBeUndefined();
+  expect(await machine.sweeps.findClearingStep()).toBeUndefined();
   await sweeper.stop();
   await machine.close();
 });

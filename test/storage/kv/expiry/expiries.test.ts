@@ -83,8 +83,8 @@ class Leader {
     this.write({ kind: 'delete', key: encodeKey(['never there']) });
   }
 
-  async find(term = 1): ReturnType<KvStateMachine['findExpiry']> {
-    return await this.machine.findExpiry(asWallMs(this.now), asTerm(term));
+  async find(term = 1): ReturnType<KvStateMachine['sweeps']['findExpiry']> {
+    return await this.machine.sweeps.findExpiry(asWallMs(this.now), asTerm(term));
   }
 
   /** Expires all due keys. Returns how many each command deleted. */

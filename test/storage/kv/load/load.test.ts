@@ -177,9 +177,9 @@ test('a database that takes the name meanwhile keeps it, also when the load is d
 test('the leader drops a silent load, and nothing of it remains', async () => {
   const { target, last } = await stage();
   expect(
-    target.machine.findAbandonedLoad(asWallMs(target.now + loadIdleMs - 1), term),
+    target.machine.sweeps.findAbandonedLoad(asWallMs(target.now + loadIdleMs - 1), term),
   ).toBeUndefined();
-  const command = target.machine.findAbandonedLoad(asWallMs(target.now + loadIdleMs), term);
+  const command = target.machine.sweeps.findAbandonedLoad(asWallMs(target.now + loadIdleMs), term);
   if (command === undefined) throw new Error('the load was not found');
   // Only log time decides.
   expect(target.apply(command)).toMatchObject({ outcome: 'notFound' });

@@ -74,7 +74,7 @@ class OneSession {
   }
 
   isSweepDue(): boolean {
-    return this.#machine.findSessionSweep(asWallMs(this.now), asTerm(1)) !== undefined;
+    return this.#machine.sweeps.findSessionSweep(asWallMs(this.now), asTerm(1)) !== undefined;
   }
 
   /** The number of executed increments. */
