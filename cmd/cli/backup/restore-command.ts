@@ -26,6 +26,7 @@ export function restoreCommand(run: RunBackup): Command {
     )
     .option('--cluster <id>', 'the cluster to restore, if the repository holds several')
     .addOption(identityOption())
+    .option('--force', "with --as: accept another cluster's backup, whose versionstamps may recur")
     .option('--dry-run', 'read and verify the backup, and change nothing')
     .addHelpText('after', examples)
     .action(async (source: string, options: RawRestoreOptions, command: Command) => {

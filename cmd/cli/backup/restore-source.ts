@@ -1,4 +1,5 @@
 /** Finds the archives for a restore, or explains what can be restored instead. */
+import type { NodeStatus } from '../../../api/index.ts';
 import { BackupError, listRepository } from '../../../backup/index.ts';
 import type { Interval, Location, RepositoryObject, RestorePlan } from '../../../backup/index.ts';
 import {
@@ -18,19 +19,33 @@ export type Choice = {
   readonly cluster: string | undefined;
   /** Backups of only this database may be used too. */
   readonly database: string | undefined;
+  /** The running cluster, if its versionstamps must follow those of the backup. */
+  readonly into?: Pick<NodeStatus, 'clusterId' | 'commitIndex'> | undefined;
 };
+
+export type FoundSource = RestoreSource & {
+  /** Returns a way to the same point without the full backup, which has this damage. Throws if there is none. */
+  readonly fallBack?: (damage: BackupError) => FoundSource;
+};
+
+/**
+ * The log entries by which a cluster must be ahead of another's backup, since that one may have gone on. A cluster that
+ * is restored or recovered from another begins at least twice as far ahead (node/seed.ts).
+ */
+const leadEntriesMin = 2 ** 31;
 
 export async function findSource(
   location: Location,
   choice: Choice,
   options: SourceOptions,
-): Promise<RestoreSource> {
+): Promise<FoundSource> {
   if (location.kind === 'archive') return await openOne(location.name, choice, options);
   const objects = chooseCluster(await listRepository(location.store), choice, options);
+  requireLaterVersionstamps(objects, choice);
   const { plan, intervals } = planGoal(objects, choice.goal, choice.database);
   if (plan !== undefined) {
     if (choice.goal.kind === 'end') requireEnd(plan, objects);
-    return sourceOfPlan(plan, options);
+    return withFallback(plan, objects, choice, options);
   }
   if (intervals.length > 0) throw outside(choice.goal, intervals);
   const names = objects.flatMap((each) => (each.kind === 'full' ? (each.database ?? []) : []));
@@ -43,9 +58,50 @@ export async function findSource(
   );
 }
 
+function withFallback(
+  plan: RestorePlan,
+  objects: readonly RepositoryObject[],
+  choice: Choice,
+  options: SourceOptions,
+): FoundSource {
+  const fallBack = (damage: BackupError): FoundSource => {
+    const { goal, database } = choice;
+    const others = objects.filter((object) => object !== plan.full);
+    const { plan: next, intervals } = planGoal(others, goal, database);
+    if (next !== undefined && (goal.kind !== 'end' || endOf(next).index === endOf(plan).index))
+      return withFallback(next, others, choice, options);
+    const earlier = intervals.findLast(({ last }) => last.index <= endOf(plan).index)?.last;
+    if (earlier === undefined) throw damage;
+    throw new BackupError(
+      damage.code,
+      `${damage.message}. Without it, the backup reaches ${pointToText(earlier)}. To restore up to there, pass --at ${pointToJson(earlier).versionstamp}`,
+    );
+  };
+  return { ...sourceOfPlan(plan, options), fallBack };
+}
+
+function endOf({ full, segments }: RestorePlan): RepositoryObject['last'] {
+  return (segments.at(-1) ?? full).last;
+}
+
+/** Versionstamps are log indexes, so a running cluster cannot skip those that another cluster has given out. */
+function requireLaterVersionstamps(objects: readonly RepositoryObject[], { into }: Choice): void {
+  if (into === undefined) return;
+  const ahead = objects.find(
+    ({ clusterId, last }) =>
+      clusterId !== into.clusterId && into.commitIndex < last.index + leadEntriesMin,
+  );
+  if (ahead === undefined) return;
+  throw new UsageError(
+    `the backup is of another cluster (${ahead.clusterId}). In this one its versionstamps could go backwards, ` +
+      'and a check with an old one could pass wrongly. Restore it into a new cluster with --data; or pass ' +
+      '--force, if no program keeps versionstamps of that cluster or relies on their order in keys',
+  );
+}
+
 /** Throws if the repository has later commits that cannot be reached, so that an older state never passes for the newest. */
-function requireEnd({ full, segments }: RestorePlan, objects: readonly RepositoryObject[]): void {
-  const { last } = segments.at(-1) ?? full;
+function requireEnd(plan: RestorePlan, objects: readonly RepositoryObject[]): void {
+  const last = endOf(plan);
   if (!objects.some((each) => each.kind === 'log' && each.last.index > last.index)) return;
   throw new BackupError(
     'NOT_FOUND',
@@ -68,6 +124,7 @@ async function openOne(
       choice,
       options,
     );
+    requireLaterVersionstamps(objects, choice);
     const { plan, intervals } = planGoal(objects, choice.goal);
     if (plan === undefined) throw outside(choice.goal, intervals);
     return sourceOfArchive(archive);

@@ -3,10 +3,11 @@ import { randomUUID } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import type { NodeStatus } from '../../../api/index.ts';
 import { BackupError } from '../../../backup/index.ts';
-import { loadDatabase, replay } from '../../../backup/restore/index.ts';
+import { loadDatabase } from '../../../backup/restore/index.ts';
 import type { Goal, RestoredState } from '../../../backup/restore/index.ts';
-import { openEngines, requireEmptyDirectory, seedDataDirectory } from '../../../node/index.ts';
+import { requireEmptyDirectory, seedDataDirectory } from '../../../node/index.ts';
 import { countOverdue, defaultDatabaseName, NodeDisk } from '../../../storage/index.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import type { ExitCode } from '../../exit-codes.ts';
@@ -21,6 +22,7 @@ import { openSource, readIdentities } from './inputs.ts';
 import { Progress } from './progress.ts';
 import { parseGoal } from './restore-goal.ts';
 import { findSource } from './restore-source.ts';
+import { buildState } from './restore-state.ts';
 
 export type RawRestoreOptions = {
   readonly data?: string;
@@ -29,6 +31,7 @@ export type RawRestoreOptions = {
   readonly cluster?: string;
   readonly identity?: readonly string[];
   readonly dryRun?: boolean;
+  readonly force?: boolean;
 };
 
 /** Builds the state in the directory `path`, passes it to `use`, and closes it. */
@@ -55,17 +58,21 @@ export async function restore(
   const identities = await readIdentities(raw.identity ?? [], io);
   if ('name' in target) await requireFreeName(context, target.name);
   else await requireEmptyDirectory(target.directory, new NodeDisk());
+  const into = 'name' in target && raw.force !== true ? await findStatus(context) : undefined;
 
   const location = await openSource(sourceText, io);
   const { store } = location;
   const progress = new Progress('read', context);
   const database = 'name' in target ? (options.database ?? defaultDatabaseName) : undefined;
+  const onFallback = ({ message }: BackupError): void => {
+    progress.clear();
+    io.writeError(`warning: ${message}. Using another full backup and the log instead\n`);
+  };
   const withState: WithState = async (path, use) => {
-    const choice = { goal, cluster: raw.cluster, database };
+    const choice = { goal, cluster: raw.cluster, database, into };
     const reading = { store, identities, signal, onRead: progress.add };
     const source = await findSource(location, choice, reading);
-    const directory = await openEngines(path, { disk: new NodeDisk(), clock });
-    const state = await replay(source, goal, { directory, clock, signal });
+    const state = await buildState(source, { goal, path, onFallback }, context);
     progress.clear();
     try {
       return await use(state);
@@ -87,7 +94,7 @@ export async function restore(
 }
 
 function readTarget(
-  { as, data }: RawRestoreOptions,
+  { as, data, force }: RawRestoreOptions,
   sourceDatabase: string | undefined,
 ): { readonly name: string } | { readonly directory: string } {
   const name = valueOf('--as', parseDatabase(as));
@@ -98,6 +105,7 @@ function readTarget(
     );
   }
   if (data === '') throw new UsageError('--data: must not be empty');
+  if (force === true) throw new UsageError('--force needs --as: --data overwrites nothing');
   if (sourceDatabase !== undefined)
     throw new UsageError('--db needs --as: --data restores every database of the backup');
   return { directory: resolve(expandHome(data)) };
@@ -110,6 +118,15 @@ async function requireFreeName({ client }: BackupContext, name: string): Promise
     `the database "${name}" already exists, and a restore overwrites nothing; choose a new name`,
     { exitCode: exitCodes.otherError, code: 'ALREADY_EXISTS' },
   );
+}
+
+/** Any node will do: its commit index is a lower bound of the cluster's. */
+async function findStatus({ client, options }: BackupContext): Promise<NodeStatus> {
+  try {
+    return await Promise.any(options.endpoints.map(async (each) => await client.status(each)));
+  } catch (error) {
+    throw error instanceof AggregateError ? error.errors[0] : error;
+  }
 }
 
 async function intoDirectory(

@@ -3,79 +3,19 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { writeLog } from '../../../backup/format/write-archive.ts';
-import { listRepository, nameOfArchive, openFullBackup } from '../../../backup/index.ts';
-import type { Bytes, Store } from '../../../backup/index.ts';
+import { listRepository } from '../../../backup/index.ts';
+import type { Store } from '../../../backup/index.ts';
 import { planGoal, replay, sourceOfPlan } from '../../../backup/restore/index.ts';
 import type { Goal } from '../../../backup/restore/index.ts';
-import { asClusterId, asTerm, asWallMs } from '../../../base/brand.ts';
 import { openEngines, seedDataDirectory } from '../../../node/index.ts';
-import type { Entry } from '../../../raft/index.ts';
-import { encodeKey, entryChecksum, formatVersionstamp, NodeDisk } from '../../../storage/index.ts';
-import type { Command, EngineDirectory } from '../../../storage/index.ts';
+import { encodeKey, formatVersionstamp, NodeDisk } from '../../../storage/index.ts';
+import type { EngineDirectory } from '../../../storage/index.ts';
 import { immediateClock as clock } from '../../support/immediate-clock.ts';
-import {
-  atomic,
-  bytesValue,
-  entryOf,
-  openMachine,
-  setOf,
-} from '../../support/storage/kv-fixture.ts';
 import { MemoryDirectory } from '../../support/storage/memory-directory.ts';
+import { backUp } from './history.ts';
+import type { Objects } from './history.ts';
 
-type Objects = Map<string, Buffer>;
-
-const clusterId = asClusterId('c'.repeat(32));
 const { signal } = new AbortController();
-const set = (name: string, byte: number) => setOf([name], bytesValue(byte));
-/** Entry i has the log time 1000 + i. */
-const commands: readonly Command[] = [
-  { kind: 'raiseClusterVersion', term: asTerm(1), version: 2 },
-  atomic({ mutations: [set('a', 2)] }),
-  atomic({ mutations: [set('b', 3)] }),
-  { ...atomic({ mutations: [set('a', 4), set('b', 4), set('c', 4)] }), areSeparate: true },
-  atomic({ mutations: [{ kind: 'delete', key: encodeKey(['a']) }] }),
-  atomic({ mutations: [set('c', 6)] }),
-];
-const entries = commands.map((command, at): Entry => {
-  const entry = entryOf(at + 1, command);
-  return { ...entry, crc: entryChecksum(entry) };
-});
-
-async function collect(bytes: Bytes) {
-  const chunks = [];
-  for await (const chunk of bytes) chunks.push(Buffer.from(chunk));
-  return Buffer.concat(chunks);
-}
-
-async function backUp(fulls: readonly number[], segments: readonly number[][], hash?: string) {
-  const objects: Objects = new Map();
-  const machine = await openMachine(new MemoryDirectory(), clock);
-  for (const entry of entries) {
-    machine.apply([entry]);
-    if (fulls.includes(entry.index)) {
-      const full = openFullBackup(machine, { clusterId, clock });
-      objects.set(nameOfArchive(full.header, false), await collect(full.bytes));
-      full.close();
-    }
-    for (const [from = 0] of segments.filter(([, to]) => to === entry.index)) {
-      const held = entries.slice(from - 1, entry.index);
-      const { index, stampedAt } = held[0] ?? entry;
-      const header = {
-        kind: 'log',
-        clusterId,
-        clusterVersion: 2,
-        savedAt: asWallMs(0),
-        first: { index, time: stampedAt },
-        last: { index: entry.index, term: entry.term, time: entry.stampedAt },
-        hash: hash ?? machine.hashAt(entry.index),
-      } as const;
-      objects.set(nameOfArchive(header, false), await collect(writeLog(header, [held])));
-    }
-  }
-  await machine.close();
-  return objects;
-}
 
 const readOnly = async () => await Promise.reject(new Error('read-only'));
 
