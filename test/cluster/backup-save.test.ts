@@ -1,4 +1,4 @@
-/** `backup save` against real nodes and a real S3 server. */
+/** `backup save`, and the restore of what it saved, against real nodes and a real S3 server. */
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openKv } from '../../client/index.ts';
+import { userDataPrefix } from '../../storage/index.ts';
 import { read } from '../backup/samples.ts';
 import { program, waitFor } from '../support/cluster/cluster-process.ts';
 import type { TestCluster } from '../support/cluster/cluster-process.ts';
@@ -15,6 +16,8 @@ import { lacksS3, S3Server } from '../support/s3.ts';
 
 /** Of 60 KB each and incompressible, so that S3 gets two parts. */
 const entryCount = 300;
+const valueAt = (at: number) =>
+  createHash('shake256', { outputLength: 60_000 }).update(String(at)).digest();
 
 let cluster: TestCluster;
 let environment: Record<string, string> = {};
@@ -39,18 +42,14 @@ beforeAll(async () => {
   await using kv = await openKv({ endpoints });
   for (let key = 0; key < entryCount; key += 10) {
     const commit = kv.atomic();
-    for (let at = key; at < key + 10; at += 1)
-      commit.set(
-        [at],
-        createHash('shake256', { outputLength: 60_000 }).update(String(at)).digest(),
-      );
+    for (let at = key; at < key + 10; at += 1) commit.set([at], valueAt(at));
     await commit.commit();
   }
 });
 afterAll(async () => await cluster.close());
 
 test.skipIf(lacksS3)(
-  'an encrypted backup goes to S3, and is verified without the cluster',
+  'an encrypted backup goes to S3, is verified without the cluster, and is restored both ways',
   async () => {
     await using s3 = await S3Server.start();
     const before = environment;
@@ -61,9 +60,17 @@ test.skipIf(lacksS3)(
     expect(saved.stdout).not.toContain((await cluster.waitForLeader()).endpoint);
     environment = { ...s3.environment, KVORUM_ENDPOINT: `127.0.0.1:${s3.port}` };
     const verified = await kvorum('backup', 'verify', `${s3.url}/kv`, '--identity', 'key');
+    const restore = ['backup', 'restore', `${s3.url}/kv`, '--identity', 'key', '--quiet'];
+    const seeded = await kvorum(...restore, '--data', 'restored');
+    environment = { ...before, ...s3.environment };
+    const loaded = await kvorum(...restore, '--as', 'copy');
     environment = before;
     expect(verified).toMatchObject({ code: 0, stderr: '' });
     expect(verified.stdout).toMatch(/is intact: 1[78]\.\d Mi?B/);
+    for (const result of [seeded, loaded]) expect(result).toMatchObject({ code: 0, stderr: '' });
+    expect(loaded.stdout).toContain(`with ${entryCount} entries`);
+    await using kv = await openKv(join(cluster.directory, 'restored'));
+    expect((await kv.get([7])).value).toEqual(valueAt(7));
   },
 );
 
@@ -83,7 +90,9 @@ test('a save outlives its node, and has the last acknowledged write', async () =
   expect(stderr).toMatch(new RegExp(`^${follower.endpoint} failed .*; starting again\n$`));
   expect(code).toBe(0);
   const { items } = await read(readFileSync(join(cluster.directory, 'whole.kvbackup')));
-  const entries = (items as [string, string][]).filter(([key]) => key.startsWith('d'));
+  const entries = (items as [string, string][]).filter(([key]) =>
+    key.startsWith(userDataPrefix(0)),
+  );
   expect(entries).toHaveLength(entryCount + 1);
   expect(entries.find(([key]) => key.includes('last'))?.[1]).toContain(versionstamp);
 });

@@ -4,6 +4,7 @@ import { cpSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { program, TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
+import { Authority } from '../support/tls/authority.ts';
 
 function kvorum(args: string[], env: Record<string, string> = {}) {
   return spawnSync(process.execPath, [program, ...args], { encoding: 'utf8', env });
@@ -80,28 +81,37 @@ test('a survivor becomes a new cluster, stops the old majority, grows, and gets 
   expect(joined.process.output).toContain('creating an admin token for kvorum token reset-admin');
 }, 90_000);
 
-test('the cluster secret alone gets an admin token, and another secret does not', async () => {
-  await using files = await TestCluster.prepare(0);
-  const [secret, wrong] = [join(files.directory, 'secret'), join(files.directory, 'wrong')];
-  writeFileSync(secret, 's'.repeat(32), { mode: 0o600 });
-  writeFileSync(wrong, 'w'.repeat(32), { mode: 0o600 });
-  await using cluster = await TestCluster.start(1, {
-    nodeOptions: ['--cluster-secret-file', secret],
-  });
-  const node = cluster.node('n1');
-  const reset = [
-    'token',
-    'reset-admin',
-    '--peer',
-    node.peerAddress,
-    '--output',
-    'raw',
-    '--cluster-secret-file',
-  ];
-  expect(kvorum([...reset, wrong])).toMatchObject({ status: 6, stdout: '' });
-  const token = kvorum([...reset, secret]).stdout.trim();
-  const listed = kvorum(['token', 'list', '--endpoint', node.endpoint], {
-    DENO_KV_ACCESS_TOKEN: token,
-  });
-  expect(listed.stdout).toMatch(/admin .* token reset-admin/);
-}, 60_000);
+/** Each returns the files of a new credential, by setting. */
+const credentials = {
+  'cluster secret': async (name: string) =>
+    await Promise.resolve({ 'cluster-secret-file': name.padEnd(32, 'x') }),
+  'peer certificate': async (name: string) => {
+    const authority = await Authority.create(name);
+    const { cert, key } = await authority.issue();
+    return { 'peer-tls-cert': cert, 'peer-tls-key': key, 'peer-tls-ca': authority.pem };
+  },
+};
+
+test.each(Object.entries(credentials))(
+  "a %s alone gets an admin token, and another cluster's does not",
+  async (_, create) => {
+    await using files = await TestCluster.prepare(0);
+    const flagsOf = async (name: string) =>
+      Object.entries(await create(name)).flatMap(([setting, text]) => {
+        const path = join(files.directory, `${name}-${setting}`);
+        writeFileSync(path, text, { mode: 0o600 });
+        return [`--${setting}`, path];
+      });
+    const [own, wrong] = [await flagsOf('own'), await flagsOf('wrong')];
+    await using cluster = await TestCluster.start(1, { nodeOptions: own });
+    const node = cluster.node('n1');
+    const reset = ['token', 'reset-admin', '--peer', node.peerAddress, '--output', 'raw'];
+    expect(kvorum([...reset, ...wrong])).toMatchObject({ status: 6, stdout: '' });
+    const token = kvorum([...reset, ...own]).stdout.trim();
+    const listed = kvorum(['token', 'list', '--endpoint', node.endpoint], {
+      DENO_KV_ACCESS_TOKEN: token,
+    });
+    expect(listed.stdout).toMatch(/admin .* token reset-admin/);
+  },
+  60_000,
+);
