@@ -423,6 +423,7 @@ export class KvStateMachine implements StateMachine<Applied> {
     await before?.discard();
     this.#sink = await StagedSnapshotSink.open(meta, {
       directory: this.#deps.directory,
+      room: this.#deps.room,
       install: async (staged, mark) => {
         await this.#install(staged, mark);
       },

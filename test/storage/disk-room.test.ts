@@ -1,12 +1,25 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, onTestFinished, test } from 'vitest';
+import { silentLogger } from '../../base/logger.ts';
 import { SimDisk } from '../../sim/disk/sim-disk.ts';
 import { DiskRoom } from '../../storage/disk-room.ts';
 import { patientEngine } from '../../storage/engine/patient-engine.ts';
 import { IoError } from '../../storage/errors.ts';
+import { KvStateMachine, stateMachineDefaults } from '../../storage/kv/state-machine.ts';
+import { immediateClock } from '../support/immediate-clock.ts';
 import { ManualClock } from '../support/manual-clock.ts';
+import { openMachine } from '../support/storage/kv-fixture.ts';
 import { openLevelEngine } from '../support/storage/level-directory.ts';
+import {
+  applyUpTo,
+  contentsOf,
+  metaOf,
+  openSimDirectory,
+  readAll,
+  receive,
+} from '../support/storage/machine-snapshots.ts';
+import { MemoryDirectory } from '../support/storage/memory-directory.ts';
 
 const noSpace = new IoError('cannot write /d/f: ENOSPC', { path: '/d/f' });
 
@@ -67,6 +80,29 @@ test('the state takes no ballast, the log takes half, and a start takes the rest
   const next = new DiskRoom({ directory: '/d', hasBallast: true }, { disk, clock });
   await expect(next.disk.open('/d/state/f', { create: true })).rejects.toThrow('ENOSPC');
   expect(await ballast()).toBe(0);
+});
+
+test('a snapshot that arrives waits for space, and then goes on where it was', async () => {
+  const { disk, clock, room } = await setUp();
+  const sender = await openMachine(new MemoryDirectory(), immediateClock);
+  applyUpTo(sender, 100);
+  const source = sender.openSnapshot(metaOf(sender));
+  const chunks = await readAll(source);
+  const directory = await openSimDirectory(disk, '/d/state');
+  const deps = { directory, room, clock: immediateClock, logger: silentLogger };
+  const onFatal = (error: unknown) => expect.unreachable(String(error));
+  const receiver = await KvStateMachine.open(stateMachineDefaults, { ...deps, onFatal });
+  const sink = await receiver.receiveSnapshot(source.meta);
+  for (const chunk of chunks.slice(0, 1)) await sink.write(chunk);
+  disk.isFull = true;
+  const receiving = receive(sink, chunks);
+  await clock.advance(1000);
+  expect([room.isWaiting, sink.isUsable, sink.next]).toEqual([true, true, 1]);
+  disk.isFull = false;
+  await clock.advance(250);
+  await receiving;
+  await sink.install();
+  expect(await contentsOf(receiver)).toEqual(await contentsOf(sender));
 });
 
 test('LevelDB is reopened after a write without space, and serves reads throughout', async () => {

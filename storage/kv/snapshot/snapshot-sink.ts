@@ -9,6 +9,7 @@
 import type { SnapshotChunk, SnapshotMeta, SnapshotSink } from '../../../raft/index.ts';
 import { encodeMembership } from '../../../raft/index.ts';
 import { invariant } from '../../../base/invariant.ts';
+import type { DiskRoom } from '../../disk-room.ts';
 import type { EngineDirectory, StagedEngine } from '../../engine/engine-directory.ts';
 import type { Engine, EngineWrite } from '../../engine/engine.ts';
 import { CorruptionError, SnapshotRejectedError } from '../../errors.ts';
@@ -49,6 +50,7 @@ const readBackRatio = 2;
 
 type SinkDeps = {
   readonly directory: EngineDirectory;
+  readonly room?: DiskRoom | undefined;
   /** Switches the state machine to a staged engine that holds the state at `mark`. */
   readonly install: (staged: StagedEngine, mark: CheckpointMark) => Promise<void>;
 };
@@ -110,6 +112,9 @@ export class StagedSnapshotSink implements SnapshotSink {
     await this.#run(async () => {
       this.#assertOpen();
       const step = this.#check(chunk);
+      const { room } = this.#deps;
+      // After a failed write the transfer starts over, so it would fill a small disk again and again (W-15).
+      await room?.retry(async () => await room.requireRoom(), { isUrgent: false });
       if (step.marker.header.hasFormat5 === true) this.#engine.advanceTo('checked');
       try {
         if (chunk.bytes.length >= largeChunkBytes && step.records.length > 0)
