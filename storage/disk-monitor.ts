@@ -45,6 +45,8 @@ export class DiskMonitor {
   #status: DiskStatus = { freeBytes: undefined, isLow: false };
   #timer: Timer | undefined;
   #isClosed = false;
+  /** Since the last poll, or at it. */
+  #wasBelowReserve = false;
 
   private constructor(directory: string, deps: Deps) {
     this.#directory = directory;
@@ -86,12 +88,20 @@ export class DiskMonitor {
   }
 
   #onShortage(): void {
+    this.#wasBelowReserve = true;
     if (!this.#isClosed) this.#setAlarm(true, { freeBytes: 0 });
   }
 
   #update({ freeBytes, totalBytes }: DiskSpace): void {
     const reserveBytes = reserveOf(totalBytes);
     const isLow = freeBytes < reserveBytes * (this.#status.isLow ? clearFactor : 1);
+    if (isLow && freeBytes >= reserveBytes && this.#wasBelowReserve) {
+      this.#deps.logger.warn(
+        { freeBytes, neededBytes: Math.ceil(reserveBytes * clearFactor) },
+        'the disk of this node has more free space, but not yet enough for writes to resume',
+      );
+    }
+    this.#wasBelowReserve = freeBytes < reserveBytes;
     this.#status = { ...this.#status, freeBytes };
     this.#setAlarm(isLow || this.#isWaiting, { freeBytes, reserveBytes });
     this.#deps.onMeasured?.({ totalBytes, spareBytes: freeBytes - reserveBytes * clearFactor });

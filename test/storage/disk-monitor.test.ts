@@ -18,6 +18,7 @@ async function monitorDisk(totalBytes: number, freeBytes: number) {
   const logger: Logger = {
     ...silentLogger,
     error: (_, message) => lines.push(`error: ${message}`),
+    warn: (fields) => lines.push(`warn: ${JSON.stringify(fields)}`),
     info: (_, message) => lines.push(`info: ${message}`),
   };
   const disk = {
@@ -45,12 +46,14 @@ test('raises the alarm below the reserve and clears it only well above', async (
   expect(monitor.status).toEqual({ freeBytes: 512 * mib, isLow: false });
   expect(await pollWith(512 * mib - 1)).toBe(true);
   expect(await pollWith(0)).toBe(true);
+  expect(await pollWith(600 * mib)).toBe(true);
   expect(await pollWith(639 * mib)).toBe(true);
   expect(await pollWith(640 * mib)).toBe(false);
   expect(await pollWith(513 * mib)).toBe(false);
   expect(changes).toEqual([true, false]);
   expect(lines).toEqual([
     'error: the disk of this node is nearly full: free some space, and writes resume automatically',
+    `warn: {"freeBytes":${600 * mib},"neededBytes":${640 * mib}}`,
     'info: the disk of this node has enough free space again',
   ]);
 });
