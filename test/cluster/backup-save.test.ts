@@ -55,12 +55,14 @@ test.skipIf(lacksS3)(
     const before = environment;
     environment = { ...before, ...s3.environment };
     const recipient = (await kvorum('backup', 'keygen', 'key')).stdout.trim();
-    const saved = await kvorum('backup', 'save', `${s3.url}/kv`, '--encrypt-to', recipient);
+    // On a busy machine, progress lines would appear on stderr.
+    const place = [`${s3.url}/kv`, '--quiet'];
+    const saved = await kvorum('backup', 'save', ...place, '--encrypt-to', recipient);
     expect(saved).toMatchObject({ code: 0, stderr: '' });
     expect(saved.stdout).not.toContain((await cluster.waitForLeader()).endpoint);
     environment = { ...s3.environment, KVORUM_ENDPOINT: `127.0.0.1:${s3.port}` };
-    const verified = await kvorum('backup', 'verify', `${s3.url}/kv`, '--identity', 'key');
-    const restore = ['backup', 'restore', `${s3.url}/kv`, '--identity', 'key', '--quiet'];
+    const verified = await kvorum('backup', 'verify', ...place, '--identity', 'key');
+    const restore = ['backup', 'restore', ...place, '--identity', 'key'];
     const seeded = await kvorum(...restore, '--data', 'restored');
     environment = { ...before, ...s3.environment };
     const loaded = await kvorum(...restore, '--as', 'copy');
