@@ -72,7 +72,7 @@ test.skipIf(lacksS3)(
     for (const result of [seeded, loaded]) expect(result).toMatchObject({ code: 0, stderr: '' });
     expect(loaded.stdout).toContain(`with ${entryCount} entries`);
     await using kv = await openKv(join(cluster.directory, 'restored'));
-    expect((await kv.get([7])).value).toEqual(valueAt(7));
+    expect((await kv.get([7])).value).toEqual(new Uint8Array(valueAt(7)));
   },
 );
 

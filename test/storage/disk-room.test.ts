@@ -22,6 +22,7 @@ import {
 import { MemoryDirectory } from '../support/storage/memory-directory.ts';
 
 const noSpace = new IoError('cannot write /d/f: ENOSPC', { path: '/d/f' });
+const onFatal = (error: unknown) => expect.unreachable(String(error));
 
 async function setUp({ hasBallast = false } = {}) {
   const disk = new SimDisk(1);
@@ -90,7 +91,6 @@ test('a snapshot that arrives waits for space, and then goes on where it was', a
   const chunks = await readAll(source);
   const directory = await openSimDirectory(disk, '/d/state');
   const deps = { directory, room, clock: immediateClock, logger: silentLogger };
-  const onFatal = (error: unknown) => expect.unreachable(String(error));
   const receiver = await KvStateMachine.open(stateMachineDefaults, { ...deps, onFatal });
   const sink = await receiver.receiveSnapshot(source.meta);
   for (const chunk of chunks.slice(0, 1)) await sink.write(chunk);

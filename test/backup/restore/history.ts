@@ -39,7 +39,7 @@ export async function backUp(
   fulls: readonly number[],
   segments: readonly number[][],
   hash?: string,
-) {
+): Promise<Objects> {
   const objects: Objects = new Map();
   const machine = await openMachine(new MemoryDirectory(), clock);
   for (const entry of entries) {
