@@ -328,6 +328,9 @@ export namespace kvorum {
 
                 /** AdoptRequest stampedAtMs */
                 stampedAtMs?: (number|null);
+
+                /** AdoptRequest recipient */
+                recipient?: (string|null);
             }
 
             /** Represents an AdoptRequest. */
@@ -347,6 +350,9 @@ export namespace kvorum {
 
                 /** AdoptRequest stampedAtMs. */
                 public stampedAtMs: number;
+
+                /** AdoptRequest recipient. */
+                public recipient: string;
 
                 /**
                  * Encodes the specified AdoptRequest message. Does not implicitly {@link kvorum.raft.v1.AdoptRequest.verify|verify} messages.

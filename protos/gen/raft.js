@@ -909,6 +909,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {string|null} [clusterId] AdoptRequest clusterId
                  * @property {Uint8Array|null} [membership] AdoptRequest membership
                  * @property {number|null} [stampedAtMs] AdoptRequest stampedAtMs
+                 * @property {string|null} [recipient] AdoptRequest recipient
                  */
 
                 /**
@@ -951,6 +952,14 @@ export const kvorum = $root.kvorum = (() => {
                 AdoptRequest.prototype.stampedAtMs = 0;
 
                 /**
+                 * AdoptRequest recipient.
+                 * @member {string} recipient
+                 * @memberof kvorum.raft.v1.AdoptRequest
+                 * @instance
+                 */
+                AdoptRequest.prototype.recipient = "";
+
+                /**
                  * Encodes the specified AdoptRequest message. Does not implicitly {@link kvorum.raft.v1.AdoptRequest.verify|verify} messages.
                  * @function encode
                  * @memberof kvorum.raft.v1.AdoptRequest
@@ -972,6 +981,8 @@ export const kvorum = $root.kvorum = (() => {
                         writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.membership);
                     if (message.stampedAtMs != null && Object.hasOwnProperty.call(message, "stampedAtMs"))
                         writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.stampedAtMs);
+                    if (message.recipient != null && Object.hasOwnProperty.call(message, "recipient"))
+                        writer.uint32(/* id 4, wireType 2 =*/34).string(message.recipient);
                     return writer;
                 };
 
@@ -1019,6 +1030,10 @@ export const kvorum = $root.kvorum = (() => {
                             }
                         case 3: {
                                 message.stampedAtMs = $number(reader.uint64());
+                                break;
+                            }
+                        case 4: {
+                                message.recipient = reader.string();
                                 break;
                             }
                         default:

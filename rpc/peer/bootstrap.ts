@@ -6,6 +6,7 @@
  * - a bootstrap node that crashes resumes with its stored decision, and Adopt is idempotent;
  * - a node without a cluster id that finds a peer with one has lost its disk, and refuses to start (M-11).
  */
+import { isIP } from 'node:net';
 import type { ClusterId, NodeId } from '../../base/brand.ts';
 import { asClusterId, isClusterId, isNodeId } from '../../base/brand.ts';
 import { pause } from '../../base/clock.ts';
@@ -13,6 +14,7 @@ import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
+import { parseEndpoint } from '../../net/index.ts';
 import { kvorum } from '../../protos/gen/raft.js';
 import type { Member } from '../../raft/index.ts';
 import { versionFromWire } from './handshake.ts';
@@ -34,11 +36,13 @@ const callTimeoutMs = 2000;
 const retryMs = 200;
 /** Interval between log lines that list the pending nodes. */
 const reportMs = 2000;
+/** How long a host name may lead to the wrong node: twice the time for which Kubernetes usually caches an address. */
+const staleNameMs = 60_000;
 
 /** The bootstrap RPCs. They throw `PeerUnreachableError` if a retry may help, `PeerRefusedError` if not. */
 export interface BootstrapPeers {
   hello(address: string): Promise<PeerInfo>;
-  adopt(address: string, decision: ClusterDecision): Promise<void>;
+  adopt(address: string, decision: ClusterDecision, recipient: string): Promise<void>;
 }
 
 export type BootstrapOptions = {
@@ -91,8 +95,9 @@ async function decideCluster(
 ): Promise<ClusterDecision> {
   const { self } = options;
   const infos = new Map([[self.name, { ...self, clusterId: undefined }]]);
+  const hello = helloByName(deps);
   await retryOnEachPeer(options, deps, 'waiting for nodes to appear', async (name, address) => {
-    const info = await deps.peers.hello(address);
+    const info = await hello(name, address);
     checkPeerInfo(info, { name, address }, infos);
     infos.set(name, { ...info, clusterId: undefined });
   });
@@ -113,6 +118,30 @@ async function decideCluster(
   await deps.decide(decision);
   deps.logger.info({ clusterId: decision.clusterId, voters }, 'bootstrapped a cluster');
   return decision;
+}
+
+/**
+ * Returns a Hello call for which a node counts as unreachable while another one responds under its host name: after
+ * a move, the name resolves to the old address for a while. Later the response is returned, for `checkPeerInfo` to reject.
+ */
+function helloByName(deps: BootstrapDeps): (name: string, address: string) => Promise<PeerInfo> {
+  const wrongSince = new Map<string, number>();
+  return async (name, address) => {
+    const info = await deps.peers.hello(address);
+    if (info.name === name || isIP(parseEndpoint(address).host) !== 0) {
+      wrongSince.delete(name);
+      return info;
+    }
+    const now = deps.clock.monotonic();
+    const since = wrongSince.get(name) ?? now;
+    if (now - since >= staleNameMs) return info;
+    if (!wrongSince.has(name)) {
+      const fields = { address, expected: name, found: info.name };
+      deps.logger.warn(fields, 'a host name leads to another node; waiting for it to change');
+    }
+    wrongSince.set(name, since);
+    throw new PeerUnreachableError(`${address}: the node there is named "${info.name}"`);
+  };
 }
 
 /** Throws `BootstrapError` unless the responding node has no cluster, the expected name and a unique id. */
@@ -152,7 +181,7 @@ async function distributeDecision(
 ): Promise<void> {
   await retryOnEachPeer(options, deps, 'waiting for nodes to join', async (name, address) => {
     try {
-      await deps.peers.adopt(address, decision);
+      await deps.peers.adopt(address, decision, name);
     } catch (error) {
       if (!(error instanceof PeerRefusedError)) throw error;
       throw new BootstrapError(`${name} (${address}) refused to join: ${error.message}`, {
@@ -171,10 +200,11 @@ async function waitForAdoption(
   const address = options.initialCluster.get(bootstrapNode)?.peerAddress;
   invariant(address !== undefined, 'the bootstrap node is in the initial cluster');
   const logPending = progressLogger(deps, 'waiting for the bootstrap node');
+  const hello = helloByName(deps);
   for (;;) {
     options.signal.throwIfAborted();
     logPending([`${bootstrapNode} (${address})`]);
-    const info = await unlessUnreachable(deps.peers.hello(address), deps);
+    const info = await unlessUnreachable(hello(bootstrapNode, address), deps);
     // Check after Hello: the bootstrap node adopts last, so once it reports a cluster id it sends no more decisions.
     const decision = deps.adopted();
     if (decision !== undefined) return decision;
@@ -298,11 +328,12 @@ export class GrpcBootstrapPeers implements BootstrapPeers {
     };
   }
 
-  async adopt(address: string, decision: ClusterDecision): Promise<void> {
+  async adopt(address: string, decision: ClusterDecision, recipient: string): Promise<void> {
     const bytes = wire.AdoptRequest.encode({
       clusterId: decision.clusterId,
       membership: this.#membershipCodec.encode(decision.membership),
       stampedAtMs: decision.stampedAt,
+      recipient,
     }).finish();
     const method = peerMethods.adopt;
     await this.#callPeer({ address, method, bytes, timeoutMs: callTimeoutMs }, this.#clock);

@@ -174,6 +174,14 @@ export function handshakeFromWire(wire: kvorum.raft.v1.IHandshake): Handshake {
   };
 }
 
+/**
+ * True if `rejection` came from another member than the one that was dialed, as happens while a host name still
+ * resolves to an address that has changed hands. Release 0.1.0 uses the same words.
+ */
+export function isMisdirected(rejection: string): boolean {
+  return rejection.includes(', the caller wants ');
+}
+
 /** Release 0.1.0 sends no cluster version. */
 export function versionFromWire(version: number | null | undefined): number {
   return Math.max(version ?? 0, firstClusterVersion);

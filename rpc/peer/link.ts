@@ -22,6 +22,7 @@ import type { Envelope, RaftMessage } from '../../raft/index.ts';
 import { startConnectTimeout } from './channel.ts';
 import type { Dial, PeerStream, StreamEnd } from './channel.ts';
 import { encodeExchangeMessages } from './codec/raft-codec.ts';
+import { isMisdirected } from './handshake.ts';
 
 export type Lane = 'control' | 'bulk';
 
@@ -47,7 +48,7 @@ export type PeerLinkDeps = {
 /** The delay before attempt n is drawn from the upper half of `min(first * 2^n, max)`. */
 const backoffFirstMs = 50;
 const backoffMaxMs = 500;
-/** A refusal persists until an operator changes the configuration, so it is retried slowly. */
+/** A refusal by the intended peer persists until an operator changes the configuration, so it is retried slowly. */
 const refusedRetryMs = 5000;
 /** While this many writes are still buffered, further messages accumulate in the queue. */
 const writesInFlightMax = 4;
@@ -198,7 +199,8 @@ export class PeerLink {
     if (state.kind !== 'connecting' && state.kind !== 'open') return;
     this.#attempt += 1;
     if (state.kind === 'connecting') state.timeout.cancel();
-    const delayMs = end.kind === 'refused' ? refusedRetryMs : this.#nextBackoffMs();
+    const isLasting = end.kind === 'refused' && !isMisdirected(end.reason);
+    const delayMs = isLasting ? refusedRetryMs : this.#nextBackoffMs();
     this.#state = {
       kind: 'backing-off',
       timer: this.#deps.clock.after(delayMs, () => this.#connect()),

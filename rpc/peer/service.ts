@@ -22,7 +22,8 @@ import { decodeForward } from './codec/forward-codec.ts';
 import { ForwardSession } from './forward-service.ts';
 import type { Propose } from './forward-service.ts';
 import type { Handshake, HandshakeContext } from './handshake.ts';
-import { HandshakeChecker } from './handshake.ts';
+import { HandshakeChecker, isMisdirected } from './handshake.ts';
+import { LogThrottle } from './log-throttle.ts';
 import { decodeJoinRequest, encodeJoinResponse } from './codec/join-codec.ts';
 import { peerMessageBytesMax } from './channel.ts';
 import { PeerProtocolError, PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
@@ -121,6 +122,7 @@ export class PeerService {
   readonly #options: PeerServiceOptions;
   readonly #deps: PeerServiceDeps;
   readonly #handshakes: HandshakeChecker;
+  readonly #throttle: LogThrottle;
   /** Set while changed peer starts are not durable yet. */
   #storing: Promise<void> | undefined;
   #callerClusterId: ClusterId | undefined;
@@ -135,6 +137,7 @@ export class PeerService {
     this.#options = options;
     this.#deps = deps;
     this.#handshakes = new HandshakeChecker(deps.starts);
+    this.#throttle = new LogThrottle(deps.clock);
   }
 
   /** The cluster id in the latest handshake that arrived while this node had no cluster. */
@@ -150,7 +153,7 @@ export class PeerService {
 
   /**
    * Stores the bootstrap decision and responds once it is durable. Idempotent. Throws `PeerRefusedError` if this node
-   * belongs to another cluster or is not in the membership.
+   * belongs to another cluster or is not in the membership, and `PeerUnreachableError` if another member is meant.
    */
   async adopt(bytes: Uint8Array): Promise<Uint8Array> {
     const decision = this.#decodeDecision(bytes);
@@ -381,6 +384,8 @@ export class PeerService {
   /** Skips retryable errors, such as that of a peer which dials before this node has started. */
   #logRefusal(error: KvorumError): void {
     if (error instanceof PeerUnreachableError) return;
+    // Such a caller retries several times a second.
+    if (isMisdirected(error.message) && !this.#throttle.allows(error.message)) return;
     this.#deps.logger.warn({ reason: error.message }, 'refused a stream from a peer');
   }
 
@@ -397,6 +402,10 @@ export class PeerService {
         `this node is "${name}" with id ${nodeId}; the bootstrap membership has no such node. ` +
           'Its data directory was probably replaced while the cluster was being bootstrapped',
       );
+    }
+    // Success would tell the bootstrap node that the other member has the decision.
+    if (request.recipient !== '' && request.recipient !== name) {
+      throw new PeerUnreachableError(`the node at this address is named "${name}"`);
     }
     return { clusterId: request.clusterId, membership, stampedAt };
   }

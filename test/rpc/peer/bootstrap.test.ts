@@ -35,6 +35,8 @@ class World {
   readonly disks = new Map<string, Disk>();
   /** Throws to crash the bootstrap node before or after a step. */
   fault: ((step: string) => void) | undefined;
+  /** Host names that resolve to the address of another node. */
+  readonly staleNames = new Map<string, string>();
   adoptions = 0;
   decisions = 0;
 
@@ -52,7 +54,8 @@ class World {
   }
 
   #at(address: string): Disk {
-    const disk = this.disk(address.slice(0, 2));
+    const host = address.slice(0, 2);
+    const disk = this.disk(this.staleNames.get(host) ?? host);
     if (!disk.up) throw new PeerUnreachableError(`${address}: down`);
     return disk;
   }
@@ -150,6 +153,27 @@ describe('bootstrap', () => {
     ]);
   });
 
+  test.each([
+    ['n3', 'n2'],
+    ['n3', 'n1'],
+    ['n1', 'n2'],
+  ])('bootstrap waits while the name of %s still leads to %s', async (moved, occupant) => {
+    const world = new World(3);
+    world.disk(moved).up = false;
+    world.staleNames.set(moved, occupant);
+    const others = [...world.disks.keys()].filter((name) => name !== moved);
+    const waiting = Promise.all(others.map(async (name) => await world.run(name)));
+    await world.clock.advance(30_000);
+    world.disk(moved).up = true;
+    world.staleNames.clear();
+    const late = world.run(moved);
+    await world.clock.advance(1000);
+    expect(new Set([...(await waiting), await late]).size).toBe(1);
+    expect(world.logger.lines).toContainEqual(
+      expect.stringMatching(`^warn a host name leads to another node.*"found":"${occupant}"`),
+    );
+  });
+
   test('an aborted bootstrap rejects with the abort reason', async () => {
     const world = new World(3);
     world.disk('n1').up = false;
@@ -185,9 +209,9 @@ describe('a bootstrap node that crashes resumes with the same cluster', () => {
   });
 });
 
-async function failure(world: World, name: string): Promise<unknown> {
+async function failure(world: World, name: string, waitMs = 1000): Promise<unknown> {
   const end = world.run(name).catch((error: unknown) => error);
-  await world.clock.advance(1000);
+  await world.clock.advance(waitMs);
   return await end;
 }
 
@@ -208,10 +232,10 @@ describe('bootstrap fails with advice when', () => {
     expect(world.decisions).toBe(1);
   });
 
-  test('a node reports a different name than the list has', async () => {
+  test('a node reports a different name than the list has, for a minute', async () => {
     const world = new World(3);
     world.disk('n3').name = 'n2';
-    expect(String(await failure(world, 'n1'))).toContain('the node there is named "n2"');
+    expect(String(await failure(world, 'n1', 61_000))).toContain('the node there is named "n2"');
   });
 
   test('two nodes have the same id', async () => {
@@ -302,22 +326,30 @@ describe('over gRPC', () => {
     };
     expect(await calls.hello(address)).toEqual({ ...empty, clusterId: undefined });
     const made = decisionFor(clusterA);
-    await Promise.all([calls.adopt(address, made), calls.adopt(address, made)]);
-    await calls.adopt(address, made);
+    await Promise.all([calls.adopt(address, made, 'n2'), calls.adopt(address, made, 'n2')]);
+    await calls.adopt(address, made, 'n2');
     expect(adopted).toEqual([made]);
     expect(await calls.hello(address)).toEqual({ ...empty, clusterId: clusterA });
   });
 
   test('a node rejects a second cluster, and a membership that omits it', async () => {
     const { address } = await emptyNode('n2');
-    await calls.adopt(address, decisionFor(clusterA));
-    await expect(calls.adopt(address, decisionFor(clusterB))).rejects.toThrow(
+    await calls.adopt(address, decisionFor(clusterA), 'n2');
+    await expect(calls.adopt(address, decisionFor(clusterB), 'n2')).rejects.toThrow(
       `node "n2" belongs to cluster ${clusterA}, not to ${clusterB}`,
     );
     const other = await emptyNode('n7');
-    await expect(calls.adopt(other.address, decisionFor(clusterA))).rejects.toThrow(
+    await expect(calls.adopt(other.address, decisionFor(clusterA), 'n2')).rejects.toThrow(
       PeerRefusedError,
     );
+  });
+
+  test('a node does not acknowledge a decision in place of another member', async () => {
+    const { address, adopted } = await emptyNode('n2');
+    await expect(calls.adopt(address, decisionFor(clusterA), 'n3')).rejects.toThrow(
+      PeerUnreachableError,
+    );
+    expect(adopted).toEqual([]);
   });
 
   test('an address without a listener fails with a retryable error', async () => {

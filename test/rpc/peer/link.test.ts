@@ -194,6 +194,18 @@ describe('reconnecting', () => {
     ]);
   });
 
+  test('a refusal by another member, which now has the address, is retried promptly', async () => {
+    const { link, clock, dials, logger } = setUp('control');
+    link.start();
+    const reason = `this node is ${nodeId(3)}, the caller wants ${route.to}`;
+    for (let attempt = 1; attempt <= 8; attempt += 1) {
+      dials.at(-1)?.onEnd({ kind: 'refused', reason });
+      await clock.advance(500);
+      expect(dials).toHaveLength(attempt + 1);
+    }
+    expect(logger.lines).toHaveLength(1);
+  });
+
   test('callbacks of an earlier stream change nothing', async () => {
     const { link, clock, dials, accept, written } = setUp('control');
     link.start();

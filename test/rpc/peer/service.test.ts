@@ -170,6 +170,16 @@ describe('an Exchange stream', () => {
     },
   );
 
+  test('that is meant for another member is logged once a minute', async () => {
+    const { service, logger, clock } = setUp();
+    const misdirected = encodeExchangeHandshake({ ...handshake, to: nodeId(3) });
+    for (let attempt = 0; attempt < 150; attempt += 1) {
+      feed(service.exchange(new Sink()), misdirected);
+      await clock.advance(500);
+    }
+    expect(logger.lines).toHaveLength(2);
+  });
+
   test('fails with a retryable error, and logs nothing, while this node is not a member', () => {
     const { service, logger } = setUp({ cluster: () => undefined });
     const sink = new Sink();
