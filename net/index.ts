@@ -36,6 +36,7 @@ export { ConnectError, HandshakeError, PeerProtocolError } from './socket/errors
 export type { Admit, ResponseHead, Exchange, ExchangeHead } from './socket/exchange.ts';
 export { GrowingBuffer } from './socket/growing-buffer.ts';
 export { Listener } from './socket/listener.ts';
+export { failIfMoved } from './socket/moved-host.ts';
 export { NameLookups } from './socket/name-lookup.ts';
 export { unauthenticatedBounds } from './socket/server-limits.ts';
 export type { ServerBounds, ServerLoad, Quota } from './socket/server-limits.ts';

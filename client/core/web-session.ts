@@ -2,7 +2,13 @@
 import { connect as connectHttp2 } from 'node:http2';
 import type { ClientHttp2Session } from 'node:http2';
 import { connect } from 'node:net';
-import { ConnectError, connectTls, explainHandshake, HandshakeError } from '../../net/index.ts';
+import {
+  ConnectError,
+  connectTls,
+  explainHandshake,
+  failIfMoved,
+  HandshakeError,
+} from '../../net/index.ts';
 import type { Endpoint, TlsTrust } from '../../net/index.ts';
 
 /** How much unread data a server may send on one stream, and on all together. */
@@ -31,7 +37,9 @@ export async function openSession(
   signal: AbortSignal,
 ): Promise<ClientHttp2Session> {
   const { host, port, tls } = endpointOf(url, trust);
-  const socket = tls ? connectTls({ host, port }, tls) : connect({ host, port, noDelay: true });
+  const socket = tls
+    ? connectTls({ host, port }, tls)
+    : failIfMoved(connect({ host, port, noDelay: true }), { host, port });
   // Each address of a name gets a new handle.
   socket.unref().once('connect', () => socket.unref());
   const settings = { enablePush: false, initialWindowSize: streamWindowBytes };

@@ -28,6 +28,7 @@ import {
 } from '../http2/frames.ts';
 import { formatGrpcTimeout } from './grpc-timeout.ts';
 import { encodeFields, encodeRequestHeaders, HeaderDecoder, type Field } from '../http2/hpack.ts';
+import { failIfMoved } from '../socket/moved-host.ts';
 import { NameLookups } from '../socket/name-lookup.ts';
 import { connectTls, explainHandshake } from '../socket/tls-client.ts';
 import { endFromHttpStatus, endFromTrailers, httpOk } from './call-status.ts';
@@ -305,7 +306,7 @@ export class Connection {
       this.#receive(Buffer.from(buffer.buffer, buffer.byteOffset, length));
       return true;
     };
-    return connect({
+    const socket = connect({
       host,
       port,
       ...tcp,
@@ -313,6 +314,7 @@ export class Connection {
       noDelay: true,
       onread: { buffer: Buffer.allocUnsafeSlow(readBytes), callback: onRead },
     });
+    return failIfMoved(socket, { host, port });
   }
 
   /** Diagnoses a TLS problem if the connection ended before the peer sent anything. */

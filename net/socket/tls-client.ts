@@ -2,6 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP, type TcpNetConnectOpts } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
+import { failIfMoved } from './moved-host.ts';
 
 export type TlsTrust = {
   /** CA certificates in PEM. They replace the default CAs of Node.js. */
@@ -17,7 +18,7 @@ export function connectTls(
   }: Pick<TcpNetConnectOpts, 'port' | 'autoSelectFamilyAttemptTimeout'> & { readonly host: string },
   { ca }: TlsTrust,
 ): TLSSocket {
-  return connect({
+  const socket = connect({
     host,
     port,
     ...tcp,
@@ -27,6 +28,7 @@ export function connectTls(
     ...(isIP(host) === 0 && { servername: host }),
     ...(ca !== undefined && { ca: typeof ca === 'string' ? ca : Buffer.from(ca) }),
   }).setNoDelay(true);
+  return failIfMoved(socket, { host, port });
 }
 
 /** Returns why `ca` is unusable, or undefined if it is valid. */
