@@ -23,7 +23,7 @@ const defaultDays = 820;
 const daysMax = 3650;
 
 const initHelp = `
-Writes a cluster secret, an admin token, a CA, and a directory per host with its configuration and certificate.
+Writes a cluster secret, admin and metrics tokens, a CA, and a directory per host with its configuration and certificate.
 It does not contact the hosts or overwrite secrets. Nodes are named n1, n2, ... unless given as NAME=HOST.
 
 Examples:

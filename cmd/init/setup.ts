@@ -48,6 +48,7 @@ export async function initCluster(request: SetupRequest): Promise<string> {
   const secrets = {
     'cluster-secret': `${generateToken(randomBytes)}\n`,
     'admin-token': `${generateToken(randomBytes)}\n`,
+    'metrics-token': `${generateToken(randomBytes)}\n`,
   };
   const files: Record<string, string> = {
     '.gitignore': '*\n',
@@ -89,6 +90,7 @@ export async function addHosts(request: SetupRequest): Promise<string> {
   const secrets = {
     'cluster-secret': await directory.read('cluster-secret'),
     'admin-token': await directory.read('admin-token'),
+    'metrics-token': await directory.read('metrics-token'),
   };
   const nodes = [...members];
   for (const node of added) {

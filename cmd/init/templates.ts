@@ -35,12 +35,14 @@ export function nodeConfig(
       : { join: members.map(peerOf) }),
     'cluster-secret-file': `${configDirectory}/cluster-secret`,
     'admin-token-file': `${configDirectory}/admin-token`,
+    'metrics-token-file': `${configDirectory}/metrics-token`,
     'tls-cert': `${configDirectory}/cert.pem`,
     'tls-key': `${configDirectory}/key.pem`,
   };
   return `# \`kvorum start --help\` lists all settings.\n${stringify(settings)}`;
 }
 
+/** deploy/systemd/kvorum.service is generated from this; see test/deploy/systemd.test.ts. */
 export const systemdUnit = `[Unit]
 Description=Kvorum node
 Wants=network-online.target
@@ -49,16 +51,31 @@ StartLimitIntervalSec=0
 
 [Service]
 ExecStart=/usr/bin/env kvorum start --config ${configDirectory}/kvorum.yaml
+# Optional; for the AWS_* settings of continuous backup.
+EnvironmentFile=-${configDirectory}/environment
 User=kvorum
 StateDirectory=kvorum
 StateDirectoryMode=0700
-NoNewPrivileges=true
 Restart=on-failure
 RestartSec=1
 # A restart cannot fix a wrong configuration (2) or damaged data (9).
 RestartPreventExitStatus=2 9
 TimeoutStopSec=20
 LimitNOFILE=65536
+
+NoNewPrivileges=true
+CapabilityBoundingSet=
+# Not "strict", under which a node could not write to a backup directory.
+ProtectSystem=full
+ProtectHome=read-only
+PrivateTmp=true
+PrivateDevices=true
+ProtectControlGroups=true
+ProtectKernelLogs=true
+ProtectKernelModules=true
+ProtectKernelTunables=true
+RestrictAddressFamilies=AF_INET AF_INET6 AF_NETLINK AF_UNIX
+RestrictNamespaces=true
 
 [Install]
 WantedBy=multi-user.target

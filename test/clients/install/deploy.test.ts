@@ -139,7 +139,7 @@ test('three hosts form a cluster whose nodes run as their own user and lack the 
       'ssh node1.example stat -c %a:%U:%G:%n /var/lib/kvorum /etc/kvorum "/etc/kvorum/*"',
     ),
   ).toBe(
-    `700:kvorum:kvorum:/var/lib/kvorum\n750:root:kvorum:/etc/kvorum\n${['admin-token', 'cert.pem', 'cluster-secret', 'key.pem', 'kvorum.yaml'].map((name) => `640:root:kvorum:/etc/kvorum/${name}\n`).join('')}`,
+    `700:kvorum:kvorum:/var/lib/kvorum\n750:root:kvorum:/etc/kvorum\n${['admin-token', 'cert.pem', 'cluster-secret', 'key.pem', 'kvorum.yaml', 'metrics-token'].map((name) => `640:root:kvorum:/etc/kvorum/${name}\n`).join('')}`,
   );
   expect(await machines.must('kvorum status')).not.toMatch(/warning/i);
 });

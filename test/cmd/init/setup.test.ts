@@ -125,12 +125,14 @@ test('init writes valid configurations, even for names that YAML would parse as 
 test("all files are private, nodes share the secrets, and no node has the CA's key", async () => {
   const { output } = await kvorum('init', 'a', 'b', 'c');
   for (const path of ['.', ...paths()]) expect(statSync(join(dir, path)).mode & 0o077).toBe(0);
-  for (const secret of ['cluster-secret', 'admin-token']) {
+  for (const secret of ['cluster-secret', 'admin-token', 'metrics-token']) {
     expect(read(secret)).toMatch(/^[\w-]{43}\n$/);
     expect(read('nodes', 'n3', secret)).toBe(read(secret));
     expect(output).not.toContain(read(secret).trim());
   }
-  expect(read('cluster-secret')).not.toBe(read('admin-token'));
+  expect(new Set([read('cluster-secret'), read('admin-token'), read('metrics-token')]).size).toBe(
+    3,
+  );
   const holders = Object.entries(snapshot()).filter(([, text]) =>
     text.includes(read('ca-key.pem')),
   );
