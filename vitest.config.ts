@@ -24,7 +24,11 @@ const long = [
 ];
 
 /** These take minutes, so they start first and other files run alongside. */
-const longest = ['test/clients/catalog.test.ts', 'test/clients/install/deploy.test.ts'];
+const longest = [
+  'test/clients/catalog.test.ts',
+  'test/clients/install/deploy.test.ts',
+  'test/deploy/containers.test.ts',
+];
 
 /** These collect garbage many times, which takes ten times as long once other files have filled the worker's heap. */
 const collecting = [
@@ -47,7 +51,13 @@ function isEarly({ moduleId }: TestSpecification): boolean {
   return [...longest, ...collecting].some((name) => moduleId.endsWith(name));
 }
 
-const processFolders = ['test/cluster/**', 'test/clients/**', 'test/interop/**', 'test/support/**'];
+const processFolders = [
+  'test/cluster/**',
+  'test/clients/**',
+  'test/deploy/**',
+  'test/interop/**',
+  'test/support/**',
+];
 const slow = 'test/**/*.slow.test.ts';
 const browser = 'test/console/**/*.browser.test.ts';
 const smoke = 'test/cluster/smoke.test.ts';
@@ -103,7 +113,7 @@ export default defineConfig({
         test: {
           ...withProcesses,
           name: 'clients',
-          include: ['test/clients/**/*.test.ts', 'test/interop/*.test.ts'],
+          include: ['test/clients/**/*.test.ts', 'test/deploy/*.test.ts', 'test/interop/*.test.ts'],
           exclude: [...measured, ...long],
           testTimeout: 60_000,
           hookTimeout: 180_000,

@@ -1,0 +1,29 @@
+# From the root of a checkout:  docker build -f deploy/Dockerfile -t kvorum .
+# The manual is docs/operations/docker.md.
+ARG NODE_IMAGE=node:22-bookworm-slim
+
+FROM ${NODE_IMAGE} AS build
+WORKDIR /src
+COPY package.json package-lock.json .npmrc ./
+RUN npm ci --ignore-scripts --no-audit --no-fund
+COPY . .
+# The image gets the files of the package, with the dependencies of the lock file.
+RUN npm pack --silent \
+  && tar -xzf kvorum-*.tgz --no-same-owner \
+  && npm prune --omit=dev --omit=peer --ignore-scripts --no-audit --no-fund \
+  && mv node_modules deploy/health-check.mjs package/ \
+  && chmod -R u=rwX,go=rX package
+
+FROM ${NODE_IMAGE}
+COPY --from=build /src/package /opt/kvorum
+RUN ln -s /opt/kvorum/bin/kvorum.js /usr/local/bin/kvorum \
+  && install -d -o 1000 -g 1000 -m 700 /var/lib/kvorum
+# A number, so that Kubernetes can verify that it is not root.
+USER 1000:1000
+VOLUME /var/lib/kvorum
+EXPOSE 4512 4513 4514
+# Not /readyz: Swarm replaces an unhealthy container, and without a quorum no node is ready.
+HEALTHCHECK --interval=10s --timeout=5s --start-period=10m CMD ["node", "/opt/kvorum/health-check.mjs", "/livez"]
+# No shell in between, so that Node.js receives SIGTERM and a leader hands over before it exits.
+ENTRYPOINT ["kvorum"]
+CMD ["start"]

@@ -1,0 +1,16 @@
+{{- if not .Values.auth.existingSecret }}
+{{- $name := include "kvorum.authSecret" . }}
+{{- $stored := (lookup "v1" "Secret" .Release.Namespace $name).data | default dict }}
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ $name }}
+  labels: {{- include "kvorum.labels" . | nindent 4 }}
+  annotations:
+    # The volumes outlive the release too.
+    helm.sh/resource-policy: keep
+data:
+  {{- range list "cluster-secret" "admin-token" "metrics-token" "token" }}
+  {{ . }}: {{ get $stored . | default (randAlphaNum 43 | b64enc) | quote }}
+  {{- end }}
+{{- end }}

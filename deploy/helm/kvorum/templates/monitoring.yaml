@@ -1,0 +1,33 @@
+{{- $labels := merge (include "kvorum.labels" . | fromYaml) .Values.metrics.labels }}
+{{- if .Values.metrics.serviceMonitor }}
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: {{ include "kvorum.name" . }}
+  labels: {{- toYaml $labels | nindent 4 }}
+spec:
+  # The headless Service, which also lists the pods that are not ready.
+  selector:
+    matchLabels: {{- include "kvorum.nodeLabels" . | nindent 6 }}
+  endpoints:
+    - port: http
+      path: /metrics
+      scheme: https
+      interval: {{ .Values.metrics.interval }}
+      authorization:
+        credentials: { name: {{ include "kvorum.authSecret" . | quote }}, key: metrics-token }
+      tlsConfig:
+        serverName: {{ include "kvorum.serviceHost" . }}
+        ca:
+          secret: { name: {{ include "kvorum.tlsSecret" . | quote }}, key: ca.crt }
+{{- end }}
+{{- with .Values.metrics.rules }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: {{ include "kvorum.name" $ }}
+  labels: {{- toYaml $labels | nindent 4 }}
+spec:
+  groups: {{- (fromYaml .).groups | required "metrics.rules must be the text of a rule file: use --set-file" | toYaml | nindent 4 }}
+{{- end }}

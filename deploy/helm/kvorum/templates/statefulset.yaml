@@ -1,0 +1,147 @@
+{{- include "kvorum.refuseShrinking" . -}}
+{{- $name := include "kvorum.name" . -}}
+{{- $any := ternary "[::]" "0.0.0.0" .Values.ipv6 -}}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+  labels: {{- include "kvorum.nodeLabels" . | nindent 4 }}
+spec:
+  replicas: {{ .Values.replicas }}
+  serviceName: {{ $name }}-nodes
+  # No pod is ready before a majority runs, so none may wait for another. Updates still go one pod at a time.
+  podManagementPolicy: Parallel
+  # Time for a restarted node to catch up before the next one stops.
+  minReadySeconds: 10
+  selector:
+    matchLabels: {{- include "kvorum.nodeLabels" . | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- merge (include "kvorum.nodeLabels" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
+      {{- with .Values.podAnnotations }}
+      annotations: {{- toYaml . | nindent 8 }}
+      {{- end }}
+    spec:
+      {{- include "kvorum.pod" . | nindent 6 }}
+      {{- with .Values.serviceAccountName }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ quote . }}
+      {{- end }}
+      terminationGracePeriodSeconds: 30
+      affinity:
+        podAntiAffinity:
+          {{- if eq .Values.antiAffinity "required" }}
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {{- include "kvorum.nodeLabels" . | nindent 18 }}
+          {{- end }}
+          preferredDuringSchedulingIgnoredDuringExecution:
+            {{- range list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: {{ . }}
+                labelSelector:
+                  matchLabels: {{- include "kvorum.nodeLabels" $ | nindent 20 }}
+            {{- end }}
+      containers:
+        - name: kvorum
+          {{- include "kvorum.container" . | nindent 10 }}
+          {{- if .Values.maintenance }}
+          command: [sh, -c, "trap 'exit 0' TERM; sleep infinity & wait"]
+          {{- else }}
+          command:
+            - sh
+            - -c
+            - |
+              {{- .Files.Get "start-node.sh" | trim | nindent 14 }}
+            - start-node
+          # A flag, because KVORUM_TOKEN_FILE is taken by the command line.
+          args: [--token-file, /etc/kvorum/auth/token]
+          # The HTTP port opens after the bootstrap and the replay of the log. A restart helps neither, so allow a day.
+          startupProbe:
+            httpGet: { scheme: HTTPS, port: http, path: /livez }
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 43200
+          # Passes without a quorum.
+          livenessProbe:
+            httpGet: { scheme: HTTPS, port: http, path: /livez }
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          lifecycle:
+            # Serves until the Service has stopped sending connections.
+            preStop:
+              exec:
+                command: [sleep, '3']
+          {{- end }}
+          # An election is shorter than three periods.
+          readinessProbe:
+            httpGet: { scheme: HTTPS, port: http, path: /readyz }
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 3
+          ports:
+            - { name: http, containerPort: 4512 }
+            - { name: grpc, containerPort: 4513 }
+            - { name: peer, containerPort: 4514 }
+          env:
+            - name: KVORUM_NAME
+              valueFrom:
+                fieldRef: { fieldPath: metadata.name }
+            - name: KVORUM_ADVERTISE
+              value: $(KVORUM_NAME).{{ include "kvorum.podDomain" . }}
+            - name: MEMBERS
+              value: {{ include "kvorum.members" . }}
+            # The volume's top directory belongs to root and may hold lost+found, so the node cannot make it private.
+            - { name: KVORUM_DATA, value: /var/lib/kvorum/data }
+            - { name: KVORUM_HTTP, value: '{{ $any }}:4512' }
+            - { name: KVORUM_GRPC, value: '{{ $any }}:4513' }
+            - { name: KVORUM_PEER, value: '{{ $any }}:4514' }
+            - { name: KVORUM_CLUSTER_SECRET_FILE, value: /etc/kvorum/auth/cluster-secret }
+            - { name: KVORUM_ADMIN_TOKEN_FILE, value: /etc/kvorum/auth/admin-token }
+            - { name: KVORUM_METRICS_TOKEN_FILE, value: /etc/kvorum/auth/metrics-token }
+            - { name: KVORUM_TLS_CERT, value: /etc/kvorum/tls/tls.crt }
+            - { name: KVORUM_TLS_KEY, value: /etc/kvorum/tls/tls.key }
+            {{- include "kvorum.cliEnv" . | nindent 12 }}
+            {{- with .Values.env }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          {{- with .Values.backup.credentialsSecret }}
+          envFrom:
+            - secretRef: { name: {{ quote . }} }
+          {{- end }}
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          # Whole directories, so that changes to a Secret reach the running node.
+          volumeMounts:
+            - { name: data, mountPath: /var/lib/kvorum }
+            - { name: auth, mountPath: /etc/kvorum/auth, readOnly: true }
+            - { name: tls, mountPath: /etc/kvorum/tls, readOnly: true }
+            - { name: tmp, mountPath: /tmp }
+            {{- if .Values.backup.claimName }}
+            - { name: backups, mountPath: /backups }
+            {{- end }}
+      volumes:
+        {{- include "kvorum.secretVolume" (dict "name" "auth" "secret" (include "kvorum.authSecret" .) "keys" (list "cluster-secret" "admin-token" "metrics-token" "token")) | nindent 8 }}
+        {{- include "kvorum.secretVolume" (dict "name" "tls" "secret" (include "kvorum.tlsSecret" .) "keys" (list "tls.crt" "tls.key" "ca.crt")) | nindent 8 }}
+        - { name: tmp, emptyDir: {} }
+        {{- with .Values.backup.claimName }}
+        - name: backups
+          persistentVolumeClaim: { claimName: {{ quote . }} }
+        {{- end }}
+  volumeClaimTemplates:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ .Values.storage.size }}

@@ -1,0 +1,98 @@
+# The manual is docs/operations/kubernetes.md.
+
+# Required: the image that you built from deploy/Dockerfile, with its tag or digest.
+image: ''
+imagePullPolicy: IfNotPresent
+# Names of Secrets.
+imagePullSecrets: []
+
+# 1, 3, 5 or 7. Raise it at any time. To lower it, first remove the members, then set membersRemovedDownTo too.
+replicas: 3
+membersRemovedDownTo: 0
+
+# The pods run no node and only hold their volumes, for a restore or a recovery.
+maintenance: false
+
+# Each pod's volume. Kubernetes does not let an upgrade change these.
+storage:
+  size: 10Gi
+  # Empty: the default class.
+  className: ''
+
+auth:
+  # A Secret with the keys cluster-secret, admin-token, metrics-token and token. Empty: generated once.
+  existingSecret: ''
+
+tls:
+  # A Secret with the keys tls.crt, tls.key and ca.crt. Empty: generated, with a CA of its own.
+  existingSecret: ''
+  # More DNS names for the generated certificate, such as that of a load balancer.
+  extraNames: []
+
+# Continuous backup. An install or upgrade switches it on if there is a target.
+backup:
+  # s3://BUCKET/PREFIX, or a directory under /backups.
+  target: ''
+  every: 24h
+  keep: 7d
+  # Public age keys.
+  encryptTo: []
+  # For S3: a Secret whose keys become the nodes' AWS_* variables.
+  credentialsSecret: ''
+  # For a directory: a ReadWriteMany claim, which is mounted at /backups.
+  claimName: ''
+
+# These need the Prometheus Operator.
+metrics:
+  serviceMonitor: false
+  interval: 15s
+  # The text of a rule file: --set-file metrics.rules=deploy/prometheus/alerts.yaml
+  rules: ''
+  # Labels by which your Prometheus selects both.
+  labels: {}
+
+networkPolicy:
+  enabled: true
+  # Who may reach the client ports, as NetworkPolicy peers. Default: the pods of this namespace.
+  # Prometheus scrapes a client port, so list it too.
+  clients:
+    - podSelector: {}
+
+service:
+  type: ClusterIP
+  annotations: {}
+
+# required: no two pods share a machine. preferred: they may, which is only for trials.
+antiAffinity: required
+nodeSelector: {}
+tolerations: []
+priorityClassName: ''
+# An existing account, for access to S3 by workload identity.
+serviceAccountName: ''
+podAnnotations: {}
+podLabels: {}
+
+# There is no CPU limit, because a throttled leader misses heartbeats.
+resources:
+  requests:
+    cpu: 500m
+    memory: 1Gi
+  limits:
+    memory: 2Gi
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1000
+  runAsGroup: 1000
+  fsGroup: 1000
+  # Otherwise each start would open the node's private files to the group.
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+
+# Part of every member's address, so it cannot change after the install.
+clusterDomain: cluster.local
+# Listen on IPv6 too.
+ipv6: false
+# More variables for the nodes, such as {name: KVORUM_LOG_LEVEL, value: debug}.
+env: []

@@ -1,0 +1,199 @@
+/** Checks the Helm chart with Helm and a real API server. containers.test.ts runs its pods. */
+import { X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { waitFor } from '../support/cluster/cluster-process.ts';
+import { ApiServer, lacksApiServer } from './api-server.ts';
+import { chart, helm, lacksHelm, render } from './helm.ts';
+import type { Manifest } from './helm.ts';
+
+const rules = readFileSync(join(chart, '../../prometheus/alerts.yaml'), 'utf8');
+
+/** Between them, these and the defaults take every branch of the templates. */
+const everything = {
+  replicas: 5,
+  imagePullSecrets: ['pull'],
+  storage: { className: 'fast' },
+  auth: { existingSecret: 'own-auth' },
+  tls: { existingSecret: 'own-tls' },
+  backup: { target: 's3://backups/kv', encryptTo: ['age1abc'], credentialsSecret: 's3' },
+  metrics: { serviceMonitor: true, rules, labels: { release: 'prometheus' } },
+  networkPolicy: { clients: [{ namespaceSelector: { matchLabels: { team: 'shop' } } }] },
+  service: { type: 'LoadBalancer', annotations: { internal: 'true' } },
+  antiAffinity: 'preferred',
+  nodeSelector: { disk: 'ssd' },
+  tolerations: [{ key: 'database', operator: 'Exists' }],
+  priorityClassName: 'system-cluster-critical',
+  serviceAccountName: 'default',
+  podAnnotations: { note: '1' },
+  podLabels: { tier: 'data' },
+  ipv6: true,
+  env: [{ name: 'KVORUM_LOG_LEVEL', value: 'debug' }],
+};
+const maintenance = {
+  replicas: 1,
+  maintenance: true,
+  backup: { target: '/backups', claimName: 'shared' },
+  networkPolicy: { enabled: false },
+};
+
+describe.skipIf(lacksHelm)('Helm', () => {
+  test('finds nothing to lint', async () => {
+    for (const values of [{}, everything]) {
+      expect(await helm(['lint', '--strict', chart], { values })).toContain('0 chart(s) failed');
+    }
+  });
+
+  test.each([
+    [{ image: '' }, 'set image to the one that you built'],
+    [{ replicas: 2 }, 'replicas'],
+    [{ replicaCount: 5 }, 'replicaCount'],
+    [{ backup: { target: '/backups' } }, 'backup.claimName must name a volume'],
+    [{ backup: { target: 's3://a', encryptTo: ['AGE-SECRET-KEY-1'] } }, 'encryptTo'],
+    [{ metrics: { rules: 'alerts.yaml' } }, 'use --set-file'],
+  ])('refuses the values %j', async (values, reason) => {
+    await expect(render(values)).rejects.toThrow(reason);
+  });
+
+  test('generates other secrets for each cluster, and none if they are supplied', async () => {
+    const generated = [...(await render({})), ...(await render({}))]
+      .filter(({ metadata }) => metadata.name === 'kvorum-auth')
+      .flatMap(({ data = {} }) => Object.values(data));
+    expect(new Set(generated).size).toBe(8);
+    expect((await render(everything)).map(({ kind }) => kind)).not.toContain('Secret');
+  });
+});
+
+describe.skipIf(lacksHelm || lacksApiServer)(
+  'an API server that enforces the restricted level',
+  () => {
+    let server: ApiServer;
+    const core = '/api/v1/namespaces/shop';
+
+    beforeAll(async () => {
+      server = new ApiServer();
+      await server.start();
+      const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
+      await server.create('/api/v1/namespaces', { metadata: { name: 'shop', labels } });
+      await server.create(`${core}/serviceaccounts`, { metadata: { name: 'default' } });
+      for (const kind of ['ServiceMonitor', 'PrometheusRule']) await define(kind);
+    });
+    afterAll(async () => await server.close());
+
+    /** Defines a kind of the Prometheus Operator, but not its fields. */
+    async function define(kind: string): Promise<void> {
+      const [group, plural] = ['monitoring.coreos.com', pluralOf(kind)];
+      const schema = {
+        openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true },
+      };
+      const versions = [{ name: 'v1', served: true, storage: true, schema }];
+      await server.create('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
+        metadata: { name: `${plural}.${group}` },
+        spec: { group, scope: 'Namespaced', names: { kind, plural }, versions },
+      });
+      await waitFor(
+        kind,
+        async () =>
+          (await server.call('GET', `/apis/${group}/v1/${plural}`)).status === 200 || undefined,
+      );
+    }
+
+    async function dryRun(manifest: Manifest): Promise<void> {
+      const { apiVersion, kind } = manifest;
+      const base = apiVersion === 'v1' ? core : `/apis/${apiVersion}/namespaces/shop`;
+      await server.create(`${base}/${pluralOf(kind)}?dryRun=All&fieldValidation=Strict`, manifest);
+    }
+
+    async function install(values: object = {}): Promise<string> {
+      return await helm(['upgrade', '--install', 'kvorum', chart], {
+        values,
+        kubeconfig: server.kubeconfig,
+      });
+    }
+
+    async function secret(name: string): Promise<Readonly<Record<string, string>> | undefined> {
+      return (
+        JSON.parse((await server.call('GET', `${core}/secrets/kvorum-${name}`)).body) as Manifest
+      ).data;
+    }
+    const secrets = async () => ({
+      auth: await secret('auth'),
+      ca: await secret('ca'),
+      tls: await secret('tls'),
+    });
+
+    test.each([
+      ['the defaults', {}, 8],
+      ['every option', everything, 8],
+      ['maintenance', maintenance, 7],
+    ])('accepts the objects and pods of %s in a dry run', async (_, values, count) => {
+      const manifests = await render(values);
+      expect(manifests).toHaveLength(count);
+      for (const manifest of [...manifests, ...manifests.flatMap(podsOf)]) await dryRun(manifest);
+    });
+
+    test('refuses a pod that may run as root', async () => {
+      const [pod] = (await render({ podSecurityContext: { runAsNonRoot: false } })).flatMap(podsOf);
+      await expect(pod && dryRun(pod)).rejects.toThrow('violates PodSecurity');
+    });
+
+    test('keeps the secrets through an upgrade, and renews the certificate under the same CA', async () => {
+      expect(await install()).toContain('https://kvorum.shop.svc.cluster.local:4512');
+      const first = await secrets();
+      await install({ replicas: 5 });
+      expect(await secrets()).toEqual(first);
+
+      const due = { metadata: { annotations: { 'kvorum/renew-after': '2020-01-01' } } };
+      await server.call('PATCH', `${core}/secrets/kvorum-tls?fieldManager=helm`, due);
+      await helm(['upgrade', 'kvorum', chart, '--server-side=false'], {
+        values: { replicas: 5 },
+        kubeconfig: server.kubeconfig,
+      });
+      expect((await secret('tls'))?.['tls.crt']).not.toBe(first.tls?.['tls.crt']);
+
+      await install({ replicas: 5, tls: { extraNames: ['kv.example'] } });
+      const { auth, ca, tls } = await secrets();
+      expect({ auth, ca }).toEqual({ auth: first.auth, ca: first.ca });
+      const certificate = new X509Certificate(atob(tls?.['tls.crt'] ?? ''));
+      expect(certificate.checkHost('kv.example')).toBeDefined();
+      expect(certificate.verify(new X509Certificate(atob(ca?.['tls.crt'] ?? '')).publicKey)).toBe(
+        true,
+      );
+    });
+
+    test('refuses fewer replicas until their members are removed', async () => {
+      await expect(install()).rejects.toThrow(
+        /cluster remove kvorum-4 --yes\n.*cluster remove kvorum-3 --yes\n/,
+      );
+      await install({ membersRemovedDownTo: 3 });
+    });
+
+    test('finds the tokens and the CA again after an uninstall', async () => {
+      const { auth, ca } = await secrets();
+      await helm(['uninstall', 'kvorum'], { kubeconfig: server.kubeconfig });
+      await install();
+      expect(await secrets()).toMatchObject({ auth, ca });
+    });
+  },
+);
+
+function pluralOf(kind: string): string {
+  return `${kind.toLowerCase().replace(/y$/, 'ie')}s`;
+}
+
+/** The security level applies to pods, which a controller would create from the template. */
+function podsOf({ spec }: Manifest): readonly Manifest[] {
+  const { template, volumeClaimTemplates = [] } = (spec ?? {}) as {
+    template?: { metadata: object; spec: { volumes: object[] } };
+    volumeClaimTemplates?: Manifest[];
+  };
+  if (template === undefined) return [];
+  const claims = volumeClaimTemplates.map(({ metadata: { name } }) => ({
+    name,
+    persistentVolumeClaim: { claimName: name },
+  }));
+  const metadata = { ...template.metadata, name: 'pod' };
+  const volumes = [...template.spec.volumes, ...claims];
+  return [{ apiVersion: 'v1', kind: 'Pod', metadata, spec: { ...template.spec, volumes } }];
+}
