@@ -100,7 +100,12 @@ async function openDirectory(
     const backend = connectToEmbedded({ directory, connect: node.connect }, { clock, timeoutMs });
     return { backend, stopNode: node.close };
   } catch (error) {
-    if (!(error instanceof KvorumError) || error.code !== 'LOCKED') throw error;
+    if (!(error instanceof KvorumError)) throw error;
+    if (error.code === 'WRONG_OWNER') {
+      const message = `${directory} belongs to a node of a cluster; start that node, and use --endpoint`;
+      throw new UsageError(message, { cause: error });
+    }
+    if (error.code !== 'LOCKED') throw error;
     const message = `${directory} is open in another process; stop that program first, or, if it is a node, use --endpoint`;
     throw new CommandError(message, { exitCode: exitCodes.unavailable, code: error.code });
   }

@@ -136,6 +136,9 @@ test('SIGTERM stops every node, even paused or partitioned, and a second start f
   up.signal('SIGTERM');
   expect(await up.exited).toEqual({ code: 0, signal: null });
   expect(children.filter(isAlive)).toEqual([]);
+  const refused = new TestProcess(['console', join(directory, 'n2'), '--listen', '127.0.0.1:0']);
+  expect(await refused.exited).toEqual({ code: 2, signal: null });
+  expect(refused.output).toContain('belongs to a node of a cluster');
   up = new TestProcess(args);
   await waitUntilServing(endpoints);
   expect(await client.getText('kept')).toBe('over the restart');

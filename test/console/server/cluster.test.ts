@@ -205,7 +205,8 @@ test('controls exist only under up, are validated, and show at once', async () =
   const again = await request('POST', path, { action: 'kill', node: 'n1' });
   expect(await again.json()).toEqual({ error: { code: 'CONFLICT', message: 'it is dead' } });
   nodes.delete('n1');
-  expect((await lookAfter(500)).findings.find(({ code }) => code === 'NODE_DOWN')).toMatchObject({
+  expect((await lookAfter(500)).findings[0]).toMatchObject({
+    code: 'LEADER_UNREACHABLE',
     advice: 'Press Heal to undo the faults.',
     command: null,
   });

@@ -1,6 +1,6 @@
 /** What all routes share: input, failures, streams and the clients of a database. */
 import { once } from 'node:events';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import * as v from 'valibot';
 import { Hono } from 'hono';
 import { expect, test } from 'vitest';
