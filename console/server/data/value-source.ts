@@ -18,7 +18,7 @@ const sourceCharactersMax = 1_000_000;
 const lineCharactersMax = 44;
 
 const reasons = {
-  opaque:
+  unreadable:
     'This version of Node.js cannot decode the value. It has a newer or host-specific type, or is damaged.',
   tooLarge: 'The value is too large or too deeply nested to edit as text.',
   inexact: 'Tagged JSON cannot express the value exactly, so saving it would change its type.',
@@ -26,7 +26,7 @@ const reasons = {
 
 /** `tree` describes `value` within `wholeBounds`. */
 export function sourceOf(value: Value, tree: ValueTree): Source {
-  if (tree.root.type === 'opaque') return { readOnlyReason: reasons.opaque };
+  if (tree.root.type === 'Unreadable') return { readOnlyReason: reasons.unreadable };
   if (!tree.isWhole) return { readOnlyReason: reasons.tooLarge };
   const json = valueToJsonWithReferences(value);
   const isRaw = isDeepStrictEqual(json, { $v8: hexOf(value.bytes) });

@@ -25,7 +25,7 @@ export function describeValue({ encoding, bytes }: Value, bounds: Bounds): Value
     }
     const decoded = deserialize(bytes);
     if (decoded !== undefined) return writer.write(decoded.value, 'value', 0);
-    return { ...writer.bytes('Unreadable', bytes), type: 'opaque' };
+    return writer.bytes('Unreadable', bytes);
   })();
   return { root, isWhole: writer.isWhole };
 }

@@ -3,7 +3,7 @@ import './data.css';
 import './value.css';
 import './dialogs.css';
 import { useRef, useState } from 'react';
-import type { KeyboardEvent, ReactNode } from 'react';
+import type { ReactNode } from 'react';
 import { navigate } from 'wouter/use-browser-location';
 import type { Part } from '../../server/data/types.ts';
 import { Badge, Button, EmptyState, Icon, Loaded, PageHeader } from '../components/index.ts';
@@ -15,6 +15,7 @@ import { EntryPane } from './entry-pane.tsx';
 import { Breadcrumbs, Pager } from './folder-bars.tsx';
 import { FolderTable } from './folder-table.tsx';
 import { GoTo } from './go-to.tsx';
+import { useKeyDown } from './key-down.ts';
 import { useFolder, useIsReadOnly, useLiveUpdates } from './queries.ts';
 import type { Folder } from './queries.ts';
 import { ExportDialog, ImportDialog } from './transfer-dialogs.tsx';
@@ -71,9 +72,8 @@ type BrowserProps = { view: View; isReadOnly: boolean; onTask: (task: Task) => v
 function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
   const { db, key } = view;
   const query = useFolder(view);
-  const { status } = useLiveUpdates(view);
-  const isLive = !query.isError && (status === 'open' || status === 'connecting');
-  const cameFrom = useRef<string>(undefined);
+  const isLive = useLiveUpdates(view) && !query.isError;
+  const cameFromRef = useRef<string>(undefined);
   const parts = query.data?.prefix ?? [];
   const hasKeys =
     query.data !== undefined && (query.data.rows.length > 0 || query.data.previous !== null);
@@ -81,18 +81,15 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
     document.querySelector<HTMLElement>('.row-link[tabindex="0"]')?.focus();
     navigate(hrefOf({ ...view, key: undefined }));
   };
-  const onKeyDown = (event: KeyboardEvent): void => {
-    const isInDialog = document.querySelector('dialog') !== null;
-    if (event.key === 'Escape' && key !== undefined && !isInDialog) closeEntry();
-  };
+  useKeyDown((event) => {
+    const isTaken = event.target instanceof Element && event.target.closest('dialog, input');
+    if (event.key === 'Escape' && key !== undefined && !isTaken) closeEntry();
+  });
   return (
-    <div className="browser card" onKeyDown={onKeyDown}>
+    <div className="browser card">
       <div className="browser-header">
-        <Breadcrumbs db={db} parts={parts} />
-        <Badge
-          tone={isLive ? 'ok' : 'warning'}
-          dot
-        >
+        <Breadcrumbs view={view} parts={query.data?.prefix} />
+        <Badge tone={isLive ? 'ok' : 'warning'} dot>
           {isLive ? 'Live' : 'Not live'}
         </Badge>
         <Button
@@ -120,7 +117,7 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
             <>
               <div key={folder.address} className="folder-rows">
                 {(folder.rows.length > 0 || folder.own) && (
-                  <FolderTable view={view} folder={folder} cameFrom={cameFrom} />
+                  <FolderTable view={view} folder={folder} cameFromRef={cameFromRef} />
                 )}
                 {folder.rows.length === 0 && <NoKeys folder={folder} />}
               </div>

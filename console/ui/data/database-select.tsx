@@ -13,7 +13,7 @@ export function DatabaseSelect({ db, onChange }: Props): ReactNode {
   const { data: { names } = { names: [] } } = useQuery({
     queryKey: ['database names'],
     queryFn: async () => await api.get<Databases>('/data/databases'),
-refetchInterval: whileUnavailable,
+    refetchInterval: whileUnavailable,
   });
   const chosen = db ?? database;
   if (names.length === 0) return chosen !== null && <Badge>{chosen}</Badge>;

@@ -46,7 +46,7 @@ export function DeleteFolderDialog({ db, parts, onClose }: Props): ReactNode {
   const { count, isDone, error } = counted;
   const refresh = useRefresh(db);
   const title = isAll ? 'Delete every entry?' : 'Delete this prefix?';
-  const where = <Scope parts={parts} />;
+  const where = <Scope db={db} parts={parts} />;
   if (count === undefined || count === 0) {
     return (
       <Dialog title={title} onClose={onClose} footer={<Button onClick={onClose}>Close</Button>}>

@@ -3,13 +3,14 @@
  * the button that says so replaces a version other than the one that the draft began with.
  */
 import { useMutation } from '@tanstack/react-query';
-import { useEffect, useState } from 'react';
-import type { KeyboardEvent, ReactNode } from 'react';
+import { useEffect, useRef, useState } from 'react';
+import type { ReactNode } from 'react';
 import type { Entry, ExpiryChange, Saved, SaveRequest } from '../../server/data/types.ts';
 import { api, ApiError, withQuery } from '../api/index.ts';
 import { Button, ConfirmDialog, Dialog, Field, Notice, toast } from '../components/index.ts';
 import { ExpiryField } from './expiry-field.tsx';
 import { goTo, keySyntax } from './go-to.tsx';
+import { useKeyDown } from './key-down.ts';
 import { useEntry, useRefresh } from './queries.ts';
 import { Key } from './text.tsx';
 import { positionOf, StoredValue, ValueField } from './value-field.tsx';
@@ -45,6 +46,7 @@ export function Editor({ start, onClose }: { start: EditorStart; onClose: () => 
   const [triedPath, setTriedPath] = useState<string>();
   const stored = useEntry(db, base !== null || path === triedPath ? path : undefined).data;
   const refresh = useRefresh(db);
+  const wrapper = useRef<HTMLDivElement>(null);
   const isEdited = text !== textOf(base);
   const isDirty = isEdited || expiry.kind !== 'keep';
 
@@ -86,20 +88,21 @@ export function Editor({ start, onClose }: { start: EditorStart; onClose: () => 
     if (base !== null && !isDirty) onClose();
     else save.mutate(base);
   };
-  const onKeyDown = (event: KeyboardEvent<HTMLElement>): void => {
+  useKeyDown((event) => {
+    if (isLeaving || event.isComposing) return;
     if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) {
-      event.currentTarget.querySelector('form')?.requestSubmit();
+      wrapper.current?.querySelector('form')?.requestSubmit();
     } else if (event.key === 'Escape') leave();
     else return;
     event.preventDefault();
-  };
+  });
   const keyProblem = /^(?:a )?key\b/i.test(save.error?.message ?? '')
     ? save.error?.message
     : undefined;
 
   return (
     <>
-      <div className="editor" onKeyDown={onKeyDown}>
+      <div className="editor" ref={wrapper}>
         <Dialog
           title={base === null ? 'New entry' : 'Edit entry'}
           wide

@@ -79,7 +79,11 @@ export function EntryPane({ db, path, isReadOnly, onEdit, onClose }: Props): Rea
 function Download({ db, path, entry }: { db: Db; path: string; entry: Entry }): ReactNode {
   if ('text' in entry.source && entry.value.type !== 'Uint8Array') return null;
   return (
-    <a className="button button-small" href={downloadUrl('/data/entry/content', { db, key: path })} download>
+    <a
+      className="button button-small"
+      href={downloadUrl('/data/entry/content', { db, key: path })}
+      download
+    >
       <Icon name="download" size={14} />
       Download
     </a>
@@ -114,12 +118,12 @@ function Details({ entry }: { entry: Entry }): ReactNode {
           <dd className="mono">{versionstamp}</dd>
         </div>
       </dl>
-      <section className="entry-value stack" aria-label="Value" tabIndex={0}>
+      <section className="entry-value stack" aria-label="Value">
         {'readOnlyReason' in source && (
           <Notice title="Read-only value">{source.readOnlyReason}</Notice>
         )}
         {'text' in source && <CopyButton text={source.text} label="Copy value as tagged JSON" />}
-{!isBlob && <ValueTree root={value} />}
+        {!isBlob && <ValueTree root={value} />}
       </section>
     </>
   );

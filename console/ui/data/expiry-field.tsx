@@ -80,7 +80,7 @@ export function ExpiryField({ entry, value: { kind }, onChange }: Props): ReactN
             value={inputs.time}
             onChange={(event) => change(kind, { time: event.target.value })}
           />
-          <span className="muted">{Intl.DateTimeFormat().resolvedOptions().timeZone}</span>
+          <span className="muted">{new Intl.DateTimeFormat().resolvedOptions().timeZone}</span>
         </>
       )}
     </div>

@@ -14,7 +14,13 @@ import type { Db, View } from './view.ts';
 /** Of a longer prefix, only the last parts are shown. */
 const crumbsMax = 6;
 
-export function Breadcrumbs({ db, parts }: { db: Db; parts: readonly Part[] }): ReactNode {
+/** Without `parts`, which the server sends, the prefix is shown as the address has it. */
+export function Breadcrumbs(props: { view: View; parts: readonly Part[] | undefined }): ReactNode {
+  const {
+    view: { db, prefix },
+    parts = [],
+  } = props;
+  const isPending = props.parts === undefined && prefix !== '';
   const first = Math.max(0, parts.length - crumbsMax);
   const crumb = (length: number, label: ReactNode): ReactNode => (
     <li key={length}>
@@ -22,7 +28,7 @@ export function Breadcrumbs({ db, parts }: { db: Db; parts: readonly Part[] }): 
       <Link
         className="truncate"
         href={hrefOf({ db, prefix: pathOf(parts.slice(0, length)) })}
-        aria-current={length === parts.length ? 'location' : undefined}
+        aria-current={length === parts.length && !isPending ? 'location' : undefined}
       >
         {label}
       </Link>
@@ -34,6 +40,12 @@ export function Breadcrumbs({ db, parts }: { db: Db; parts: readonly Part[] }): 
         {crumb(0, 'All keys')}
         {first > 0 && crumb(first, `${first} more`)}
         {parts.slice(first).map((part, at) => crumb(first + at + 1, <KeyPart part={part} />))}
+        {isPending && (
+          <li>
+            <Icon name="chevron-right" size={12} />
+            <code className="truncate">{prefix}</code>
+          </li>
+        )}
       </ol>
     </nav>
   );

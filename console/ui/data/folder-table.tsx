@@ -17,14 +17,14 @@ type Props = {
   view: View;
   folder: Folder;
   /** The prefix of the table before this one, if there was one. */
-  cameFrom: RefObject<string | undefined>;
+  cameFromRef: RefObject<string | undefined>;
 };
 
-export function FolderTable({ view, folder, cameFrom }: Props): ReactNode {
+export function FolderTable({ view, folder, cameFromRef }: Props): ReactNode {
   const prefix = pathOf(folder.prefix);
   const lines = linesOf(folder);
   const body = useRef<HTMLTableSectionElement>(null);
-  const [focused, setFocused] = useState(() => view.key ?? cameFrom.current);
+  const [focused, setFocused] = useState(view.key);
   const stop = lines.find(({ path }) => path === focused) ?? lines[0];
   // Versionstamps grow, so a greater one was written while the table was shown.
   const [newest] = useState(() =>
@@ -34,12 +34,17 @@ export function FolderTable({ view, folder, cameFrom }: Props): ReactNode {
       .at(-1),
   );
   useEffect(() => {
-    const link = body.current?.querySelector<HTMLElement>('[tabindex="0"]');
+    const links = [...(body.current?.querySelectorAll<HTMLElement>('.row-link') ?? [])];
+    const link =
+      links.find(
+        ({ dataset }) => dataset['path'] === cameFromRef.current && cameFromRef.current !== prefix,
+      ) ?? links.find(({ tabIndex }) => tabIndex === 0);
     link?.scrollIntoView({ block: 'nearest' });
     // The link that led here is gone, and the focus with it.
-    if (cameFrom.current !== undefined && document.activeElement === document.body) link?.focus();
-    cameFrom.current = prefix;
-  }, [cameFrom, prefix]);
+    if (cameFromRef.current !== undefined && document.activeElement === document.body)
+      link?.focus();
+    cameFromRef.current = prefix;
+  }, [cameFromRef, prefix]);
 
   const onKeyDown = (event: KeyboardEvent): void => {
     if (stop === undefined || event.altKey || event.ctrlKey || event.metaKey) return;
@@ -71,7 +76,7 @@ export function FolderTable({ view, folder, cameFrom }: Props): ReactNode {
           </th>
         </tr>
       </thead>
-      <tbody ref={body} onKeyDown={onKeyDown}>
+      <tbody ref={body}>
         {lines.map((line) => (
           <KeyRow
             key={line.path}
@@ -80,6 +85,7 @@ export function FolderTable({ view, folder, cameFrom }: Props): ReactNode {
             isStop={line === stop}
             isFresh={(line.entry?.versionstamp ?? '') > (newest ?? '')}
             onFocus={() => setFocused(line.path)}
+            onKeyDown={onKeyDown}
           />
         ))}
       </tbody>
@@ -105,9 +111,16 @@ function linesOf({ prefix, own, rows, previous }: Folder): readonly Line[] {
   return [{ part, entry: own, isFolder: false, path: pathOf(prefix) }, ...lines];
 }
 
-type RowProps = { line: Line; view: View; isStop: boolean; isFresh: boolean; onFocus: () => void };
+type RowProps = {
+  line: Line;
+  view: View;
+  isStop: boolean;
+  isFresh: boolean;
+  onFocus: () => void;
+  onKeyDown: (event: KeyboardEvent) => void;
+};
 
-function KeyRow({ line, view, isStop, isFresh, onFocus }: RowProps): ReactNode {
+function KeyRow({ line, view, isStop, isFresh, ...handlers }: RowProps): ReactNode {
   const { part, entry, isFolder, path } = line;
   const inside = hrefOf({ db: view.db, prefix: path });
   return (
@@ -115,9 +128,10 @@ function KeyRow({ line, view, isStop, isFresh, onFocus }: RowProps): ReactNode {
       <th scope="row">
         <Link
           className="row-link"
+          data-path={path}
           href={entry ? hrefOf({ ...view, key: path }) : inside}
           tabIndex={isStop ? 0 : -1}
-          onFocus={onFocus}
+          {...handlers}
         >
           <span className={isFolder ? 'row-icon row-folder' : 'row-icon'}>
             <Icon name={isFolder ? 'folder' : 'key'} size={14} />
@@ -143,7 +157,12 @@ function KeyRow({ line, view, isStop, isFresh, onFocus }: RowProps): ReactNode {
       <td className="numeric detail muted">{entry && <Expires entry={entry} />}</td>
       <td>
         {isFolder && (
-          <Link className={entry ? 'row-open row-open-only' : 'row-open'} href={inside} tabIndex={-1} aria-label={`Keys under ${path}`}>
+          <Link
+            className={entry ? 'row-open row-open-only' : 'row-open'}
+            href={inside}
+            tabIndex={-1}
+            aria-label={`Keys under ${path}`}
+          >
             <Icon name="chevron-right" size={14} />
           </Link>
         )}

@@ -1,10 +1,11 @@
 import { useMutation } from '@tanstack/react-query';
-import { useEffect, useId, useRef, useState } from 'react';
+import { useId, useRef, useState } from 'react';
 import type { ReactNode } from 'react';
 import { navigate } from 'wouter/use-browser-location';
 import type { Place } from '../../server/data/types.ts';
 import { api, withQuery } from '../api/index.ts';
 import { Icon } from '../components/index.ts';
+import { useKeyDown } from './key-down.ts';
 import { hrefOf } from './view.ts';
 import type { Db } from './view.ts';
 
@@ -28,17 +29,13 @@ export function GoTo({ db }: { db: Db }): ReactNode {
     mutationFn: async () => await goTo(db, text.trim()),
     onSuccess: () => input.current?.blur(),
   });
-  useEffect(() => {
-    const onKeyDown = (event: KeyboardEvent): void => {
-      const isTaken = document.activeElement?.closest('input, textarea, select, dialog');
-      if (event.key !== '/' || event.ctrlKey || event.metaKey || isTaken) return;
-      event.preventDefault();
-      input.current?.focus();
-      input.current?.select();
-    };
-    addEventListener('keydown', onKeyDown);
-    return () => removeEventListener('keydown', onKeyDown);
-  }, []);
+  useKeyDown((event) => {
+    const isTaken = document.activeElement?.closest('input, textarea, select, dialog');
+    if (event.key !== '/' || event.ctrlKey || event.metaKey || isTaken) return;
+    event.preventDefault();
+    input.current?.focus();
+    input.current?.select();
+  });
   return (
     <search className="go-to">
       <form

@@ -44,7 +44,7 @@ export function useIsReadOnly(db: Db): boolean {
     queryKey: ['access', db],
     queryFn: async () => await api.get<Access>(withQuery('/data/access', { db })),
     staleTime: Infinity,
-refetchInterval: whileUnavailable,
+    refetchInterval: whileUnavailable,
   });
   return access.data?.isReadOnly === true;
 }
@@ -61,8 +61,9 @@ export function useRefresh(db: Db): () => Promise<void> {
   };
 }
 
-/** Keeps the page current. Changes during a refresh cause one more, however many they are. */
-export function useLiveUpdates({ db, prefix }: View): ReturnType<typeof useEventStream> {
+/** Keeps the page current, and returns false while it cannot. Changes during a refresh cause only one more. */
+export function useLiveUpdates({ db, prefix }: View): boolean {
+  const [hasFailed, setHasFailed] = useState(false);
   const refresh = useRefresh(db);
   const waiting = useRef(0);
   const drain = async (): Promise<void> => {
@@ -72,10 +73,14 @@ export function useLiveUpdates({ db, prefix }: View): ReturnType<typeof useEvent
       waiting.current -= handled;
     }
   };
-  return useEventStream(withQuery('/data/changes', { db, prefix }), () => {
+  const { status } = useEventStream(withQuery('/data/changes', { db, prefix }), () => {
+    setHasFailed(false);
     waiting.current += 1;
     if (waiting.current === 1) void drain();
   });
+  // A stream also opens while the cluster is unreachable, so only an event shows that it works again.
+  if (!hasFailed && (status === 'retrying' || status === 'refused')) setHasFailed(true);
+  return !hasFailed;
 }
 
 export type Count = { readonly count?: number; readonly isDone: boolean; readonly error?: Error };

@@ -33,7 +33,9 @@ export function Visible({ text, breaksLines = false }: TextProps): ReactNode {
           run
         ) : (
           <Fragment key={at}>
-            <span className={/[^\n\r\t]/.test(run) ? 'escape tone-danger' : 'escape tone-neutral'}>{escape(run)}</span>
+            <span className={/[^\n\r\t]/.test(run) ? 'escape tone-danger' : 'escape tone-neutral'}>
+              {escape(run)}
+            </span>
             {breaksLines && run.includes('\n') && <br />}
           </Fragment>
         ),
@@ -76,11 +78,19 @@ export function Key({ parts }: { parts: readonly Part[] }): ReactNode {
 }
 
 /** Completes the phrase "the entries …". */
-export function Scope({ parts }: { parts: readonly Part[] }): ReactNode {
-  if (parts.length === 0) return 'in the whole database';
+export function Scope({
+  db,
+  parts,
+}: {
+  db: string | undefined;
+  parts: readonly Part[];
+}): ReactNode {
+  const name = db !== undefined && <strong> {db}</strong>;
+  if (parts.length === 0) return <>in the whole database{name}</>;
   return (
     <>
       under <Key parts={parts} />
+      {name && <> in the database{name}</>}
     </>
   );
 }

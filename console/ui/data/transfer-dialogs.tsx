@@ -23,6 +23,7 @@ const pollMs = 250;
 /** In base64, a piece fits the body of a request. */
 const pieceBytes = 2 * 1024 * 1024;
 
+const phases = { exporting: 'Exporting', checking: 'Checking', importing: 'Importing' };
 const formats = {
   ndjson: ['NDJSON', 'One entry on each line. @deno/kv-utils and kv-toolbox read it.'],
   sqlite: ['SQLite', 'A file that Deno.openKv opens. The download starts once it is complete.'],
@@ -65,7 +66,7 @@ export function ExportDialog(props: {
       }
     >
       <p>
-        Downloads the entries <Scope parts={parts} />
+        Downloads the entries <Scope db={db} parts={parts} />
         {parts.length === 0 && ', and its queued messages'}.
       </p>
       <Choice legend="Format" options={formats} value={format} onChange={setFormat} />
@@ -84,7 +85,7 @@ export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): 
     mutationFn: async (chosen: File) => {
       stop(transfer.current);
       transfer.current = openTransfer();
-const path = await transfer.current;
+      const path = await transfer.current;
       for (let offset = 0; offset < chosen.size; offset += pieceBytes) {
         setSentBytes(offset);
         const base64 = await toBase64(chosen.slice(offset, offset + pieceBytes));
@@ -219,13 +220,12 @@ function Progress({
       </Notice>
     );
   }
+  if (state === 'waiting') return <Meter>Waiting for the browser to download</Meter>;
   if (state !== 'done') {
     const done = state === 'importing' ? entries + messages + skipped + expired : undefined;
     return (
       <Meter value={done} max={total}>
-        {state === 'waiting'
-          ? 'Waiting for the browser to download'
-          : sentence(`${state}: ${counts}`)}
+        {phases[state]}: {counts}
       </Meter>
     );
   }
@@ -245,12 +245,12 @@ function Progress({
 
 /** The server's messages are phrases. A name keeps its case. */
 function sentence(phrase: string): string {
-  return `${phrase.replace(/^[a-z](?=[a-z]*:? )/, (letter) => letter.toUpperCase())}.`;
+  return `${phrase.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase())}.`;
 }
 
 function Meter(props: {
-  value: number | undefined;
-  max: number | undefined;
+  value?: number | undefined;
+  max?: number | undefined;
   children: ReactNode;
 }): ReactNode {
   return (

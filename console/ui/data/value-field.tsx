@@ -2,7 +2,7 @@
 import { useEffect, useRef } from 'react';
 import type { ReactNode } from 'react';
 import type { Entry } from '../../server/data/types.ts';
-import { Button, Field } from '../components/index.ts';
+import { Button, CopyButton, Field } from '../components/index.ts';
 import { describeExpiry } from './expiry-field.tsx';
 import { ValueTree } from './value.tsx';
 
@@ -92,7 +92,8 @@ export function StoredValue({ entry, draft }: { entry: Entry; draft: string }): 
   return (
     <div className="field">
       <strong>Stored now</strong>
-      <section className="stored input mono" aria-label="Stored now" tabIndex={0}>
+      <section className="stored input mono" aria-label="Stored now">
+        {'text' in source && <CopyButton text={source.text} label="Copy the stored value" />}
         {'text' in source ? mark(source.text) : <ValueTree root={value} />}
       </section>
       <p>

@@ -5,7 +5,7 @@ import { Command } from 'commander';
 import { CatalogClient } from '../../../client/core/index.ts';
 import type { KvorumClient } from '../../../client/core/index.ts';
 import { connectToCluster, startConsole } from '../../../console/index.ts';
-import type { RunningConsole } from '../../../console/index.ts';
+
 import { encodeKey } from '../../../storage/kv/model/index.ts';
 import type { KeyPart, Mutation } from '../../../storage/kv/model/index.ts';
 import { serialize } from '../../../tagged-json/index.ts';
@@ -56,7 +56,7 @@ async function fill(
   }
 }
 
-async function signIn({ url, secret }: RunningConsole): Promise<Get> {
+async function signIn(url: string, secret: string): Promise<Get> {
   const login = await fetch(`${url}/api/session`, {
     method: 'POST',
     headers: { 'content-type': 'application/json' },
@@ -91,9 +91,15 @@ async function main({ entries, rounds }: Options): Promise<void> {
   const cluster = new BenchCluster('kvorum', { processes });
   await cluster.findLeader();
   const backend = connectToCluster({ endpoints: cluster.endpoints, timeoutMs: 60_000 }, clock);
-  const running = await startConsole(backend, { host: '127.0.0.1', port: 0, version: 'bench' });
+  const secret = randomUUID();
+  const running = await startConsole(backend, {
+    secret,
+    host: '127.0.0.1',
+    port: 0,
+    version: 'bench',
+  });
   try {
-    const get = await signIn(running);
+    const get = await signIn(running.url, secret);
     const sizes = [smallEntries, entries];
     const rows: string[][] = [];
     for (const [shape, { keyOf, middle }] of Object.entries(shapes)) {

@@ -30,7 +30,7 @@ export class Store {
     await this.commit([{ kind: 'set', key: encodeKey(key), value, ...expiry }]);
   }
 
-  async fill(keys: readonly (readonly KeyPart[])[], value = v8(1)): Promise<void> {
+  async setAll(keys: readonly (readonly KeyPart[])[], value = v8(1)): Promise<void> {
     for (let at = 0; at < keys.length; at += 1000) {
       const batch = keys.slice(at, at + 1000);
       await this.commit(batch.map((key) => ({ kind: 'set', key: encodeKey(key), value })));

@@ -24,12 +24,12 @@ async function keysOf(page: Page) {
 test('walks keys by keyboard, shows them as text, and shares the address', async () => {
   const markup = '<img src=x onerror=alert(1)>/100%';
   const { page, button } = await open('/data', async (store) => {
-    await store.fill(['', '1', 'a\u202Eb', 1n, -0, 1, true].map((part) => ['mixed', part]));
+    await store.setAll(['', '1', 'a\u202Eb', 1n, -0, 1, true].map((part) => ['mixed', part]));
     await store.set(
       ['mixed', markup],
       v8({ [markup]: new Map([[1n, markup]]), raw: Uint8Array.of(104, 105) }),
     );
-    await store.fill(range(120).map((at) => ['users', at]));
+    await store.setAll(range(120).map((at) => ['users', at]));
   });
   await page.getByRole('link', { name: '"mixed"' }).press('ArrowRight');
   await expect
@@ -44,6 +44,10 @@ test('walks keys by keyboard, shows them as text, and shares the address', async
   await value.getByText('hi', { exact: true }).waitFor();
   await expectAccessible(page);
 
+  await page.keyboard.press('Escape');
+  await value.waitFor({ state: 'detached' });
+  await page.keyboard.press('ArrowLeft');
+  await page.locator('a:focus', { hasText: 'mixed' }).waitFor();
   await page.keyboard.press('/');
   await page.keyboard.insertText('users/#x');
   await page.keyboard.press('Enter');
@@ -99,7 +103,7 @@ test('creates and edits an entry, and a concurrent change appears beside the dra
 
 test('exports a prefix, deletes it after seeing the count, and imports it again', async () => {
   const { store, page, button, dialog } = await open('/data?prefix=logs', async (each) => {
-    await each.fill(range(30).map((at) => ['logs', at % 3, at]));
+    await each.setAll(range(30).map((at) => ['logs', at % 3, at]));
   });
   await button('Export').click();
   const [download] = await Promise.all([page.waitForEvent('download'), button('Download').click()]);

@@ -63,7 +63,7 @@ test.each(['ndjson', 'sqlite'])(
 
 test('an export that fails midway breaks the download, and one that is abandoned ends', async () => {
   const data = await openData();
-  await data.store.fill(range(1200).map((at) => [at]));
+  await data.store.setAll(range(1200).map((at) => [at]));
   const abandoned = await begin(data);
   await (await data.fetch(`${abandoned}/export`, { format: 'ndjson' })).body?.cancel();
   expect(await data.get(abandoned)).toMatchObject({ state: 'failed', entries: 500 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ValueNode } from '../../../console/server/data/types.ts';
 import { readSource, sourceOf } from '../../../console/server/data/value-source.ts';
