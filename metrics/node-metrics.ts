@@ -86,6 +86,11 @@ const backupMetrics: readonly Definition[] = [
     'Time of the point in the newest full backup; 0 if there is none.',
     ({ status: { backup } }) => backup && seconds(backup.lastFull?.timeMs ?? 0),
   ),
+  gauge(
+    'kvorum_backup_saved_timestamp_seconds',
+    'When this node last sent a whole backup to a client; 0 if it has not since it started.',
+    ({ backupSavedAtMs = 0 }) => seconds(backupSavedAtMs),
+  ),
 ];
 
 const healthMetrics: readonly Definition[] = [

@@ -15,6 +15,8 @@ export type NodeSample = {
   readonly streams: Readonly<Record<'watches' | 'changeFeeds' | 'consumers' | 'claims', number>>;
   /** Undefined unless the node leads. */
   readonly queues: SurveyedQueues | undefined;
+  /** When this node last streamed a whole backup to a client. */
+  readonly backupSavedAtMs: number | undefined;
   readonly warnings: readonly NodeWarning[];
   readonly certificates: readonly CertificateExpiry[];
   readonly eventLoopDelay: Histogram;

@@ -1,37 +1,45 @@
 /** The `MetricsFormat` of Prometheus, and the only user of prom-client. */
+import { Gauge, Registry } from 'prom-client';
 import { latencyBoundsMs } from '../base/metrics.ts';
-import type { Histogram, Labels, MetricsFormat } from '../base/metrics.ts';
+import type { Histogram, Labels, Metric, MetricsFormat } from '../base/metrics.ts';
 
-type Series = { readonly metricName: string; readonly labels: Labels; readonly value: number };
+/** As in prom-client's own histogram: the registry formats each `sharedLabels` object only once. */
+type Series = {
+  readonly metricName: string;
+  readonly sharedLabels: Labels;
+  readonly labels: Labels;
+  readonly value: number;
+};
 
-const bounds = [...latencyBoundsMs.map((ms) => String(ms / 1000)), '+Inf'];
+const noLabels: Labels = {};
+const bounds = [...latencyBoundsMs.map((ms) => String(ms / 1000)), '+Inf'].map((le) => ({ le }));
 
 export const formatForPrometheus: MetricsFormat = async (metrics) => {
-  // Imported at the first scrape, so that a node starts without it.
-  const { AggregatorRegistry } = await import('prom-client');
-  const counted = metrics.map(({ name, help, type, samples }) => ({
-    name,
-    help,
-    type,
-    aggregator: 'first',
-    values: samples.flatMap(({ labels, value }) =>
-      typeof value === 'number' ? [{ labels, value }] : seriesOf(name, labels, value),
-    ),
-  }));
-  // This is prom-client's way in for values that were counted elsewhere. Its own `observe` hashes labels on each call.
-  const registry = AggregatorRegistry.aggregate([counted]);
+  const registry = new Registry();
+  for (const metric of metrics) registry.registerMetric(toCollector(metric));
   return { contentType: registry.contentType, text: await registry.metrics() };
 };
 
-function seriesOf(name: string, labels: Labels, { counts, sumMs }: Histogram): Series[] {
+/** prom-client's types do their own counting, and hash the labels each time. Its registry only calls their `get`. */
+function toCollector({ name, help, type, samples }: Metric): Gauge {
+  const values: Series[] = [];
+  for (const { labels, value } of samples) {
+    if (typeof value !== 'number') values.push(...seriesOf(name, labels, value));
+    else values.push({ metricName: name, sharedLabels: noLabels, labels, value });
+  }
+  const get = (): unknown => ({ name, help, type, values });
+  return Object.assign(new Gauge({ name, help, registers: [] }), { get });
+}
+
+function seriesOf(name: string, sharedLabels: Labels, { counts, sumMs }: Histogram): Series[] {
   let count = 0;
-  const buckets = bounds.map((le, bucket) => {
+  const buckets = bounds.map((labels, bucket) => {
     count += counts[bucket] ?? 0;
-    return { metricName: `${name}_bucket`, labels: { ...labels, le }, value: count };
+    return { metricName: `${name}_bucket`, sharedLabels, labels, value: count };
   });
   return [
     ...buckets,
-    { metricName: `${name}_sum`, labels, value: sumMs / 1000 },
-    { metricName: `${name}_count`, labels, value: count },
+    { metricName: `${name}_sum`, sharedLabels, labels: noLabels, value: sumMs / 1000 },
+    { metricName: `${name}_count`, sharedLabels, labels: noLabels, value: count },
   ];
 }

@@ -52,9 +52,12 @@ function metersOf({ requests }: NodeSample): readonly OperationMeter[] {
   return Object.values(requests.operations);
 }
 
+/** Histograms are most of a scrape's cost, and a node serves few of the operations. */
 function timedMetersOf(sample: NodeSample): readonly OperationMeter[] {
   const { unknown } = sample.requests.operations;
-  return metersOf(sample).filter((meter) => meter.kind !== 'stream' && meter !== unknown);
+  return metersOf(sample).filter(
+    (meter) => meter.count > 0 && meter.kind !== 'stream' && meter !== unknown,
+  );
 }
 
 function labelsOf({ name, kind }: OperationMeter): Labels {
@@ -62,8 +65,8 @@ function labelsOf({ name, kind }: OperationMeter): Labels {
 }
 
 function errorsOf(meter: OperationMeter): Labelled {
-  const { kind, errors } = meter;
+  const { name, kind, errors } = meter;
   const expected = kind === 'read' || kind === 'write' ? serverErrorCodes : [];
   const codes = new Set([...expected, ...errors.keys()]);
-  return [...codes].map((code) => [{ ...labelsOf(meter), code }, errors.get(code) ?? 0]);
+  return [...codes].map((code) => [{ operation: name, kind, code }, errors.get(code) ?? 0]);
 }

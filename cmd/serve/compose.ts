@@ -8,6 +8,7 @@ import { openFullBackup } from '../../backup/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
+import { loadPrometheusFormat } from '../../metrics/index.ts';
 import { DataDirectory, OpenResources, startNode, systemStats } from '../../node/index.ts';
 import type { Admission } from '../../node/index.ts';
 import type { NodeStatus } from '../../api/index.ts';
@@ -86,6 +87,8 @@ async function compose(
     { disk: new NodeDisk(), clock, random, logger, opened },
   );
 
+  // At the first scrape, this would stall a node that may lead.
+  if (config.metricsTokenFile !== undefined) await loadPrometheusFormat();
   const wasMember = dataDir.identity.clusterId !== undefined || dataDir.isSeeded;
   let credentials = config;
   let certificates = findExpiries(config);

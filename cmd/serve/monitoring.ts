@@ -2,7 +2,7 @@
 import type { CertificateExpiry, NodeWarning } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { collectMetrics, formatForPrometheus } from '../../metrics/index.ts';
+import { collectMetrics, loadPrometheusFormat } from '../../metrics/index.ts';
 import { QueueSurvey, watchEventLoop } from '../../metrics/index.ts';
 import type { NodeParts, OpenResources } from '../../node/index.ts';
 import type { MetricsRouteDeps } from '../../rpc/index.ts';
@@ -30,7 +30,12 @@ export function startMonitoring(config: NodeConfig, deps: MonitoringDeps): Metri
   const { clusterId, node, gateway, requests, streams } = parts;
   const { log, stateMachine } = parts.stores;
   if (config.slowRequestMs > 0) {
-    const onSlow = logSlowRequests({ clusterId, catalog: () => stateMachine.catalog, clock, logger });
+    const onSlow = logSlowRequests({
+      clusterId,
+      catalog: () => stateMachine.catalog,
+      clock,
+      logger,
+    });
     requests.watchSlow(config.slowRequestMs, onSlow);
   }
   const eventLoop = watchEventLoop(clock);
@@ -46,6 +51,7 @@ export function startMonitoring(config: NodeConfig, deps: MonitoringDeps): Metri
       return access.isAdmin(token) ? 'granted' : 'denied';
     },
     scrape: async () => {
+      const format = await loadPrometheusFormat();
       // One node reports the queues, and not one whose state may be old.
       const queues = node.leaderTerm === undefined ? undefined : await survey.latest();
       const metrics = collectMetrics({
@@ -57,13 +63,14 @@ export function startMonitoring(config: NodeConfig, deps: MonitoringDeps): Metri
         logBytes: log.sizeBytes,
         streams: streams.load,
         queues,
+        backupSavedAtMs: parts.audit.backupSavedAtMs,
         warnings: deps.warnings(),
         certificates: deps.certificates(),
         eventLoopDelay: eventLoop.delay,
         startedAtMs: performance.timeOrigin,
         heapBytes: process.memoryUsage().heapUsed,
       });
-      return await formatForPrometheus(metrics);
+      return await format(metrics);
     },
   };
 }

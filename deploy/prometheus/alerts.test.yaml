@@ -306,19 +306,21 @@ tests:
         exp_samples:
           - { labels: '{alertname="KvorumCertificateExpires"}', value: 1 }
 
-  - name: continuous backup is off
+  - name: the last saved backup becomes too old
     interval: 1m
     input_series:
       - series: kvorum_backup_enabled{job="kvorum", instance="n1"}
-        values: 0x70
+        values: 0x130
+      - series: kvorum_backup_saved_timestamp_seconds{job="kvorum", instance="n1"}
+        values: -126000x130
     promql_expr_test:
       - expr: *firing
-        eval_time: 30m
+        eval_time: 100m
         exp_samples: []
       - expr: *firing
-        eval_time: 65m
+        eval_time: 125m
         exp_samples:
-          - { labels: '{alertname="KvorumBackupOff"}', value: 1 }
+          - { labels: '{alertname="KvorumNoBackup"}', value: 1 }
 
   - name: the backup of an idle cluster is old, which is fine
     interval: 1m

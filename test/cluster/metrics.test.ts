@@ -6,7 +6,12 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openKv } from '../../client/index.ts';
 import { LocalProcess } from '../../launcher/index.ts';
 import { isMissing, run } from '../interop/tools.ts';
-import { dashboardQueries, metricNamesIn, rules, rulesDirectory } from '../metrics/shipped-files.ts';
+import {
+  dashboardQueries,
+  metricNamesIn,
+  rules,
+  rulesDirectory,
+} from '../metrics/shipped-files.ts';
 import { program, TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
 import { certificateFile, tlsFiles } from '../support/cluster/kv-cluster.ts';
 import { freePorts } from '../support/free-ports.ts';
@@ -93,7 +98,11 @@ describe.skipIf(lacksPrometheus)('with Prometheus', () => {
   test('promtool accepts the rules, and their tests pass', async () => {
     const check = ['check', 'rules', '--lint-fatal', join(rulesDirectory, 'alerts.yaml')];
     expect(String((await run('promtool', check)).stdout)).toContain(`${rules.length} rules found`);
-    const tested = await run('promtool', ['test', 'rules', join(rulesDirectory, 'alerts.test.yaml')]);
+    const tested = await run('promtool', [
+      'test',
+      'rules',
+      join(rulesDirectory, 'alerts.test.yaml'),
+    ]);
     expect(String(tested.stdout)).toContain('SUCCESS');
   });
 
@@ -109,9 +118,13 @@ describe.skipIf(lacksPrometheus)('with Prometheus', () => {
   test('every query of the dashboard returns data', async () => {
     await waitForData('sum(up) == 3');
     const kv = await connect();
-    await kv.set(['key'], 'value');
-    await kv.get(['key']);
-    kv.close();
+    await waitFor('the rates of reads and writes', async () => {
+      await kv.set(['key'], 'value');
+      await kv.get(['key']);
+      const rates =
+        'sum by (kind) (rate(kvorum_request_duration_seconds_count{kind!="other"}[1m]))';
+      return (await valuesOf(`${rates} > 0`)).length === 2 || undefined;
+    }).finally(() => kv.close());
     const variables: Record<string, string> = {
       $namespace: '.*',
       $job: 'kvorum',

@@ -3,8 +3,9 @@ import { describe, expect, test } from 'vitest';
 import type { MemberStatus, NodeStatus } from '../../api/index.ts';
 import { asLogIndex, asNodeId } from '../../base/brand.ts';
 import { Histogram, latencyBoundsMs } from '../../base/metrics.ts';
-import { collectMetrics, formatForPrometheus, watchEventLoop } from '../../metrics/index.ts';
+import { collectMetrics, watchEventLoop } from '../../metrics/index.ts';
 import type { NodeSample } from '../../metrics/node-sample.ts';
+import { formatForPrometheus } from '../../metrics/prometheus.ts';
 import { serverErrorCodes } from '../../metrics/request-metrics.ts';
 import { RaftMeters } from '../../raft/meters.ts';
 import { RequestMeter } from '../../rpc/index.ts';
@@ -28,15 +29,18 @@ function member(number: number, change: Partial<MemberStatus> = {}): MemberStatu
 
 function sampleWith(status: Partial<NodeStatus> = {}): NodeSample {
   const depth = { database: 'shop', topic: 'mail', messages: 3, deadLetters: 1, ageMs: 1500 };
+  const requests = new RequestMeter(new ManualClock());
+  requests.operations.get.begin();
   return {
     status: { ...sampleStatus, members: [member(1), member(2), member(3)], ...status },
-    requests: new RequestMeter(new ManualClock()),
+    requests,
     writesInFlight: 0,
     raft: new RaftMeters(),
     fsync: new Histogram(),
     logBytes: 1,
     streams: { watches: 0, changeFeeds: 0, consumers: 0, claims: 0 },
     queues: { depths: [depth], isTruncated: false },
+    backupSavedAtMs: undefined,
     warnings: [{ code: 'GRPC_PORT_OPEN', message: '' }],
     certificates: [{ setting: 'tls-cert', expiresAtMs: 2000 }],
     eventLoopDelay: new Histogram(),
@@ -55,7 +59,9 @@ test('a histogram is exposed in seconds, with cumulative buckets that include th
     const value = new Histogram();
     for (const ms of durations) value.observe(ms);
     const samples = [{ labels: {}, value }];
-    const { text } = await formatForPrometheus([{ name: 'h', help: 'h', type: 'histogram', samples }]);
+    const { text } = await formatForPrometheus([
+      { name: 'h', help: 'h', type: 'histogram', samples },
+    ]);
     const series = seriesOf(text);
     for (const bound of latencyBoundsMs) {
       const within = durations.filter((ms) => ms <= bound);
