@@ -110,8 +110,8 @@ export class QueueClient {
     }
   }
 
-  /** Lists the queues that hold messages or have had dead letters. */
-  async stats(): Promise<readonly QueueStats[]> {
+  /** Lists the queues that hold messages or have had dead letters. Stops after the page that reaches `limit`. */
+  async stats(limit = Infinity): Promise<readonly QueueStats[]> {
     const found: QueueStats[] = [];
     for (;;) {
       const after = found.at(-1)?.topic;
@@ -125,16 +125,16 @@ export class QueueClient {
           firstDueMs: firstDueMs ?? undefined,
         });
       }
-      if (!more || queues.length === 0) return found;
+      if (!more || queues.length === 0 || found.length >= limit) return found;
     }
   }
 
-  /** Lists the queue's dead letters, oldest first. */
-  async deadLetters(topic: string): Promise<readonly DeadLetter[]> {
+  /** Lists the queue's oldest `limit` dead letters. */
+  async deadLetters(topic: string, limit = Infinity): Promise<readonly DeadLetter[]> {
     const found: DeadLetter[] = [];
     for (;;) {
       const after = found.at(-1)?.number ?? 0;
-      const params = { topic, after, limit: pageSize };
+      const params = { topic, after, limit: Math.min(pageSize, limit - found.length) };
       const request = wire.ListDeadLettersRequest.encode(params).finish();
       const response = wire.ListDeadLettersResponse.decode(
         await this.#read('ListDeadLetters', request),
@@ -148,7 +148,7 @@ export class QueueClient {
           diedMs: diedMs ?? 0,
         });
       }
-      if (!response.more || response.deadLetters.length === 0) return found;
+      if (!response.more || response.deadLetters.length === 0 || found.length >= limit) return found;
     }
   }
 

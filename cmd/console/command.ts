@@ -1,5 +1,6 @@
 /** Declares `console`. Its action is loaded on demand. */
 import { Command } from 'commander';
+import { identityOption } from '../cli/backup/key-options.ts';
 import { defaultConsolePort } from './options.ts';
 import type { ConsoleDeps } from './options.ts';
 
@@ -28,6 +29,8 @@ export function consoleCommand(deps: ConsoleDeps): Command {
     .option('--allow-host <names>', 'host names by which browsers reach it, besides localhost')
     .option('--tls-cert <file>', 'PEM certificate with which to serve HTTPS')
     .option('--tls-key <file>', 'PEM key of that certificate')
+    .option('--backup-source <source>', 'directory or s3:// URL of the backups to offer (default: the target of continuous backup)')
+    .addOption(identityOption())
     .addHelpText('after', help)
     .action(async (directory: string | undefined, _: unknown, command: Command) => {
       const { runConsole } = await import('./run.ts');

@@ -26,6 +26,8 @@ export type RawConsoleOptions = {
   readonly allowHost?: string;
   readonly tlsCert?: string;
   readonly tlsKey?: string;
+  readonly backupSource?: string;
+  readonly identity?: readonly string[];
 };
 
 /** Throws `UsageError`. */

@@ -31,7 +31,7 @@ export async function runConsole(
   const options = await readConsoleOptions(raw, deps);
   if (directory !== undefined) rejectClusterOptions(raw);
   const { backend, stopNode } = await (directory === undefined
-    ? openCluster(global, deps)
+    ? openCluster(global, raw, deps)
     : openDirectory(expandHome(directory), global, deps));
   let running: RunningConsole | undefined;
   let endInterrupts: (() => void) | undefined;
@@ -72,16 +72,23 @@ async function listen(backend: Backend, options: ConsoleOptions): Promise<Runnin
   }
 }
 
-async function openCluster(options: GlobalOptions, { io, clock }: ConsoleDeps): Promise<Opened> {
+async function openCluster(options: GlobalOptions, { backupSource: source, identity: identityFiles }: RawConsoleOptions, { io, clock }: ConsoleDeps): Promise<Opened> {
   const { endpoints, timeoutMs, database, tokenFile, caFile } = options;
   const token = await findClientToken(tokenFile, io);
   const tls = await readTlsTrust(caFile, io);
-  return { backend: connectToCluster({ endpoints, timeoutMs, database, token, tls }, clock) };
+  if (identityFiles !== undefined) {
+    // A wrong file is reported now, and not in the middle of an emergency.
+    const { readIdentities } = await import('../cli/backup/inputs.ts');
+    await readIdentities(identityFiles, io);
+  }
+  const backups = { source, identityFiles, caFile, environment: io.environment };
+  return { backend: connectToCluster({ endpoints, timeoutMs, database, token, tls, backups }, clock) };
 }
 
 /** The variables of the environment are ignored instead, since they are set for other commands. */
-function rejectClusterOptions({ endpoint, tokenFile, tlsCa, db }: RawGlobalOptions): void {
-  const given = { endpoint, 'token-file': tokenFile, 'tls-ca': tlsCa, db };
+function rejectClusterOptions(raw: RawGlobalOptions & RawConsoleOptions): void {
+  const { endpoint, tokenFile, tlsCa, db, backupSource, identity } = raw;
+  const given = { endpoint, 'token-file': tokenFile, 'tls-ca': tlsCa, db, 'backup-source': backupSource, identity };
   const [name] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
   if (name !== undefined) throw new UsageError(`--${name} is for a cluster, not for a directory`);
 }

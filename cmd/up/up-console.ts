@@ -12,13 +12,14 @@ export type UpConsoleOptions = {
   readonly endpoints: readonly string[];
   readonly token: string;
   readonly version: string;
+  readonly environment: Readonly<Record<string, string | undefined>>;
 };
 
 export type UpConsole = { readonly url: string; readonly loginUrl: string; close(): Promise<void> };
 
 /** Takes a free port if the chosen one is in use. Warns and returns undefined if it cannot start at all. */
 export async function openUpConsole(
-  { port, secret, endpoints, token, version }: UpConsoleOptions,
+  { port, secret, endpoints, token, version, environment }: UpConsoleOptions,
   deps: { readonly controls: Controls; readonly printer: Printer; readonly clock: Clock },
 ): Promise<UpConsole | undefined> {
   const { printer, clock } = deps;
@@ -34,7 +35,7 @@ export async function openUpConsole(
   try {
     // Imported here, so that it loads while the nodes start.
     const { connectToCluster, startConsole } = await import('../../console/index.ts');
-    const backend = connectToCluster({ endpoints, token, timeoutMs: callTimeoutMs }, clock);
+    const backend = connectToCluster({ endpoints, token, timeoutMs: callTimeoutMs, backups: { environment } }, clock);
     const listen = { host: '127.0.0.1', port, isPortOptional: true, secret, version };
     const running = await startConsole({ ...backend, controls }, listen);
     const close = async (): Promise<void> => {

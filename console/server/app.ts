@@ -1,11 +1,14 @@
 /** The console as a function from request to response: guards first, then the areas, then the pages. */
 import { Hono } from 'hono';
 import type { Backend } from './backend.ts';
+import { backupRoutes } from './backups/routes.ts';
+import { catalogRoutes } from './catalog/routes.ts';
 import { clusterRoutes } from './cluster/routes.ts';
 import { dataRoutes } from './data/routes.ts';
 import { ApiError, describeFailure } from './errors.ts';
 import { allowHosts, isWrite, sameOriginOnly, secureResponses } from './guards.ts';
 import { pageRoutes } from './pages.ts';
+import { queueRoutes } from './queues/routes.ts';
 import { requireSession, sessionRoutes } from './session/routes.ts';
 import { Sessions } from './session/sessions.ts';
 
@@ -31,6 +34,9 @@ export function createApp(
     .use(requireSession(sessions))
     .route('/cluster', clusterRoutes(backend, closing.signal))
     .route('/data', dataRoutes(backend))
+    .route('/queues', queueRoutes(backend))
+    .route('/catalog', catalogRoutes(backend))
+    .route('/backups', backupRoutes(backend, closing.signal))
     .all('*', noSuchRoute);
   const app = new Hono()
     .use(secureResponses, allowHosts(options.allowedHosts))

@@ -10,6 +10,8 @@ import {
 } from '../../client/core/index.ts';
 import type { ChannelOptions } from '../../client/core/index.ts';
 import type { ClientConnection } from '../../net/index.ts';
+import { backupCommand } from './backups/backup-command.ts';
+import type { BackupCommand, BackupSettings } from './backups/backup-command.ts';
 import type { ControlAction, ControlsState } from './cluster/types.ts';
 import { invalidRequest, notApplicable } from './errors.ts';
 import type { Target } from './session/types.ts';
@@ -27,6 +29,7 @@ export type Cluster = {
   readonly admin: AdminClient;
   /** Asks the one node at `endpoint`, which need not be among `endpoints`. */
   status(endpoint: string, timeoutMs: number): Promise<NodeStatus>;
+  readonly backups: { readonly source: string | undefined; readonly run: BackupCommand };
 };
 
 /** The load and the faults of `kvorum up`. */
@@ -52,6 +55,7 @@ export type Backend = {
 type ClusterOptions = ChannelOptions & {
   readonly endpoints: readonly string[];
   readonly timeoutMs: number;
+  readonly backups?: BackupSettings;
 };
 
 /** Connects to nothing until a route needs it, so the console starts while the cluster is unreachable. */
@@ -79,6 +83,7 @@ export function connectToCluster(options: ClusterOptions, clock: Clock): Backend
     nodes.set(endpoint, node);
     return await node.status(endpoint, { timeoutMs, details: true });
   };
+  const backups = { source: options.backups?.source, run: backupCommand(options, options.backups ?? {}) };
   return {
     clock,
     target: { kind: 'cluster', endpoints },
@@ -95,7 +100,7 @@ export function connectToCluster(options: ClusterOptions, clock: Clock): Backend
       }
       return database;
     },
-    cluster: () => ({ endpoints, admin, status }),
+    cluster: () => ({ endpoints, admin, status, backups }),
     close: () => {
       for (const client of [admin, ...databases.values(), ...nodes.values()]) client.close();
     },

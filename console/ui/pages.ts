@@ -1,8 +1,11 @@
 import type { ComponentType } from 'react';
 import type { Capabilities } from '../server/session/types.ts';
+import { BackupsPage } from './backups/backups-page.tsx';
+import { CatalogPage } from './catalog/catalog-page.tsx';
 import { ClusterPage } from './cluster/cluster-page.tsx';
 import type { IconName } from './components/index.ts';
 import { DataPage } from './data/data-page.tsx';
+import { QueuesPage } from './queues/queues-page.tsx';
 
 export type Page = {
   readonly path: string;
@@ -17,4 +20,7 @@ export type Page = {
 export const pages: readonly Page[] = [
   { path: '/cluster', label: 'Cluster', icon: 'cluster', component: ClusterPage, needs: 'cluster' },
   { path: '/data', label: 'Data', icon: 'table', component: DataPage },
+  { path: '/queues', label: 'Queues', icon: 'queue', component: QueuesPage },
+  { path: '/databases', label: 'Databases', icon: 'database', component: CatalogPage, needs: 'catalog' },
+  { path: '/backups', label: 'Backups', icon: 'backup', component: BackupsPage, needs: 'backups' },
 ];

@@ -1,0 +1,81 @@
+/** Runs `kvorum backup` in a process of its own, because a restore would keep the console's thread busy for minutes. */
+import { execFile } from 'node:child_process';
+import * as v from 'valibot';
+import { nodeCommand } from '../../../launcher/index.ts';
+
+const outputBytesMax = 16 * 1024 * 1024;
+
+/** What the console was started with, and the command needs too. */
+export type BackupSettings = {
+  /** Replaces the target of continuous backup. */
+  readonly source?: string | undefined;
+  readonly identityFiles?: readonly string[] | undefined;
+  readonly caFile?: string | undefined;
+  /** Has the `AWS_*` settings. */
+  readonly environment?: Readonly<Record<string, string | undefined>>;
+};
+
+type Connection = { readonly endpoints: readonly string[]; readonly token?: string | undefined };
+
+export type CommandResult =
+  | { readonly json: unknown }
+  /** `isRefused`: the command says that it changed nothing. */
+  | { readonly message: string; readonly isRefused: boolean };
+
+/** `options` has the form `--name=value`, so that no value can become an option. Never rejects. */
+export type BackupCommand = (
+  call: {
+    readonly action: 'list' | 'restore';
+    readonly source: string;
+    readonly options: readonly string[];
+  },
+  signal: AbortSignal,
+) => Promise<CommandResult>;
+
+const failure = v.object({
+  error: v.object({ message: v.string(), outcome: v.optional(v.string()) }),
+});
+
+export function backupCommand(
+  { endpoints, token }: Connection,
+  { identityFiles = [], caFile, environment }: BackupSettings,
+): BackupCommand {
+  const env = {
+    ...environment,
+    // The token is the console's own, whatever the environment names.
+    KVORUM_TOKEN_FILE: undefined,
+    DENO_KV_ACCESS_TOKEN: token,
+    KVORUM_TLS_CA: caFile,
+  };
+  const common = [
+    '--output=json',
+    '--quiet',
+    `--endpoint=${endpoints.join(',')}`,
+    ...identityFiles.map((path) => `--identity=${path}`),
+  ];
+  return async ({ action, source, options }, signal) => {
+    const [node = '', ...args] = nodeCommand(['backup', action, ...common, ...options, '--', source]);
+    const how = { env, signal, killSignal: 'SIGINT', maxBuffer: outputBytesMax } as const;
+    return await new Promise((resolve) => {
+      execFile(node, args, how, (error, stdout, stderr) => {
+        resolve(error === null ? { json: lastJsonOf(stdout) } : explain(error, stdout + stderr));
+      });
+    });
+  };
+}
+
+function explain(error: Error, output: string): CommandResult {
+  const parsed = v.safeParse(failure, lastJsonOf(output));
+  if (!parsed.success) return { message: error.message, isRefused: false };
+  const { message, outcome } = parsed.output.error;
+  return { message, isRefused: outcome !== 'unknown' };
+}
+
+/** Warnings may precede it. */
+function lastJsonOf(output: string): unknown {
+  try {
+    return JSON.parse(output.slice(output.search(/^\{/m)));
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,60 @@
+/**
+ *   GET  /api/backups              -> Backups
+ *   GET  /api/backups/repository   -> Repository
+ *   POST /api/backups/restore      RestoreRequest; its progress is in `Backups.restore`
+ */
+
+export type Backups = {
+  /** What restores read: `--backup-source`, or else the target of continuous backup. */
+  readonly source: string | null;
+  readonly continuous: Continuous | null;
+  /** The latest restore by this console. */
+  readonly restore: Restore | null;
+};
+
+export type Continuous = {
+  readonly target: string;
+  readonly everyMs: number;
+  readonly keepMs: number;
+  readonly isEncrypted: boolean;
+  readonly newestMs: number | null;
+  readonly lastFullMs: number | null;
+  readonly problem: string | null;
+};
+
+/** As `kvorum backup list` prints it. Times are in ISO 8601. */
+export type Repository = { readonly clusters: readonly ClusterBackups[] };
+
+export type ClusterBackups = {
+  readonly clusterId: string;
+  readonly fulls: readonly FullBackup[];
+  readonly restorable: readonly Span[];
+  readonly gaps: readonly Span[];
+};
+
+export type FullBackup = {
+  readonly name: string;
+  readonly bytes: number;
+  readonly savedAt: string;
+  readonly versionstamp: string;
+  readonly encrypted: boolean;
+  /** Null if it holds every database. */
+  readonly database: string | null;
+};
+
+export type Span = { readonly from: Point; readonly to: Point };
+export type Point = { readonly time: string; readonly versionstamp: string };
+
+export type RestoreRequest = {
+  readonly clusterId: string;
+  readonly database: string;
+  readonly name: string;
+  /** A time in ISO 8601 or a versionstamp. Null: the newest point. */
+  readonly at: string | null;
+};
+
+export type Restore = { readonly name: string; readonly startedMs: number } & (
+  | { readonly state: 'running' }
+  | { readonly state: 'done'; readonly entries: number; readonly time: string }
+  | { readonly state: 'failed' | 'unknown'; readonly message: string }
+);

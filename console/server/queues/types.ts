@@ -1,0 +1,53 @@
+/**
+ * Each route takes the query parameter `db`. The topic of Deno's unnamed queue is empty.
+ *
+ *   GET    /api/queues                       -> Queues
+ *   GET    /api/queues/messages?topic=       -> Messages
+ *   POST   /api/queues/messages              SendRequest
+ *   POST   /api/queues/dead-letters          DeadLetterChange -> Changed
+ */
+import type { ValueNode } from '../data/types.ts';
+
+export type Queues = { readonly queues: readonly Queue[]; readonly hasMore: boolean };
+
+export type Queue = {
+  readonly topic: string;
+  readonly messages: number;
+  readonly deadLetters: number;
+  readonly firstDueMs: number | null;
+};
+
+/** The first of each kind. */
+export type Messages = {
+  readonly waiting: readonly Message[];
+  readonly deadLetters: readonly DeadLetter[];
+};
+
+export type Message = {
+  readonly id: string;
+  readonly attempt: number;
+  readonly dueMs: number;
+  readonly value: ValueNode;
+};
+
+export type DeadLetter = {
+  readonly number: number;
+  readonly attempts: number;
+  readonly diedMs: number;
+  readonly value: ValueNode;
+};
+
+/** `text` is tagged JSON. */
+export type SendRequest = {
+  readonly topic: string;
+  readonly text: string;
+  readonly delayMs: number;
+};
+
+export type DeadLetterChange = {
+  readonly change: 'retry' | 'purge';
+  readonly topic: string;
+  readonly numbers: readonly number[];
+};
+
+export type Changed = { readonly count: number };

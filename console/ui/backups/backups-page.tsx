@@ -1,0 +1,117 @@
+/** The state of continuous backup, what can be restored, and the latest restore. */
+import './backups.css';
+import { useQuery } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+import { Link } from 'wouter';
+import type { Backups, Continuous, Restore } from '../../server/backups/types.ts';
+import { api, withQuery } from '../api/index.ts';
+import { Badge, Card, Copyable, EmptyState, Loaded, Notice } from '../components/index.ts';
+import { formatDateTime, formatDuration, PageHeader, plural } from '../components/index.ts';
+import { RelativeTime, sentence } from '../components/index.ts';
+import { RepositoryCards } from './repository.tsx';
+
+const refreshMs = 1000;
+
+export function BackupsPage(): ReactNode {
+  const query = useQuery({
+    queryKey: ['backups'],
+    queryFn: async ({ signal }) => await api.get<Backups>('/backups', signal),
+    refetchInterval: refreshMs,
+  });
+  return (
+    <>
+      <PageHeader
+        title="Backups"
+        description="A restore makes a new database, and overwrites nothing."
+      />
+      <Loaded query={query}>
+        {({ source, continuous, restore }) => (
+          <>
+            {restore && <RestoreNotice restore={restore} />}
+            {continuous ? <ContinuousCard {...continuous} /> : <BackupIsOff />}
+            {source !== null && (
+              <RepositoryCards
+                source={source}
+                lastFullMs={continuous?.lastFullMs ?? null}
+                isBusy={restore?.state === 'running'}
+              />
+            )}
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+function BackupIsOff(): ReactNode {
+  return (
+    <Card flush>
+      <EmptyState
+        icon="backup"
+        tone="warning"
+        title="Continuous backup is off"
+        action={<Copyable text="kvorum backup start s3://BUCKET/PREFIX" />}
+      >
+        Replication does not undo a mistake. Back up to S3 or a shared directory, and you can go back
+        to any moment.
+      </EmptyState>
+    </Card>
+  );
+}
+
+function ContinuousCard(props: Continuous): ReactNode {
+  const { target, everyMs, keepMs, isEncrypted, newestMs, lastFullMs, problem } = props;
+  const state = (
+    <Badge dot tone={problem === null ? 'ok' : 'danger'}>
+      {problem === null ? 'On' : 'Failing'}
+    </Badge>
+  );
+  const facts: Record<string, ReactNode> = {
+    Target: <code>{target}</code>,
+    'Newest restorable commit': newestMs === null ? 'none yet' : <RelativeTime atMs={newestMs} />,
+    'Last full backup': lastFullMs === null ? 'none yet' : <RelativeTime atMs={lastFullMs} />,
+    Schedule: `every ${formatDuration(everyMs)}, kept for ${formatDuration(keepMs)}`,
+    Encryption: isEncrypted ? 'age' : 'none',
+  };
+  return (
+    <Card title="Continuous backup" actions={state}>
+      {problem !== null && <Notice tone="danger">{sentence(problem)}</Notice>}
+      <dl className="backup-facts">
+        {Object.entries(facts).map(([name, value]) => (
+          <div key={name}>
+            <dt className="muted">{name}</dt>
+            <dd>{value}</dd>
+          </div>
+        ))}
+      </dl>
+    </Card>
+  );
+}
+
+function RestoreNotice({ restore }: { restore: Restore }): ReactNode {
+  const { name, startedMs } = restore;
+  if (restore.state === 'running') {
+    return (
+      <Notice tone="accent" title={`Restoring as ${name}.`}>
+        It began at {formatDateTime(startedMs)}. You can leave this page, but not stop the console.
+      </Notice>
+    );
+  }
+  if (restore.state === 'done') {
+    return (
+      <Notice tone="ok" title={`Restored ${plural(restore.entries, 'entry', 'entries')}`}>
+        as of {formatDateTime(Date.parse(restore.time))}.{' '}
+        <Link href={withQuery('/data', { db: name })}>Open {name}</Link>
+      </Notice>
+    );
+  }
+  const isUnknown = restore.state === 'unknown';
+  return (
+    <Notice
+      tone={isUnknown ? 'warning' : 'danger'}
+      title={isUnknown ? `See under Databases whether ${name} exists.` : `${name} was not restored.`}
+    >
+      {sentence(restore.message)}
+    </Notice>
+  );
+}

@@ -1,0 +1,128 @@
+/** What the backup's store holds. */
+import { useQuery } from '@tanstack/react-query';
+import { useState } from 'react';
+import type { ReactNode } from 'react';
+import type { ClusterBackups, FullBackup, Repository, Span } from '../../server/backups/types.ts';
+import { api } from '../api/index.ts';
+import { Badge, Button, Card, EmptyState, Loaded, Table } from '../components/index.ts';
+import { formatBytes, formatDateTime } from '../components/index.ts';
+import type { Column } from '../components/index.ts';
+import { RestoreDialog } from './restore-dialog.tsx';
+import type { RestoreStart } from './restore-dialog.tsx';
+
+/** A listing reads the whole store. */
+const refreshMs = 30_000;
+const fullsMax = 50;
+
+type Props = { source: string; lastFullMs: number | null; isBusy: boolean };
+
+export function RepositoryCards({ source, lastFullMs, isBusy }: Props): ReactNode {
+  const [start, setStart] = useState<RestoreStart>();
+  const query = useQuery({
+    queryKey: ['repository', source, lastFullMs],
+    queryFn: async ({ signal }) => await api.get<Repository>('/backups/repository', signal),
+    refetchInterval: refreshMs,
+  });
+  return (
+    <>
+      <Loaded query={query}>
+        {({ clusters }) =>
+          clusters.length === 0 ? (
+            <Card flush>
+              <EmptyState icon="backup" title="The console sees no backup yet">
+                It looks in <code>{source}</code>. If that is a directory of other machines, start it
+                with <code>--backup-source</code>.
+              </EmptyState>
+            </Card>
+          ) : (
+            clusters.map((cluster) => (
+              <ClusterCards
+                key={cluster.clusterId}
+                cluster={cluster}
+                suffix={clusters.length > 1 ? ` of cluster ${cluster.clusterId}` : ''}
+                onRestore={isBusy ? undefined : setStart}
+              />
+            ))
+          )
+        }
+      </Loaded>
+      {start && <RestoreDialog start={start} onClose={() => setStart(undefined)} />}
+    </>
+  );
+}
+
+type ClusterProps = {
+  cluster: ClusterBackups;
+  suffix: string;
+  onRestore: ((start: RestoreStart) => void) | undefined;
+};
+
+function timeOf(time: string): string {
+  return formatDateTime(Date.parse(time));
+}
+
+function ClusterCards({ cluster, suffix, onRestore }: ClusterProps): ReactNode {
+  const { clusterId, fulls, restorable, gaps } = cluster;
+  const spans = [...restorable, ...gaps].toSorted((a, b) => b.from.time.localeCompare(a.from.time));
+  const spanColumns: Column<Span>[] = [
+    { header: 'From', cell: ({ from }) => timeOf(from.time) },
+    { header: 'To', cell: ({ to }) => timeOf(to.time) },
+    {
+      header: 'State',
+      cell: (span) =>
+        gaps.includes(span) ? <Badge tone="warning">Gap</Badge> : <Badge tone="ok">Restorable</Badge>,
+    },
+  ];
+  const fullColumns: Column<FullBackup>[] = [
+    { header: 'Saved', cell: ({ savedAt }) => timeOf(savedAt) },
+    { header: 'Databases', cell: ({ database }) => database ?? 'all' },
+    { header: 'Encrypted', cell: ({ encrypted }) => (encrypted ? 'yes' : 'no') },
+    { header: 'Size', numeric: true, cell: ({ bytes }) => formatBytes(bytes) },
+    {
+      header: 'Actions',
+      hideHeader: true,
+      numeric: true,
+      cell: (full) => (
+        <Button
+          small
+          variant="ghost"
+          icon="backup"
+          disabled={!onRestore}
+          onClick={() => onRestore?.({ clusterId, full })}
+        >
+          Restore
+        </Button>
+      ),
+    },
+  ];
+  const restore = (
+    <Button
+      small
+      variant="primary"
+      icon="backup"
+      disabled={!onRestore}
+      onClick={() => onRestore?.({ clusterId })}
+    >
+      Restore a moment
+    </Button>
+  );
+  const newest = fulls.toSorted((a, b) => b.savedAt.localeCompare(a.savedAt)).slice(0, fullsMax);
+  const share = fulls.length > fullsMax && `Newest ${fullsMax} of ${fulls.length}`;
+  return (
+    <>
+      {restorable.length > 0 && (
+        <Card title={`What can be restored${suffix}`} flush actions={restore}>
+          <Table
+            label="Restorable periods"
+            columns={spanColumns}
+            rows={spans}
+            rowKey={({ from, to }) => `${from.versionstamp} ${to.versionstamp}`}
+          />
+        </Card>
+      )}
+      <Card title={`Full backups${suffix}`} flush actions={<span className="muted">{share}</span>}>
+        <Table label="Full backups" columns={fullColumns} rows={newest} rowKey={({ name }) => name} />
+      </Card>
+    </>
+  );
+}

@@ -1,0 +1,68 @@
+import { useMutation, useQueryClient } from '@tanstack/react-query';
+import { useId, useState } from 'react';
+import type { ReactNode } from 'react';
+import type { FullBackup, RestoreRequest } from '../../server/backups/types.ts';
+import { api } from '../api/index.ts';
+import { nameHint } from '../catalog/database-dialogs.tsx';
+import { useCatalog } from '../catalog/use-catalog.ts';
+import { formatDateTime, FormDialog, TextField } from '../components/index.ts';
+
+/** Without `full`, the user chooses the moment. */
+export type RestoreStart = { readonly clusterId: string; readonly full?: FullBackup };
+
+type Props = { start: RestoreStart; onClose: () => void };
+
+export function RestoreDialog({ start: { clusterId, full }, onClose }: Props): ReactNode {
+  const client = useQueryClient();
+  const namesId = useId();
+  const names = useCatalog().data?.databases.map(({ name }) => name) ?? [];
+  const [database, setDatabase] = useState(full?.database ?? 'default');
+  const [name, setName] = useState('');
+  const [moment, setMoment] = useState('');
+  const restore = useMutation({
+    mutationFn: async () => {
+      const at = full?.versionstamp ?? (moment === '' ? null : new Date(moment).toISOString());
+      const body: RestoreRequest = { clusterId, database, name, at };
+      await api.post('/backups/restore', body);
+    },
+    onSuccess: onClose,
+    onSettled: () => void client.invalidateQueries({ queryKey: ['backups'] }),
+  });
+  const zone = new Intl.DateTimeFormat().resolvedOptions().timeZone;
+  return (
+    <FormDialog title="Restore a database" action="Restore" submit={restore} onClose={onClose}>
+      {full ? (
+        <p>From the full backup of {formatDateTime(Date.parse(full.savedAt))}.</p>
+      ) : (
+        <TextField
+          label="Moment"
+          hint={`In the time zone ${zone}. Leave it empty for the newest commit.`}
+          type="datetime-local"
+          step={1}
+          value={moment}
+          onChange={setMoment}
+        />
+      )}
+      <TextField
+        label="Database in the backup"
+        hint="It may have been dropped since."
+        list={namesId}
+        required
+        value={database}
+        onChange={setDatabase}
+      />
+      <datalist id={namesId}>
+        {names.map((each) => (
+          <option key={each}>{each}</option>
+        ))}
+      </datalist>
+      <TextField
+        label="Name of the new database"
+        hint={nameHint}
+        required
+        value={name}
+        onChange={setName}
+      />
+    </FormDialog>
+  );
+}

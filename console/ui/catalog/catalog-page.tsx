@@ -1,0 +1,150 @@
+/** The databases of the cluster, and its tokens. */
+import { useState } from 'react';
+import type { ReactNode } from 'react';
+import { Link } from 'wouter';
+import type { Catalog, DatabaseInfo, TokenInfo } from '../../server/catalog/types.ts';
+import { withQuery } from '../api/index.ts';
+import { Badge, Button, Card, EmptyState, formatDateTime, Loaded } from '../components/index.ts';
+import { Notice, PageHeader, Table } from '../components/index.ts';
+import type { Column } from '../components/index.ts';
+import { Visible } from '../data/text.tsx';
+import { DropDatabaseDialog, NewDatabaseDialog } from './database-dialogs.tsx';
+import { accessNames, NewTokenDialog, RevokeTokenDialog } from './token-dialogs.tsx';
+import { useCatalog } from './use-catalog.ts';
+
+type Task =
+  | { readonly kind: 'new database' }
+  | { readonly kind: 'new token'; readonly catalog: Catalog }
+  | { readonly kind: 'drop'; readonly database: DatabaseInfo; readonly tokenCount: number }
+  | { readonly kind: 'revoke'; readonly token: TokenInfo };
+
+type Props = { catalog: Catalog; onTask: (task: Task) => void };
+
+export function CatalogPage(): ReactNode {
+  const query = useCatalog();
+  const [task, setTask] = useState<Task>();
+  const onClose = (): void => setTask(undefined);
+  return (
+    <>
+      <PageHeader
+        title="Databases"
+        description="Each database has its own keys, queues and tokens."
+      />
+      <Loaded query={query}>
+        {(catalog) => (
+          <>
+            {!catalog.tokens.some(({ kind }) => kind === 'admin') && (
+              <Notice title="There is no admin token.">
+                Whoever can reach the gRPC port has full access.
+              </Notice>
+            )}
+            <Databases catalog={catalog} onTask={setTask} />
+            <Tokens catalog={catalog} onTask={setTask} />
+          </>
+        )}
+      </Loaded>
+      {task?.kind === 'new database' && <NewDatabaseDialog onClose={onClose} />}
+      {task?.kind === 'drop' && <DropDatabaseDialog {...task} onClose={onClose} />}
+      {task?.kind === 'new token' && <NewTokenDialog {...task} onClose={onClose} />}
+      {task?.kind === 'revoke' && <RevokeTokenDialog {...task} onClose={onClose} />}
+    </>
+  );
+}
+
+const createdColumn: Column<{ createdMs: number }> = {
+  header: 'Created',
+  cell: ({ createdMs }) => (createdMs === 0 ? '–' : formatDateTime(createdMs)),
+};
+const idColumn: Column<{ id: string }> = {
+  header: 'Id',
+  cell: ({ id }) => <code className="muted">{id}</code>,
+};
+
+function Databases({ catalog: { databases, tokens }, onTask }: Props): ReactNode {
+  const tokenCountOf = ({ name }: DatabaseInfo): number =>
+    tokens.filter(({ database }) => database === name).length;
+  const columns: Column<DatabaseInfo>[] = [
+    {
+      header: 'Name',
+      cell: ({ name }) => <Link href={withQuery('/data', { db: name })}>{name}</Link>,
+    },
+    idColumn,
+    createdColumn,
+    { header: 'Tokens', numeric: true, cell: tokenCountOf },
+    {
+      header: 'Actions',
+      hideHeader: true,
+      numeric: true,
+      cell: (database) =>
+        database.name !== 'default' && (
+          <Button
+            small
+            variant="ghost"
+            icon="trash"
+            aria-label={`Drop ${database.name}`}
+            onClick={() => onTask({ kind: 'drop', database, tokenCount: tokenCountOf(database) })}
+          >
+            Drop
+          </Button>
+        ),
+    },
+  ];
+  const create = (
+    <Button small icon="plus" onClick={() => onTask({ kind: 'new database' })}>
+      New database
+    </Button>
+  );
+  return (
+    <Card title="Databases" flush actions={create}>
+      <Table label="Databases" columns={columns} rows={databases} rowKey={({ id }) => id} />
+    </Card>
+  );
+}
+
+function Tokens({ catalog, onTask }: Props): ReactNode {
+  const columns: Column<TokenInfo>[] = [
+    { header: 'Label', cell: ({ label }) => (label === '' ? '–' : <Visible text={label} />) },
+    {
+      header: 'Access',
+      cell: ({ kind }) => (
+        <Badge tone={kind === 'admin' ? 'accent' : 'neutral'}>{accessNames[kind]}</Badge>
+      ),
+    },
+    { header: 'Database', cell: ({ database }) => database ?? <span className="muted">all</span> },
+    idColumn,
+    createdColumn,
+    {
+      header: 'Actions',
+      hideHeader: true,
+      numeric: true,
+      cell: (token) => (
+        <Button
+          small
+          variant="ghost"
+          icon="trash"
+          aria-label={`Revoke ${token.label || token.id}`}
+          onClick={() => onTask({ kind: 'revoke', token })}
+        >
+          Revoke
+        </Button>
+      ),
+    },
+  ];
+  const create = (
+    <Button small icon="plus" onClick={() => onTask({ kind: 'new token', catalog })}>
+      New token
+    </Button>
+  );
+  const tokens = catalog.tokens.toSorted((a, b) => a.createdMs - b.createdMs);
+  return (
+    <Card title="Tokens" flush actions={create}>
+      {tokens.length === 0 ? (
+        <EmptyState icon="key" title="No tokens">
+          A program needs a token to open a database over KV Connect.
+        </EmptyState>
+      ) : (
+        <Table label="Tokens" columns={columns} rows={tokens} rowKey={({ id }) => id} />
+      )}
+    </Card>
+  );
+}

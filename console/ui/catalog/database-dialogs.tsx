@@ -1,0 +1,51 @@
+import { useMutation } from '@tanstack/react-query';
+import { useState } from 'react';
+import type { ReactNode } from 'react';
+import type { DatabaseInfo } from '../../server/catalog/types.ts';
+import { api } from '../api/index.ts';
+import { ConfirmDialog, FormDialog, plural, TextField, toast } from '../components/index.ts';
+import { useCatalogRefresh } from './use-catalog.ts';
+
+export const nameHint = 'Up to 64 of a-z, 0-9, ".", "_" and "-".';
+
+export function NewDatabaseDialog({ onClose }: { onClose: () => void }): ReactNode {
+  const [name, setName] = useState('');
+  const create = useMutation({
+    mutationFn: async () => await api.post('/catalog/databases', { name }),
+    onSuccess: () => {
+      toast('Database created');
+      onClose();
+    },
+    onSettled: useCatalogRefresh(),
+  });
+  return (
+    <FormDialog title="New database" action="Create" submit={create} onClose={onClose}>
+      <TextField label="Name" hint={nameHint} required value={name} onChange={setName} />
+    </FormDialog>
+  );
+}
+
+type DropProps = { database: DatabaseInfo; tokenCount: number; onClose: () => void };
+
+export function DropDatabaseDialog({ database, tokenCount, onClose }: DropProps): ReactNode {
+  const { id, name } = database;
+  const refresh = useCatalogRefresh();
+  const drop = async (): Promise<void> => {
+    await api.delete('/catalog/databases', { id }).finally(refresh);
+    toast('Database dropped');
+  };
+  return (
+    <ConfirmDialog
+      title={`Drop ${name}?`}
+      action="Drop database"
+      danger
+      typeToConfirm={name}
+      onConfirm={drop}
+      onClose={onClose}
+    >
+      <p>
+        This permanently deletes all its entries and messages, and {plural(tokenCount, 'token')}.
+      </p>
+    </ConfirmDialog>
+  );
+}

@@ -1,0 +1,148 @@
+/** The first waiting and undelivered messages of a queue. */
+import { useQuery, useQueryClient } from '@tanstack/react-query';
+import { useState } from 'react';
+import type { ReactNode } from 'react';
+import type { ValueNode } from '../../server/data/types.ts';
+import type { Changed, DeadLetter, DeadLetterChange } from '../../server/queues/types.ts';
+import type { Message, Messages, Queue } from '../../server/queues/types.ts';
+import { api, withQuery } from '../api/index.ts';
+import { Button, Card, ConfirmDialog, Dialog, EmptyState, Loaded } from '../components/index.ts';
+import { formatCount, plural, RelativeTime, Table, toast } from '../components/index.ts';
+import type { Column } from '../components/index.ts';
+import { InlineValue, ValueTree } from '../data/value.tsx';
+import type { Db } from '../data/view.ts';
+
+export const refreshMs = 2000;
+
+export function nameOf(topic: string): string {
+  return topic === '' ? '(no name)' : topic;
+}
+
+type Props = { db: Db; topic: string; counts: Queue | undefined; isReadOnly: boolean };
+
+export function QueueMessages({ db, topic, counts, isReadOnly }: Props): ReactNode {
+  const [shown, setShown] = useState<ValueNode>();
+  const [change, setChange] = useState<DeadLetterChange>();
+  const query = useQuery({
+    queryKey: ['queues', db, topic],
+    queryFn: async ({ signal }) =>
+      await api.get<Messages>(withQuery('/queues/messages', { db, topic }), signal),
+    refetchInterval: refreshMs,
+  });
+  const valueColumn: Column<{ value: ValueNode }> = {
+    header: 'Value',
+    cell: ({ value }) => (
+      <button type="button" className="message-value mono truncate" onClick={() => setShown(value)}>
+        <InlineValue node={value} />
+      </button>
+    ),
+  };
+  const waitingColumns: Column<Message>[] = [
+    valueColumn,
+    { header: 'Attempt', numeric: true, cell: ({ attempt }) => attempt },
+    { header: 'Due', numeric: true, cell: ({ dueMs }) => <RelativeTime atMs={dueMs} /> },
+  ];
+  const buttons = (letters: readonly DeadLetter[], suffix = ''): ReactNode =>
+    (['retry', 'purge'] as const).map((kind) => (
+      <Button
+        key={kind}
+        small
+        variant="ghost"
+        icon={kind === 'retry' ? 'refresh' : 'trash'}
+        disabled={isReadOnly}
+        onClick={() =>
+          setChange({ change: kind, topic, numbers: letters.map(({ number }) => number) })
+        }
+      >
+        {`${kind === 'retry' ? 'Retry' : 'Delete'}${suffix}`}
+      </Button>
+    ));
+  const deadColumns: Column<DeadLetter>[] = [
+    valueColumn,
+    { header: 'Attempts', numeric: true, cell: ({ attempts }) => attempts },
+    { header: 'Given up', numeric: true, cell: ({ diedMs }) => <RelativeTime atMs={diedMs} /> },
+    { header: 'Actions', hideHeader: true, numeric: true, cell: (letter) => buttons([letter]) },
+  ];
+  const dead = query.data?.deadLetters ?? [];
+  const close = (): void => setShown(undefined);
+  return (
+    <>
+      {dead.length > 0 && (
+        <Card
+          title={`Undelivered in ${nameOf(topic)}`}
+          flush
+          actions={
+            <>
+              <Share shown={dead.length} all={counts?.deadLetters} />
+              {dead.length > 1 && buttons(dead, ` these ${dead.length}`)}
+            </>
+          }
+        >
+          <Table
+            label="Undelivered messages"
+            columns={deadColumns}
+            rows={dead}
+            rowKey={({ number }) => String(number)}
+          />
+        </Card>
+      )}
+      <Card
+        title={`Waiting in ${nameOf(topic)}`}
+        flush
+        actions={<Share shown={query.data?.waiting.length} all={counts?.messages} />}
+      >
+        <Loaded query={query}>
+          {({ waiting }) =>
+            waiting.length === 0 ? (
+              <EmptyState icon="check" title="No message is waiting" />
+            ) : (
+              <Table
+                label="Waiting messages"
+                columns={waitingColumns}
+                rows={waiting}
+                rowKey={({ id }) => id}
+              />
+            )
+          }
+        </Loaded>
+      </Card>
+      {shown && (
+        <Dialog title="Message" onClose={close} footer={<Button onClick={close}>Close</Button>}>
+          <ValueTree root={shown} />
+        </Dialog>
+      )}
+      {change && <ChangeDialog db={db} body={change} onClose={() => setChange(undefined)} />}
+    </>
+  );
+}
+
+function Share(props: { shown: number | undefined; all: number | undefined }): ReactNode {
+  const { shown = 0, all = 0 } = props;
+  if (shown === 0 || all <= shown) return null;
+  return <span className="muted">{`First ${shown} of ${formatCount(all)}`}</span>;
+}
+
+type ChangeProps = { db: Db; body: DeadLetterChange; onClose: () => void };
+
+function ChangeDialog({ db, body, onClose }: ChangeProps): ReactNode {
+  const client = useQueryClient();
+  const isRetry = body.change === 'retry';
+  const action = `${isRetry ? 'Retry' : 'Delete'} ${plural(body.numbers.length, 'message')}`;
+  const confirm = async (): Promise<void> => {
+    const { count } = await api
+      .post<Changed>(withQuery('/queues/dead-letters', { db }), body)
+      .finally(() => void client.invalidateQueries({ queryKey: ['queues', db] }));
+    toast(`${plural(count, 'message')} ${isRetry ? 'queued again' : 'deleted'}`);
+  };
+  return (
+    <ConfirmDialog
+      title={`${action}?`}
+      action={action}
+      danger={!isRetry}
+      onConfirm={confirm}
+      onClose={onClose}
+    >
+      <p>{isRetry ? 'A listener gets each one again.' : 'This cannot be undone.'}</p>
+    </ConfirmDialog>
+  );
+}

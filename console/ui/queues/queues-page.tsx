@@ -1,0 +1,113 @@
+/** The queues of a database, with the messages of one below them. */
+import './queues.css';
+import { useQuery } from '@tanstack/react-query';
+import { useState } from 'react';
+import type { ReactNode } from 'react';
+import { Link } from 'wouter';
+import { navigate, useSearch } from 'wouter/use-browser-location';
+import type { Queue, Queues } from '../../server/queues/types.ts';
+import { api, withQuery } from '../api/index.ts';
+import { Badge, Button, Card, EmptyState, Loaded, Notice } from '../components/index.ts';
+import { formatCount, formatDuration, PageHeader, Table } from '../components/index.ts';
+import type { Column } from '../components/index.ts';
+import { DatabaseSelect } from '../data/database-select.tsx';
+import { useIsReadOnly } from '../data/queries.ts';
+import type { Db } from '../data/view.ts';
+import { nameOf, QueueMessages, refreshMs } from './messages.tsx';
+import { SendDialog } from './send-dialog.tsx';
+
+export function QueuesPage(): ReactNode {
+  const search = new URLSearchParams(useSearch());
+  const db = search.get('db') ?? undefined;
+  const isReadOnly = useIsReadOnly(db);
+  const [sending, setSending] = useState<{ db: Db; topic: string }>();
+  const query = useQuery({
+    queryKey: ['queues', db],
+    queryFn: async ({ signal }) => await api.get<Queues>(withQuery('/queues', { db }), signal),
+    refetchInterval: refreshMs,
+  });
+  const topic = search.get('topic') ?? query.data?.queues[0]?.topic;
+  const databases = (
+    <DatabaseSelect db={db} onChange={(name) => navigate(withQuery('/queues', { db: name }))} />
+  );
+  return (
+    <>
+      <PageHeader title="Queues" badge={databases}>
+        <Button
+          variant="primary"
+          icon="plus"
+          disabled={isReadOnly}
+          onClick={() => setSending({ db, topic: topic ?? '' })}
+        >
+          Send message
+        </Button>
+      </PageHeader>
+      <Card flush>
+        <Loaded query={query}>
+          {(data) => <QueueTable {...data} db={db} current={topic} nowMs={query.dataUpdatedAt} />}
+        </Loaded>
+      </Card>
+      {query.data && topic !== undefined && (
+        <QueueMessages
+          key={`${db} ${topic}`}
+          db={db}
+          topic={topic}
+          counts={query.data.queues.find((queue) => queue.topic === topic)}
+          isReadOnly={isReadOnly}
+        />
+      )}
+      {sending && <SendDialog {...sending} onClose={() => setSending(undefined)} />}
+    </>
+  );
+}
+
+type TableProps = Queues & { db: Db; current: string | undefined; nowMs: number };
+
+function QueueTable({ queues, hasMore, db, current, nowMs }: TableProps): ReactNode {
+  if (queues.length === 0) {
+    return (
+      <EmptyState icon="queue" title="No messages are queued">
+        What your program sends with <code>kv.enqueue()</code> waits here until it is handled.
+      </EmptyState>
+    );
+  }
+  const columns: Column<Queue>[] = [
+    {
+      header: 'Queue',
+      cell: ({ topic }) => <Link href={withQuery('/queues', { db, topic })}>{nameOf(topic)}</Link>,
+    },
+    { header: 'Messages', numeric: true, cell: ({ messages }) => formatCount(messages) },
+    { header: 'Oldest', numeric: true, cell: ({ firstDueMs }) => describeAge(firstDueMs, nowMs) },
+    {
+      header: 'Undelivered',
+      numeric: true,
+      cell: ({ deadLetters }) =>
+        deadLetters === 0 ? '0' : <Badge tone="warning">{formatCount(deadLetters)}</Badge>,
+    },
+  ];
+  return (
+    <>
+      <div className="queue-list">
+        <Table
+          label="Queues"
+          columns={columns}
+          rows={queues}
+          rowKey={({ topic }) => topic}
+          isCurrent={({ topic }) => topic === current}
+        />
+      </div>
+      {hasMore && (
+        <Notice>
+          These are the first {formatCount(queues.length)} queues. <code>kvorum queue stats</code>{' '}
+          lists all.
+        </Notice>
+      )}
+    </>
+  );
+}
+
+function describeAge(dueMs: number | null, nowMs: number): string {
+  if (dueMs === null) return '–';
+  const distance = formatDuration(1000 * Math.ceil(Math.abs(nowMs - dueMs) / 1000));
+  return dueMs <= nowMs ? `waiting for ${distance}` : `due in ${distance}`;
+}

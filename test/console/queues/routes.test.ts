@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest';
+import { openTestConsole } from '../server/test-console.ts';
+
+async function open() {
+  const { request } = await openTestConsole();
+  return {
+    get: async (path: string): Promise<unknown> => await (await request('GET', path)).json(),
+    send: async (changes: object) =>
+      await request('POST', '/api/queues/messages', { topic: '', text: '1', delayMs: 0, ...changes }),
+  };
+}
+
+test('counts messages by topic, and shows the first 50 without delivering them', async () => {
+  const { get, send } = await open();
+  await Promise.all(Array.from({ length: 51 }, async () => await send({ topic: ' mail ' })));
+  await send({ text: '{"$u64":"7"}', delayMs: 60_000 });
+  const peek = await get('/api/queues/messages?topic=mail');
+  expect(peek).toHaveProperty('waiting.length', 50);
+  expect(await get('/api/queues/messages?topic=mail')).toEqual(peek);
+  expect(await get('/api/queues')).toMatchObject({
+    queues: [
+      { topic: '', messages: 1 },
+      { topic: 'mail', messages: 51, deadLetters: 0 },
+    ],
+    hasMore: false,
+  });
+});
+
+test.each([
+  [{ text: '{"a":}' }, 'line 1, column 6'],
+  [{ topic: 'two words' }, 'topic: may have'],
+  [{ delayMs: -1 }, 'delayMs: must not be negative'],
+  [{ delayMs: 31 * 86_400_000 }, 'at most 30 days'],
+  [{ text: JSON.stringify('x'.repeat(70_000)) }, 'too large'],
+])('refuses a bad message, and queues nothing (%#)', async (changes, cause) => {
+  const { get, send } = await open();
+  const response = await send(changes);
+  expect(await response.text()).toContain(cause);
+  expect([400, 413]).toContain(response.status);
+  expect(await get('/api/queues')).toMatchObject({ queues: [] });
+});
