@@ -2,7 +2,6 @@ import './cluster.css';
 import { useState } from 'react';
 import type { ReactNode } from 'react';
 import type { ClusterHealth, ClusterSnapshot, Sample } from '../../server/cluster/types.ts';
-import { useSession } from '../api/index.ts';
 import {
   Badge,
   Card,
@@ -130,7 +129,6 @@ function Replication({
 }
 
 function NoNodes({ snapshot }: { snapshot: ClusterSnapshot | undefined }): ReactNode {
-  const { target } = useSession();
   if (snapshot === undefined || snapshot.health === 'connecting') {
     return <Loading label="Connecting to the cluster" />;
   }
@@ -140,15 +138,12 @@ function NoNodes({ snapshot }: { snapshot: ClusterSnapshot | undefined }): React
       {snapshot.health === 'refused' ? (
         <EmptyState icon="lock" title="Not permitted with this token">
           {problem}
-          <p>This page needs an admin token. The other pages show what this one permits.</p>
+          <p>Only an admin token may see the status of the nodes.</p>
         </EmptyState>
       ) : (
         <EmptyState icon="unlink" tone="danger" title="Cluster unreachable">
           {problem}
-          <p>
-            The console keeps trying {target.kind === 'cluster' && target.endpoints.join(', ')}, and
-            shows the cluster as soon as a node responds.
-          </p>
+          <p>The console keeps trying, and shows the cluster as soon as a node responds.</p>
         </EmptyState>
       )}
     </div>

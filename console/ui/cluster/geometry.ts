@@ -18,7 +18,7 @@ export function layOut(count: number, available: number): Layout {
       : { least: count > 6 ? 60 * count : 400, most: 80 * count + 80 };
   const fitting = available - nodeWidth - 2 * margin;
   const spanX = Math.max(spread.least, Math.min(fitting, spread.most));
-  const spanY = Math.max(150, 32 * count + 20);
+  const spanY = Math.max(150, 40 * count - 20);
   // Two nodes stand side by side; otherwise the first is at the top.
   const start = count === 2 ? Math.PI : -Math.PI / 2;
   const angles = Array.from({ length: count }, (_, index) => start + (2 * Math.PI * index) / count);

@@ -9,6 +9,8 @@ import { roleOf, statusOf } from './node-status.ts';
 import { useWidth } from './use-width.ts';
 
 const nameCharactersMax = 15;
+/** With more nodes, a label on a link would lie under one of them, so the lag is in the node's caption. */
+const labeledNodesMax = 5;
 
 type TopologyProps = {
   snapshot: ClusterSnapshot;
@@ -40,7 +42,14 @@ export function Topology({ snapshot, isWriting, selection }: TopologyProps): Rea
         {leader &&
           placed
             .filter((other) => other !== leader)
-            .map((other) => <Replication key={other.node.name} from={leader.center} {...other} />)}
+            .map((other) => (
+              <Replication
+                key={other.node.name}
+                from={leader.center}
+                isLabeled={placed.length <= labeledNodesMax}
+                {...other}
+              />
+            ))}
         {placed.map((one) => (
           <NodeBox key={one.node.name} {...one} snapshot={snapshot} selection={selection} />
         ))}
@@ -52,10 +61,18 @@ export function Topology({ snapshot, isWriting, selection }: TopologyProps): Rea
 function captionOf(node: NodeView, snapshot: ClusterSnapshot): string {
   const { label, tone } = statusOf(node, snapshot);
   if (tone !== 'ok') return node.health === 'impaired' ? `${roleOf(node)}, impaired` : label;
-  return node.role === 'leader' ? `Leader, term ${node.stats?.term ?? 0}` : (roleOf(node) ?? label);
+  if (node.role === 'leader') return `Leader, term ${node.stats?.term ?? 0}`;
+  const role = roleOf(node) ?? label;
+  return snapshot.nodes.length > labeledNodesMax ? `${role}, ${lagOf(node)}` : role;
 }
 
-function Replication({ from, node, center }: Placed & { from: Point }): ReactNode {
+function lagOf({ lagEntries }: NodeView): string {
+  return `lag ${lagEntries === null ? '?' : formatCompact(lagEntries)}`;
+}
+
+type LinkProps = Placed & { from: Point; isLabeled: boolean };
+
+function Replication({ from, node, center, isLabeled }: LinkProps): ReactNode {
   const start = edgeOf(from, center);
   const end = edgeOf(center, from);
   const line = `M${start.x} ${start.y}L${end.x} ${end.y}`;
@@ -72,17 +89,19 @@ function Replication({ from, node, center }: Placed & { from: Point }): ReactNod
     );
   }
   const degrees = (Math.atan2(end.y - start.y, end.x - start.x) * 180) / Math.PI;
-  const label = `lag ${node.lagEntries === null ? '?' : formatCompact(node.lagEntries)}`;
+  const label = lagOf(node);
   const labelWidth = 6 * label.length + 12;
   return (
     <g className={`link tone-${node.health === 'healthy' ? 'accent' : 'warning'}`}>
       <path className="link-line" d={line} />
       <path className="link-entries" d={line} />
       <path d="m-6-4 6 4-6 4" transform={`translate(${end.x} ${end.y}) rotate(${degrees})`} />
-      <g transform={middle}>
-        <rect x={-labelWidth / 2} y="-9" width={labelWidth} height="18" rx="9" />
-        <text y="3.5">{label}</text>
-      </g>
+      {isLabeled && (
+        <g transform={middle}>
+          <rect x={-labelWidth / 2} y="-9" width={labelWidth} height="18" rx="9" />
+          <text y="3.5">{label}</text>
+        </g>
+      )}
     </g>
   );
 }
