@@ -158,10 +158,8 @@ class ProgramRun {
       ...setupCommands(this.#deps),
       startNode,
       this.#statusCommand(),
+      this.#doctorCommand(),
       consoleCommand(this.#deps),
-      doctorCommand(async (command, action) => {
-        await this.#withClient(command, async (context, options) => await action({ ...context, options }));
-      }),
       ...this.#clusterCommands(),
       ...this.#catalogCommands(),
       this.#kvCommand(),
@@ -250,6 +248,15 @@ class ProgramRun {
           async ({ client, output }, options) => await showStatus({ client, output, options }),
         );
       });
+  }
+
+  #doctorCommand(): Command {
+    return doctorCommand(async (command, action) => {
+      await this.#withClient(
+        command,
+        async (context, options) => await action({ ...context, options }),
+      );
+    });
   }
 
   #onSending(change: Change): () => void {

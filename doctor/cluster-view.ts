@@ -207,7 +207,10 @@ function isFarBehind(
 }
 
 /** Joint consensus needs a majority of both configurations (M-5), so the weaker one counts. */
-export function countTolerated(members: readonly MemberView[], isHealthy: (member: MemberView) => boolean): number {
+export function countTolerated(
+  members: readonly MemberView[],
+  isHealthy: (member: MemberView) => boolean,
+): number {
   const toleratedBy = (half: MemberRole): number => {
     const voters = members.filter(({ standing }) => standing === 'voter' || standing === half);
     return voters.filter(isHealthy).length - (Math.floor(voters.length / 2) + 1);

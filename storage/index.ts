@@ -137,7 +137,12 @@ export {
   queueNameOf,
 } from './kv/queue/queue-keys.ts';
 export type { Delivery, QueueName } from './kv/queue/queue-keys.ts';
-export { findDatabaseWithQueues, readDeadLetters, readMessages, readSummaries } from './kv/queue/queue-reader.ts';
+export {
+  findDatabaseWithQueues,
+  readDeadLetters,
+  readMessages,
+  readSummaries,
+} from './kv/queue/queue-reader.ts';
 export type { PageOf, StoredMessage } from './kv/queue/queue-reader.ts';
 export { attemptsOfMessage, decodeQueuedMessage } from './kv/queue/queued-message.ts';
 export type { QueuedMessage } from './kv/queue/queued-message.ts';

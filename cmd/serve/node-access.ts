@@ -55,7 +55,8 @@ export function startAccess(
         const isNew = reads().findToken(hash) === undefined;
         const id = await catalog.ensureToken(request, deadline);
         const action = { action: 'token.load', actor: { kind: 'node' } } as const;
-        if (isNew) parts.audit.record({ ...action, arguments: { id, kind, label } }, { outcome: 'done' });
+        if (isNew)
+          parts.audit.record({ ...action, arguments: { id, kind, label } }, { outcome: 'done' });
         return id;
       },
     }),

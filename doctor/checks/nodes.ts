@@ -50,7 +50,8 @@ const checkDiskSpace: NodeCheck = ({ name, status: { diskRoom, diskBytes } }) =>
     problem: isLow
       ? `the disk of ${name} is nearly full, with ${free} free; writes fail once a majority's are`
       : `${name} has ${free} free, too little for a second copy of its ${formatBytes(diskBytes)} of data`,
-    remedy: 'Grow the volume or free space on it, but delete nothing in the data directory. If you have deleted entries, give their space back now.',
+    remedy:
+      'Grow the volume or free space on it, but delete nothing in the data directory. If you have deleted entries, give their space back now.',
     command: 'kvorum compact',
     runbook: 'the-disk-is-full',
   };
@@ -63,7 +64,8 @@ const checkClock: NodeCheck = ({ name, status: { clock } }) => {
       ...common,
       code: 'CLOCKS_DISAGREE',
       problem: `the voters' clocks differ by ${formatSkew(clock.spreadMs)}, and no majority agrees`,
-      remedy: "Entries expire by the leader's clock. Check NTP on every host, and step the clocks that are wrong.",
+      remedy:
+        "Entries expire by the leader's clock. Check NTP on every host, and step the clocks that are wrong.",
     };
   }
   if (clock.kind !== 'off') return undefined;
@@ -112,7 +114,8 @@ const checkLag: NodeCheck = (member, view) => {
     code: isJoining ? 'NODE_JOINING' : 'NODE_LAGS',
     severity: isJoining ? 'note' : 'warning',
     problem: isJoining ? `${name} does not vote yet: it ${reason}` : `${name} ${reason}`,
-    remedy: 'Watch its LAG. If that does not shrink, its disk or network is slower than the writes: reduce the load, or use a faster machine.',
+    remedy:
+      'Watch its LAG. If that does not shrink, its disk or network is slower than the writes: reduce the load, or use a faster machine.',
     command: 'kvorum members',
     runbook: 'a-node-lags',
   };
@@ -125,7 +128,9 @@ export function checkVersions(view: ClusterView): readonly Finding[] {
   if (versions.length > 1) {
     const running = (version: string): readonly MemberView[] =>
       nodes.filter(({ status }) => status.version === version);
-    const [newest] = versions.toSorted((a, b) => compareVersions(b, a));
+    const [newest] = versions.toSorted((a, b) =>
+      sortKeyOf(b).localeCompare(sortKeyOf(a), 'en', { numeric: true }),
+    );
     return [
       {
         ...common,
@@ -149,7 +154,6 @@ export function checkVersions(view: ClusterView): readonly Finding[] {
 }
 
 /** A release follows its pre-releases, such as 1.0.0-rc.1. */
-function compareVersions(a: string, b: string): number {
-  const keyOf = (version: string): string => (version.includes('-') ? version : `${version}-z`);
-  return keyOf(a).localeCompare(keyOf(b), 'en', { numeric: true });
+function sortKeyOf(version: string): string {
+  return version.includes('-') ? version : `${version}-z`;
 }

@@ -25,7 +25,8 @@ export function checkLeader(view: ClusterView): readonly Finding[] {
         severity: 'warning',
         nodes: [leader.name],
         problem: `${follower} follows ${leader.name}, which does not respond at ${leader.grpcAddress}`,
-        remedy: 'If it has just failed, another node is about to lead. Otherwise give an address that reaches it.',
+        remedy:
+          'If it has just failed, another node is about to lead. Otherwise give an address that reaches it.',
         command: 'kvorum doctor --endpoint LEADER_ADDRESS',
         runbook: 'a-node-is-down',
       },
@@ -40,7 +41,8 @@ export function checkLeader(view: ClusterView): readonly Finding[] {
         ...finding,
         nodes: [],
         problem: `the cluster has no leader, although ${voters.length - silent.length} of ${countOf(voters.length, 'voter')} respond`,
-        remedy: "An election takes a second or two. If this lasts, the nodes do not reach each other's peer ports, or reject each other: their logs say why.",
+        remedy:
+          "An election takes a second or two. If this lasts, the nodes do not reach each other's peer ports, or reject each other: their logs say why.",
         command: "journalctl -u kvorum --since -10min | grep -E 'peer|role changed'",
       },
     ];
@@ -53,7 +55,8 @@ export function checkLeader(view: ClusterView): readonly Finding[] {
         silent.length === 0
           ? explainMissingLeader(view)
           : `the cluster has no quorum without ${namesOf(silent)}: writes and strong reads fail`,
-      remedy: 'Start the voters that are down. Only if their data is gone for good, run kvorum cluster recover on the survivors.',
+      remedy:
+        'Start the voters that are down. Only if their data is gone for good, run kvorum cluster recover on the survivors.',
       command: 'systemctl start kvorum',
     },
   ];
@@ -71,8 +74,6 @@ export function checkMargin(view: ClusterView): readonly Finding[] {
     const remedy = 'Add nodes until three vote.';
     return [{ ...common, code: 'TOO_FEW_VOTERS', severity: 'warning', problem, remedy, command }];
   }
-  // A voter that only the caller cannot reach still counts.
-  const isHealthy = ({ impairment }: MemberView): boolean => impairment === undefined;
   if (countTolerated(members, isHealthy) <= 0) {
     const impaired = voters.filter((member) => !isHealthy(member));
     return [
@@ -176,7 +177,8 @@ export function checkElections({ members }: ClusterView): readonly Finding[] {
       severity: 'warning',
       nodes: [],
       problem: `the leader has changed ${count} times in 15 minutes`,
-      remedy: 'Unless you restarted nodes, a disk, a CPU or the network stalls for longer than the election timeout. The logs give the reason for each change.',
+      remedy:
+        'Unless you restarted nodes, a disk, a CPU or the network stalls for longer than the election timeout. The logs give the reason for each change.',
       command: "journalctl -u kvorum --since -15min | grep 'role changed'",
       runbook: 'frequent-elections',
     },
@@ -205,6 +207,11 @@ export function checkEndpoints({ foreign = [] }: ClusterView): readonly Finding[
     command: null,
     runbook: 'rejected-nodes',
   }));
+}
+
+/** A voter that only the caller cannot reach still counts. */
+function isHealthy({ impairment }: MemberView): boolean {
+  return impairment === undefined;
 }
 
 function isVoter({ standing }: MemberView): boolean {

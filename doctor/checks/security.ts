@@ -66,7 +66,8 @@ export function checkCertificates(view: ClusterView): readonly Finding[] {
     (details?.certificates ?? []).flatMap(({ setting, expiresAtMs }): readonly Finding[] => {
       const leftMs = expiresAtMs - (details?.wallTimeMs ?? 0);
       if (leftMs >= warningDays * dayMs) return [];
-      const when = leftMs > 0 ? `expires in ${formatAge(leftMs)}` : `expired ${formatAge(-leftMs)} ago`;
+      const when =
+        leftMs > 0 ? `expires in ${formatAge(leftMs)}` : `expired ${formatAge(-leftMs)} ago`;
       const isOwn = setting === 'tls-cert';
       return [
         {

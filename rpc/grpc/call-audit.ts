@@ -3,7 +3,13 @@ import { KvorumError } from '../../base/errors.ts';
 import type { MethodHandler, ServerCall } from '../../net/index.ts';
 import { kvorum } from '../../protos/gen/kv.js';
 import { endOfError, endOfFailure } from '../../service/index.ts';
-import type { ActionEnd, Actor, AuditedAction, AuditLog, CatalogAccess } from '../../service/index.ts';
+import type {
+  ActionEnd,
+  Actor,
+  AuditedAction,
+  AuditLog,
+  CatalogAccess,
+} from '../../service/index.ts';
 import { decodeKey, defaultDatabaseName, selectorOfRange } from '../../storage/index.ts';
 import type { CatalogReads, ClientCommand, KeyPart, Mutation } from '../../storage/index.ts';
 import { decodeFailureDetail } from '../codec/status.ts';
@@ -105,7 +111,8 @@ export class CallAudit {
       head.database === undefined
         ? access.tokenOf(head)?.database
         : catalog().findByName(head.database)?.number;
-    const isKnown = number !== undefined || (head.database ?? defaultDatabaseName) === defaultDatabaseName;
+    const isKnown =
+      number !== undefined || (head.database ?? defaultDatabaseName) === defaultDatabaseName;
     const database = isKnown ? this.#nameOf(number ?? 0) : undefined;
     return unlessInvalid(() => describe(request, { catalog: catalog(), database }));
   }

@@ -176,7 +176,9 @@ export class ClientServices {
         Watch: this.#longLived(this.#meters.watch, (...call) => watchService.watch(...call)),
       }),
       ...(changesService && {
-        Changes: this.#longLived(this.#meters.changes, (...call) => changesService.changes(...call)),
+        Changes: this.#longLived(this.#meters.changes, (...call) =>
+          changesService.changes(...call),
+        ),
       }),
       Get: this.#unary(get, (...call) => kv.get(...call)),
       List: this.#streaming(list, (...call) => kv.list(...call)),

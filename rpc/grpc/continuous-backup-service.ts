@@ -36,11 +36,11 @@ export function continuousBackupMethods(
 }
 
 export function decodeProbe(request: Uint8Array): BackupProbe {
-      const { target, probeId, remove } = decodeAdminMessage(request, (source) =>
-        wire.ProbeBackupTargetRequest.decode(source),
-      );
-      requireValid(/^[\da-f]{16}$/.test(probeId), 'probe_id must be 16 hex digits.');
-      return { target: requireTarget(target), id: probeId, removes: remove };
+  const { target, probeId, remove } = decodeAdminMessage(request, (source) =>
+    wire.ProbeBackupTargetRequest.decode(source),
+  );
+  requireValid(/^[\da-f]{16}$/.test(probeId), 'probe_id must be 16 hex digits.');
+  return { target: requireTarget(target), id: probeId, removes: remove };
 }
 
 /** Errors do not repeat a target or recipient, which may hold a secret by mistake. */

@@ -56,7 +56,11 @@ export class KvService {
   /** Bytes that gets have read but not yet encoded. */
   #foundBytes = 0;
 
-  constructor(deps: { readonly gateway: Gateway; readonly clock: Clock; readonly audit?: CallAudit }) {
+  constructor(deps: {
+    readonly gateway: Gateway;
+    readonly clock: Clock;
+    readonly audit?: CallAudit;
+  }) {
     this.#audit = deps.audit;
     this.#gateway = deps.gateway;
     this.#clock = deps.clock;
@@ -90,7 +94,12 @@ export class KvService {
   }
 
   /** Throws, or rejects with, a `KvorumError` whose outcome is "unknown" if the write may have been applied. */
-  atomic(request: Uint8Array, deadline: MonotonicMs, access: CallAccess, caller?: Caller): Promise<Uint8Array> {
+  atomic(
+    request: Uint8Array,
+    deadline: MonotonicMs,
+    access: CallAccess,
+    caller?: Caller,
+  ): Promise<Uint8Array> {
     const context = { database: access.database, now: this.#clock.wall() };
     if (access.isReadOnly && caller !== undefined)
       this.#audit?.recordReadOnlyWrite(caller, () => decodeAtomicRequest(request, context));

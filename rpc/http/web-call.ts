@@ -59,7 +59,9 @@ export class WebCall implements ServerCall {
 
   /** Calls `respond` once, as soon as the handler writes or ends. */
   constructor(
-    request: Pick<ServerCall, 'head' | 'timeoutMs' | 'remoteAddress'> & { readonly signal: AbortSignal },
+    request: Pick<ServerCall, 'head' | 'timeoutMs' | 'remoteAddress'> & {
+      readonly signal: AbortSignal;
+    },
     respond: (response: HttpResponse) => void,
   ) {
     this.head = request.head;

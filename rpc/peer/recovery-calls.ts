@@ -44,9 +44,7 @@ export type RecoveryHandlers = {
 type Method = (request: Uint8Array, address?: string) => Uint8Array | Promise<Uint8Array>;
 
 /** Returns the handlers as functions over bytes, by method. */
-export function recoveryMethods(
-  handlers: RecoveryHandlers,
-): ReadonlyMap<string, Method> {
+export function recoveryMethods(handlers: RecoveryHandlers): ReadonlyMap<string, Method> {
   const supersede = async (request: Uint8Array, address?: string): Promise<Uint8Array> => {
     await handlers.supersede(decodeLineage(request), address);
     return wire.SupersedeResponse.encode({}).finish();

@@ -113,7 +113,9 @@ export class PeerServer {
   }
 }
 
-function unary(handler: (request: Buffer, address: string | undefined) => Uint8Array | Promise<Uint8Array>): MethodHandler {
+function unary(
+  handler: (request: Buffer, address: string | undefined) => Uint8Array | Promise<Uint8Array>,
+): MethodHandler {
   return {
     kind: 'single',
     handle: (call, request) => {

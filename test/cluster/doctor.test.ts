@@ -18,7 +18,12 @@ test('doctor follows a cluster from health to the loss of its quorum, and action
   const nodeOptions = ['--log-level', 'error', '--admin-token-file', rootFile];
   await using cluster = await TestCluster.prepare(3, { token: app, nodeOptions });
   const [n1, n2] = [cluster.node('n1'), cluster.node('n2')];
-  const n4 = await cluster.prepareJoining('n4', n1, [...nodeOptions, '--learner', '--grpc-server', 'library']);
+  const n4 = await cluster.prepareJoining('n4', n1, [
+    ...nodeOptions,
+    '--learner',
+    '--grpc-server',
+    'library',
+  ]);
   const endpoints = cluster.nodes.map(({ endpoint }) => endpoint);
   const kvorum = (token: string, ...args: readonly string[]) =>
     spawnSync(process.execPath, [program, ...args], {
@@ -35,7 +40,9 @@ test('doctor follows a cluster from health to the loss of its quorum, and action
   const audited = async (...patterns: readonly RegExp[]) =>
     await waitFor(`the audit log to have ${patterns.join(' ')}`, () => {
       const lines = cluster.nodes.flatMap(({ log }) => log.split('\n'));
-      return lines.find((line) => [/"level":"audit"/, ...patterns].every((each) => each.test(line)));
+      return lines.find((line) =>
+        [/"level":"audit"/, ...patterns].every((each) => each.test(line)),
+      );
     });
   const local = /"address":"127\.0\.0\.1"/;
 
@@ -52,16 +59,32 @@ test('doctor follows a cluster from health to the loss of its quorum, and action
   expect(doctor(app)).toEqual({ status: 5, codes: [] });
 
   expect(kvorum(app, 'db', 'create', 'shop', '--endpoint', n4.endpoint).status).toBe(5);
-  await audited(/"node":"n4"/, /database\.create/, /"refused"/, /"label":"token file of a node"/, local);
-  for (const [name, endpoint] of [['grpc', n1.endpoint], ['http', `${n1.httpUrl}/default`]] as const) {
+  await audited(
+    /"node":"n4"/,
+    /database\.create/,
+    /"refused"/,
+    /"label":"token file of a node"/,
+    local,
+  );
+  for (const [name, endpoint] of [
+    ['grpc', n1.endpoint],
+    ['http', `${n1.httpUrl}/default`],
+  ] as const) {
     using kv = await openKv({ endpoints: [endpoint], token: app });
     await kv.deleteRange({ prefix: [name] });
     await audited(/range\.delete/, new RegExp(`"prefix":".{3}${name}`), /"done"/, local);
   }
-  const client = new KvorumClient({ endpoints, timeoutMs: 10_000, token: root }, { clock: systemClock });
-  const { details } = await client.status(n1.endpoint, { details: true }).finally(() => client.close());
+  const client = new KvorumClient(
+    { endpoints, timeoutMs: 10_000, token: root },
+    { clock: systemClock },
+  );
+  const { details } = await client
+    .status(n1.endpoint, { details: true })
+    .finally(() => client.close());
   expect(details?.totals?.writes.requests).toBeGreaterThan(0);
-  expect(details?.events.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['election', 'admin']));
+  expect(details?.events.map(({ kind }) => kind)).toEqual(
+    expect.arrayContaining(['election', 'admin']),
+  );
   expect(cluster.logs()).not.toContain('the-secret');
 
   await Promise.all([n1.kill(), n2.kill()]);

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { PermissionDeniedError, WrongClusterError } from '../../api/index.ts';
 import { asLogIndex } from '../../base/brand.ts';
@@ -15,6 +15,7 @@ import { backup, dayMs, hourMs, nowMs, point, SampleCluster } from './sample-clu
 const root = join(import.meta.dirname, '..', '..');
 const runbook = readFileSync(join(root, 'docs/operations/runbook.md'), 'utf8');
 
+const all = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, x = '']) => x);
 const viewOf = async ({ client, endpoints }: SampleCluster) => await viewCluster(client, endpoints);
 const examine = async (cluster: SampleCluster) => diagnose(await viewOf(cluster));
 const cluster = (size?: number) => new SampleCluster(size);
@@ -59,54 +60,150 @@ const released = {
   maxClusterVersion: undefined,
 };
 const diverged = { ...sampleStatus('n1').divergence, diverged: [idOf('n3')] };
-const changing = { index: asLogIndex(9), isCommitted: false, isJoint: false, transferTarget: undefined };
+const changing = {
+  index: asLogIndex(9),
+  isCommitted: false,
+  isJoint: false,
+  transferTarget: undefined,
+};
 
 /** A fault, and each finding as "severity code nodes". */
 const faults: readonly (readonly [string, SampleCluster, ...string[]])[] = [
   ['nothing', cluster()],
-  ['one of three down', cluster().kill('n3'), 'critical NO_FAILURE_TOLERATED n3', 'warning NODE_DOWN n3'],
+  [
+    'one of three down',
+    cluster().kill('n3'),
+    'critical NO_FAILURE_TOLERATED n3',
+    'warning NODE_DOWN n3',
+  ],
   ['one of five down', cluster(5).kill('n3'), 'warning NODE_DOWN n3'],
   ['a firewall before the caller', cluster().hide('n3'), 'warning NODE_UNREACHABLE n3'],
   ['a firewall before the leader', cluster().hide('n1'), 'warning LEADER_UNREACHABLE n1'],
   ['a partition', cluster(5).setMember('n2', { silentMs: 9000 }), 'warning NODE_CUT_OFF n2'],
-  ['a lost majority', cluster().hide('n1').hide('n2').set('n3', leaderless), 'critical NO_LEADER n1,n2', 'warning NODE_DOWN n1', 'warning NODE_DOWN n2'],
+  [
+    'a lost majority',
+    cluster().hide('n1').hide('n2').set('n3', leaderless),
+    'critical NO_LEADER n1,n2',
+    'warning NODE_DOWN n1',
+    'warning NODE_DOWN n2',
+  ],
   ['voters that elect nobody', cluster().set('all', leaderless), 'critical NO_LEADER'],
   ['one voter', cluster(1), 'warning TOO_FEW_VOTERS'],
   ['two voters', cluster(2), 'warning TOO_FEW_VOTERS'],
   ['four voters', cluster(4), 'note EVEN_VOTERS'],
   ['a lag of 1000', cluster().set('n1', at(1100))],
-  ['a lag of 1001', cluster(5).setMember('n2', { matchIndex: asLogIndex(99) }).set('n1', at(1100)), 'warning NODE_LAGS n2'],
+  [
+    'a lag of 1001',
+    cluster(5)
+      .setMember('n2', { matchIndex: asLogIndex(99) })
+      .set('n1', at(1100)),
+    'warning NODE_LAGS n2',
+  ],
   ['a slow apply', cluster().set('n2', { commitIndex: asLogIndex(5000) }), 'warning NODE_LAGS n2'],
   ['a snapshot', cluster(5).setMember('n2', { isReceivingSnapshot: true }), 'warning NODE_LAGS n2'],
   ['a joining node', cluster(4).setMember('n4', joining), 'note NODE_JOINING n4'],
   ['a read replica', cluster(4).setMember('n4', { ...joining, staysLearner: true })],
-  ['a removed node', cluster(4).set('n1', { members: cluster().client.statuses.get('n1:4513')?.members }), 'warning NOT_A_MEMBER n4'],
+  [
+    'a removed node',
+    cluster(4).set('n1', { members: cluster().client.statuses.get('n1:4513')?.members }),
+    'warning NOT_A_MEMBER n4',
+  ],
   ['a change', cluster().set('n1', { membership: changing }), 'note CHANGE_IN_PROGRESS'],
   ['divergence', cluster().set('n1', { divergence: diverged }), 'critical DIVERGED n3'],
   ['a slow disk', cluster().set('n2', { fsyncP99Us: 101_000 }), 'warning SLOW_DISK n2'],
-  ['a full disk', cluster().set('n2', { diskRoom: { freeBytes: 9, isLow: true } }), 'critical DISK_FULL n2'],
+  [
+    'a full disk',
+    cluster().set('n2', { diskRoom: { freeBytes: 9, isLow: true } }),
+    'critical DISK_FULL n2',
+  ],
   ['more data than room', cluster().set('n2', { diskBytes: 2 ** 31 }), 'warning DISK_FILLING n2'],
-  ['a skewed clock', cluster().set('n3', { clock: { kind: 'off', skewMs: -12_000 } }), 'warning CLOCK_SKEW n3'],
-  ['disputed clocks', cluster().set('n1', { clock: { kind: 'disputed', spreadMs: 30_000 } }), 'warning CLOCKS_DISAGREE n1'],
-  ['four elections', cluster().setDetails('n2', elections(5, 60_000)), 'warning FREQUENT_ELECTIONS'],
+  [
+    'a skewed clock',
+    cluster().set('n3', { clock: { kind: 'off', skewMs: -12_000 } }),
+    'warning CLOCK_SKEW n3',
+  ],
+  [
+    'disputed clocks',
+    cluster().set('n1', { clock: { kind: 'disputed', spreadMs: 30_000 } }),
+    'warning CLOCKS_DISAGREE n1',
+  ],
+  [
+    'four elections',
+    cluster().setDetails('n2', elections(5, 60_000)),
+    'warning FREQUENT_ELECTIONS',
+  ],
   ['a rolling restart', cluster().setDetails('n2', elections(4, 60_000))],
   ['old elections', cluster().setDetails('n2', elections(9, hourMs))],
-  ['mixed versions', cluster().set('n1', { version: '0.9.0' }).set('n2', { version: '0.10.0' }).set('n3', { version: '0.10.0-rc.1' }), 'warning MIXED_VERSIONS n1,n3'],
-  ['a held version', cluster().set('all', { clusterVersion: 1 }).set('n3', { maxClusterVersion: 1 }), 'warning UPGRADE_UNFINISHED'],
-  ['an open peer port', cluster().set('n1 n2', ports({ peerClearText: true })), 'critical PEER_PORT_OPEN n1,n2'],
+  [
+    'mixed versions',
+    cluster()
+      .set('n1', { version: '0.9.0' })
+      .set('n2', { version: '0.10.0' })
+      .set('n3', { version: '0.10.0-rc.1' }),
+    'warning MIXED_VERSIONS n1,n3',
+  ],
+  [
+    'a held version',
+    cluster().set('all', { clusterVersion: 1 }).set('n3', { maxClusterVersion: 1 }),
+    'warning UPGRADE_UNFINISHED',
+  ],
+  [
+    'an open peer port',
+    cluster().set('n1 n2', ports({ peerClearText: true })),
+    'critical PEER_PORT_OPEN n1,n2',
+  ],
   ['no token', cluster().set('n1', ports({ grpcOpen: true })), 'critical GRPC_PORT_OPEN n1'],
-  ['no TLS', cluster().set('n1', ports({ clientClearText: true })), 'warning CLIENT_PORT_CLEAR_TEXT n1'],
+  [
+    'no TLS',
+    cluster().set('n1', ports({ clientClearText: true })),
+    'warning CLIENT_PORT_CLEAR_TEXT n1',
+  ],
   ['a moved node', cluster().set('n2', { warnings: moved }), 'warning ADDRESS_OUTDATED n2'],
   ['an old member', cluster().set('n2', warning('OLD_MEMBER')), 'critical OLD_MEMBER n2'],
-  ['a second cluster', cluster().set('n2', warning('SECOND_CLUSTER')), 'critical SECOND_CLUSTER n2'],
-  ['29 days of a certificate', cluster().setDetails('n2', expiresIn(29 * dayMs)), 'warning CERTIFICATE_EXPIRES n2'],
-  ['an expired CA', cluster().setDetails('n2', expiresIn(-1, 'peer-tls-ca')), 'critical CERTIFICATE_EXPIRES n2'],
+  [
+    'a second cluster',
+    cluster().set('n2', warning('SECOND_CLUSTER')),
+    'critical SECOND_CLUSTER n2',
+  ],
+  [
+    '29 days of a certificate',
+    cluster().setDetails('n2', expiresIn(29 * dayMs)),
+    'warning CERTIFICATE_EXPIRES n2',
+  ],
+  [
+    'an expired CA',
+    cluster().setDetails('n2', expiresIn(-1, 'peer-tls-ca')),
+    'critical CERTIFICATE_EXPIRES n2',
+  ],
   ['no backup', cluster().set('all', { backup: undefined }), 'warning NO_RECENT_BACKUP'],
-  ['a daily save', cluster().set('all', { backup: undefined }).setDetails('n3', { backupSavedAtMs: nowMs - dayMs })],
-  ['a missed save', cluster().set('all', { backup: undefined }).setDetails('n3', { backupSavedAtMs: nowMs - 2 * dayMs }), 'warning NO_RECENT_BACKUP'],
-  ['a first backup', cluster().set('n1', { backup: { ...backup, restorable: undefined } }), 'warning NO_RECENT_BACKUP'],
-  ['an open gap', cluster().set('n1', { backup: { ...backup, gaps: [{ after: point, until: undefined }] } }), 'warning NO_RECENT_BACKUP'],
-  ['a closed gap', cluster().set('n1', { backup: { ...backup, gaps: [{ after: point, until: point }] } }), 'note BACKUP_GAP'],
+  [
+    'a daily save',
+    cluster()
+      .set('all', { backup: undefined })
+      .setDetails('n3', { backupSavedAtMs: nowMs - dayMs }),
+  ],
+  [
+    'a missed save',
+    cluster()
+      .set('all', { backup: undefined })
+      .setDetails('n3', { backupSavedAtMs: nowMs - 2 * dayMs }),
+    'warning NO_RECENT_BACKUP',
+  ],
+  [
+    'a first backup',
+    cluster().set('n1', { backup: { ...backup, restorable: undefined } }),
+    'warning NO_RECENT_BACKUP',
+  ],
+  [
+    'an open gap',
+    cluster().set('n1', { backup: { ...backup, gaps: [{ after: point, until: undefined }] } }),
+    'warning NO_RECENT_BACKUP',
+  ],
+  [
+    'a closed gap',
+    cluster().set('n1', { backup: { ...backup, gaps: [{ after: point, until: point }] } }),
+    'note BACKUP_GAP',
+  ],
   ['a failing backup', cluster().set('n1', failingFor(60_000)), 'warning BACKUP_FAILS'],
   ['a long failing backup', cluster().set('n1', failingFor(2 * hourMs)), 'critical BACKUP_FAILS'],
   ['release 0.1.0', cluster().set('all', released), 'warning NO_RECENT_BACKUP'],
@@ -115,7 +212,9 @@ const faults: readonly (readonly [string, SampleCluster, ...string[]])[] = [
 
 test.for(faults)('the findings for %s', async ([, broken, ...expected]) => {
   const { findings } = await examine(broken);
-  const found = findings.map(({ severity, code, nodes }) => `${severity} ${code} ${nodes.join(',')}`);
+  const found = findings.map(
+    ({ severity, code, nodes }) => `${severity} ${code} ${nodes.join(',')}`,
+  );
   expect(found.map((each) => each.trim())).toEqual(expected);
   for (const { code, problem, remedy, command, runbook: anchor } of findings) {
     expect(`${problem} ${remedy} ${command}`).not.toMatch(/undefined|NaN|Infinity|\[object/);
@@ -129,7 +228,6 @@ test('every code and anchor in the source is in the runbook, and every link ther
     .filter((name) => name.endsWith('.ts'))
     .map((name) => readFileSync(join(folder, name), 'utf8'))
     .join('\n');
-  const all = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, x = '']) => x);
   const headings = all(runbook, /^#+ (.*)$/gm).map((x) => x.toLowerCase().replaceAll(' ', '-'));
   const anchors = [...all(source, /runbook: '(.*?)'/g), ...all(runbook, /\]\(#(.*?)\)/g)];
   expect(anchors.filter((anchor) => !headings.includes(anchor))).toEqual([]);
@@ -202,7 +300,9 @@ test('the jump of the indexes at a restore is not lag', async () => {
     .setMember('n2', joining);
   const view = await viewOf(restored);
   expect(view.members.map((member) => lagOf(member, view))).toEqual([undefined, 3]);
-  expect(diagnose(view).findings.at(-1)?.problem).toBe('n2 does not vote yet: it has no entries yet');
+  expect(diagnose(view).findings.at(-1)?.problem).toBe(
+    'n2 does not vote yet: it has no entries yet',
+  );
 });
 
 test('a word in a command reaches the program unchanged', () => {

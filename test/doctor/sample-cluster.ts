@@ -59,19 +59,22 @@ export class SampleCluster {
   }
 
   /** Changes what the named nodes report; undefined removes a field. */
-  set(names: string, change: { [Field in keyof NodeStatus]?: NodeStatus[Field] | undefined }) {
+  set(
+    names: string,
+    change: { [Field in keyof NodeStatus]?: NodeStatus[Field] | undefined },
+  ): this {
     for (const status of this.#statusesOf(names)) Object.assign(status, change);
     return this;
   }
 
-  setDetails(names: string, change: Partial<NodeDetails>) {
+  setDetails(names: string, change: Partial<NodeDetails>): this {
     for (const status of this.#statusesOf(names))
       Object.assign(status, { details: { ...status.details, ...change } });
     return this;
   }
 
   /** Changes what the leader reports about a member. */
-  setMember(name: string, change: Partial<MemberStatus>) {
+  setMember(name: string, change: Partial<MemberStatus>): this {
     const members = this.#statusesOf('n1')[0]?.members ?? [];
     return this.set('n1', {
       members: members.map((each) => (each.name === name ? { ...each, ...change } : each)),
@@ -79,12 +82,12 @@ export class SampleCluster {
   }
 
   /** The node does not respond to the caller. */
-  hide(name: string) {
+  hide(name: string): this {
     this.client.statuses.delete(addressOf(name));
     return this;
   }
 
-  kill(name: string) {
+  kill(name: string): this {
     return this.setMember(name, { silentMs: 60_000 }).hide(name);
   }
 

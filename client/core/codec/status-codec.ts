@@ -85,7 +85,8 @@ function decodeDetails(details: kvorum.admin.v1.IDetails): NodeDetails {
   const { wallTimeMs, reads, writes, certificates, events, backupSavedAtMs } = details;
   return {
     wallTimeMs: requireCount(wallTimeMs ?? 0),
-    totals: reads && writes ? { reads: decodeTotals(reads), writes: decodeTotals(writes) } : undefined,
+    totals:
+      reads && writes ? { reads: decodeTotals(reads), writes: decodeTotals(writes) } : undefined,
     certificates: (certificates ?? []).map(({ setting, expiresAtMs }) => ({
       setting: setting ?? '',
       expiresAtMs: requireCount(expiresAtMs ?? 0),

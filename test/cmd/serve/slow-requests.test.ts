@@ -5,7 +5,12 @@ import { RequestMeter } from '../../../rpc/index.ts';
 import type { SlowRequest } from '../../../rpc/index.ts';
 import { defaultDatabaseId } from '../../../storage/index.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
-import { CATALOG_CLUSTER, CatalogFixture, tokenIdOf, uuidOf } from '../../support/rpc/catalog-fixture.ts';
+import {
+  CATALOG_CLUSTER,
+  CatalogFixture,
+  tokenIdOf,
+  uuidOf,
+} from '../../support/rpc/catalog-fixture.ts';
 import { captureLog } from '../single-node.ts';
 
 const anonymous = grpc(undefined);
@@ -56,7 +61,9 @@ test.each([
 ])('the caller is named from the catalog, never from a header (%#)', (head, tokenId, database) => {
   const { take, lines, logged } = open();
   take(600, head);
-  expect(logged().map((line) => [line['tokenId'], line['database']])).toEqual([[tokenId, database]]);
+  expect(logged().map((line) => [line['tokenId'], line['database']])).toEqual([
+    [tokenId, database],
+  ]);
   expect(lines.join('')).not.toContain('secret');
 });
 
@@ -67,7 +74,11 @@ test('at most 10 lines are logged in 10 seconds, and the next one counts the oth
   clock.jump(10_000);
   take(600);
   take(600);
-  expect(logged().slice(9).map(({ skipped }) => skipped)).toEqual([undefined, 990, undefined]);
+  expect(
+    logged()
+      .slice(9)
+      .map(({ skipped }) => skipped),
+  ).toEqual([undefined, 990, undefined]);
   expect(requests.operations.get.slowCount).toBe(1002);
 });
 

@@ -90,15 +90,21 @@ test('elections, settled memberships, snapshots and alarms are events', () => {
   const members = new Map([[leader, { name: 'n1', peerAddress: '', grpcAddress: '' }]]);
   const membership = { voters: [leader], learners: [], members };
   events.onCoreEvent({ kind: 'leaderChanged', term, leader: undefined });
-  events.onCoreEvent({ kind: 'membershipChanged', index, membership: { ...membership, votersOld: [] } });
+  events.onCoreEvent({
+    kind: 'membershipChanged',
+    index,
+    membership: { ...membership, votersOld: [] },
+  });
   events.onCoreEvent({ kind: 'membershipChanged', index, membership });
   events.onCoreEvent({ kind: 'snapshotInstalled', last: { index, term } });
   events.onCoreEvent({ kind: 'clockChanged', clock: { kind: 'off', skewMs: 20_000 } });
-  expect(events.list({ isAdmin: false }).map(({ kind, message }) => `${kind}: ${message}`)).toEqual([
-    'membership: voters: n1',
-    'snapshot: installed a snapshot at index 7',
-    'health: the clock is skewed',
-  ]);
+  expect(events.list({ isAdmin: false }).map(({ kind, message }) => `${kind}: ${message}`)).toEqual(
+    [
+      'membership: voters: n1',
+      'snapshot: installed a snapshot at index 7',
+      'health: the clock is skewed',
+    ],
+  );
 });
 
 const because = (cause: Error) => new PeerUnreachableError(cause.message, { cause });
@@ -119,12 +125,16 @@ test.each([
 });
 
 test.each([
-  [{ id: '01', otherIds: ['02'] }, { outcome: 'done', arguments: { revoked: ['02'] } }],
+  [
+    { id: '01', otherIds: ['02'] },
+    { outcome: 'done', arguments: { revoked: ['02'] } },
+  ],
   [new PeerRefusedError('no proof'), { outcome: 'refused' }],
   [because(new MembershipBusyError('after the first step')), { outcome: 'unknown' }],
 ])('an admin reset that ends with %o is logged without the hash', async (end, line) => {
   const { log, lines } = setUp();
-  const resetAdmin = async () => await (end instanceof Error ? Promise.reject(end) : Promise.resolve(end));
+  const resetAdmin = async () =>
+    await (end instanceof Error ? Promise.reject(end) : Promise.resolve(end));
   const handlers = auditRecovery(log, { resetAdmin } as unknown as RecoveryHandlers);
   const request = { hash: 'ab'.repeat(32), revokesOthers: true, timeoutMs: 1 };
   expect(await handlers.resetAdmin(request, '10.0.0.7').catch((error: unknown) => error)).toBe(end);

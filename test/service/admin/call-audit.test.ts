@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { NotLeaderError, OutcomeUnknownError } from '../../../api/index.ts';
 import { asLogIndex } from '../../../base/brand.ts';
@@ -28,6 +28,8 @@ import { recordingCall } from '../../support/rpc/recording-call.ts';
 
 const wire = kvorum.admin.v1;
 const read = (path: string) => readFileSync(join(import.meta.dirname, '../../..', path), 'utf8');
+const succeed = async () => await Promise.resolve(undefined);
+const headOf = (token: string) => ({ authorization: `Bearer ${token}`, database: undefined });
 const address = '10.0.0.7';
 const root = { kind: 'token', tokenId: tokenIdOf(1), label: '', address };
 
@@ -42,10 +44,15 @@ function setUp() {
   const commit = gateway.onWrite;
   gateway.onWrite = async (command) =>
     command.kind === 'atomic' ? await commit(command) : fixture.apply(command as CatalogCommand);
-  const guard = new CatalogAccess({ clusterId, catalog, hasState: true, ageMs: () => 0, hasLease: () => true });
+  const guard = new CatalogAccess({
+    clusterId,
+    catalog,
+    hasState: true,
+    ageMs: () => 0,
+    hasLease: () => true,
+  });
   const lines: object[] = [];
   const log = { record: (action: object, end: object) => void lines.push({ ...action, ...end }) };
-  const succeed = async () => await Promise.resolve(undefined);
   const { handlers } = new ClientServices({
     gateway,
     admin,
@@ -53,7 +60,11 @@ function setUp() {
     guard,
     audit: new CallAudit({ log, access: guard, catalog }),
     catalog: new CatalogService({ gateway, clock, random: { next: () => 0 }, clusterId, catalog }),
-    continuousBackup: { start: succeed, stop: succeed, probe: async () => await Promise.resolve([]) },
+    continuousBackup: {
+      start: succeed,
+      stop: succeed,
+      probe: async () => await Promise.resolve([]),
+    },
     compaction: {
       request: () => undefined,
       progress: { isRunning: true, beforeBytes: 0, afterBytes: 0, lacksSpace: false },
@@ -65,7 +76,10 @@ function setUp() {
     const handler = [...handlers].find(([path]) => path.endsWith(`/${method}`))?.[1];
     if (handler?.kind !== 'single') throw new Error(`no method ${method}`);
     const head = { authorization: token ? `Bearer ${token}` : undefined, database: undefined };
-    handler.handle({ ...recordingCall().call, head, remoteAddress: address }, Buffer.from(request.finish()));
+    handler.handle(
+      { ...recordingCall().call, head, remoteAddress: address },
+      Buffer.from(request.finish()),
+    );
     await nextTurn();
   };
   return { send, lines, gateway, admin, guard, fixture };
@@ -80,7 +94,9 @@ test('every method of the Admin and Backup services is classified', () => {
   const paths = ['admin', 'backup'].flatMap((name) => {
     const proto = read(`protos/${name}.proto`);
     const service = /^service (\w+)/m.exec(proto)?.[1];
-    return [...proto.matchAll(/^ *rpc (\w+)/gm)].map(([, method]) => `/kvorum.${name}.v1.${service}/${method}`);
+    return [...proto.matchAll(/^ *rpc (\w+)/gm)].map(
+      ([, method]) => `/kvorum.${name}.v1.${service}/${method}`,
+    );
   });
   const classified = Object.keys(adminActions).filter((path) => !path.includes('.Queue/'));
   expect(classified.toSorted()).toEqual(paths.toSorted());
@@ -91,23 +107,37 @@ test('the manual lists every action', () => {
   expect(actions.filter(([, { action }]) => !page.includes(`\`${action}\``))).toEqual([]);
 });
 
-test.each(actions.filter(([name]) => !name.endsWith('DeadLetters')))('a refused %s is logged with its caller', async (name, { action }) => {
-  const { send, lines } = setUp();
-  for (const token of ['', 'wrong-secret', 'shop-secret']) await send(name, bytes(Buffer.of()), token);
-  expect(lines).toMatchObject([
-    { action, outcome: 'refused', code: 'UNAUTHENTICATED', actor: { kind: 'anonymous', address } },
-    { action, outcome: 'refused', actor: { kind: 'invalidToken', address } },
-    { action, outcome: 'refused', code: 'PERMISSION_DENIED', actor: { tokenId: tokenIdOf(2) } },
-  ]);
-  expect(JSON.stringify(lines)).not.toContain('secret');
-});
+test.each(actions.filter(([name]) => !name.endsWith('DeadLetters')))(
+  'a refused %s is logged with its caller',
+  async (name, { action }) => {
+    const { send, lines } = setUp();
+    for (const token of ['', 'wrong-secret', 'shop-secret'])
+      await send(name, bytes(Buffer.of()), token);
+    expect(lines).toMatchObject([
+      {
+        action,
+        outcome: 'refused',
+        code: 'UNAUTHENTICATED',
+        actor: { kind: 'anonymous', address },
+      },
+      { action, outcome: 'refused', actor: { kind: 'invalidToken', address } },
+      { action, outcome: 'refused', code: 'PERMISSION_DENIED', actor: { tokenId: tokenIdOf(2) } },
+    ]);
+    expect(JSON.stringify(lines)).not.toContain('secret');
+  },
+);
 
 test('a dropped database and a token that revokes itself are still named', async () => {
   const { send, lines } = setUp();
   await send('DropDatabase', wire.DropDatabaseRequest.encode({ databaseId: uuidOf(1) }));
   await send('RevokeToken', wire.RevokeTokenRequest.encode({ tokenId: tokenIdOf(1) }));
   expect(lines).toEqual([
-    { action: 'database.drop', actor: root, arguments: { name: 'shop', id: uuidOf(1) }, outcome: 'done' },
+    {
+      action: 'database.drop',
+      actor: root,
+      arguments: { name: 'shop', id: uuidOf(1) },
+      outcome: 'done',
+    },
     { action: 'token.revoke', actor: root, arguments: { id: tokenIdOf(1) }, outcome: 'done' },
   ]);
 });
@@ -116,11 +146,20 @@ test("neither a token's hash nor a secret in the wrong field is logged", async (
   const { send, lines } = setUp();
   const sha256 = Buffer.from(hashOf('new'), 'hex');
   const kind = wire.TokenKind.TOKEN_KIND_FULL;
-  await send('CreateToken', wire.CreateTokenRequest.encode({ tokenId: tokenIdOf(9), sha256, kind, label: 'ci' }));
+  await send(
+    'CreateToken',
+    wire.CreateTokenRequest.encode({ tokenId: tokenIdOf(9), sha256, kind, label: 'ci' }),
+  );
   await send('RevokeToken', wire.RevokeTokenRequest.encode({ tokenId: 'shop-secret' }));
   const setting = { target: 's3://bucket/kv', everyMs: 1000, keepMs: 1000 };
-  await send('StartBackup', wire.StartBackupRequest.encode({ ...setting, target: 's3://key:secret@bucket' }));
-  await send('StartBackup', wire.StartBackupRequest.encode({ ...setting, recipients: ['AGE-SECRET-KEY-1'] }));
+  await send(
+    'StartBackup',
+    wire.StartBackupRequest.encode({ ...setting, target: 's3://key:secret@bucket' }),
+  );
+  await send(
+    'StartBackup',
+    wire.StartBackupRequest.encode({ ...setting, recipients: ['AGE-SECRET-KEY-1'] }),
+  );
   const invalid = { actor: root, arguments: undefined, outcome: 'failed', code: 'INVALID_REQUEST' };
   expect(lines).toEqual([
     {
@@ -137,13 +176,18 @@ test("neither a token's hash nor a secret in the wrong field is logged", async (
 
 test('a membership change is logged with each new outcome, and not with each poll', async () => {
   const { send, lines, admin } = setUp();
-  const remove = async () => await send('ChangeMembership', wire.ChangeMembershipRequest.encode({ remove: 'n3' }));
+  const remove = async () =>
+    await send('ChangeMembership', wire.ChangeMembershipRequest.encode({ remove: 'n3' }));
   admin.failures.push(new NotLeaderError('follower'), new OutcomeUnknownError('lost'));
   for (let count = 0; count < 5; count++) await remove();
   admin.changeResult = { ...admin.changeResult, membershipIndex: asLogIndex(999) };
   await remove();
   expect(lines).toMatchObject([
-    { outcome: 'failed', code: 'NOT_LEADER', arguments: { kind: 'remove', member: 'n3', force: false } },
+    {
+      outcome: 'failed',
+      code: 'NOT_LEADER',
+      arguments: { kind: 'remove', member: 'n3', force: false },
+    },
     { outcome: 'unknown', code: 'OUTCOME_UNKNOWN' },
     { outcome: 'done' },
     { outcome: 'done' },
@@ -153,12 +197,16 @@ test('a membership change is logged with each new outcome, and not with each pol
 test('reads, polls and the successful data steps of a restore are not logged', async () => {
   const { send, lines, gateway } = setUp();
   gateway.onWrite = async () => await Promise.resolve({ kind: 'catalog', outcome: 'done', id: '' });
-  for (const method of ['Status', 'Members', 'ListTokens', 'Compact']) await send(method, bytes(Buffer.of()));
+  for (const method of ['Status', 'Members', 'ListTokens', 'Compact'])
+    await send(method, bytes(Buffer.of()));
   await send('Compact', wire.CompactRequest.encode({ start: true }));
   const blobChunk = { key: encodeKey(['file']), data: Buffer.of(1) };
   const steps = [{ begin: { name: 'copy' } }, { blobChunk }, { records: {} }, { publish: {} }];
   for (const [step, action] of steps.entries())
-    await send('LoadDatabase', wire.LoadDatabaseRequest.encode({ databaseId: uuidOf(7), step, ...action }));
+    await send(
+      'LoadDatabase',
+      wire.LoadDatabaseRequest.encode({ databaseId: uuidOf(7), step, ...action }),
+    );
   expect(lines).toMatchObject([
     { action: 'node.compact', outcome: 'done' },
     { action: 'database.restore', arguments: { step: 'begin', name: 'copy' } },
@@ -183,7 +231,11 @@ test('a range deletion is logged with every outcome, and no other write', async 
   gateway.onWrite = async () => await Promise.reject(new OutcomeUnknownError('lost'));
   await write('shop-secret', range);
   expect(lines).toMatchObject([
-    { action: 'range.delete', outcome: 'done', arguments: { database: 'shop', ranges: [{ prefix: '["carts", 7n]' }] } },
+    {
+      action: 'range.delete',
+      outcome: 'done',
+      arguments: { database: 'shop', ranges: [{ prefix: '["carts", 7n]' }] },
+    },
     { outcome: 'refused', actor: { tokenId: tokenIdOf(3) } },
     { outcome: 'failed', code: 'CHECK_FAILED' },
     { outcome: 'unknown' },
@@ -192,7 +244,7 @@ test('a range deletion is logged with every outcome, and no other write', async 
 
 test('any bytes yield arguments or an invalid request', () => {
   const { catalog } = setUp().fixture;
-  const request = fc.uint8Array({ min: 0, max: 40, maxLength: 12 });
+  const request = fc.uint8Array({ max: 40, maxLength: 12 });
   fc.assert(
     fc.property(fc.constantFrom(...actions), request, ([, { describe }], garbage) => {
       let result: unknown;
@@ -209,8 +261,9 @@ test('any bytes yield arguments or an invalid request', () => {
 
 test('a node that cannot identify a caller does not take it for an admin', () => {
   const { guard, fixture } = setUp();
-  const headOf = (token: string) => ({ authorization: `Bearer ${token}`, database: undefined });
-  expect(['root-secret', 'shop-secret'].map((token) => guard.mayAdminister(headOf(token)))).toEqual([true, false]);
+  expect(['root-secret', 'shop-secret'].map((token) => guard.mayAdminister(headOf(token)))).toEqual(
+    [true, false],
+  );
   fixture.revokeToken(1);
   expect(guard.mayAdminister(headOf('any'))).toBe(true);
   const deps = { clusterId, catalog: () => fixture.catalog, hasLease: () => false };

@@ -74,7 +74,12 @@ test('the version is raised once when all members support it, and polling then s
   await round();
   expect(world).toMatchObject({ helloCount: 2, proposals: { length: 1 } });
   expect(world.audited).toEqual([
-    { action: 'version.raise', actor: { kind: 'node' }, arguments: { version: 2 }, outcome: 'done' },
+    {
+      action: 'version.raise',
+      actor: { kind: 'node' },
+      arguments: { version: 2 },
+      outcome: 'done',
+    },
   ]);
 });
 
