@@ -7,10 +7,12 @@ WORKDIR /src
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY . .
-# The image gets the files of the package, with the dependencies of the lock file.
+# The image gets the files of the package, with the dependencies of the lock file. TypeScript survives the
+# pruning, because a dependency names it as an optional peer.
 RUN npm pack --silent \
   && tar -xzf kvorum-*.tgz --no-same-owner \
-  && npm prune --omit=dev --omit=peer --ignore-scripts --no-audit --no-fund \
+  && npm prune --omit=dev --ignore-scripts --no-audit --no-fund \
+  && rm -rf node_modules/typescript node_modules/@typescript node_modules/.bin \
   && mv node_modules deploy/health-check.mjs package/ \
   && chmod -R u=rwX,go=rX package
 

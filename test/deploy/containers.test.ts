@@ -148,6 +148,8 @@ test.skipIf(lacksNamespaces || lacksCompose)(
   },
 );
 
+const nameOf = (ordinal: number): string => `kvorum-${ordinal}.kvorum-nodes.shop.svc.cluster.local`;
+
 /** For each line of its input, the program increments a counter and prints it. */
 const program = `
 import { createInterface } from 'node:readline';
@@ -164,8 +166,6 @@ describe.skipIf(lacksNamespaces || lacksHelm)("the chart's pods", () => {
     backup: { target: '/backups', claimName: 'backups' },
     metrics: { serviceMonitor: true },
   };
-  const nameOf = (ordinal: number): string =>
-    `kvorum-${ordinal}.kvorum-nodes.shop.svc.cluster.local`;
   const pods: Pod[] = [];
   let kubelet: Kubelet;
   let outside: Host;
@@ -333,7 +333,7 @@ describe.skipIf(lacksNamespaces || lacksHelm)("the chart's pods", () => {
     for (const ordinal of pods.keys()) await start(ordinal, ordinal + 1);
     publishNames();
     await untilVoters(3);
-    expect(await kvorum('kv', 'get', 'count')).toContain('3');
+    expect(await kvorum('kv', 'get', 'count')).toContain(' 3 (u64)');
   });
 
   test('join by themselves when replicas is raised', async () => {
@@ -341,5 +341,6 @@ describe.skipIf(lacksNamespaces || lacksHelm)("the chart's pods", () => {
     for (const ordinal of [3, 4]) await start(ordinal, ordinal + 1);
     publishNames();
     await untilVoters(5);
+    expect(await kvorum('members')).toContain(nameOf(4));
   });
 });
