@@ -312,7 +312,7 @@ tests:
       - series: kvorum_backup_enabled{job="kvorum", instance="n1"}
         values: 0x130
       - series: kvorum_backup_saved_timestamp_seconds{job="kvorum", instance="n1"}
-        values: -126000x130
+        values: -90000x130
     promql_expr_test:
       - expr: *firing
         eval_time: 100m

@@ -224,12 +224,12 @@ groups:
       - alert: KvorumNoBackup
         expr: |
           max by (namespace, job) (kvorum_backup_enabled) == 0
-          and time() - max by (namespace, job) (max_over_time(kvorum_backup_saved_timestamp_seconds[36h])) > 36 * 3600
+          and time() - max by (namespace, job) (max_over_time(kvorum_backup_saved_timestamp_seconds[26h])) > 26 * 3600
         for: 1h
         labels:
           severity: warning
         annotations:
-          summary: 'Continuous backup of {{ $labels.job }} is off, and no backup was saved in 36 hours.'
+          summary: 'Continuous backup of {{ $labels.job }} is off, and no backup was saved in 26 hours.'
           runbook: docs/operations/runbook.md#no-recent-backup
 
       - alert: KvorumBackupFails

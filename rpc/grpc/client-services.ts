@@ -420,7 +420,13 @@ export class ClientServices {
     const { clock, guard } = this.#deps;
     const stream = async (call: ServerCall, request: Uint8Array): Promise<void> => {
       // Timed until the first message, because the client sets the pace of the others.
-      let startedAt: number | undefined = meter.begin();
+      const startedAt = meter.begin();
+      let isTimed = false;
+      const record = (error?: unknown): void => {
+        if (!isTimed) meter.end(startedAt, call.head, error);
+        else if (error !== undefined) meter.fail(error);
+        isTimed = true;
+      };
       try {
         const deadline = this.#deadlineOf(call);
         const access =
@@ -428,13 +434,11 @@ export class ClientServices {
         // A list can last minutes, so access is rechecked for each message.
         const checkAccess = (): void => {
           this.#requireDatabase(call, access.database);
-          if (startedAt !== undefined) meter.end(startedAt, call.head);
-          startedAt = undefined;
+          record();
         };
         await writeStream(call, handle(request, deadline, access), { clock, checkAccess });
       } catch (error) {
-        if (startedAt === undefined) meter.fail(error);
-        else meter.end(startedAt, call.head, error);
+        record(error);
         call.fail(this.toFailure(error));
       }
     };

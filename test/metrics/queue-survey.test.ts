@@ -94,7 +94,9 @@ test.each([
   [new CorruptionError('a record is damaged'), 1],
 ])('only damage stops the node: %s', async (error, fatalCount) => {
   const { driven, survey, onFatal } = await open();
-  const failing = viewWhoseScans(async () => await Promise.reject(error));
+  const failing = viewWhoseScans(async () => {
+    throw error;
+  });
   vi.spyOn(driven.machine, 'openView').mockReturnValue(failing);
   expect(await survey.latest()).toBeUndefined();
   expect(onFatal).toHaveBeenCalledTimes(fatalCount);

@@ -83,7 +83,11 @@ test.each([
   const growth = await growthOf(async () => {
     await kv.set(['secret-key'], 'secret-value');
     for (let count = 0; count < 5; count += 1) await kv.get(['secret-key']);
-    await kv.atomic().sum(['secret-key'], 1n).commit().catch(() => undefined);
+    await kv
+      .atomic()
+      .sum(['secret-key'], 1n)
+      .commit()
+      .catch(() => undefined);
   });
   kv.close();
   expect(growth).toMatchObject({
@@ -121,6 +125,12 @@ test('an open watch is a watcher', async () => {
   kv.close();
 });
 
+function connect(secret?: string): AdminClient {
+  const options = { endpoints: [single.endpoint], timeoutMs: 5000 };
+  const clock = new SystemClock();
+  return new AdminClient({ ...options, ...(secret && { token: secret }) }, { clock });
+}
+
 test('only the metrics token and admin tokens scrape, and a database may be named metrics', async () => {
   await expect(fetch(`${url}/metrics`)).resolves.toMatchObject({ status: 401 });
   await expect(scrape(url, 'mistyped')).rejects.toThrow(/^401 .*metrics-token-file/);
@@ -128,11 +138,6 @@ test('only the metrics token and admin tokens scrape, and a database may be name
   await expect(dataHeadersOf(url, token)).rejects.toThrow(/^401/);
 
   const adminToken = 'secret-of-the-admin';
-  const connect = (secret?: string) =>
-    new AdminClient(
-      { endpoints: [single.endpoint], timeoutMs: 5000, ...(secret && { token: secret }) },
-      { clock: new SystemClock() },
-    );
   const [open, admin] = [connect(), connect(adminToken)];
   await new CatalogClient(open).createDatabase({ name: 'metrics', id: uuidOf(1) });
   const created = { id: tokenIdOf(1), hash: hashOf(adminToken), database: undefined, label: '' };
