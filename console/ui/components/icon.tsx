@@ -8,7 +8,6 @@ const paths = {
   backup: 'M2.3 8.5a5.75 5.75 0 1 0 1.2-4M3 1.8v3h3M8 5.2v3l2 1.3',
   bolt: 'M9 1.8 3.5 9H8l-1 5.2L12.5 7H8Z',
   check: 'm3.2 8.5 3.2 3.2 6.4-7.2',
-  'chevron-left': 'M10 3.5 5.5 8l4.5 4.5',
   'chevron-right': 'M6 3.5 10.5 8 6 12.5',
   close: 'm4 4 8 8M12 4l-8 8',
   cluster:

@@ -17,15 +17,17 @@ export function Frame({ isStopped }: { isStopped: boolean }): ReactNode {
   const offered = pages.filter(({ needs }) => needs === undefined || capabilities[needs]);
   const page = pages.find((other) => `${path}/`.startsWith(`${other.path}/`));
   const main = useRef<HTMLElement>(null);
-  const shown = useRef(page);
+  const place = page?.path ?? path;
+  const shown = useRef(place);
   // As after loading a page, the keyboard and screen readers continue in the new content.
   useEffect(() => {
-    if (shown.current !== undefined && shown.current !== page) {
+    if (place === '/') return;
+    if (shown.current !== '/' && shown.current !== place) {
       main.current?.focus({ preventScroll: true });
       scrollTo(0, 0);
     }
-    shown.current = page;
-  }, [page]);
+    shown.current = place;
+  }, [place]);
   return (
     <div className="frame">
       <Sidebar offered={offered} current={page} />
@@ -35,7 +37,7 @@ export function Frame({ isStopped }: { isStopped: boolean }): ReactNode {
             What you see is out of date. Start the console again, and open the link that it prints.
           </Notice>
         )}
-        <ErrorBoundary key={page?.path}>
+        <ErrorBoundary key={place}>
           {path === '/' && offered[0] ? (
             <Redirect to={offered[0].path + location.search} replace />
           ) : page && offered.includes(page) ? (
