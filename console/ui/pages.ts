@@ -21,6 +21,12 @@ export const pages: readonly Page[] = [
   { path: '/cluster', label: 'Cluster', icon: 'cluster', component: ClusterPage, needs: 'cluster' },
   { path: '/data', label: 'Data', icon: 'table', component: DataPage },
   { path: '/queues', label: 'Queues', icon: 'queue', component: QueuesPage },
-  { path: '/databases', label: 'Databases', icon: 'database', component: CatalogPage, needs: 'catalog' },
+  {
+    path: '/databases',
+    label: 'Databases',
+    icon: 'database',
+    component: CatalogPage,
+    needs: 'catalog',
+  },
   { path: '/backups', label: 'Backups', icon: 'backup', component: BackupsPage, needs: 'backups' },
 ];
