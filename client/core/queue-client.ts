@@ -148,7 +148,8 @@ export class QueueClient {
           diedMs: diedMs ?? 0,
         });
       }
-      if (!response.more || response.deadLetters.length === 0 || found.length >= limit) return found;
+      if (!response.more || response.deadLetters.length === 0 || found.length >= limit)
+        return found;
     }
   }
 

@@ -29,7 +29,10 @@ export function consoleCommand(deps: ConsoleDeps): Command {
     .option('--allow-host <names>', 'host names by which browsers reach it, besides localhost')
     .option('--tls-cert <file>', 'PEM certificate with which to serve HTTPS')
     .option('--tls-key <file>', 'PEM key of that certificate')
-    .option('--backup-source <source>', 'directory or s3:// URL of the backups to offer (default: the target of continuous backup)')
+    .option(
+      '--backup-source <source>',
+      'directory or s3:// URL of the backups to offer (default: the target of continuous backup)',
+    )
     .addOption(identityOption())
     .addHelpText('after', help)
     .action(async (directory: string | undefined, _: unknown, command: Command) => {

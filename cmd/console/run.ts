@@ -72,7 +72,11 @@ async function listen(backend: Backend, options: ConsoleOptions): Promise<Runnin
   }
 }
 
-async function openCluster(options: GlobalOptions, { backupSource: source, identity: identityFiles }: RawConsoleOptions, { io, clock }: ConsoleDeps): Promise<Opened> {
+async function openCluster(
+  options: GlobalOptions,
+  { backupSource: source, identity: identityFiles }: RawConsoleOptions,
+  { io, clock }: ConsoleDeps,
+): Promise<Opened> {
   const { endpoints, timeoutMs, database, tokenFile, caFile } = options;
   const token = await findClientToken(tokenFile, io);
   const tls = await readTlsTrust(caFile, io);
@@ -82,13 +86,22 @@ async function openCluster(options: GlobalOptions, { backupSource: source, ident
     await readIdentities(identityFiles, io);
   }
   const backups = { source, identityFiles, caFile, environment: io.environment };
-  return { backend: connectToCluster({ endpoints, timeoutMs, database, token, tls, backups }, clock) };
+  return {
+    backend: connectToCluster({ endpoints, timeoutMs, database, token, tls, backups }, clock),
+  };
 }
 
 /** The variables of the environment are ignored instead, since they are set for other commands. */
 function rejectClusterOptions(raw: RawGlobalOptions & RawConsoleOptions): void {
   const { endpoint, tokenFile, tlsCa, db, backupSource, identity } = raw;
-  const given = { endpoint, 'token-file': tokenFile, 'tls-ca': tlsCa, db, 'backup-source': backupSource, identity };
+  const given = {
+    endpoint,
+    'token-file': tokenFile,
+    'tls-ca': tlsCa,
+    db,
+    'backup-source': backupSource,
+    identity,
+  };
   const [name] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
   if (name !== undefined) throw new UsageError(`--${name} is for a cluster, not for a directory`);
 }

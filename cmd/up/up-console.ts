@@ -35,7 +35,10 @@ export async function openUpConsole(
   try {
     // Imported here, so that it loads while the nodes start.
     const { connectToCluster, startConsole } = await import('../../console/index.ts');
-    const backend = connectToCluster({ endpoints, token, timeoutMs: callTimeoutMs, backups: { environment } }, clock);
+    const backend = connectToCluster(
+      { endpoints, token, timeoutMs: callTimeoutMs, backups: { environment } },
+      clock,
+    );
     const listen = { host: '127.0.0.1', port, isPortOptional: true, secret, version };
     const running = await startConsole({ ...backend, controls }, listen);
     const close = async (): Promise<void> => {

@@ -281,7 +281,13 @@ class LocalCluster {
     if (consoleOptions === undefined) return undefined;
     const { clock, version } = this.#deps;
     return await openUpConsole(
-      { ...consoleOptions, endpoints: this.#endpoints, token: callerToken ?? token, version, environment: this.#deps.io.environment },
+      {
+        ...consoleOptions,
+        endpoints: this.#endpoints,
+        token: callerToken ?? token,
+        version,
+        environment: this.#deps.io.environment,
+      },
       { controls: this.#controls, printer: this.#printer, clock },
     );
   }

@@ -83,7 +83,10 @@ export function connectToCluster(options: ClusterOptions, clock: Clock): Backend
     nodes.set(endpoint, node);
     return await node.status(endpoint, { timeoutMs, details: true });
   };
-  const backups = { source: options.backups?.source, run: backupCommand(options, options.backups ?? {}) };
+  const backups = {
+    source: options.backups?.source,
+    run: backupCommand(options, options.backups ?? {}),
+  };
   return {
     clock,
     target: { kind: 'cluster', endpoints },

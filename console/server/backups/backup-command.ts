@@ -54,7 +54,14 @@ export function backupCommand(
     ...identityFiles.map((path) => `--identity=${path}`),
   ];
   return async ({ action, source, options }, signal) => {
-    const [node = '', ...args] = nodeCommand(['backup', action, ...common, ...options, '--', source]);
+    const [node = '', ...args] = nodeCommand([
+      'backup',
+      action,
+      ...common,
+      ...options,
+      '--',
+      source,
+    ]);
     const how = { env, signal, killSignal: 'SIGINT', maxBuffer: outputBytesMax } as const;
     return await new Promise((resolve) => {
       execFile(node, args, how, (error, stdout, stderr) => {

@@ -33,7 +33,9 @@ export function catalogRoutes(backend: Backend): Hono {
       await catalog().dropDatabase((await readBody(c, idBody)).id);
       return c.json({});
     })
-    .post('/tokens', async (c) => c.json(await createToken(catalog(), await readBody(c, tokenBody))))
+    .post('/tokens', async (c) =>
+      c.json(await createToken(catalog(), await readBody(c, tokenBody))),
+    )
     .delete('/tokens', async (c) => {
       await revokeToken(catalog(), (await readBody(c, idBody)).id);
       return c.json({});

@@ -52,8 +52,8 @@ function BackupIsOff(): ReactNode {
         title="Continuous backup is off"
         action={<Copyable text="kvorum backup start s3://BUCKET/PREFIX" />}
       >
-        Replication does not undo a mistake. Back up to S3 or a shared directory, and you can go back
-        to any moment.
+        Replication does not undo a mistake. Back up to S3 or a shared directory, and you can go
+        back to any moment.
       </EmptyState>
     </Card>
   );
@@ -99,8 +99,8 @@ function RestoreNotice({ restore }: { restore: Restore }): ReactNode {
   }
   if (restore.state === 'done') {
     return (
-      <Notice tone="ok" title={`Restored ${plural(restore.entries, 'entry', 'entries')}`}>
-        as of {formatDateTime(Date.parse(restore.time))}.{' '}
+      <Notice tone="ok" title="Restored.">
+        {plural(restore.entries, 'entry', 'entries')} as of {formatDateTime(Date.parse(restore.time))}.{' '}
         <Link href={withQuery('/data', { db: name })}>Open {name}</Link>
       </Notice>
     );
@@ -109,7 +109,9 @@ function RestoreNotice({ restore }: { restore: Restore }): ReactNode {
   return (
     <Notice
       tone={isUnknown ? 'warning' : 'danger'}
-      title={isUnknown ? `See under Databases whether ${name} exists.` : `${name} was not restored.`}
+      title={
+        isUnknown ? `See under Databases whether ${name} exists.` : `${name} was not restored.`
+      }
     >
       {sentence(restore.message)}
     </Notice>

@@ -30,8 +30,8 @@ export function RepositoryCards({ source, lastFullMs, isBusy }: Props): ReactNod
           clusters.length === 0 ? (
             <Card flush>
               <EmptyState icon="backup" title="The console sees no backup yet">
-                It looks in <code>{source}</code>. If that is a directory of other machines, start it
-                with <code>--backup-source</code>.
+                It looks in <code>{source}</code>. If that is a directory of other machines, start
+                it with <code>--backup-source</code>.
               </EmptyState>
             </Card>
           ) : (
@@ -70,7 +70,11 @@ function ClusterCards({ cluster, suffix, onRestore }: ClusterProps): ReactNode {
     {
       header: 'State',
       cell: (span) =>
-        gaps.includes(span) ? <Badge tone="warning">Gap</Badge> : <Badge tone="ok">Restorable</Badge>,
+        gaps.includes(span) ? (
+          <Badge tone="warning">Gap</Badge>
+        ) : (
+          <Badge tone="ok">Restorable</Badge>
+        ),
     },
   ];
   const fullColumns: Column<FullBackup>[] = [
@@ -121,7 +125,12 @@ function ClusterCards({ cluster, suffix, onRestore }: ClusterProps): ReactNode {
         </Card>
       )}
       <Card title={`Full backups${suffix}`} flush actions={<span className="muted">{share}</span>}>
-        <Table label="Full backups" columns={fullColumns} rows={newest} rowKey={({ name }) => name} />
+        <Table
+          label="Full backups"
+          columns={fullColumns}
+          rows={newest}
+          rowKey={({ name }) => name}
+        />
       </Card>
     </>
   );

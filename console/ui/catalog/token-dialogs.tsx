@@ -64,8 +64,8 @@ export function NewTokenDialog({ catalog, onClose }: NewProps): ReactNode {
       )}
       {isFirstAdmin && (
         <Notice tone="warning" title="This is the first admin token.">
-          From then on every gRPC client needs a token. To manage the cluster here, start the console
-          again with <code>--token-file</code>.
+          From then on every gRPC client needs a token. To manage the cluster here, start the
+          console again with <code>--token-file</code>.
         </Notice>
       )}
     </FormDialog>
@@ -74,7 +74,11 @@ export function NewTokenDialog({ catalog, onClose }: NewProps): ReactNode {
 
 function CreatedDialog({ token, onClose }: { token: string; onClose: () => void }): ReactNode {
   return (
-    <Dialog title="Token created" onClose={onClose} footer={<Button onClick={onClose}>Done</Button>}>
+    <Dialog
+      title="Token created"
+      onClose={onClose}
+      footer={<Button onClick={onClose}>Done</Button>}
+    >
       <p>Copy it now. The cluster keeps only its hash, so it cannot be shown again.</p>
       <Copyable text={token} label="Copy token" />
     </Dialog>

@@ -64,14 +64,13 @@ test('sends a message, and retries one that was given up', async () => {
       seen.push(value);
       if (value === 'doomed') throw new Error('on purpose');
     },
-    { topic: 'mail', signal: stop.signal, onError: () => undefined },
+    { topic: 'mail', signal: stop.signal },
   );
   await page.getByRole('table', { name: 'Undelivered messages' }).getByText('doomed').waitFor();
   stop.abort();
   await listening;
   expect(seen).toEqual([{ to: markup }, 'doomed']);
   await expectAccessible(page);
-  //SHOT queues
   await press('Retry');
   await press('Retry 1 message');
   await waiting.getByText('doomed').waitFor();
@@ -80,7 +79,6 @@ test('sends a message, and retries one that was given up', async () => {
 test('restores the moment before a deletion as a new database', async () => {
   const { backend, page, press, fill } = await open('/backups');
   await page.getByText('Continuous backup is off').waitFor();
-  //SHOT off
   await using kv = await openKv({ endpoints });
   await kv.set(['precious'], 'kept');
   const start = new TestProcess(['backup', 'start', repository, '--endpoint', endpoints.join()]);
@@ -103,15 +101,13 @@ test('restores the moment before a deletion as a new database', async () => {
     await fill('Moment', moment.replace(/:00$/, ''));
     await fill('Name of the new database', 'rescue');
     await expectAccessible(page);
-    //SHOT dialog
     await press('Restore');
   };
   await restore('2001-02-03T04:05:06');
   await page.getByRole('alert').getByText('does not cover 2001-02-03T04:05:06').waitFor();
   await restore(new Date(momentMs).toISOString().slice(0, 19));
-  await page.getByText('Restored 1 entry').waitFor();
+  await page.getByText('1 entry as of').waitFor();
   await expectAccessible(page);
-  //SHOT backups
   await page.getByRole('link', { name: 'Open rescue' }).click();
   await page.getByRole('row', { name: /precious.*kept/ }).waitFor();
 });
@@ -133,7 +129,6 @@ test('creates and drops a database, and creates and revokes tokens', async () =>
   await press('Done');
   await page.getByRole('cell', { name: markup, exact: true }).waitFor();
   await expectAccessible(page);
-  //SHOT catalog
   await using kv = await openKv({ endpoints, token });
   await kv.set(['in shop'], 1);
   await using shop = await openKv({ endpoints, database: 'shop' });

@@ -6,14 +6,19 @@ async function open() {
   return {
     get: async (path: string): Promise<unknown> => await (await request('GET', path)).json(),
     send: async (changes: object) =>
-      await request('POST', '/api/queues/messages', { topic: '', text: '1', delayMs: 0, ...changes }),
+      await request('POST', '/api/queues/messages', {
+        topic: '',
+        text: '1',
+        delayMs: 0,
+        ...changes,
+      }),
   };
 }
 
 test('counts messages by topic, and shows the first 50 without delivering them', async () => {
   const { get, send } = await open();
   await Promise.all(Array.from({ length: 51 }, async () => await send({ topic: ' mail ' })));
-  await send({ text: '{"$u64":"7"}', delayMs: 60_000 });
+  await send({ text: '{"$bigint":"7"}', delayMs: 60_000 });
   const peek = await get('/api/queues/messages?topic=mail');
   expect(peek).toHaveProperty('waiting.length', 50);
   expect(await get('/api/queues/messages?topic=mail')).toEqual(peek);
@@ -31,7 +36,7 @@ test.each([
   [{ topic: 'two words' }, 'topic: may have'],
   [{ delayMs: -1 }, 'delayMs: must not be negative'],
   [{ delayMs: 31 * 86_400_000 }, 'at most 30 days'],
-  [{ text: JSON.stringify('x'.repeat(70_000)) }, 'too large'],
+  [{ text: JSON.stringify('x'.repeat(70_000)) }, 'size limit'],
 ])('refuses a bad message, and queues nothing (%#)', async (changes, cause) => {
   const { get, send } = await open();
   const response = await send(changes);
