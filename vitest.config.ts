@@ -60,6 +60,8 @@ const processFolders = [
 ];
 const slow = 'test/**/*.slow.test.ts';
 const browser = 'test/console/**/*.browser.test.ts';
+/** Runs real nodes on real timers, unlike the other slow files, so it must not run at a low priority. */
+const damagedFiles = 'test/node/damaged-files.slow.test.ts';
 const smoke = 'test/cluster/smoke.test.ts';
 
 const setupFiles = ['test/support/setup.ts'];
@@ -82,6 +84,7 @@ const withProcesses = {
   testTimeout: 180_000,
   hookTimeout: 60_000,
   maxWorkers: 2,
+  isolate: false,
   sequence: { groupOrder: 1 },
 };
 
@@ -105,8 +108,10 @@ export default defineConfig({
           ...inProcess,
           name: 'slow',
           include: [slow],
-          exclude: [...processFolders, ...long],
-          testTimeout: 180_000,
+          exclude: [...processFolders, ...long, damagedFiles],
+          // In CI these get only the CPU time that the process tests leave.
+          testTimeout: 1_800_000,
+          hookTimeout: 1_800_000,
         },
       },
       {
@@ -123,7 +128,7 @@ export default defineConfig({
         test: {
           ...withProcesses,
           name: 'cluster',
-          include: ['test/cluster/**/*.test.ts'],
+          include: ['test/cluster/**/*.test.ts', damagedFiles],
           exclude: [...measured, ...long, smoke],
         },
       },
@@ -133,6 +138,7 @@ export default defineConfig({
           ...withProcesses,
           name: 'measured',
           include: measured,
+          isolate: true,
           maxWorkers: 1,
           sequence: { groupOrder: 2 },
         },
@@ -143,6 +149,7 @@ export default defineConfig({
           ...withProcesses,
           name: 'long',
           include: long,
+          isolate: true,
           maxWorkers: 1,
           sequence: { groupOrder: 3 },
         },

@@ -26,6 +26,8 @@ export type SimEngineOptions = {
   readonly directory: string;
   /** False in the mutant of rule D-4: batches are written but not synced. */
   readonly isBarrierOn: boolean;
+  /** A longer log is replaced by a table of everything, which is slow for a large state. */
+  readonly logBytesMax?: number;
 };
 
 export class SimEngine implements Engine {
@@ -84,7 +86,7 @@ export class SimEngine implements Engine {
   async write(writes: Iterable<EngineWrite>): Promise<void> {
     const batch = [...writes];
     invariant(batch.length > 0, 'an empty batch writes nothing');
-    if (this.#end > LOG_BYTES_MAX) await this.#beginNext();
+    if (this.#end > (this.#options.logBytesMax ?? LOG_BYTES_MAX)) await this.#beginNext();
     const bytes = encodeRecords(encodeBatch(batch), this.#end);
     if (this.#options.isBarrierOn) await this.#log.writeDurable(bytes, this.#end);
     else await this.#log.write(bytes, this.#end);

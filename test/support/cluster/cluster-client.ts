@@ -66,6 +66,7 @@ export type NodeStatus = {
   readonly leader_id: string;
   readonly commit_index: number;
   readonly applied_index: number;
+  readonly log_base_index?: number;
   readonly memory_bytes: number;
 };
 

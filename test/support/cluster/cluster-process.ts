@@ -25,6 +25,8 @@ export const program = kvorumProgram;
 
 const logLinesKept = 60;
 const pollIntervalMs = 10;
+/** Frequent status calls would take CPU time from the nodes that they wait for. */
+const statusIntervalMs = 50;
 /** A start takes two seconds on an idle machine. */
 const startMsMax = 60_000;
 
@@ -35,6 +37,7 @@ export async function waitFor<T>(
   what: string,
   probe: () => Promise<T | undefined> | T | undefined,
   timeoutMs = 20_000,
+  intervalMs = pollIntervalMs,
 ): Promise<T> {
   let lastError: unknown = 'the probe never returned a value';
   const attempt = async (): Promise<T | undefined> => {
@@ -45,7 +48,7 @@ export async function waitFor<T>(
       return undefined;
     }
   };
-  const value = await poll(attempt, { timeoutMs, intervalMs: pollIntervalMs });
+  const value = await poll(attempt, { timeoutMs, intervalMs });
   if (value !== undefined) return value;
   throw new Error(`timed out after ${timeoutMs} ms waiting for ${what} (${String(lastError)})`);
 }
@@ -308,7 +311,8 @@ export class TestCluster {
   /** Waits until a majority of the nodes agrees on a running leader. */
   async waitForLeader(timeoutMs = 20_000): Promise<TestNode> {
     try {
-      return await waitFor('a leader', async () => await this.#findLeader(), timeoutMs);
+      const find = async () => await this.#findLeader();
+      return await waitFor('a leader', find, timeoutMs, statusIntervalMs);
     } catch (error) {
       throw new Error(`there is no leader\n${this.logs()}`, { cause: error });
     }
@@ -330,6 +334,7 @@ export class TestCluster {
       `${node.name} to apply entry ${goal}`,
       async () => ((await node.status()).applied_index >= goal ? true : undefined),
       timeoutMs,
+      statusIntervalMs,
     );
   }
 

@@ -16,6 +16,9 @@ import {
 import { immediateClock } from '../../../support/immediate-clock.ts';
 import { openMachine } from '../../../support/storage/kv-fixture.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
+import { SimEngine } from '../../../../sim/disk/sim-engine.ts';
+import { Generations } from '../../../../storage/engine/generations.ts';
+import { silentLogger } from '../../../../base/logger.ts';
 import { SimDisk } from '../../../../sim/disk/sim-disk.ts';
 import {
   STATE_DIRECTORY,
@@ -44,6 +47,15 @@ async function makeSender(last = LAST): Promise<{
 
 async function openReceiver(disk = new SimDisk(1)): Promise<KvStateMachine> {
   return await openMachine(await openSimDirectory(disk), immediateClock);
+}
+
+/** Its engine does not rewrite the whole state after each large chunk. */
+async function openLargeReceiver(disk: SimDisk): Promise<KvStateMachine> {
+  const openEngine = async (directory: string) =>
+    await SimEngine.open({ directory, isBarrierOn: true, logBytesMax: Infinity }, disk);
+  const deps = { disk, openEngine, logger: silentLogger };
+  const directory = await Generations.open({ directory: STATE_DIRECTORY }, deps);
+  return await openMachine(directory, immediateClock);
 }
 
 function staged(disk: SimDisk): readonly string[] {
@@ -478,12 +490,12 @@ test.each([
   async (count, next) => {
     const { machine: sender, chunks } = await makeLargeChunks(35);
     const disk = new SimDisk(1);
-    const before = await openReceiver(disk);
+    const before = await openLargeReceiver(disk);
     const first = await before.receiveSnapshot(metaOf(sender));
     for (const chunk of chunks.slice(0, count)) await first.write(chunk);
     expect(first.next).toBe(count);
     await before.close();
-    const receiver = await openReceiver(disk);
+    const receiver = await openLargeReceiver(disk);
     const sink = await receiver.receiveSnapshot(metaOf(sender));
     expect(sink.next).toBe(next);
     for (const chunk of chunks.slice(next)) await sink.write(chunk);
