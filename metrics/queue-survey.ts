@@ -112,7 +112,8 @@ export class QueueSurvey {
     for (const { topic, summary } of items) {
       const { messages, deadLetters } = summary;
       const one = { countMax: 1, bytesMax: 1 };
-      const [first] = messages === 0 ? [] : (await readMessages(view, { database, topic }, one)).items;
+      const [first] =
+        messages === 0 ? [] : (await readMessages(view, { database, topic }, one)).items;
       const dueAtMs = first === undefined ? Infinity : decodeQueueKey(first.key).deadlineMs;
       const ageMs = Math.max(0, clock.wall() - dueAtMs);
       depths.push({ database: name, topic, messages, deadLetters, ageMs });

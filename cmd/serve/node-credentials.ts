@@ -15,7 +15,9 @@ import { readBoundedFile } from '../process-io.ts';
 import { tlsIdentityFiles } from '../config/tls-files.ts';
 
 /** Reloaded credentials, which replace those in the configuration. */
-export type RenewedCredentials = Partial<Pick<NodeConfig, 'peerCredentials' | 'tls' | 'metricsTokenHash'>>;
+export type RenewedCredentials = Partial<
+  Pick<NodeConfig, 'peerCredentials' | 'tls' | 'metricsTokenHash'>
+>;
 
 type Deps = {
   readonly clock: Clock;

@@ -41,7 +41,10 @@ export async function start(
   const peer = await load(paths && peerCredentialFiles(paths, () => deps.clock.wall()), io);
   const tokens = resolved.kind === 'valid' ? await readTokenFiles(resolved.config, io) : undefined;
   const metricsPath = resolved.kind === 'valid' ? resolved.config.metricsTokenFile : undefined;
-  const metrics = await load(metricsPath === undefined ? undefined : metricsTokenFiles(metricsPath), io);
+  const metrics = await load(
+    metricsPath === undefined ? undefined : metricsTokenFiles(metricsPath),
+    io,
+  );
   const problems = [
     ...given.excess.map((text) => describeExcess(text)),
     ...(resolved.kind === 'invalid' ? resolved.problems : []),
@@ -59,7 +62,9 @@ export async function start(
   }
   if (printConfig !== false) return exitCodes.done;
   const config = { ...resolved.config, tls: tls.value, peerCredentials: peer.value };
-  return await deps.serve(Object.freeze({ ...config, ...tokens?.hashes, metricsTokenHash: metrics.value }));
+  return await deps.serve(
+    Object.freeze({ ...config, ...tokens?.hashes, metricsTokenHash: metrics.value }),
+  );
 }
 
 function describeExcess(argument: string): string {

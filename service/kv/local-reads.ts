@@ -74,7 +74,10 @@ export class LocalReads {
     if (this.#gateway.lacksState) return this.#confirmed(deadline, reading);
     const result = reading.read();
     const stalenessMs = this.#gateway.ageMs();
-    if (maxStalenessMs === undefined || (stalenessMs !== undefined && stalenessMs <= maxStalenessMs)) {
+    if (
+      maxStalenessMs === undefined ||
+      (stalenessMs !== undefined && stalenessMs <= maxStalenessMs)
+    ) {
       this.#counts.eventual += 1;
       return { result, stalenessMs };
     }

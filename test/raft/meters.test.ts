@@ -29,7 +29,13 @@ test('a batch is timed until its last entry is committed', () => {
 test('batches of an earlier leadership are not timed', () => {
   const { meters, step } = drive();
   step(0, { append: 2 });
-  const event = { kind: 'roleChanged', role: 'candidate', term: asTerm(2), leader, reason: '' } as const;
+  const event = {
+    kind: 'roleChanged',
+    role: 'candidate',
+    term: asTerm(2),
+    leader,
+    reason: '',
+  } as const;
   step(5, { event });
   step(9000, { apply: 2 });
   expect(meters).toMatchObject({ commit: { sumMs: 0 }, elections: 1 });
@@ -37,7 +43,12 @@ test('batches of an earlier leadership are not timed', () => {
 
 test('finding the same leader again is no leader change', () => {
   const { meters, step } = drive();
-  for (const [term, known] of [[1, leader], [1, undefined], [1, leader], [2, leader]] as const) {
+  for (const [term, known] of [
+    [1, leader],
+    [1, undefined],
+    [1, leader],
+    [2, leader],
+  ] as const) {
     step(0, { event: { kind: 'leaderChanged', term: asTerm(term), leader: known } });
   }
   expect(meters.leaderChanges).toBe(2);

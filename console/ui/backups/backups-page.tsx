@@ -100,7 +100,8 @@ function RestoreNotice({ restore }: { restore: Restore }): ReactNode {
   if (restore.state === 'done') {
     return (
       <Notice tone="ok" title="Restored.">
-        {plural(restore.entries, 'entry', 'entries')} as of {formatDateTime(Date.parse(restore.time))}.{' '}
+        {plural(restore.entries, 'entry', 'entries')} as of{' '}
+        {formatDateTime(Date.parse(restore.time))}.{' '}
         <Link href={withQuery('/data', { db: name })}>Open {name}</Link>
       </Notice>
     );
