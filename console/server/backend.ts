@@ -20,7 +20,7 @@ import type { Target } from './session/types.ts';
 const openDatabasesMax = 32;
 
 /** The clients of one database. They connect on demand, and belong to the backend: do not close or keep them. */
-export type Database = { readonly kv: KvorumClient; readonly queues: QueueClient };
+type Database = { readonly kv: KvorumClient; readonly queues: QueueClient };
 
 /** What only a cluster has. */
 export type Cluster = {

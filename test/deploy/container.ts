@@ -16,7 +16,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-export type Mount = {
+type Mount = {
   readonly source: string;
   readonly target: string;
   readonly isReadOnly?: boolean;

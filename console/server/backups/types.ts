@@ -43,7 +43,7 @@ export type FullBackup = {
 };
 
 export type Span = { readonly from: Point; readonly to: Point };
-export type Point = { readonly time: string; readonly versionstamp: string };
+type Point = { readonly time: string; readonly versionstamp: string };
 
 export type RestoreRequest = {
   readonly clusterId: string;

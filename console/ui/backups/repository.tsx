@@ -65,11 +65,11 @@ function ClusterCards({ cluster, suffix, onRestore }: ClusterProps): ReactNode {
   const { clusterId, fulls, restorable, gaps } = cluster;
   const spans = [...restorable, ...gaps].toSorted((a, b) => b.from.time.localeCompare(a.from.time));
   const spanColumns: Column<Span>[] = [
-    { header: 'From', cell: ({ from }) => timeOf(from.time) },
-    { header: 'To', cell: ({ to }) => timeOf(to.time) },
+    { header: 'From', render: ({ from }) => timeOf(from.time) },
+    { header: 'To', render: ({ to }) => timeOf(to.time) },
     {
       header: 'State',
-      cell: (span) =>
+      render: (span) =>
         gaps.includes(span) ? (
           <Badge tone="warning">Gap</Badge>
         ) : (
@@ -78,15 +78,15 @@ function ClusterCards({ cluster, suffix, onRestore }: ClusterProps): ReactNode {
     },
   ];
   const fullColumns: Column<FullBackup>[] = [
-    { header: 'Saved', cell: ({ savedAt }) => timeOf(savedAt) },
-    { header: 'Databases', cell: ({ database }) => database ?? 'all' },
-    { header: 'Encrypted', cell: ({ encrypted }) => (encrypted ? 'yes' : 'no') },
-    { header: 'Size', numeric: true, cell: ({ bytes }) => formatBytes(bytes) },
+    { header: 'Saved', render: ({ savedAt }) => timeOf(savedAt) },
+    { header: 'Databases', render: ({ database }) => database ?? 'all' },
+    { header: 'Encrypted', render: ({ encrypted }) => (encrypted ? 'yes' : 'no') },
+    { header: 'Size', numeric: true, render: ({ bytes }) => formatBytes(bytes) },
     {
       header: 'Actions',
       hideHeader: true,
       numeric: true,
-      cell: (full) => (
+      render: (full) => (
         <Button
           small
           variant="ghost"

@@ -53,11 +53,11 @@ export function CatalogPage(): ReactNode {
 
 const createdColumn: Column<{ createdMs: number }> = {
   header: 'Created',
-  cell: ({ createdMs }) => (createdMs === 0 ? '–' : formatDateTime(createdMs)),
+  render: ({ createdMs }) => (createdMs === 0 ? '–' : formatDateTime(createdMs)),
 };
 const idColumn: Column<{ id: string }> = {
   header: 'Id',
-  cell: ({ id }) => <code className="muted">{id}</code>,
+  render: ({ id }) => <code className="muted">{id}</code>,
 };
 
 function Databases({ catalog: { databases, tokens }, onTask }: Props): ReactNode {
@@ -66,16 +66,16 @@ function Databases({ catalog: { databases, tokens }, onTask }: Props): ReactNode
   const columns: Column<DatabaseInfo>[] = [
     {
       header: 'Name',
-      cell: ({ name }) => <Link href={withQuery('/data', { db: name })}>{name}</Link>,
+      render: ({ name }) => <Link href={withQuery('/data', { db: name })}>{name}</Link>,
     },
     idColumn,
     createdColumn,
-    { header: 'Tokens', numeric: true, cell: tokenCountOf },
+    { header: 'Tokens', numeric: true, render: tokenCountOf },
     {
       header: 'Actions',
       hideHeader: true,
       numeric: true,
-      cell: (database) =>
+      render: (database) =>
         database.name !== 'default' && (
           <Button
             small
@@ -103,21 +103,21 @@ function Databases({ catalog: { databases, tokens }, onTask }: Props): ReactNode
 
 function Tokens({ catalog, onTask }: Props): ReactNode {
   const columns: Column<TokenInfo>[] = [
-    { header: 'Label', cell: ({ label }) => (label === '' ? '–' : <Visible text={label} />) },
+    { header: 'Label', render: ({ label }) => (label === '' ? '–' : <Visible text={label} />) },
     {
       header: 'Access',
-      cell: ({ kind }) => (
+      render: ({ kind }) => (
         <Badge tone={kind === 'admin' ? 'accent' : 'neutral'}>{accessNames[kind]}</Badge>
       ),
     },
-    { header: 'Database', cell: ({ database }) => database ?? <span className="muted">all</span> },
+    { header: 'Database', render: ({ database }) => database ?? <span className="muted">all</span> },
     idColumn,
     createdColumn,
     {
       header: 'Actions',
       hideHeader: true,
       numeric: true,
-      cell: (token) => (
+      render: (token) => (
         <Button
           small
           variant="ghost"

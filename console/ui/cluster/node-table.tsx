@@ -14,7 +14,7 @@ import { roleOf, statusOf } from './node-status.ts';
 const unknown = <span className="muted">–</span>;
 
 function statistic(header: string, show: (stats: NodeStats) => string): Column<NodeView> {
-  return { header, numeric: true, cell: ({ stats }) => (stats === null ? unknown : show(stats)) };
+  return { header, numeric: true, render: ({ stats }) => (stats === null ? unknown : show(stats)) };
 }
 
 function columnsOf(snapshot: ClusterSnapshot): Column<NodeView>[] {
@@ -29,14 +29,14 @@ function columnsOf(snapshot: ClusterSnapshot): Column<NodeView>[] {
     );
   };
   return [
-    { header: 'Node', cell: ({ name }) => <strong>{name}</strong> },
-    { header: 'Health', cell: health },
-    { header: 'Role', cell: (node) => roleOf(node) ?? unknown },
-    { header: 'Address', cell: ({ address }) => <code>{address}</code> },
+    { header: 'Node', render: ({ name }) => <strong>{name}</strong> },
+    { header: 'Health', render: health },
+    { header: 'Role', render: (node) => roleOf(node) ?? unknown },
+    { header: 'Address', render: ({ address }) => <code>{address}</code> },
     {
       header: 'Lag',
       numeric: true,
-      cell: ({ lagEntries }) => (lagEntries === null ? unknown : formatCount(lagEntries)),
+      render: ({ lagEntries }) => (lagEntries === null ? unknown : formatCount(lagEntries)),
     },
     statistic('Applied', ({ appliedIndex }) => formatCount(appliedIndex)),
     statistic('Fsync p99', ({ fsyncP99Ms }) => formatDuration(fsyncP99Ms)),

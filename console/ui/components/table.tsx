@@ -2,7 +2,7 @@ import type { ReactNode } from 'react';
 
 export type Column<Row> = {
   header: string;
-  cell: (row: Row) => ReactNode;
+  render: (row: Row) => ReactNode;
   /** Aligns to the right. */
   numeric?: boolean;
   /** For a column of buttons: only screen readers get the header. */
@@ -39,7 +39,7 @@ export function Table<Row>(props: TableProps<Row>): ReactNode {
             <tr key={rowKey(row)} aria-current={isCurrent?.(row)}>
               {columns.map((column) => (
                 <td key={column.header} className={align(column)}>
-                  {column.cell(row)}
+                  {column.render(row)}
                 </td>
               ))}
             </tr>

@@ -31,7 +31,7 @@ export function QueueMessages({ db, topic, counts, isReadOnly }: Props): ReactNo
   });
   const valueColumn: Column<{ value: ValueNode }> = {
     header: 'Value',
-    cell: ({ value }) => (
+    render: ({ value }) => (
       <button type="button" className="message-value mono truncate" onClick={() => setShown(value)}>
         <InlineValue node={value} />
       </button>
@@ -39,8 +39,8 @@ export function QueueMessages({ db, topic, counts, isReadOnly }: Props): ReactNo
   };
   const waitingColumns: Column<Message>[] = [
     valueColumn,
-    { header: 'Attempt', numeric: true, cell: ({ attempt }) => attempt },
-    { header: 'Due', numeric: true, cell: ({ dueMs }) => <RelativeTime atMs={dueMs} /> },
+    { header: 'Attempt', numeric: true, render: ({ attempt }) => attempt },
+    { header: 'Due', numeric: true, render: ({ dueMs }) => <RelativeTime atMs={dueMs} /> },
   ];
   const buttons = (letters: readonly DeadLetter[], suffix = ''): ReactNode =>
     (['retry', 'purge'] as const).map((kind) => (
@@ -59,9 +59,9 @@ export function QueueMessages({ db, topic, counts, isReadOnly }: Props): ReactNo
     ));
   const deadColumns: Column<DeadLetter>[] = [
     valueColumn,
-    { header: 'Attempts', numeric: true, cell: ({ attempts }) => attempts },
-    { header: 'Given up', numeric: true, cell: ({ diedMs }) => <RelativeTime atMs={diedMs} /> },
-    { header: 'Actions', hideHeader: true, numeric: true, cell: (letter) => buttons([letter]) },
+    { header: 'Attempts', numeric: true, render: ({ attempts }) => attempts },
+    { header: 'Given up', numeric: true, render: ({ diedMs }) => <RelativeTime atMs={diedMs} /> },
+    { header: 'Actions', hideHeader: true, numeric: true, render: (letter) => buttons([letter]) },
   ];
   const dead = query.data?.deadLetters ?? [];
   const close = (): void => setShown(undefined);

@@ -74,14 +74,14 @@ function QueueTable({ queues, hasMore, db, current, nowMs }: TableProps): ReactN
   const columns: Column<Queue>[] = [
     {
       header: 'Queue',
-      cell: ({ topic }) => <Link href={withQuery('/queues', { db, topic })}>{nameOf(topic)}</Link>,
+      render: ({ topic }) => <Link href={withQuery('/queues', { db, topic })}>{nameOf(topic)}</Link>,
     },
-    { header: 'Messages', numeric: true, cell: ({ messages }) => formatCount(messages) },
-    { header: 'Oldest', numeric: true, cell: ({ firstDueMs }) => describeAge(firstDueMs, nowMs) },
+    { header: 'Messages', numeric: true, render: ({ messages }) => formatCount(messages) },
+    { header: 'Oldest', numeric: true, render: ({ firstDueMs }) => describeAge(firstDueMs, nowMs) },
     {
       header: 'Undelivered',
       numeric: true,
-      cell: ({ deadLetters }) =>
+      render: ({ deadLetters }) =>
         deadLetters === 0 ? '0' : <Badge tone="warning">{formatCount(deadLetters)}</Badge>,
     },
   ];
