@@ -7,4 +7,10 @@ function areSameBytes(a: unknown, b: unknown): true | undefined {
   return (a.constructor === b.constructor && Buffer.compare(a, b) === 0) || undefined;
 }
 
-expect.addEqualityTesters([areSameBytes]);
+let isAdded = false;
+
+/** Test files share a process, and Vitest would keep one tester for each. */
+export function compareBytesNatively(): void {
+  if (!isAdded) expect.addEqualityTesters([areSameBytes]);
+  isAdded = true;
+}

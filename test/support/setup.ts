@@ -1,6 +1,8 @@
-/** Vitest runs this before each test file, and what it imports once in each process. */
+/** Vitest runs this before each test file. */
 import { afterAll, vi } from 'vitest';
-import './byte-equality.ts';
+import { compareBytesNatively } from './byte-equality.ts';
+
+compareBytesNatively();
 
 afterAll(() => {
   vi.unstubAllEnvs();
