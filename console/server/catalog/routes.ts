@@ -6,6 +6,7 @@ import { CatalogClient } from '../../../client/core/index.ts';
 import type { Backend } from '../backend.ts';
 import { ApiError } from '../errors.ts';
 import { readBody } from '../input.ts';
+import { refuseReadOnly } from '../read-only.ts';
 import type { Catalog, CreatedToken, TokenRequest } from './types.ts';
 
 const trimmed = v.pipe(v.string(), v.trim());
@@ -19,6 +20,7 @@ const tokenBody = v.variant('kind', [
 export function catalogRoutes(backend: Backend): Hono {
   const catalog = (): CatalogClient => new CatalogClient(backend.cluster().admin);
   return new Hono()
+    .use(refuseReadOnly(backend))
     .get('/', async (c) => {
       const [databases, tokens] = await Promise.all([catalog().databases(), catalog().tokens()]);
       return c.json<Catalog>({ databases, tokens });

@@ -143,6 +143,26 @@ test('creates and drops a database, and creates and revokes tokens', async () =>
   await page.getByRole('link', { name: 'shop' }).waitFor({ state: 'detached' });
 });
 
+test('a read-only token changes nothing, although the cluster has no admin token', async () => {
+  const anyone = await openTestConsole(connect());
+  const body = { kind: 'readOnly', database: 'default', label: '' };
+  const created = await anyone.request('POST', '/api/catalog/tokens', body);
+  const { id, token } = (await created.json()) as { id: string; token: string };
+  const { request } = await openTestConsole(connect(token));
+  const responses = [
+    await request('POST', '/api/catalog/databases', { name: 'new' }),
+    await request('POST', '/api/catalog/tokens', { ...body, kind: 'full' }),
+    await request('DELETE', '/api/catalog/tokens', { id }),
+    await request('POST', '/api/backups/restore', {
+      clusterId: 'ab',
+      database: 'a',
+      name: 'b',
+      at: null,
+    }),
+  ];
+  expect(responses.map(({ status }) => status)).toEqual([403, 403, 403, 403]);
+});
+
 test('only an admin token sees backups and tokens, and the last one stays', async () => {
   const anyone = await openTestConsole(connect());
   const create = async (kind: string) => {
