@@ -25,7 +25,10 @@ const uploadBody = v.object({
   offset: v.number(),
   base64: v.pipe(v.string(), v.regex(/^[a-z0-9+/]*={0,2}$/i, 'is not base64')),
 });
-const importBody = v.object({ ifExists: v.picklist(['fail', 'skip', 'overwrite']) });
+const importBody = v.object({
+  ifExists: v.picklist(['fail', 'skip', 'overwrite']),
+  resumes: v.optional(v.boolean(), false),
+});
 
 export function transferRoutes(backend: Backend): Hono {
   const transfers = new Transfers(backend.clock);
@@ -54,8 +57,12 @@ export function transferRoutes(backend: Backend): Hono {
       return c.json({});
     })
     .post('/:id/import', async (c) => {
-      const { ifExists } = await readBody(c, importBody);
-      transferOf(c).startImport(databaseOf(c), ifExists, backend.clock);
+      const { ifExists, resumes } = await readBody(c, importBody);
+      transferOf(c).startImport(databaseOf(c), {
+        ifExists,
+        restarts: !resumes,
+        clock: backend.clock,
+      });
       return c.json({});
     });
 }

@@ -21,6 +21,12 @@ const uploadBytesMax = 2 * 1024 ** 3;
 
 const noCounts: ImportCounts = { entries: 0, messages: 0, skipped: 0, expired: 0 };
 
+type ImportChoices = {
+  readonly ifExists: IfExists;
+  readonly restarts: boolean;
+  readonly clock: Clock;
+};
+
 export class Transfer {
   readonly #notes = new Set<string>();
   readonly #hash = createHash('sha256');
@@ -91,26 +97,22 @@ export class Transfer {
     this.#uploadedBytes += bytes.length;
   }
 
-  startImport(database: Database, ifExists: IfExists, clock: Clock): void {
+  startImport(database: Database, options: ImportChoices): void {
     if (this.#file === undefined) throw invalidRequest('the file is empty');
     this.#begin('checking');
-    void this.#import(this.#file.path, database, { ifExists, clock }).then(
+    void this.#import(this.#file.path, database, options).then(
       () => this.#end({ state: 'done' }),
       (error: unknown) => {
         const outcome =
           this.#progress.state === 'checking'
             ? 'nothing was imported'
-            : 'some entries may have been imported, and importing the same file again continues after them';
+            : 'some entries may have been imported, and an import of the same file can resume after them';
         this.#end({ state: 'failed', problem: `${explain(error)}; ${outcome}` });
       },
     );
   }
 
-  async #import(
-    path: string,
-    database: Database,
-    options: { readonly ifExists: IfExists; readonly clock: Clock },
-  ): Promise<void> {
+  async #import(path: string, database: Database, options: ImportChoices): Promise<void> {
     const prefix = new Uint8Array();
     const source = await openFile(path, { prefix, notes: this.#notes });
     // The content names the source, so that another upload of it finds the progress of this one.
@@ -120,11 +122,12 @@ export class Transfer {
         ...options,
         prefix,
         isDryRun: false,
-        restarts: false,
         onProgress: (phase, counts) => {
           this.#requireNotStopped();
           if (phase === 'resuming') {
-            this.#notes.add(`this continued an unfinished import after ${counts.entries} entries`);
+            this.#notes.add(
+              `the first ${counts.entries} entries are from an unfinished import, and were not written again`,
+            );
           } else {
             this.#count(phase, counts);
           }

@@ -1,12 +1,12 @@
 /** Writes entries. Each write checks the versionstamp that the user saw, so repeating one is always safe. */
 import { KvorumCallError } from '../../../client/core/index.ts';
 import type { KvorumClient } from '../../../client/core/index.ts';
-import { inlineBlob, inlineChunkKeys } from '../../../storage/kv/model/index.ts';
-import type { Expiry, Mutation } from '../../../storage/kv/model/index.ts';
+import { encodeKey, inlineBlob, inlineChunkKeys } from '../../../storage/kv/model/index.ts';
+import type { Expiry, KeyPart, Mutation } from '../../../storage/kv/model/index.ts';
 import { ApiError, invalidRequest } from '../errors.ts';
 import { findBlob, findBlobReason, hasCode, readEntries } from './entries.ts';
 import type { BlobHeader, Stored } from './entries.ts';
-import { append, hexOf, pathOf, readKey } from './keys.ts';
+import { append, hexOf, partsOf, pathOf, readKey } from './keys.ts';
 import type { ExpiryChange, Saved, SaveRequest } from './types.ts';
 import { readSource } from './value-source.ts';
 
@@ -42,14 +42,31 @@ export async function deleteEntry(
 ): Promise<void> {
   const key = readKey(request.key);
   const { stored, blob } = await readCurrent(kv, key, request.versionstamp);
+  await requireNoBlobAt(kv, ownerOfParts(partsOf(key).slice(0, -1)));
   const mutations = keysOf(key, blob).map((each): Mutation => ({ kind: 'delete', key: each }));
   await commit(kv, key, stored, mutations);
 }
 
 /** As in a list, the entry at `prefix` is not under it, and stays. */
 export async function deleteFolder(kv: KvorumClient, prefix: Uint8Array): Promise<void> {
+  const parts = prefix.length === 0 ? [] : partsOf(prefix);
+  await requireNoBlobAt(kv, parts);
+  await requireNoBlobAt(kv, ownerOfParts(parts));
   const range = { key: append(prefix, 0), end: append(prefix, 0xff) };
   await kv.atomic({ checks: [], mutations: [{ kind: 'deleteRange', ...range }] });
+}
+
+/** Returns the key of the inline blob whose parts would lie under `prefix`, or else no key. */
+function ownerOfParts(prefix: readonly KeyPart[]): readonly KeyPart[] {
+  return prefix.at(-1) === inlineBlob.chunkPart ? prefix.slice(0, -1) : [];
+}
+
+/** An inline blob keeps its content in keys under its own, so deleting those would damage it. */
+async function requireNoBlobAt(kv: KvorumClient, parts: readonly KeyPart[]): Promise<void> {
+  if (parts.length === 0) return;
+  const key = encodeKey(parts);
+  if ((await readWithBlob(kv, key)).blob?.layout !== 'inline') return;
+  throw invalidRequest(`this would damage the blob at ${pathOf(key)}; delete that entry first`);
 }
 
 /** No call reports a token's rights. But a node checks them before it validates a write, and an empty key is invalid. */
@@ -71,10 +88,14 @@ async function readCurrent(
   key: Uint8Array,
   expected: string | null,
 ): Promise<Current> {
+  const { stored, blob } = await readWithBlob(kv, key);
+  if ((stored ? hexOf(stored.versionstamp) : null) !== expected) throw conflict(expected === null);
+  return { stored, blob };
+}
+
+async function readWithBlob(kv: KvorumClient, key: Uint8Array): Promise<Current> {
   try {
     const [stored] = await readEntries(kv, [key]);
-    if ((stored ? hexOf(stored.versionstamp) : null) !== expected)
-      throw conflict(expected === null);
     return { stored, blob: stored && (await findBlob(kv, stored)) };
   } catch (error) {
     // Nothing has been written yet.

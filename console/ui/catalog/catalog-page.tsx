@@ -110,7 +110,10 @@ function Tokens({ catalog, onTask }: Props): ReactNode {
         <Badge tone={kind === 'admin' ? 'accent' : 'neutral'}>{accessNames[kind]}</Badge>
       ),
     },
-    { header: 'Database', render: ({ database }) => database ?? <span className="muted">all</span> },
+    {
+      header: 'Database',
+      render: ({ database }) => database ?? <span className="muted">all</span>,
+    },
     idColumn,
     createdColumn,
     {

@@ -79,6 +79,7 @@ export function ExportDialog(props: {
 export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): ReactNode {
   const [file, setFile] = useState<File>();
   const [ifExists, setIfExists] = useState<IfExists>('fail');
+  const [resumes, setResumes] = useState(false);
   const [sentBytes, setSentBytes] = useState(0);
   const transfer = useRef<Promise<string>>(undefined);
   const start = useMutation({
@@ -91,7 +92,7 @@ export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): 
         const base64 = await toBase64(chosen.slice(offset, offset + pieceBytes));
         await api.post(`${path}/upload`, { offset, base64 });
       }
-      await api.post(withQuery(`${path}/import`, { db }), { ifExists });
+      await api.post(withQuery(`${path}/import`, { db }), { ifExists, resumes });
       return path;
     },
   });
@@ -101,7 +102,7 @@ export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): 
   const close = (): void => {
     if (isBusy)
       toast(
-        'Import stopped. What it has written stays; import the same file to continue.',
+        'Import stopped. What it has written stays; an import of the same file can resume it.',
         'danger',
       );
     onClose();
@@ -139,6 +140,14 @@ export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): 
         value={ifExists}
         onChange={setIfExists}
       />
+      <label className="row">
+        <input
+          type="checkbox"
+          checked={resumes}
+          onChange={(event) => setResumes(event.target.checked)}
+        />
+        Resume an unfinished import of this file, after what it has written
+      </label>
       {start.isPending && (
         <Meter value={sentBytes} max={start.variables.size}>
           Uploading: {formatBytes(sentBytes)} of {formatBytes(start.variables.size)}

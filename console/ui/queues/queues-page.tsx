@@ -74,7 +74,9 @@ function QueueTable({ queues, hasMore, db, current, nowMs }: TableProps): ReactN
   const columns: Column<Queue>[] = [
     {
       header: 'Queue',
-      render: ({ topic }) => <Link href={withQuery('/queues', { db, topic })}>{nameOf(topic)}</Link>,
+      render: ({ topic }) => (
+        <Link href={withQuery('/queues', { db, topic })}>{nameOf(topic)}</Link>
+      ),
     },
     { header: 'Messages', numeric: true, render: ({ messages }) => formatCount(messages) },
     { header: 'Oldest', numeric: true, render: ({ firstDueMs }) => describeAge(firstDueMs, nowMs) },

@@ -14,13 +14,14 @@ async function runImport(
   file: Buffer,
   ifExists: IfExists = 'fail',
   given?: string,
+  resumes = false,
 ) {
   const path = given ?? (await begin(data));
   for (let offset = 0; offset < file.length; offset += 50_000) {
     const base64 = file.toString('base64', offset, offset + 50_000);
     await data.send('POST', `${path}/upload`, { offset, base64 });
   }
-  await data.send('POST', `${path}/import`, { ifExists });
+  await data.send('POST', `${path}/import`, { ifExists, resumes });
   return await vi.waitUntil(
     async () => {
       const status = await data.get<TransferStatus>(path);
@@ -118,11 +119,24 @@ test('a stopped import says that it wrote some, and another upload of the file c
   });
   const { problem } = await runImport(data, lines(2500), 'fail', path);
   expect(problem).toContain('it was stopped; some entries may have been imported');
-  expect(await runImport(data, lines(2500))).toMatchObject({
+  expect(await runImport(data, lines(2500), 'fail', undefined, true)).toMatchObject({
     state: 'done',
     entries: 2500,
-    notes: ['this continued an unfinished import after 999 entries'],
+    notes: ['the first 999 entries are from an unfinished import, and were not written again'],
   });
+  expect(await data.get('/count')).toMatchObject({ count: 2500 });
+});
+
+test('an import starts over unless it is told to resume, because the earlier entries may be gone', async () => {
+  const data = await openData();
+  const path = await begin(data);
+  vi.spyOn(data.store.kv, 'atomic').mockImplementationOnce(async (write) => {
+    await data.send('DELETE', path);
+    return await data.store.kv.atomic(write);
+  });
+  await runImport(data, lines(2500), 'fail', path);
+  await data.send('DELETE', '/folder', { prefix: 'k' });
+  await runImport(data, lines(2500));
   expect(await data.get('/count')).toMatchObject({ count: 2500 });
 });
 

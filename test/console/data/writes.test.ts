@@ -143,6 +143,21 @@ test("a blob's part is read-only, but a value that only resembles a header is no
   });
 });
 
+test('no deletion takes the parts of an inline blob and leaves its header', async () => {
+  const { store, send, entry, get } = await open();
+  await store.setBlob(['f', 'b'], 'inline', Uint8Array.of(1));
+  const part = 'f/b/kvorum.blob/#0';
+  const results = [
+    await send('DELETE', '/folder', { prefix: 'f/b' }),
+    await send('DELETE', '/folder', { prefix: 'f/b/kvorum.blob' }),
+    await send('DELETE', '/entry', { key: part, versionstamp: (await entry(part)).versionstamp }),
+  ];
+  expect(results.map(({ status }) => status)).toEqual([400, 400, 400]);
+  expect(await get('/count')).toMatchObject({ count: 2 });
+  await send('DELETE', '/folder', { prefix: 'f' });
+  expect(await get('/count')).toMatchObject({ count: 0 });
+});
+
 test('a download is never shown as a page, and its key cannot reach a header', async () => {
   const { store, fetch } = await open();
   const key = '../"<b>\r\nSet-Cookie: a=1;é.html';
