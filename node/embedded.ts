@@ -6,13 +6,20 @@ import type { Random } from '../base/random.ts';
 import type { InProcessServer } from '../rpc/index.ts';
 import { NodeEndedError } from '../api/index.ts';
 import type { CorruptionError, Disk } from '../storage/index.ts';
-import { isStateDamage, LockedError, NodeDisk, realPathOf } from '../storage/index.ts';
+import {
+  firstClusterVersion,
+  isStateDamage,
+  LockedError,
+  NodeDisk,
+  realPathOf,
+} from '../storage/index.ts';
 import { DataDirectory } from './data-directory.ts';
 import type { DataDirectoryDeps } from './data-directory.ts';
 import { systemStats } from './disk-usage.ts';
 import { loggerOf, self, startServices } from './embedded-services.ts';
 import type { EmbeddedLog, EmbeddedNode } from './embedded-services.ts';
 import { OpenResources } from './open-resources.ts';
+import type { NodeSettings } from './ports.ts';
 
 export type EmbeddedDeps = {
   readonly clock: Clock;
@@ -21,6 +28,8 @@ export type EmbeddedDeps = {
   readonly log?: EmbeddedLog | undefined;
   /** Default: the real file system. */
   readonly disk?: Disk;
+  /** Does not raise the cluster version, so that the release that wrote the directory can still open it. */
+  readonly keepsVersion?: boolean;
 };
 
 /** By the real path of their directory. */
@@ -32,12 +41,14 @@ const inProcess = new Map<string, SharedNode>();
  * the log still begins at the first entry, and otherwise rejects with `CorruptionError`.
  */
 export async function openEmbeddedNode(path: string, deps: EmbeddedDeps): Promise<EmbeddedNode> {
-  const { clock, random, log, disk = new NodeDisk() } = deps;
+  const { clock, random, log, disk = new NodeDisk(), keepsVersion = false } = deps;
   const absolute = resolve(path);
   await disk.makeDirectory(absolute);
   const directory = await realPathOf(absolute);
   while (inProcess.get(directory)?.stopped !== undefined) await inProcess.get(directory)?.stopped;
-  const node = inProcess.get(directory) ?? new SharedNode(directory, { clock, random, disk });
+  const overrides = keepsVersion ? { maxClusterVersion: firstClusterVersion } : {};
+  const node =
+    inProcess.get(directory) ?? new SharedNode(directory, overrides, { clock, random, disk });
   inProcess.set(directory, node);
   const joined = await node.join(log);
   if (node.lockFile === lockFileOf(directory)) return joined;
@@ -64,13 +75,19 @@ class SharedNode {
   /** The `lockFileOf` the directory in which the node started. */
   lockFile: string | undefined;
   readonly #where: { readonly directory: string; readonly name: string };
+  readonly #overrides: Partial<NodeSettings>;
   readonly #deps: Omit<DataDirectoryDeps, 'opened'>;
   readonly #users = new Set<{ readonly log: EmbeddedLog | undefined }>();
   #opened = new OpenResources();
   #started: Promise<InProcessServer> | undefined;
 
-  constructor(directory: string, deps: Omit<DataDirectoryDeps, 'opened' | 'logger'>) {
+  constructor(
+    directory: string,
+    overrides: Partial<NodeSettings>,
+    deps: Omit<DataDirectoryDeps, 'opened' | 'logger'>,
+  ) {
     this.#where = { directory, name: self.name };
+    this.#overrides = overrides;
     const logger = loggerOf((...line) => {
       for (const log of new Set([...this.#users].map((user) => user.log))) log?.(...line);
     });
@@ -122,7 +139,12 @@ class SharedNode {
     };
     const dataDir = await DataDirectory.open(this.#where, deps);
     this.lockFile = lockFileOf(this.#where.directory);
-    const server = await startServices({}, { ...deps, dataDir, stats: systemStats, end });
+    const server = await startServices(this.#overrides, {
+      ...deps,
+      dataDir,
+      stats: systemStats,
+      end,
+    });
     isOpen = true;
     return server;
   }

@@ -116,7 +116,11 @@ async function openDirectory(
   // Opening would create a database where the path is mistyped.
   if (directory === '' || !isDataDirectory(directory)) throw new UsageError(explainPath(directory));
   try {
-    const node = await openEmbeddedNode(directory, { clock, random: new SystemRandom() });
+    const node = await openEmbeddedNode(directory, {
+      clock,
+      random: new SystemRandom(),
+      keepsVersion: true,
+    });
     const backend = connectToEmbedded({ directory, connect: node.connect }, { clock, timeoutMs });
     return { backend, stopNode: node.close };
   } catch (error) {

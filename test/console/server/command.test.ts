@@ -7,10 +7,11 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { SystemClock } from '../../../base/system.ts';
+import { SystemClock, SystemRandom } from '../../../base/system.ts';
 import { openKv } from '../../../client/index.ts';
 import { readConsoleOptions } from '../../../cmd/console/options.ts';
 import { runProgram } from '../../../cmd/program.ts';
+import { openEmbeddedNode } from '../../../node/index.ts';
 import { FakeIo } from '../../cmd/fake-io.ts';
 import { waitFor } from '../../support/cluster/cluster-process.ts';
 import { freePorts } from '../../support/free-ports.ts';
@@ -88,6 +89,16 @@ test('it opens an embedded directory, and releases it when it stops', async () =
   const call = await signIn(url);
   expect(await call('/api/session')).toMatchObject({ target: { kind: 'embedded', directory } });
   expect(await stop()).toBe(0);
+});
+
+test('it leaves the version of a directory, which an older program may have to open again', async () => {
+  const directory = join(root, 'older');
+  const deps = { clock: new SystemClock(), random: new SystemRandom(), keepsVersion: true };
+  await (await openEmbeddedNode(directory, deps)).close();
+  const call = await signIn((await start(directory)).url);
+  expect(await call('/api/data/folder', { prefix: 'a' }, 'DELETE')).toMatchObject({
+    error: { code: 'UPGRADE_REQUIRED' },
+  });
 });
 
 writeFileSync(join(root, 'cluster.json'), '');

@@ -1,9 +1,9 @@
 /** A signed-in client of a console that listens on a port. */
 import type { LoginResponse } from '../../../console/server/session/types.ts';
 
-export type Call = <Body>(path: string, body?: unknown) => Promise<Body>;
+export type Call = <Body>(path: string, body?: unknown, method?: string) => Promise<Body>;
 
-/** Follows the printed link. A call with a body is a POST; either resolves to the JSON of the response. */
+/** Follows the printed link. A call with a body is a POST by default; either resolves to the JSON of the response. */
 export async function signIn(loginUrl: string): Promise<Call> {
   const { origin, hash } = new URL(loginUrl);
   const json = { 'content-type': 'application/json' };
@@ -17,8 +17,8 @@ export async function signIn(loginUrl: string): Promise<Call> {
   const { key } = (await login.json()) as LoginResponse;
   const cookie = login.headers.get('set-cookie')?.split(';')[0] ?? '';
   const headers = { ...json, cookie, 'kvorum-console-key': key };
-  return async <Body>(path: string, body?: unknown) => {
-    const post = body === undefined ? {} : { method: 'POST', body: JSON.stringify(body) };
+  return async <Body>(path: string, body?: unknown, method = 'POST') => {
+    const post = body === undefined ? {} : { method, body: JSON.stringify(body) };
     return (await (await fetch(`${origin}${path}`, { headers, ...post })).json()) as Body;
   };
 }
