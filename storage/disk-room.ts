@@ -75,14 +75,14 @@ export class DiskRoom {
     return this.#phase === 'closed' && isNoSpace(error);
   }
 
-  /** Repeats `attempt` while it fails for lack of space. An urgent one may use ballast. */
+  /** Repeats `attempt` while it fails for lack of space, up to `waitMsMax`. An urgent one may use ballast. */
   async retry<Result>(
     attempt: () => Promise<Result>,
-    { isUrgent }: { readonly isUrgent: boolean },
+    { isUrgent, waitMsMax = Infinity }: { readonly isUrgent: boolean; readonly waitMsMax?: number },
   ): Promise<Result> {
     let isCounted = false;
     try {
-      for (;;) {
+      for (let waitedMs = 0; ; waitedMs += pollMs) {
         try {
           return await attempt();
         } catch (error) {
@@ -92,7 +92,7 @@ export class DiskRoom {
           isCounted = true;
           for (const listener of this.#listeners) listener();
           if (await this.#takeBallast(isUrgent)) continue;
-          if (this.#phase !== 'running') throw error;
+          if (this.#phase !== 'running' || waitedMs >= waitMsMax) throw error;
           await this.#sleep();
         }
       }

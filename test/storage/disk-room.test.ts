@@ -95,6 +95,11 @@ test('a snapshot that arrives waits for space, and then goes on where it was', a
   const sink = await receiver.receiveSnapshot(source.meta);
   for (const chunk of chunks.slice(0, 1)) await sink.write(chunk);
   disk.isFull = true;
+  // The wait ends, so that a newer and perhaps smaller snapshot can replace this one.
+  const failure = receive(sink, chunks).catch(String);
+  await clock.advance(31_000);
+  expect([room.isWaiting, sink.isUsable]).toEqual([false, true]);
+  expect(await failure).toContain('no space left');
   const receiving = receive(sink, chunks);
   await clock.advance(1000);
   expect([room.isWaiting, sink.isUsable, sink.next]).toEqual([true, true, 1]);

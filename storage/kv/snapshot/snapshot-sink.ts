@@ -47,6 +47,8 @@ const largeChunkBytes = 256 * 1024;
 const chunksPerMarker = 32;
 /** Bytes read back per byte received, so that the read-back catches up after a crash in the first half. */
 const readBackRatio = 2;
+/** Then a chunk fails, so that a newer snapshot, which may be smaller, can replace this one. */
+const roomWaitMsMax = 30_000;
 
 type SinkDeps = {
   readonly directory: EngineDirectory;
@@ -114,7 +116,10 @@ export class StagedSnapshotSink implements SnapshotSink {
       const step = this.#check(chunk);
       const { room } = this.#deps;
       // After a failed write the transfer starts over, so it would fill a small disk again and again (W-15).
-      await room?.retry(async () => await room.requireRoom(), { isUrgent: false });
+      await room?.retry(async () => await room.requireRoom(), {
+        isUrgent: false,
+        waitMsMax: roomWaitMsMax,
+      });
       if (step.marker.header.hasFormat5 === true) this.#engine.advanceTo('checked');
       try {
         if (chunk.bytes.length >= largeChunkBytes && step.records.length > 0)
