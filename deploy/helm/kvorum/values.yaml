@@ -6,7 +6,8 @@ imagePullPolicy: IfNotPresent
 # Names of Secrets.
 imagePullSecrets: []
 
-# 1, 3, 5 or 7. Raise it at any time. To lower it, first remove the members, then set membersRemovedDownTo too.
+# 1, 3, 5 or 7. Raise it at any time. To lower it, first remove the members, then pass membersRemovedDownTo with
+# --set, for that upgrade only: in a values file it would disable the check for good.
 replicas: 3
 membersRemovedDownTo: 0
 
