@@ -28,7 +28,7 @@ const config = JSON.parse(
 ) as LintConfig;
 
 const files = readdirSync(samples, { recursive: true, encoding: 'utf8' })
-  .filter((name) => name.endsWith('.ts'))
+  .filter((name) => /\.tsx?$/.test(name))
   .map((name) => ({
     name,
     rule: /^\/\/ Rejected by: (.+)$/m.exec(readFileSync(join(samples, name), 'utf8'))?.[1] ?? '?',

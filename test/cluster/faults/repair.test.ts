@@ -47,9 +47,7 @@ async function startCluster({ size = 3, isLogWhole = false } = {}): Promise<Test
 
 async function areCompacted({ nodes }: TestCluster): Promise<boolean> {
   const statuses = await Promise.all(nodes.map(async (node) => await node.client.status(waitMs)));
-  return statuses.every(
-    (status) => 'log_base_index' in status && Number(status.log_base_index) > 20,
-  );
+  return statuses.every((status) => 'log_base_index' in status && status.log_base_index > 20);
 }
 
 async function stop(node: TestNode): Promise<void> {

@@ -1,0 +1,2 @@
+// Rejected by: import/no-unassigned-import
+import 'react';
