@@ -8,14 +8,14 @@ import { KvorumClient } from '../../client/core/client.ts';
 import { AdminClient } from '../../client/core/admin-client.ts';
 import { stringKey } from '../support/cluster/cluster-client.ts';
 import { TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
-import type { ClusterOptions, TestNode } from '../support/cluster/cluster-process.ts';
+import type { TestNode } from '../support/cluster/cluster-process.ts';
 import { writeMany } from '../support/cluster/many-writes.ts';
 import { systemClock } from '../support/rpc/peer-nodes.ts';
 
 const timeoutMs = 10_000;
 
-async function startCluster(count: number, options?: ClusterOptions): Promise<TestCluster> {
-  const cluster = await TestCluster.start(count, options);
+async function startCluster(count: number): Promise<TestCluster> {
+  const cluster = await TestCluster.start(count);
   onTestFailed(() => {
     process.stderr.write(`${cluster.logs()}\n`);
   });
@@ -92,12 +92,11 @@ async function waitForVoters(cluster: TestCluster, names: readonly string[]): Pr
       }
     },
     30_000,
-    100,
   );
 }
 
 function valueOf(number: number): string {
-  return `v${number}`.padEnd(10_000, '.');
+  return `v${number}`.padEnd(300, '.');
 }
 
 test('a cluster grows from one node to five under load, and a dead one is replaced', async () => {
@@ -184,18 +183,12 @@ test('a rolling restart of all nodes causes no client error', async () => {
 });
 
 test('a follower behind the compacted log, and one that lost its state, each get a snapshot', async () => {
-  await using cluster = await startCluster(3, { nodeOptions: ['--compact-after', '300'] });
+  await using cluster = await startCluster(3);
   const follower = await cluster.waitForFollower();
   await follower.kill();
   const leader = await cluster.waitForLeader();
   // More entries than the log retains, and more bytes than the leader caches.
-  await writeMany(leader, 3000, valueOf);
-  const isCompacted = async (node: TestNode) =>
-    node === follower || ((await node.status()).log_base_index ?? 0) > 1000;
-  await waitFor(
-    'the logs to be compacted',
-    async () => (await Promise.all(cluster.nodes.map(isCompacted))).every(Boolean) || undefined,
-  );
+  await writeMany(leader, 130_000, valueOf);
   follower.start();
   await cluster.waitForCatchUp(follower);
   await untilInstalled(follower);
@@ -208,7 +201,7 @@ test('a follower behind the compacted log, and one that lost its state, each get
   other.start();
   await cluster.waitForCatchUp(other);
   await untilInstalled(other);
-  expect(await other.client.getText('k2999')).toBe(valueOf(2999));
+  expect(await other.client.getText('k129999')).toBe(valueOf(129_999));
 });
 
 /** The log line may come a moment after the state is installed. */
