@@ -35,7 +35,7 @@ export function CatalogPage(): ReactNode {
           <>
             {!catalog.tokens.some(({ kind }) => kind === 'admin') && (
               <Notice title="There is no admin token.">
-                Whoever can reach the gRPC port has full access.
+                Anyone who can reach the gRPC port has full access.
               </Notice>
             )}
             <Databases catalog={catalog} onTask={setTask} />

@@ -9,7 +9,7 @@ import { TestProcess, waitFor } from '../../support/cluster/cluster-process.ts';
 import { freeBasePort, freePorts } from '../../support/free-ports.ts';
 import { expectAccessible, serveConsole, useBrowser } from '../support/browser.ts';
 
-const patience = { timeout: 30_000 };
+const pollOptions = { timeout: 30_000 };
 
 let directory = '';
 let up: TestProcess;
@@ -64,11 +64,11 @@ test('three buttons show a failover under load', async () => {
 
   await health('Healthy');
   await press('Start load');
-  await expect.poll(async () => await writes.textContent(), patience).toMatch(/^[1-9]/);
+  await expect.poll(async () => await writes.textContent(), pollOptions).toMatch(/^[1-9]/);
   const first = await leader();
   await press('Kill leader');
-  await expect.poll(drawing, patience).toContain(`${first}: Killed`);
-  await expect.poll(leader, patience).toBeDefined();
+  await expect.poll(drawing, pollOptions).toContain(`${first}: Killed`);
+  await expect.poll(leader, pollOptions).toBeDefined();
   await health('Degraded');
   await press('Stop load');
 
@@ -94,11 +94,11 @@ test('three buttons show a failover under load', async () => {
     ['Reconnect', 'Follower'],
   ] as const) {
     await press(button);
-    await expect.poll(drawing, patience).toContain(`${first}: ${shown}`);
+    await expect.poll(drawing, pollOptions).toContain(`${first}: ${shown}`);
   }
 
   await page.setViewportSize({ width: 375, height: 700 });
   await expect
-    .poll(async () => await page.evaluate('document.documentElement.scrollWidth'), patience)
+    .poll(async () => await page.evaluate('document.documentElement.scrollWidth'), pollOptions)
     .toBe(375);
 });
