@@ -14,6 +14,10 @@ const actionSchema: v.GenericSchema<ControlAction> = v.variant('action', [
     action: v.picklist(['kill', 'restart', 'pause', 'resume', 'partition', 'reconnect']),
     node: v.pipe(v.string(), v.maxLength(64)),
   }),
+  v.object({
+    action: v.picklist(['isolate-region', 'reconnect-region']),
+    region: v.pipe(v.string(), v.maxLength(63)),
+  }),
 ]);
 
 /** The polling of the nodes ends when `signal` aborts. */

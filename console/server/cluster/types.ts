@@ -107,13 +107,16 @@ export type ControlAction =
   | {
       readonly action: 'kill' | 'restart' | 'pause' | 'resume' | 'partition' | 'reconnect';
       readonly node: string;
-    };
+    }
+  | { readonly action: 'isolate-region' | 'reconnect-region'; readonly region: string };
 
 export type ControlsState = {
   readonly isLoadOn: boolean;
   /** False for a cluster of one node. */
   readonly canPartition: boolean;
   readonly nodes: readonly NodeControlState[];
+  /** The regions that are cut off from the others. Absent unless `kvorum up` runs several. */
+  readonly isolatedRegions?: readonly string[];
 };
 
 export type NodeControlState = {
