@@ -1,8 +1,10 @@
 /**
  * Local clusters of real processes, for `kvorum up`, chaos runs, tests and benchmarks. `plan` computes names, ports and arguments,
  * `process` spawns, signals and stops a process, and `ports` and `poll` await readiness. Restart policy is left to the caller.
- * `redirects` and `routes` send a process's connections elsewhere, for network faults that need no root.
+ * `redirects` and `routes` send a process's connections elsewhere, such as through a `link`, for delays and faults that need no root.
  */
+export { Link, LinkState, noLinkFaults } from './link.ts';
+export type { LinkFaults } from './link.ts';
 export { planCluster, planJoiningNode, planNodes, portsOf } from './plan.ts';
 export type { ClusterShape, NodeLaunch, NodePlan } from './plan.ts';
 export { poll } from './poll.ts';

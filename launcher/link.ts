@@ -1,0 +1,205 @@
+/**
+ * A TCP proxy that can delay or block either direction, or simulate packet loss. It never drops bytes from a live
+ * connection: TCP would retransmit them, so they arrive late instead. Delays are accurate to about a millisecond.
+ *
+ * A direction that is blocked or full is not read, so the sender's buffers fill up as on a real network.
+ */
+import { createServer } from 'node:net';
+import type { AddressInfo, Server, Socket } from 'node:net';
+import { dialDirectly } from './redirects.ts';
+
+/** Per connection and direction. With 100 ms each way, that allows 160 MB/s. */
+const inTransitBytesMax = 16 * 1024 * 1024;
+/** Counted for each chunk on top of its bytes, so that tiny chunks are bounded too. */
+const chunkOverheadBytes = 256;
+/** Timers count whole milliseconds, so bytes arrive at the nearest one. */
+const roundingMs = 0.5;
+/** TCP's retransmission timeout, which doubles with each loss. */
+const resendMs = 200;
+
+/** The faults of one direction. */
+export type LinkFaults = {
+  readonly isBlocked: boolean;
+  readonly delayMs: number;
+  /** Share of packets that are lost and retransmitted. */
+  readonly lossShare: number;
+};
+
+export const noLinkFaults: LinkFaults = { isBlocked: false, delayMs: 0, lossShare: 0 };
+
+/** Holds the faults of one direction and notifies listeners of changes. */
+export class LinkState {
+  #faults: LinkFaults;
+  readonly #listeners = new Set<() => void>();
+
+  constructor(faults = noLinkFaults) {
+    this.#faults = faults;
+  }
+
+  get faults(): LinkFaults {
+    return this.#faults;
+  }
+
+  set faults(faults: LinkFaults) {
+    this.#faults = faults;
+    for (const listener of this.#listeners) listener();
+  }
+
+  listen(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+}
+
+type LinkOptions = {
+  /** The local port to forward to. */
+  readonly target: number;
+  readonly forward: LinkState;
+  readonly back: LinkState;
+  /** Decides which packets are lost. Without it, none is. */
+  readonly random?: { next(): number };
+};
+
+export class Link {
+  /** The port to dial instead of the target. */
+  readonly port: number;
+  readonly #server: Server;
+  readonly #sockets = new Set<Socket>();
+
+  /** Listens on a free port of 127.0.0.1. */
+  static async open(options: LinkOptions): Promise<Link> {
+    const server = createServer({ noDelay: true, allowHalfOpen: true });
+    await new Promise<void>((resolve, reject) => {
+      server.on('error', reject).listen(0, '127.0.0.1', resolve);
+    });
+    return new Link(server, options);
+  }
+
+  /** Opens a link that delays each direction by half of `roundTripMs`. */
+  static async delayed(target: number, roundTripMs: number): Promise<Link> {
+    const state = new LinkState({ ...noLinkFaults, delayMs: roundTripMs / 2 });
+    return await Link.open({ target, forward: state, back: state });
+  }
+
+  private constructor(server: Server, { target, forward, back, random }: LinkOptions) {
+    this.#server = server;
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- it listens on a TCP port
+    this.port = (server.address() as AddressInfo).port;
+    server.on('connection', (near) => {
+      const far = dialDirectly(target);
+      far.allowHalfOpen = true;
+      for (const socket of [near, far]) {
+        this.#sockets.add(socket);
+        // Errors are passed on by 'close'.
+        socket.on('error', () => undefined);
+        socket.once('close', () => this.#sockets.delete(socket));
+      }
+      new Direction(near, far, { state: forward, random }).begin();
+      new Direction(far, near, { state: back, random }).begin();
+    });
+  }
+
+  /** Resets every connection, like a firewall that lost its state. */
+  reset(): void {
+    for (const socket of this.#sockets) socket.resetAndDestroy();
+  }
+
+  async close(): Promise<void> {
+    for (const socket of this.#sockets) socket.destroy();
+    await new Promise((resolve) => this.#server.close(resolve));
+  }
+}
+
+/** Bytes, the sender's half-close, or the loss of its socket. */
+type Payload = Buffer | 'end' | 'close';
+type Conditions = { readonly state: LinkState; readonly random: LinkOptions['random'] };
+
+/** One direction of one connection. Preserves the order of the bytes and of the close. */
+class Direction {
+  readonly #from: Socket;
+  readonly #to: Socket;
+  readonly #conditions: Conditions;
+  /** In order of arrival. */
+  readonly #inTransit: { readonly payload: Payload; readonly at: number }[] = [];
+  #inTransitBytes = 0;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(from: Socket, to: Socket, conditions: Conditions) {
+    this.#from = from;
+    this.#to = to;
+    this.#conditions = conditions;
+  }
+
+  begin(): void {
+    const unsubscribe = this.#conditions.state.listen(() => this.#advance());
+    this.#from.on('data', (bytes: Buffer) => this.#send(bytes));
+    this.#from.once('end', () => this.#send('end'));
+    this.#from.once('close', () => this.#send('close'));
+    this.#to.on('drain', () => this.#advance());
+    // The opposite direction passes that close on.
+    this.#to.once('close', () => {
+      unsubscribe();
+      clearTimeout(this.#timer);
+      this.#inTransit.length = 0;
+      // What the sender still writes is discarded, or its socket would never finish.
+      this.#from.resume();
+    });
+    this.#advance();
+  }
+
+  #send(payload: Payload): void {
+    if (this.#to.destroyed) return;
+    const at = Math.max(this.#inTransit.at(-1)?.at ?? 0, performance.now() + this.#drawDelay());
+    this.#inTransit.push({ payload, at });
+    this.#inTransitBytes += sizeOf(payload);
+    this.#advance();
+  }
+
+  /** Delivers what is due, sets the timer for the rest, and pauses or resumes reading. */
+  #advance(): void {
+    const { isBlocked } = this.#conditions.state.faults;
+    if (!isBlocked) this.#deliver();
+    const isFull = this.#to.writableNeedDrain || this.#inTransitBytes > inTransitBytesMax;
+    if (isBlocked || isFull) this.#from.pause();
+    else this.#from.resume();
+  }
+
+  #deliver(): void {
+    const now = performance.now();
+    const firstLate = this.#inTransit.findIndex(({ at }) => at > now + roundingMs);
+    if (firstLate !== 0) this.#handOver(firstLate < 0 ? this.#inTransit.length : firstLate);
+    const [next] = this.#inTransit;
+    if (next === undefined) return;
+    this.#timer ??= setTimeout(
+      () => {
+        this.#timer = undefined;
+        this.#advance();
+      },
+      Math.round(next.at - now),
+    );
+  }
+
+  /** Writes the first `count` payloads with one system call. */
+  #handOver(count: number): void {
+    this.#to.cork();
+    for (const { payload } of this.#inTransit.splice(0, count)) {
+      this.#inTransitBytes -= sizeOf(payload);
+      if (payload === 'end') this.#to.end();
+      else if (payload === 'close') this.#to.destroySoon();
+      else this.#to.write(payload);
+    }
+    this.#to.uncork();
+  }
+
+  #drawDelay(): number {
+    const { state, random } = this.#conditions;
+    const { delayMs, lossShare } = state.faults;
+    let lostMs = 0;
+    for (let wait = resendMs; (random?.next() ?? 1) < lossShare; wait *= 2) lostMs += wait;
+    return delayMs + lostMs;
+  }
+}
+
+function sizeOf(payload: Payload): number {
+  return typeof payload === 'string' ? 0 : payload.length + chunkOverheadBytes;
+}
