@@ -115,6 +115,8 @@ export type ControlsState = {
   /** False for a cluster of one node. */
   readonly canPartition: boolean;
   readonly nodes: readonly NodeControlState[];
+  /** Only under `up --regions`. An isolated region's nodes still reach each other. */
+  readonly regions?: readonly { readonly name: string; readonly isIsolated: boolean }[];
   /** The regions that are cut off from the others. Absent unless `kvorum up` runs several. */
   readonly isolatedRegions?: readonly string[];
 };
