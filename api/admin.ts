@@ -1,6 +1,7 @@
 /** Cluster administration: membership changes, leadership transfer and tokens. */
 import type { ClusterId, LogIndex, MonotonicMs, NodeId, Term } from '../base/brand.ts';
 import type { MembershipStatus, MemberStatus } from './gateway.ts';
+import type { PlacementChange } from './placement.ts';
 import type { TokenKind } from '../storage/index.ts';
 
 /** A member is identified by its name or its id. */
@@ -23,17 +24,18 @@ export type AdminChange =
       readonly grpcAddress: string;
     };
 
-export type ChangeRequest = {
-  readonly change: AdminChange;
+export type ChangeRequest<Change = AdminChange> = {
+  readonly change: Change;
   /** The index of the membership that the caller saw (M-7), or 0 for the current one. */
   readonly basedOn: LogIndex;
-  /** Makes the change even if too few voters of the new membership are reachable (M-8). */
+  /** Makes the change even if too few voters of the new membership are reachable (M-8), or a region is unknown. */
   readonly force: boolean;
 };
 
 /** The result of a change that is committed, now or earlier. */
 export type ChangeResult = {
   readonly membershipIndex: LogIndex;
+  /** The member concerned; for a placement, the leader. */
   readonly nodeId: NodeId;
   /** Why the learner is not promoted yet, such as "is 60 entries behind". Undefined if nothing is pending. */
   readonly waitsFor: string | undefined;
@@ -81,7 +83,7 @@ export interface CompactionPort {
 export interface AdminPort {
   members(): ClusterMembers;
   change(
-    request: ChangeRequest,
+    request: ChangeRequest<AdminChange | PlacementChange>,
     options: { readonly deadline: MonotonicMs },
   ): Promise<ChangeResult>;
   /** Resolves to the new leader. The default target is the voter with the longest log. */

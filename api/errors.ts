@@ -118,9 +118,9 @@ export class UpgradeRequiredError extends KvorumError {
   override readonly retryable = false;
   override readonly outcome: WriteOutcome = 'not-applied';
 
-  constructor(needed: number, current: number) {
+  constructor(needed: number, current: number, subject = 'this write') {
     super(
-      `this write needs cluster version ${needed}, and the cluster is at version ${current}; finish the upgrade: every member must be running the new release, without a lower --max-cluster-version`,
+      `${subject} needs cluster version ${needed}, and the cluster is at version ${current}; finish the upgrade: every member must be running the new release, without a lower --max-cluster-version`,
     );
   }
 }

@@ -14,6 +14,7 @@ import type {
 } from '../storage/index.ts';
 import type { BackupStatus } from './continuous-backup.ts';
 import type { NodeDetails } from './node-details.ts';
+import type { Placement } from './placement.ts';
 
 /** The consistency that a read requires. */
 export type ReadConsistency =
@@ -88,6 +89,15 @@ export type MemberStatus = {
   readonly replaces?: NodeId;
   /** Leader only: the entries that the member needs are compacted, so it is sent a snapshot. */
   readonly isReceivingSnapshot?: boolean;
+  /** As recorded in the membership; see `regionOf`. */
+  readonly region?: string;
+  readonly zone?: string;
+  /** A read replica: a learner that cannot be promoted. */
+  readonly isReplica?: boolean;
+  /** Leader only: the member holds a read lease, so commits wait for it. */
+  readonly holdsReadLease?: boolean;
+  /** From the reporting node, if it has measured it recently. Nodes measure only while regions are in use. */
+  readonly roundTripMs?: number;
 };
 
 /** A node's latest membership. */
@@ -99,6 +109,8 @@ export type MembershipStatus = {
   readonly isJoint: boolean;
   /** Leader only: the target of the leadership transfer in progress. */
   readonly transferTarget: NodeId | undefined;
+  /** Absent if both lists are empty. */
+  readonly placement?: Placement;
 };
 
 /** A condition that the operator should act on. `code` is stable; `message` names the risk and the remedy. */
@@ -138,6 +150,13 @@ export type NodeStatus = {
   /** The applied cluster version, and the highest one allowed. Release 0.1.0 omits both, which means 1. */
   readonly clusterVersion?: number;
   readonly maxClusterVersion?: number;
+  /** The node's own settings. The membership has them only from cluster version 2 on. */
+  readonly region?: string;
+  readonly zone?: string;
+  /** Absent unless the node holds a read lease now. */
+  readonly holdsReadLease?: boolean;
+  /** Release 0.1.0 omits it. */
+  readonly electionTimeoutMs?: number;
   /** Only if the caller asked for them. Release 0.1.0 has none. */
   readonly details?: NodeDetails;
 };

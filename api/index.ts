@@ -3,6 +3,7 @@
  *
  *   gateway, watch, changes, admin, access   the interfaces that front ends call
  *   node-details, continuous-backup          parts of a node's status
+ *   placement                                regions, and the operator's choices for them
  *   peer, dispatch                           messages between nodes
  *   errors, peer-errors                      operational errors
  *   limits, queue-limits                     the limits that a client can reach
@@ -144,6 +145,14 @@ export {
   PeerRefusedError,
   PeerUnreachableError,
 } from './peer-errors.ts';
+export {
+  defaultRegion,
+  parseRegionName,
+  regionNameRule,
+  regionOf,
+  regionsMax,
+} from './placement.ts';
+export type { Placement, PlacementChange, PlacementRequest, PlacementResult } from './placement.ts';
 export {
   backoffIntervalBytes,
   backoffIntervalMsMax,

@@ -32,6 +32,9 @@ export type NodeSettings = {
   readonly peerAddress: string;
   /** The advertised host:port for gRPC clients. */
   readonly grpcAddress: string;
+  /** Where the node runs. The leader records them in the membership, from cluster version 2 on. */
+  readonly region?: string | undefined;
+  readonly zone?: string | undefined;
   readonly admission: Admission;
   /** Election deadlines are drawn from [this, twice this). */
   readonly electionTimeoutMs: number;

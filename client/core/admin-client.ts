@@ -12,16 +12,20 @@ import type {
   ChangeRequest,
   ClusterMembers,
   CompactionStatus,
+  PlacementRequest,
+  PlacementResult,
 } from '../../api/index.ts';
 import { locateMember } from '../../net/index.ts';
 import {
   decodeChangeResponse,
   decodeCompactResponse,
   decodeMembersResponse,
+  decodePlacementResponse,
   decodeTransferResponse,
   encodeChangeRequest,
   encodeCompactRequest,
   encodeMembersRequest,
+  encodePlacementRequest,
   encodeTransferRequest,
 } from './codec/admin-codec.ts';
 import {
@@ -76,6 +80,14 @@ export class AdminClient {
     const path = '/kvorum.admin.v1.Admin/ChangeMembership';
     return decodeChangeResponse(
       await this.call(path, encodeChangeRequest(request), mayRetryChange),
+    );
+  }
+
+  /** Resolves when the placement is committed. Leadership moves afterwards. */
+  async setPlacement(request: PlacementRequest): Promise<PlacementResult> {
+    const path = '/kvorum.admin.v1.Admin/SetPlacement';
+    return decodePlacementResponse(
+      await this.call(path, encodePlacementRequest(request), mayRetryChange),
     );
   }
 

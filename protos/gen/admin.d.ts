@@ -153,6 +153,21 @@ export namespace kvorum {
 
                 /** Member receivingSnapshot */
                 receivingSnapshot?: (boolean|null);
+
+                /** Member region */
+                region?: (string|null);
+
+                /** Member zone */
+                zone?: (string|null);
+
+                /** Member replica */
+                replica?: (boolean|null);
+
+                /** Member holdsReadLease */
+                holdsReadLease?: (boolean|null);
+
+                /** Member roundTripUs */
+                roundTripUs?: (number|null);
             }
 
             /** Represents a Member. */
@@ -200,6 +215,21 @@ export namespace kvorum {
                 /** Member receivingSnapshot. */
                 public receivingSnapshot: boolean;
 
+                /** Member region. */
+                public region: string;
+
+                /** Member zone. */
+                public zone: string;
+
+                /** Member replica. */
+                public replica: boolean;
+
+                /** Member holdsReadLease. */
+                public holdsReadLease: boolean;
+
+                /** Member roundTripUs. */
+                public roundTripUs?: (number|null);
+
                 /**
                  * Encodes the specified Member message. Does not implicitly {@link kvorum.admin.v1.Member.verify|verify} messages.
                  * @param message Member message or plain object to encode
@@ -219,6 +249,50 @@ export namespace kvorum {
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.Member;
             }
 
+            /** Properties of a Placement. */
+            interface IPlacement {
+
+                /** Placement leaderRegions */
+                leaderRegions?: (string[]|null);
+
+                /** Placement readLeaseRegions */
+                readLeaseRegions?: (string[]|null);
+            }
+
+            /** Represents a Placement. */
+            class Placement implements IPlacement {
+
+                /**
+                 * Constructs a new Placement.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.IPlacement);
+
+                /** Placement leaderRegions. */
+                public leaderRegions: string[];
+
+                /** Placement readLeaseRegions. */
+                public readLeaseRegions: string[];
+
+                /**
+                 * Encodes the specified Placement message. Does not implicitly {@link kvorum.admin.v1.Placement.verify|verify} messages.
+                 * @param message Placement message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.IPlacement, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Placement message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Placement
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.Placement;
+            }
+
             /** Properties of a MembershipStatus. */
             interface IMembershipStatus {
 
@@ -233,6 +307,9 @@ export namespace kvorum {
 
                 /** MembershipStatus transferTargetId */
                 transferTargetId?: (string|null);
+
+                /** MembershipStatus placement */
+                placement?: (kvorum.admin.v1.IPlacement|null);
             }
 
             /** Represents a MembershipStatus. */
@@ -255,6 +332,9 @@ export namespace kvorum {
 
                 /** MembershipStatus transferTargetId. */
                 public transferTargetId: string;
+
+                /** MembershipStatus placement. */
+                public placement?: (kvorum.admin.v1.IPlacement|null);
 
                 /**
                  * Encodes the specified MembershipStatus message. Does not implicitly {@link kvorum.admin.v1.MembershipStatus.verify|verify} messages.
@@ -350,6 +430,18 @@ export namespace kvorum {
                 /** StatusResponse maxClusterVersion */
                 maxClusterVersion?: (number|null);
 
+                /** StatusResponse region */
+                region?: (string|null);
+
+                /** StatusResponse zone */
+                zone?: (string|null);
+
+                /** StatusResponse holdsReadLease */
+                holdsReadLease?: (boolean|null);
+
+                /** StatusResponse electionTimeoutMs */
+                electionTimeoutMs?: (number|null);
+
                 /** StatusResponse warnings */
                 warnings?: (kvorum.admin.v1.IWarning[]|null);
 
@@ -440,6 +532,18 @@ export namespace kvorum {
 
                 /** StatusResponse maxClusterVersion. */
                 public maxClusterVersion: number;
+
+                /** StatusResponse region. */
+                public region: string;
+
+                /** StatusResponse zone. */
+                public zone: string;
+
+                /** StatusResponse holdsReadLease. */
+                public holdsReadLease: boolean;
+
+                /** StatusResponse electionTimeoutMs. */
+                public electionTimeoutMs: number;
 
                 /** StatusResponse warnings. */
                 public warnings: kvorum.admin.v1.IWarning[];
@@ -1696,6 +1800,147 @@ export namespace kvorum {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.TransferLeadershipResponse;
+            }
+
+            /** Properties of a SetPlacementRequest. */
+            interface ISetPlacementRequest {
+
+                /** SetPlacementRequest leaderRegions */
+                leaderRegions?: (kvorum.admin.v1.SetPlacementRequest.IRegions|null);
+
+                /** SetPlacementRequest readLeaseRegions */
+                readLeaseRegions?: (kvorum.admin.v1.SetPlacementRequest.IRegions|null);
+
+                /** SetPlacementRequest basedOn */
+                basedOn?: (number|null);
+
+                /** SetPlacementRequest force */
+                force?: (boolean|null);
+            }
+
+            /** Represents a SetPlacementRequest. */
+            class SetPlacementRequest implements ISetPlacementRequest {
+
+                /**
+                 * Constructs a new SetPlacementRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.ISetPlacementRequest);
+
+                /** SetPlacementRequest leaderRegions. */
+                public leaderRegions?: (kvorum.admin.v1.SetPlacementRequest.IRegions|null);
+
+                /** SetPlacementRequest readLeaseRegions. */
+                public readLeaseRegions?: (kvorum.admin.v1.SetPlacementRequest.IRegions|null);
+
+                /** SetPlacementRequest basedOn. */
+                public basedOn: number;
+
+                /** SetPlacementRequest force. */
+                public force: boolean;
+
+                /**
+                 * Encodes the specified SetPlacementRequest message. Does not implicitly {@link kvorum.admin.v1.SetPlacementRequest.verify|verify} messages.
+                 * @param message SetPlacementRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.ISetPlacementRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a SetPlacementRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns SetPlacementRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.SetPlacementRequest;
+            }
+
+            namespace SetPlacementRequest {
+
+                /** Properties of a Regions. */
+                interface IRegions {
+
+                    /** Regions names */
+                    names?: (string[]|null);
+                }
+
+                /** Represents a Regions. */
+                class Regions implements IRegions {
+
+                    /**
+                     * Constructs a new Regions.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: kvorum.admin.v1.SetPlacementRequest.IRegions);
+
+                    /** Regions names. */
+                    public names: string[];
+
+                    /**
+                     * Encodes the specified Regions message. Does not implicitly {@link kvorum.admin.v1.SetPlacementRequest.Regions.verify|verify} messages.
+                     * @param message Regions message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    public static encode(message: kvorum.admin.v1.SetPlacementRequest.IRegions, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Regions message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns Regions
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.SetPlacementRequest.Regions;
+                }
+            }
+
+            /** Properties of a SetPlacementResponse. */
+            interface ISetPlacementResponse {
+
+                /** SetPlacementResponse membershipIndex */
+                membershipIndex?: (number|null);
+
+                /** SetPlacementResponse placement */
+                placement?: (kvorum.admin.v1.IPlacement|null);
+            }
+
+            /** Represents a SetPlacementResponse. */
+            class SetPlacementResponse implements ISetPlacementResponse {
+
+                /**
+                 * Constructs a new SetPlacementResponse.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.ISetPlacementResponse);
+
+                /** SetPlacementResponse membershipIndex. */
+                public membershipIndex: number;
+
+                /** SetPlacementResponse placement. */
+                public placement?: (kvorum.admin.v1.IPlacement|null);
+
+                /**
+                 * Encodes the specified SetPlacementResponse message. Does not implicitly {@link kvorum.admin.v1.SetPlacementResponse.verify|verify} messages.
+                 * @param message SetPlacementResponse message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.ISetPlacementResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a SetPlacementResponse message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns SetPlacementResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.SetPlacementResponse;
             }
 
             /** Properties of a CompactRequest. */

@@ -340,6 +340,11 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {boolean|null} [staysLearner] Member staysLearner
                  * @property {string|null} [replaces] Member replaces
                  * @property {boolean|null} [receivingSnapshot] Member receivingSnapshot
+                 * @property {string|null} [region] Member region
+                 * @property {string|null} [zone] Member zone
+                 * @property {boolean|null} [replica] Member replica
+                 * @property {boolean|null} [holdsReadLease] Member holdsReadLease
+                 * @property {number|null} [roundTripUs] Member roundTripUs
                  */
 
                 /**
@@ -453,12 +458,58 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Member.prototype.receivingSnapshot = false;
 
+                /**
+                 * Member region.
+                 * @member {string} region
+                 * @memberof kvorum.admin.v1.Member
+                 * @instance
+                 */
+                Member.prototype.region = "";
+
+                /**
+                 * Member zone.
+                 * @member {string} zone
+                 * @memberof kvorum.admin.v1.Member
+                 * @instance
+                 */
+                Member.prototype.zone = "";
+
+                /**
+                 * Member replica.
+                 * @member {boolean} replica
+                 * @memberof kvorum.admin.v1.Member
+                 * @instance
+                 */
+                Member.prototype.replica = false;
+
+                /**
+                 * Member holdsReadLease.
+                 * @member {boolean} holdsReadLease
+                 * @memberof kvorum.admin.v1.Member
+                 * @instance
+                 */
+                Member.prototype.holdsReadLease = false;
+
+                /**
+                 * Member roundTripUs.
+                 * @member {number|null|undefined} roundTripUs
+                 * @memberof kvorum.admin.v1.Member
+                 * @instance
+                 */
+                Member.prototype.roundTripUs = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 // Virtual OneOf for proto3 optional field
                 Object.defineProperty(Member.prototype, "_silentMs", {
                     get: $util.oneOfGetter($oneOfFields = ["silentMs"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                // Virtual OneOf for proto3 optional field
+                Object.defineProperty(Member.prototype, "_roundTripUs", {
+                    get: $util.oneOfGetter($oneOfFields = ["roundTripUs"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -502,6 +553,16 @@ export const kvorum = $root.kvorum = (() => {
                         writer.uint32(/* id 11, wireType 2 =*/90).string(message.replaces);
                     if (message.receivingSnapshot != null && Object.hasOwnProperty.call(message, "receivingSnapshot"))
                         writer.uint32(/* id 12, wireType 0 =*/96).bool(message.receivingSnapshot);
+                    if (message.region != null && Object.hasOwnProperty.call(message, "region"))
+                        writer.uint32(/* id 13, wireType 2 =*/106).string(message.region);
+                    if (message.zone != null && Object.hasOwnProperty.call(message, "zone"))
+                        writer.uint32(/* id 14, wireType 2 =*/114).string(message.zone);
+                    if (message.replica != null && Object.hasOwnProperty.call(message, "replica"))
+                        writer.uint32(/* id 15, wireType 0 =*/120).bool(message.replica);
+                    if (message.holdsReadLease != null && Object.hasOwnProperty.call(message, "holdsReadLease"))
+                        writer.uint32(/* id 16, wireType 0 =*/128).bool(message.holdsReadLease);
+                    if (message.roundTripUs != null && Object.hasOwnProperty.call(message, "roundTripUs"))
+                        writer.uint32(/* id 17, wireType 0 =*/136).uint64(message.roundTripUs);
                     return writer;
                 };
 
@@ -587,6 +648,26 @@ export const kvorum = $root.kvorum = (() => {
                                 message.receivingSnapshot = reader.bool();
                                 break;
                             }
+                        case 13: {
+                                message.region = reader.string();
+                                break;
+                            }
+                        case 14: {
+                                message.zone = reader.string();
+                                break;
+                            }
+                        case 15: {
+                                message.replica = reader.bool();
+                                break;
+                            }
+                        case 16: {
+                                message.holdsReadLease = reader.bool();
+                                break;
+                            }
+                        case 17: {
+                                message.roundTripUs = $number(reader.uint64());
+                                break;
+                            }
                         default:
                             reader.skipType(tag & 7, long);
                             break;
@@ -603,6 +684,136 @@ export const kvorum = $root.kvorum = (() => {
                 return Member;
             })();
 
+            v1.Placement = (function() {
+
+                /**
+                 * Properties of a Placement.
+                 * @memberof kvorum.admin.v1
+                 * @interface IPlacement
+                 * @property {Array.<string>|null} [leaderRegions] Placement leaderRegions
+                 * @property {Array.<string>|null} [readLeaseRegions] Placement readLeaseRegions
+                 */
+
+                /**
+                 * Constructs a new Placement.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a Placement.
+                 * @implements IPlacement
+                 * @constructor
+                 * @param {kvorum.admin.v1.IPlacement=} [properties] Properties to set
+                 */
+                function Placement(properties) {
+                    this.leaderRegions = [];
+                    this.readLeaseRegions = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Placement leaderRegions.
+                 * @member {Array.<string>} leaderRegions
+                 * @memberof kvorum.admin.v1.Placement
+                 * @instance
+                 */
+                Placement.prototype.leaderRegions = $util.emptyArray;
+
+                /**
+                 * Placement readLeaseRegions.
+                 * @member {Array.<string>} readLeaseRegions
+                 * @memberof kvorum.admin.v1.Placement
+                 * @instance
+                 */
+                Placement.prototype.readLeaseRegions = $util.emptyArray;
+
+                /**
+                 * Encodes the specified Placement message. Does not implicitly {@link kvorum.admin.v1.Placement.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.Placement
+                 * @static
+                 * @param {kvorum.admin.v1.IPlacement} message Placement message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Placement.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.leaderRegions != null && message.leaderRegions.length)
+                        for (let i = 0; i < message.leaderRegions.length; ++i)
+                            writer.uint32(/* id 1, wireType 2 =*/10).string(message.leaderRegions[i]);
+                    if (message.readLeaseRegions != null && message.readLeaseRegions.length)
+                        for (let i = 0; i < message.readLeaseRegions.length; ++i)
+                            writer.uint32(/* id 2, wireType 2 =*/18).string(message.readLeaseRegions[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Placement message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.Placement
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.Placement} Placement
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Placement.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.Placement();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                if (!(message.leaderRegions && message.leaderRegions.length))
+                                    message.leaderRegions = [];
+                                message.leaderRegions.push(reader.string());
+                                break;
+                            }
+                        case 2: {
+                                if (!(message.readLeaseRegions && message.readLeaseRegions.length))
+                                    message.readLeaseRegions = [];
+                                message.readLeaseRegions.push(reader.string());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Placement;
+            })();
+
             v1.MembershipStatus = (function() {
 
                 /**
@@ -613,6 +824,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {boolean|null} [committed] MembershipStatus committed
                  * @property {boolean|null} [joint] MembershipStatus joint
                  * @property {string|null} [transferTargetId] MembershipStatus transferTargetId
+                 * @property {kvorum.admin.v1.IPlacement|null} [placement] MembershipStatus placement
                  */
 
                 /**
@@ -663,6 +875,14 @@ export const kvorum = $root.kvorum = (() => {
                 MembershipStatus.prototype.transferTargetId = "";
 
                 /**
+                 * MembershipStatus placement.
+                 * @member {kvorum.admin.v1.IPlacement|null|undefined} placement
+                 * @memberof kvorum.admin.v1.MembershipStatus
+                 * @instance
+                 */
+                MembershipStatus.prototype.placement = null;
+
+                /**
                  * Encodes the specified MembershipStatus message. Does not implicitly {@link kvorum.admin.v1.MembershipStatus.verify|verify} messages.
                  * @function encode
                  * @memberof kvorum.admin.v1.MembershipStatus
@@ -686,6 +906,8 @@ export const kvorum = $root.kvorum = (() => {
                         writer.uint32(/* id 3, wireType 0 =*/24).bool(message.joint);
                     if (message.transferTargetId != null && Object.hasOwnProperty.call(message, "transferTargetId"))
                         writer.uint32(/* id 4, wireType 2 =*/34).string(message.transferTargetId);
+                    if (message.placement != null && Object.hasOwnProperty.call(message, "placement"))
+                        $root.kvorum.admin.v1.Placement.encode(message.placement, writer.uint32(/* id 5, wireType 2 =*/42).fork(), q + 1).ldelim();
                     return writer;
                 };
 
@@ -739,6 +961,10 @@ export const kvorum = $root.kvorum = (() => {
                                 message.transferTargetId = reader.string();
                                 break;
                             }
+                        case 5: {
+                                message.placement = $root.kvorum.admin.v1.Placement.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
                         default:
                             reader.skipType(tag & 7, long);
                             break;
@@ -785,6 +1011,10 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {kvorum.admin.v1.IDiskRoom|null} [diskRoom] StatusResponse diskRoom
                  * @property {number|null} [clusterVersion] StatusResponse clusterVersion
                  * @property {number|null} [maxClusterVersion] StatusResponse maxClusterVersion
+                 * @property {string|null} [region] StatusResponse region
+                 * @property {string|null} [zone] StatusResponse zone
+                 * @property {boolean|null} [holdsReadLease] StatusResponse holdsReadLease
+                 * @property {number|null} [electionTimeoutMs] StatusResponse electionTimeoutMs
                  * @property {Array.<kvorum.admin.v1.IWarning>|null} [warnings] StatusResponse warnings
                  * @property {kvorum.admin.v1.IContinuousBackup|null} [backup] StatusResponse backup
                  * @property {kvorum.admin.v1.IDetails|null} [details] StatusResponse details
@@ -1000,6 +1230,38 @@ export const kvorum = $root.kvorum = (() => {
                 StatusResponse.prototype.maxClusterVersion = 0;
 
                 /**
+                 * StatusResponse region.
+                 * @member {string} region
+                 * @memberof kvorum.admin.v1.StatusResponse
+                 * @instance
+                 */
+                StatusResponse.prototype.region = "";
+
+                /**
+                 * StatusResponse zone.
+                 * @member {string} zone
+                 * @memberof kvorum.admin.v1.StatusResponse
+                 * @instance
+                 */
+                StatusResponse.prototype.zone = "";
+
+                /**
+                 * StatusResponse holdsReadLease.
+                 * @member {boolean} holdsReadLease
+                 * @memberof kvorum.admin.v1.StatusResponse
+                 * @instance
+                 */
+                StatusResponse.prototype.holdsReadLease = false;
+
+                /**
+                 * StatusResponse electionTimeoutMs.
+                 * @member {number} electionTimeoutMs
+                 * @memberof kvorum.admin.v1.StatusResponse
+                 * @instance
+                 */
+                StatusResponse.prototype.electionTimeoutMs = 0;
+
+                /**
                  * StatusResponse warnings.
                  * @member {Array.<kvorum.admin.v1.IWarning>} warnings
                  * @memberof kvorum.admin.v1.StatusResponse
@@ -1097,6 +1359,14 @@ export const kvorum = $root.kvorum = (() => {
                         writer.uint32(/* id 27, wireType 0 =*/216).uint32(message.clusterVersion);
                     if (message.maxClusterVersion != null && Object.hasOwnProperty.call(message, "maxClusterVersion"))
                         writer.uint32(/* id 28, wireType 0 =*/224).uint32(message.maxClusterVersion);
+                    if (message.region != null && Object.hasOwnProperty.call(message, "region"))
+                        writer.uint32(/* id 29, wireType 2 =*/234).string(message.region);
+                    if (message.zone != null && Object.hasOwnProperty.call(message, "zone"))
+                        writer.uint32(/* id 30, wireType 2 =*/242).string(message.zone);
+                    if (message.holdsReadLease != null && Object.hasOwnProperty.call(message, "holdsReadLease"))
+                        writer.uint32(/* id 31, wireType 0 =*/248).bool(message.holdsReadLease);
+                    if (message.electionTimeoutMs != null && Object.hasOwnProperty.call(message, "electionTimeoutMs"))
+                        writer.uint32(/* id 32, wireType 0 =*/256).uint32(message.electionTimeoutMs);
                     if (message.warnings != null && message.warnings.length)
                         for (let i = 0; i < message.warnings.length; ++i)
                             $root.kvorum.admin.v1.Warning.encode(message.warnings[i], writer.uint32(/* id 40, wireType 2 =*/322).fork(), q + 1).ldelim();
@@ -1237,6 +1507,22 @@ export const kvorum = $root.kvorum = (() => {
                             }
                         case 28: {
                                 message.maxClusterVersion = reader.uint32();
+                                break;
+                            }
+                        case 29: {
+                                message.region = reader.string();
+                                break;
+                            }
+                        case 30: {
+                                message.zone = reader.string();
+                                break;
+                            }
+                        case 31: {
+                                message.holdsReadLease = reader.bool();
+                                break;
+                            }
+                        case 32: {
+                                message.electionTimeoutMs = reader.uint32();
                                 break;
                             }
                         case 40: {
@@ -4678,6 +4964,391 @@ export const kvorum = $root.kvorum = (() => {
                 };
 
                 return TransferLeadershipResponse;
+            })();
+
+            v1.SetPlacementRequest = (function() {
+
+                /**
+                 * Properties of a SetPlacementRequest.
+                 * @memberof kvorum.admin.v1
+                 * @interface ISetPlacementRequest
+                 * @property {kvorum.admin.v1.SetPlacementRequest.IRegions|null} [leaderRegions] SetPlacementRequest leaderRegions
+                 * @property {kvorum.admin.v1.SetPlacementRequest.IRegions|null} [readLeaseRegions] SetPlacementRequest readLeaseRegions
+                 * @property {number|null} [basedOn] SetPlacementRequest basedOn
+                 * @property {boolean|null} [force] SetPlacementRequest force
+                 */
+
+                /**
+                 * Constructs a new SetPlacementRequest.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a SetPlacementRequest.
+                 * @implements ISetPlacementRequest
+                 * @constructor
+                 * @param {kvorum.admin.v1.ISetPlacementRequest=} [properties] Properties to set
+                 */
+                function SetPlacementRequest(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * SetPlacementRequest leaderRegions.
+                 * @member {kvorum.admin.v1.SetPlacementRequest.IRegions|null|undefined} leaderRegions
+                 * @memberof kvorum.admin.v1.SetPlacementRequest
+                 * @instance
+                 */
+                SetPlacementRequest.prototype.leaderRegions = null;
+
+                /**
+                 * SetPlacementRequest readLeaseRegions.
+                 * @member {kvorum.admin.v1.SetPlacementRequest.IRegions|null|undefined} readLeaseRegions
+                 * @memberof kvorum.admin.v1.SetPlacementRequest
+                 * @instance
+                 */
+                SetPlacementRequest.prototype.readLeaseRegions = null;
+
+                /**
+                 * SetPlacementRequest basedOn.
+                 * @member {number} basedOn
+                 * @memberof kvorum.admin.v1.SetPlacementRequest
+                 * @instance
+                 */
+                SetPlacementRequest.prototype.basedOn = 0;
+
+                /**
+                 * SetPlacementRequest force.
+                 * @member {boolean} force
+                 * @memberof kvorum.admin.v1.SetPlacementRequest
+                 * @instance
+                 */
+                SetPlacementRequest.prototype.force = false;
+
+                /**
+                 * Encodes the specified SetPlacementRequest message. Does not implicitly {@link kvorum.admin.v1.SetPlacementRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.SetPlacementRequest
+                 * @static
+                 * @param {kvorum.admin.v1.ISetPlacementRequest} message SetPlacementRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                SetPlacementRequest.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.leaderRegions != null && Object.hasOwnProperty.call(message, "leaderRegions"))
+                        $root.kvorum.admin.v1.SetPlacementRequest.Regions.encode(message.leaderRegions, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                    if (message.readLeaseRegions != null && Object.hasOwnProperty.call(message, "readLeaseRegions"))
+                        $root.kvorum.admin.v1.SetPlacementRequest.Regions.encode(message.readLeaseRegions, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                    if (message.basedOn != null && Object.hasOwnProperty.call(message, "basedOn"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.basedOn);
+                    if (message.force != null && Object.hasOwnProperty.call(message, "force"))
+                        writer.uint32(/* id 4, wireType 0 =*/32).bool(message.force);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a SetPlacementRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.SetPlacementRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.SetPlacementRequest} SetPlacementRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                SetPlacementRequest.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.SetPlacementRequest();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.leaderRegions = $root.kvorum.admin.v1.SetPlacementRequest.Regions.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 2: {
+                                message.readLeaseRegions = $root.kvorum.admin.v1.SetPlacementRequest.Regions.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 3: {
+                                message.basedOn = $number(reader.uint64());
+                                break;
+                            }
+                        case 4: {
+                                message.force = reader.bool();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                SetPlacementRequest.Regions = (function() {
+
+                    /**
+                     * Properties of a Regions.
+                     * @memberof kvorum.admin.v1.SetPlacementRequest
+                     * @interface IRegions
+                     * @property {Array.<string>|null} [names] Regions names
+                     */
+
+                    /**
+                     * Constructs a new Regions.
+                     * @memberof kvorum.admin.v1.SetPlacementRequest
+                     * @classdesc Represents a Regions.
+                     * @implements IRegions
+                     * @constructor
+                     * @param {kvorum.admin.v1.SetPlacementRequest.IRegions=} [properties] Properties to set
+                     */
+                    function Regions(properties) {
+                        this.names = [];
+                        if (properties)
+                            for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    }
+
+                    /**
+                     * Regions names.
+                     * @member {Array.<string>} names
+                     * @memberof kvorum.admin.v1.SetPlacementRequest.Regions
+                     * @instance
+                     */
+                    Regions.prototype.names = $util.emptyArray;
+
+                    /**
+                     * Encodes the specified Regions message. Does not implicitly {@link kvorum.admin.v1.SetPlacementRequest.Regions.verify|verify} messages.
+                     * @function encode
+                     * @memberof kvorum.admin.v1.SetPlacementRequest.Regions
+                     * @static
+                     * @param {kvorum.admin.v1.SetPlacementRequest.IRegions} message Regions message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Regions.encode = function encode(message, writer, q) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (q === undefined)
+                            q = 0;
+                        if (q > $util.recursionLimit)
+                            throw Error("max depth exceeded");
+                        if (message.names != null && message.names.length)
+                            for (let i = 0; i < message.names.length; ++i)
+                                writer.uint32(/* id 1, wireType 2 =*/10).string(message.names[i]);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Regions message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof kvorum.admin.v1.SetPlacementRequest.Regions
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {kvorum.admin.v1.SetPlacementRequest.Regions} Regions
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Regions.decode = function decode(reader, length, error, long) {
+                        if (!(reader instanceof $Reader))
+                            reader = $readerOf(reader);
+                        if (long === undefined)
+                            long = 0;
+                        if (long > $Reader.recursionLimit)
+                            throw Error("maximum nesting depth exceeded");
+                        let end, message;
+                        if (length === undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = new $root.kvorum.admin.v1.SetPlacementRequest.Regions();
+                        while (reader.pos < end) {
+                            let tag = reader.uint32();
+                            if (tag === error)
+                                break;
+                            switch (tag >>> 3) {
+                            case 1: {
+                                    if (!(message.names && message.names.length))
+                                        message.names = [];
+                                    message.names.push(reader.string());
+                                    break;
+                                }
+                            default:
+                                reader.skipType(tag & 7, long);
+                                break;
+                            }
+                        }
+                        if (length !== undefined) {
+                            if (reader.pos !== end)
+                                throw RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        return message;
+                    };
+
+                    return Regions;
+                })();
+
+                return SetPlacementRequest;
+            })();
+
+            v1.SetPlacementResponse = (function() {
+
+                /**
+                 * Properties of a SetPlacementResponse.
+                 * @memberof kvorum.admin.v1
+                 * @interface ISetPlacementResponse
+                 * @property {number|null} [membershipIndex] SetPlacementResponse membershipIndex
+                 * @property {kvorum.admin.v1.IPlacement|null} [placement] SetPlacementResponse placement
+                 */
+
+                /**
+                 * Constructs a new SetPlacementResponse.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a SetPlacementResponse.
+                 * @implements ISetPlacementResponse
+                 * @constructor
+                 * @param {kvorum.admin.v1.ISetPlacementResponse=} [properties] Properties to set
+                 */
+                function SetPlacementResponse(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * SetPlacementResponse membershipIndex.
+                 * @member {number} membershipIndex
+                 * @memberof kvorum.admin.v1.SetPlacementResponse
+                 * @instance
+                 */
+                SetPlacementResponse.prototype.membershipIndex = 0;
+
+                /**
+                 * SetPlacementResponse placement.
+                 * @member {kvorum.admin.v1.IPlacement|null|undefined} placement
+                 * @memberof kvorum.admin.v1.SetPlacementResponse
+                 * @instance
+                 */
+                SetPlacementResponse.prototype.placement = null;
+
+                /**
+                 * Encodes the specified SetPlacementResponse message. Does not implicitly {@link kvorum.admin.v1.SetPlacementResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.SetPlacementResponse
+                 * @static
+                 * @param {kvorum.admin.v1.ISetPlacementResponse} message SetPlacementResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                SetPlacementResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.membershipIndex != null && Object.hasOwnProperty.call(message, "membershipIndex"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.membershipIndex);
+                    if (message.placement != null && Object.hasOwnProperty.call(message, "placement"))
+                        $root.kvorum.admin.v1.Placement.encode(message.placement, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a SetPlacementResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.SetPlacementResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.SetPlacementResponse} SetPlacementResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                SetPlacementResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.SetPlacementResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.membershipIndex = $number(reader.uint64());
+                                break;
+                            }
+                        case 2: {
+                                message.placement = $root.kvorum.admin.v1.Placement.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return SetPlacementResponse;
             })();
 
             v1.CompactRequest = (function() {

@@ -31,7 +31,10 @@ export type HardState = {
   readonly commitIndex: LogIndex;
 };
 
-export type Member = {
+/** Where a node runs. Without a region, it is in the region `default`. */
+export type Location = { readonly region?: string; readonly zone?: string };
+
+export type Member = Location & {
   /** The operator's name for the node, unique in the cluster. */
   readonly name: string;
   /** host:port of the peer listener. */
@@ -42,7 +45,27 @@ export type Member = {
   readonly staysLearner?: true;
   /** The voter that this learner replaces, in one change, once it has caught up. */
   readonly replaces?: NodeId;
+  /** A read replica, which cannot be promoted even by an operator. Implies `staysLearner`. */
+  readonly isReplica?: true;
 };
+
+export type Placement = {
+  /** Where the leader should be, best first. */
+  readonly leaderRegions: readonly string[];
+  /** The members in these regions may hold read leases. Sorted. */
+  readonly readLeaseRegions: readonly string[];
+};
+
+export const defaultRegion = 'default';
+export const regionsMax = 32;
+
+export function regionOf(member: Location | undefined): string {
+  return member?.region ?? defaultRegion;
+}
+
+export function isRegionName(text: string): boolean {
+  return /^[a-z0-9-]{1,63}$/.test(text);
+}
 
 /**
  * A cluster configuration, in force as soon as it is appended (M-1). While `votersOld` is present it is joint and needs
@@ -56,6 +79,8 @@ export type Membership = {
   readonly members: ReadonlyMap<NodeId, Member>;
   /** Names of removed nodes, whose ids cannot return (M-11), oldest first; absent if empty. */
   readonly removed?: ReadonlyMap<NodeId, string>;
+  /** Absent if both lists are empty. Like locations and replicas, it needs cluster version 2 (N-6). */
+  readonly placement?: Placement;
 };
 
 /** Removals that a membership remembers (about 10 KB). Older ones are forgotten; ids are random, so none recurs. */

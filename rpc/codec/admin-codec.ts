@@ -1,6 +1,6 @@
 /** Decodes and validates Admin requests, and encodes the responses. Decoders throw `InvalidRequestError`. */
 import { asLogIndex, isCount } from '../../base/brand.ts';
-import type { NodeId } from '../../base/brand.ts';
+import type { LogIndex, NodeId } from '../../base/brand.ts';
 import { kvorum } from '../../protos/gen/admin.js';
 import type { Role as NodeRole } from '../../raft/index.ts';
 import type {
@@ -14,6 +14,8 @@ import type {
   NodeDetails,
   NodeStatus,
   MemberRole,
+  Placement,
+  PlacementChange,
   RequestTotals,
 } from '../../api/index.ts';
 import { decodeMessage, requireValid } from './wire.ts';
@@ -23,6 +25,9 @@ import {
   adminRequestBytesMax,
   memberNameCharactersMax,
   addressPattern,
+  parseRegionName,
+  regionNameRule,
+  regionsMax,
 } from '../../api/index.ts';
 
 const wire = kvorum.admin.v1;
@@ -156,6 +161,43 @@ export function encodeTransferResponse(leaderId: NodeId): Uint8Array {
   return wire.TransferLeadershipResponse.encode({ leaderId }).finish();
 }
 
+export function decodePlacementRequest(bytes: Uint8Array): ChangeRequest<PlacementChange> {
+  const { leaderRegions, readLeaseRegions, basedOn, force } = decodeAdminMessage(bytes, (source) =>
+    wire.SetPlacementRequest.decode(source),
+  );
+  requireValid(isCount(basedOn), `based_on is out of range: ${basedOn}.`);
+  const change: PlacementChange = {
+    kind: 'setPlacement',
+    ...(leaderRegions && { leaderRegions: requireRegions(leaderRegions.names ?? []) }),
+    ...(readLeaseRegions && { readLeaseRegions: requireRegions(readLeaseRegions.names ?? []) }),
+  };
+  return { change, basedOn: asLogIndex(basedOn), force };
+}
+
+export function encodePlacementResponse(
+  membershipIndex: LogIndex,
+  placement: Placement | undefined,
+): Uint8Array {
+  return wire.SetPlacementResponse.encode({
+    membershipIndex,
+    ...(placement && { placement: encodePlacement(placement) }),
+  }).finish();
+}
+
+function requireRegions(texts: readonly string[]): readonly string[] {
+  if (texts.length > regionsMax) {
+    throw new LimitExceededError(`A list has ${texts.length} regions; ${regionsMax} are allowed.`);
+  }
+  return texts.map((text) => {
+    const name = parseRegionName(text);
+    requireValid(
+      name !== undefined,
+      `A region must be ${regionNameRule}: ${JSON.stringify(text.slice(0, 100))}.`,
+    );
+    return name;
+  });
+}
+
 function decodeChange(request: WireChange): AdminChange {
   const { add, remove, promote, demote, replace, updateAddresses } = request;
   if (add) {
@@ -231,18 +273,25 @@ export function decodeAdminMessage<Message>(
 }
 
 function encodeMembership(membership: MembershipStatus): kvorum.admin.v1.IMembershipStatus {
-  const { index, isCommitted, isJoint, transferTarget } = membership;
+  const { index, isCommitted, isJoint, transferTarget, placement } = membership;
   return {
     index,
     committed: isCommitted,
     joint: isJoint,
     transferTargetId: transferTarget ?? '',
+    ...(placement && { placement: encodePlacement(placement) }),
   };
+}
+
+function encodePlacement(placement: Placement): kvorum.admin.v1.IPlacement {
+  const { leaderRegions, readLeaseRegions } = placement;
+  return { leaderRegions: [...leaderRegions], readLeaseRegions: [...readLeaseRegions] };
 }
 
 function encodeMember(member: MemberStatus): kvorum.admin.v1.IMember {
   const { id, name, peerAddress, grpcAddress, voter, matchIndex, silentMs, standing } = member;
   const { learner, staysLearner, replaces, isReceivingSnapshot } = member;
+  const { region, zone, isReplica, holdsReadLease, roundTripMs } = member;
   return {
     id,
     name,
@@ -256,5 +305,10 @@ function encodeMember(member: MemberStatus): kvorum.admin.v1.IMember {
     ...(staysLearner !== undefined && { staysLearner }),
     ...(replaces !== undefined && { replaces }),
     ...(isReceivingSnapshot !== undefined && { receivingSnapshot: isReceivingSnapshot }),
+    ...(region !== undefined && { region }),
+    ...(zone !== undefined && { zone }),
+    ...(isReplica !== undefined && { replica: isReplica }),
+    ...(holdsReadLease !== undefined && { holdsReadLease }),
+    ...(roundTripMs !== undefined && { roundTripUs: Math.round(roundTripMs * 1000) }),
   };
 }

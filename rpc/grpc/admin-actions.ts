@@ -6,6 +6,7 @@ import type { CatalogReads } from '../../storage/index.ts';
 import {
   decodeAdminMessage,
   decodeChangeRequest,
+  decodePlacementRequest,
   decodeTransferRequest,
 } from '../codec/admin-codec.ts';
 import {
@@ -58,6 +59,14 @@ export const adminActions: Readonly<Record<string, AdminAction | 'read'>> = {
   '/kvorum.admin.v1.Admin/TransferLeadership': {
     action: 'leader.transfer',
     describe: (request) => ({ target: decodeTransferRequest(request) }),
+  },
+  '/kvorum.admin.v1.Admin/SetPlacement': {
+    action: 'placement.set',
+    describe: (request) => {
+      const { change, force } = decodePlacementRequest(request);
+      const { leaderRegions, readLeaseRegions } = change;
+      return { leaderRegions, readLeaseRegions, force };
+    },
   },
   '/kvorum.admin.v1.Admin/Compact': {
     action: 'node.compact',

@@ -4,9 +4,11 @@ import { kvorum } from '../../protos/gen/admin.js';
 import {
   decodeChangeRequest,
   decodeMembersRequest,
+  decodePlacementRequest,
   decodeTransferRequest,
   encodeChangeResponse,
   encodeMembersResponse,
+  encodePlacementResponse,
   encodeStatus,
   encodeTransferResponse,
 } from '../codec/admin-codec.ts';
@@ -72,6 +74,13 @@ export class AdminService {
   async transferLeadership(request: Uint8Array, deadline: MonotonicMs): Promise<Uint8Array> {
     const target = decodeTransferRequest(request);
     return encodeTransferResponse(await this.#requireAdmin().transfer(target, { deadline }));
+  }
+
+  async setPlacement(request: Uint8Array, deadline: MonotonicMs): Promise<Uint8Array> {
+    const change = decodePlacementRequest(request);
+    const { membershipIndex } = await this.#requireAdmin().change(change, { deadline });
+    const { membership } = this.#deps.gateway.status();
+    return encodePlacementResponse(membershipIndex, membership?.placement);
   }
 
   compact(request: Uint8Array, compaction: CompactionPort): Uint8Array {

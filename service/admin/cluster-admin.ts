@@ -18,6 +18,7 @@ import type {
   ChangeRequest,
   ClusterMembers,
   PeerInfo,
+  PlacementChange,
   JoinResult,
   JoinRequest,
 } from '../../api/index.ts';
@@ -44,6 +45,7 @@ import {
 } from './member-names.ts';
 import { describeMembers, describeMembership } from './member-status.ts';
 import { changeFailure, transferFailure } from './membership-errors.ts';
+import { requireKnownRegions, requireRegionsVersion } from './placement-check.ts';
 
 export type AdminNode = Pick<
   RaftNode<unknown>,
@@ -102,12 +104,15 @@ export class ClusterAdmin implements AdminPort {
   }
 
   async change(
-    { change, basedOn, force }: ChangeRequest,
+    { change, basedOn, force }: ChangeRequest<AdminChange | PlacementChange>,
     { deadline }: { readonly deadline: MonotonicMs },
   ): Promise<ChangeResult> {
     const status = this.#requireSettled();
     const { membership } = status;
-    const step = await this.#plan(change, status);
+    const step =
+      change.kind === 'setPlacement'
+        ? this.#planPlacement(change, membership, force)
+        : await this.#plan(change, status);
     const { nodeId } = step;
     if (step.kind === 'none') return this.#result(status.membershipIndex, nodeId);
     const isPinned = basedOn !== 0;
@@ -244,6 +249,12 @@ export class ClusterAdmin implements AdminPort {
       default:
         return assertNever(change);
     }
+  }
+
+  #planPlacement(change: PlacementChange, membership: Membership, force: boolean): Step {
+    requireRegionsVersion(this.#deps.requiredVersion());
+    if (!force) requireKnownRegions(change, membership);
+    return { kind: 'propose', nodeId: this.#options.nodeId, change };
   }
 
   async #planAdd(

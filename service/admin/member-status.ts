@@ -12,6 +12,7 @@ export function describeMembers(core: CoreStatus, self: NodeId): readonly Member
     const peer = peers.find((candidate) => candidate.peer === id);
     const isLeader = id === self && role === 'leader';
     const { name, peerAddress, grpcAddress, staysLearner, replaces } = member;
+    const { region, zone, isReplica } = member;
     return {
       id,
       name,
@@ -25,6 +26,9 @@ export function describeMembers(core: CoreStatus, self: NodeId): readonly Member
       ...(staysLearner === true && { staysLearner }),
       ...(replaces !== undefined && { replaces }),
       ...(peer?.state === 'snapshot' && { isReceivingSnapshot: true }),
+      ...(region !== undefined && { region }),
+      ...(zone !== undefined && { zone }),
+      ...(isReplica === true && { isReplica }),
     };
   });
 }
@@ -36,6 +40,7 @@ export function describeMembership(core: CoreStatus): MembershipStatus {
     isCommitted: isMembershipCommitted,
     isJoint: membership.votersOld !== undefined,
     transferTarget,
+    ...(membership.placement && { placement: membership.placement }),
   };
 }
 

@@ -8,8 +8,16 @@ import type {
   ChangeRequest,
   ClusterMembers,
   CompactionStatus,
+  PlacementRequest,
+  PlacementResult,
 } from '../../../api/index.ts';
-import { decodeMember, decodeMembership, decodeNodeId, requireCount } from './status-codec.ts';
+import {
+  decodeMember,
+  decodeMembership,
+  decodeNodeId,
+  decodePlacement,
+  requireCount,
+} from './status-codec.ts';
 
 const wire = kvorum.admin.v1;
 
@@ -45,6 +53,24 @@ export function decodeChangeResponse(bytes: Uint8Array): ChangeResult {
     membershipIndex: asLogIndex(requireCount(response.membershipIndex)),
     nodeId: decodeNodeId(response.nodeId),
     waitsFor: response.waitsFor === '' ? undefined : response.waitsFor,
+  };
+}
+
+export function encodePlacementRequest(request: PlacementRequest): Uint8Array {
+  const { leaderRegions, readLeaseRegions, basedOn = 0, force = false } = request;
+  return wire.SetPlacementRequest.encode({
+    ...(leaderRegions && { leaderRegions: { names: [...leaderRegions] } }),
+    ...(readLeaseRegions && { readLeaseRegions: { names: [...readLeaseRegions] } }),
+    basedOn,
+    force,
+  }).finish();
+}
+
+export function decodePlacementResponse(bytes: Uint8Array): PlacementResult {
+  const { membershipIndex, placement } = wire.SetPlacementResponse.decode(bytes);
+  return {
+    membershipIndex: asLogIndex(requireCount(membershipIndex)),
+    placement: decodePlacement(placement ?? {}),
   };
 }
 

@@ -11,6 +11,7 @@ import type {
   NodeStatus,
   RequestTotals,
   MemberRole,
+  Placement,
 } from '../../../api/index.ts';
 
 const wire = kvorum.admin.v1;
@@ -39,6 +40,7 @@ export function decodeStatusResponse(bytes: Uint8Array): NodeStatus {
   const { clusterId, leaderId, fsyncP99Us, diskBytes, memoryBytes, uptimeMs, cpuUs } = response;
   const { name, version, leaseHeld, membership, logBaseIndex, diskRoom } = response;
   const { clusterVersion, maxClusterVersion } = response;
+  const { region, zone, holdsReadLease, electionTimeoutMs } = response;
   const role = roles[response.role];
   if (role === undefined) throw new Error(`the status has the unknown role ${response.role}`);
   return {
@@ -74,6 +76,10 @@ export function decodeStatusResponse(bytes: Uint8Array): NodeStatus {
       diskRoom: { freeBytes: requireCount(diskRoom.freeBytes ?? 0), isLow: diskRoom.low ?? false },
     }),
     ...(clusterVersion > 0 && { clusterVersion, maxClusterVersion }),
+    ...(region !== '' && { region }),
+    ...(zone !== '' && { zone }),
+    ...(holdsReadLease && { holdsReadLease }),
+    ...(electionTimeoutMs > 0 && { electionTimeoutMs }),
     // An absent field reads as 0 through the prototype.
     ...(Object.hasOwn(response, 'logBaseIndex') && {
       logBaseIndex: asLogIndex(requireCount(logBaseIndex ?? 0)),
@@ -186,16 +192,36 @@ export function decodeMember(wireMember: kvorum.admin.v1.IMember): MemberStatus 
     ...(wireMember.staysLearner === true && { staysLearner: true }),
     ...(replaces && { replaces: decodeNodeId(replaces) }),
     ...(wireMember.receivingSnapshot === true && { isReceivingSnapshot: true }),
+    ...decodeRegionFields(wireMember),
   };
 }
 
+function decodeRegionFields(member: kvorum.admin.v1.IMember): Partial<MemberStatus> {
+  const { region, zone, replica, holdsReadLease, roundTripUs } = member;
+  return {
+    ...(region && { region }),
+    ...(zone && { zone }),
+    ...(replica === true && { isReplica: true }),
+    ...(holdsReadLease === true && { holdsReadLease }),
+    ...(Object.hasOwn(member, 'roundTripUs') && {
+      roundTripMs: requireCount(roundTripUs ?? 0) / 1000,
+    }),
+  };
+}
+
+export function decodePlacement(placement: kvorum.admin.v1.IPlacement): Placement {
+  const { leaderRegions, readLeaseRegions } = placement;
+  return { leaderRegions: leaderRegions ?? [], readLeaseRegions: readLeaseRegions ?? [] };
+}
+
 export function decodeMembership(status: kvorum.admin.v1.IMembershipStatus): MembershipStatus {
-  const { index, committed, joint, transferTargetId } = status;
+  const { index, committed, joint, transferTargetId, placement } = status;
   return {
     index: asLogIndex(requireCount(index ?? 0)),
     isCommitted: committed ?? false,
     isJoint: joint ?? false,
     transferTarget: transferTargetId ? decodeNodeId(transferTargetId) : undefined,
+    ...(placement && { placement: decodePlacement(placement) }),
   };
 }
 

@@ -8,8 +8,16 @@
  */
 import type { NodeId } from '../../../base/brand.ts';
 import { assertNever } from '../../../base/invariant.ts';
+import {
+  changePlacement,
+  findPlacementProblems,
+  isSameLocation,
+  isSamePlacement,
+  locationOf,
+  withLocation,
+} from './placement.ts';
 import { removedMax } from '../types.ts';
-import type { Member, Membership } from '../types.ts';
+import type { Location, Member, Membership, Placement } from '../types.ts';
 
 export type MembershipChange =
   /** Each id must never have been used (M-11). */
@@ -25,7 +33,10 @@ export type MembershipChange =
       readonly node: NodeId;
       readonly peerAddress: string;
       readonly grpcAddress: string;
-    };
+    }
+  | { readonly kind: 'setLocations'; readonly locations: ReadonlyMap<NodeId, Location> }
+  /** An absent list stays as it is. */
+  | ({ readonly kind: 'setPlacement' } & Partial<Placement>);
 
 export type MembershipPlan =
   | { readonly kind: 'next'; readonly membership: Membership }
@@ -37,13 +48,16 @@ export type MembershipPlan =
 export const votersMax = 7;
 /** Bounded because the leader replicates to every member, and any client of the peer port may ask to join. */
 const membersMax = 32;
+/** Counted apart, so that replicas never take the place of a voter's replacement. */
+const replicasMax = 32;
 
 /** Returns the membership to append after `current`, which must not be joint. */
 export function planChange(current: Membership, change: MembershipChange): MembershipPlan {
   const problem = findProblem(current, change);
   if (problem !== undefined) return { kind: 'invalid', problem };
-  const target = apply(current, change);
-  const broken = checkResult(target) ?? checkMemberLimit(current, target);
+  const target = withPlacement(apply(current, change), placementAfter(current, change));
+  const broken =
+    checkResult(target) ?? checkMemberLimit(current, target) ?? findPlacementProblems(target)[0];
   if (broken !== undefined) return { kind: 'invalid', problem: broken };
   if (isSame(current, target)) return { kind: 'unchanged' };
   if (isSameList(current.voters, target.voters)) {
@@ -56,8 +70,9 @@ export function planChange(current: Membership, change: MembershipChange): Membe
 
 /** Returns the final membership that follows a joint one. */
 export function leaveJoint(joint: Membership): Membership {
-  const { voters, learners, members } = joint;
-  return withRemoved(withMembers({ voters, learners, members }, members), joint);
+  const { voters, learners, members, placement } = joint;
+  const final = withPlacement({ voters, learners, members }, placement);
+  return withRemoved(withMembers(final, members), joint);
 }
 
 /** True if `current` already reflects `change`, so that a retry succeeds (M-7). */
@@ -78,6 +93,12 @@ export function isInForce(current: Membership, change: MembershipChange): boolea
       const { peerAddress, grpcAddress } = members.get(change.node) ?? {};
       return peerAddress === change.peerAddress && grpcAddress === change.grpcAddress;
     }
+    case 'setLocations':
+      return [...change.locations].every(
+        ([id, location]) => members.has(id) && isSameLocation(members.get(id), location),
+      );
+    case 'setPlacement':
+      return isSamePlacement(current.placement, placementAfter(current, change));
     default:
       return assertNever(change);
   }
@@ -101,6 +122,8 @@ function findProblem(current: Membership, change: MembershipChange): string | un
     const unknown = ids.find((id) => !members.has(id));
     return unknown === undefined ? undefined : `${unknown} is not a member`;
   };
+  const replica = promotedBy(current, change).find((id) => members.get(id)?.isReplica === true);
+  if (replica !== undefined) return `${replica} is a read replica, which cannot become a voter`;
   switch (change.kind) {
     case 'addLearners':
       for (const [id, member] of change.learners) {
@@ -128,6 +151,10 @@ function findProblem(current: Membership, change: MembershipChange): string | un
       return undefined;
     case 'updateAddresses':
       return findNonMember([change.node]);
+    case 'setLocations':
+      return findNonMember([...change.locations.keys()]);
+    case 'setPlacement':
+      return undefined;
     default:
       return assertNever(change);
   }
@@ -171,8 +198,7 @@ function apply(current: Membership, change: MembershipChange): Membership {
       // Other learners that were to replace the same voter must not be promoted as well.
       for (const [id, member] of members) {
         if (member.replaces !== change.dead || !learners.has(id)) continue;
-        const { name, peerAddress, grpcAddress } = member;
-        members.set(id, { name, peerAddress, grpcAddress, staysLearner: true });
+        members.set(id, { ...withoutLearnerFlags(member), staysLearner: true });
       }
       break;
     case 'updateAddresses': {
@@ -181,6 +207,13 @@ function apply(current: Membership, change: MembershipChange): Membership {
       if (member !== undefined) members.set(change.node, { ...member, peerAddress, grpcAddress });
       break;
     }
+    case 'setLocations':
+      for (const [id, member] of members) {
+        members.set(id, withLocation(member, change.locations.get(id) ?? member));
+      }
+      break;
+    case 'setPlacement':
+      break;
     default:
       assertNever(change);
   }
@@ -199,12 +232,24 @@ function withLearnerFlags(
 ): ReadonlyMap<NodeId, Member> {
   return new Map(
     [...members].map(([id, member]) => {
-      const { name, peerAddress, grpcAddress } = member;
-      const plain = { name, peerAddress, grpcAddress };
+      const plain = withoutLearnerFlags(member);
       if (roles.voters.has(id)) return [id, plain];
       return [id, roles.demoted.includes(id) ? { ...plain, staysLearner: true } : member];
     }),
   );
+}
+
+function withoutLearnerFlags(member: Member): Member {
+  const { name, peerAddress, grpcAddress } = member;
+  return { name, peerAddress, grpcAddress, ...locationOf(member) };
+}
+
+function placementAfter(current: Membership, change: MembershipChange): Placement | undefined {
+  return changePlacement(current.placement, change.kind === 'setPlacement' ? change : {});
+}
+
+function withPlacement(membership: Membership, placement: Placement | undefined): Membership {
+  return placement === undefined ? membership : { ...membership, placement };
 }
 
 function demotedBy(current: Membership, learners: ReadonlySet<NodeId>): readonly NodeId[] {
@@ -228,8 +273,11 @@ function checkResult({ voters, members }: Membership): string | undefined {
 }
 
 /** A membership that is already over the limit may still shrink. */
-function checkMemberLimit(current: Membership, { members }: Membership): string | undefined {
-  const isTooMany = members.size > membersMax && members.size > current.members.size;
+function checkMemberLimit(current: Membership, next: Membership): string | undefined {
+  if (next.members.size <= current.members.size) return undefined;
+  const replicas = [...next.members.values()].filter(({ isReplica }) => isReplica).length;
+  if (replicas > replicasMax) return `there can be at most ${replicasMax} read replicas`;
+  const isTooMany = next.members.size - replicas > membersMax;
   return isTooMany ? `there can be at most ${membersMax} members; remove one first` : undefined;
 }
 
@@ -263,6 +311,7 @@ function isSame(left: Membership, right: Membership): boolean {
   return (
     isSameList(left.voters, right.voters) &&
     isSameList(left.learners, right.learners) &&
+    isSamePlacement(left.placement, right.placement) &&
     [...right.members].every(([id, member]) => isSameMember(left.members.get(id), member))
   );
 }
@@ -277,6 +326,8 @@ function isSameMember(left: Member | undefined, right: Member): boolean {
     left.peerAddress === right.peerAddress &&
     left.grpcAddress === right.grpcAddress &&
     left.staysLearner === right.staysLearner &&
-    left.replaces === right.replaces
+    left.replaces === right.replaces &&
+    left.isReplica === right.isReplica &&
+    isSameLocation(left, right)
   );
 }

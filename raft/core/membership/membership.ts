@@ -7,8 +7,9 @@ import type { LogIndex, NodeId, WallMs } from '../../../base/brand.ts';
 import { KvorumError } from '../../../base/errors.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { allVoters } from '../quorum.ts';
+import { findPlacementProblems } from './placement.ts';
 import { removedMax } from '../types.ts';
-import type { Entry, EntryChecksum, Member, Membership } from '../types.ts';
+import type { Entry, EntryChecksum, Member, Membership, Placement } from '../types.ts';
 
 /** A `config` entry is malformed. From a peer, the message is dropped; from disk, it is corruption. */
 export class MembershipDecodeError extends KvorumError {
@@ -47,13 +48,13 @@ function validateMembership(membership: Membership): readonly string[] {
   if (new Set([...members.values()].map(({ name }) => name)).size !== members.size) {
     problems.push('member names must be unique');
   }
-  return problems;
+  return [...problems, ...findPlacementProblems(membership)];
 }
 
 export function encodeMembership(membership: Membership): Uint8Array {
   const problems = validateMembership(membership);
   invariant(problems.length === 0, () => `invalid membership: ${problems.join('; ')}`);
-  const { voters, votersOld, learners, members, removed } = membership;
+  const { voters, votersOld, learners, members, removed, placement } = membership;
   const ids = [...members.keys()].toSorted();
   const sorted = {
     learners,
@@ -61,11 +62,18 @@ export function encodeMembership(membership: Membership): Uint8Array {
       ids.flatMap((id) => {
         const member = members.get(id);
         if (member === undefined) return [];
-        const { grpcAddress, name, peerAddress, replaces, staysLearner } = member;
+        const { grpcAddress, isReplica, name, peerAddress } = member;
+        const { region, replaces, staysLearner, zone } = member;
         // JSON omits undefined fields.
-        return [[id, { grpcAddress, name, peerAddress, replaces, staysLearner }]];
+        return [
+          [id, { grpcAddress, isReplica, name, peerAddress, region, replaces, staysLearner, zone }],
+        ];
       }),
     ),
+    placement: placement && {
+      leaderRegions: placement.leaderRegions,
+      readLeaseRegions: placement.readLeaseRegions,
+    },
     // An array, because the order matters.
     ...(removed === undefined ? {} : { removed: [...removed] }),
     voters,
@@ -77,7 +85,7 @@ export function encodeMembership(membership: Membership): Uint8Array {
 /** Throws `MembershipDecodeError` for anything that `encodeMembership` would not produce. */
 export function decodeMembership(bytes: Uint8Array): Membership {
   const value = parseObject(bytes);
-  const { learners, members, removed, voters, votersOld, ...rest } = value;
+  const { learners, members, placement, removed, voters, votersOld, ...rest } = value;
   ensure(Object.keys(rest).length === 0, 'unknown field');
   ensure(isObject(members), 'members must be an object');
   const membership: Membership = {
@@ -91,6 +99,7 @@ export function decodeMembership(bytes: Uint8Array): Membership {
       }),
     ),
     ...(removed === undefined ? {} : { removed: decodeRemoved(removed) }),
+    ...(placement === undefined ? {} : { placement: decodePlacement(placement) }),
   };
   const problems = validateMembership(membership);
   ensure(problems.length === 0, problems.join('; '));
@@ -233,20 +242,42 @@ function decodeRemoved(value: unknown): ReadonlyMap<NodeId, string> {
   return removed;
 }
 
+function decodePlacement(value: unknown): Placement {
+  ensure(isObject(value), 'the placement must be an object');
+  const { leaderRegions, readLeaseRegions, ...rest } = value;
+  ensure(Object.keys(rest).length === 0, 'the placement has an unknown field');
+  ensure(Array.isArray(leaderRegions), 'leaderRegions must be an array');
+  ensure(Array.isArray(readLeaseRegions), 'readLeaseRegions must be an array');
+  return {
+    leaderRegions: leaderRegions.map(decodeName),
+    readLeaseRegions: readLeaseRegions.map(decodeName),
+  };
+}
+
+function decodeName(value: unknown): string {
+  ensure(typeof value === 'string', 'a region or zone must be a string');
+  return value;
+}
+
 function decodeMember(value: unknown): Member {
   ensure(isObject(value), 'a member must be an object');
-  const { grpcAddress, name, peerAddress, replaces, staysLearner, ...rest } = value;
+  const { grpcAddress, name, peerAddress, replaces, staysLearner, ...others } = value;
+  const { isReplica, region, zone, ...rest } = others;
   ensure(Object.keys(rest).length === 0, 'a member has an unknown field');
   ensure(typeof name === 'string' && name !== '', 'a member needs a name');
   ensure(typeof peerAddress === 'string', 'a member needs a peerAddress');
   ensure(typeof grpcAddress === 'string', 'a member needs a grpcAddress');
   ensure(staysLearner === undefined || staysLearner === true, 'staysLearner is true or absent');
+  ensure(isReplica === undefined || isReplica === true, 'isReplica is true or absent');
   return {
     name,
     peerAddress,
     grpcAddress,
     ...(staysLearner === undefined ? {} : { staysLearner }),
     ...(replaces === undefined ? {} : { replaces: decodeId(replaces) }),
+    ...(isReplica === undefined ? {} : { isReplica }),
+    ...(region === undefined ? {} : { region: decodeName(region) }),
+    ...(zone === undefined ? {} : { zone: decodeName(zone) }),
   };
 }
 
