@@ -1,6 +1,6 @@
 /** The transport-independent interface through which front ends write, read and get a node's status. */
 import type { ClusterId, LogIndex, MonotonicMs, NodeId, Term } from '../base/brand.ts';
-import type { ClockStatus, DivergenceStatus, Role } from '../raft/index.ts';
+import type { ClockStatus, DivergenceStatus, Placement, Role } from '../raft/index.ts';
 import type {
   ClientCommand,
   CommandResult,
@@ -14,7 +14,6 @@ import type {
 } from '../storage/index.ts';
 import type { BackupStatus } from './continuous-backup.ts';
 import type { NodeDetails } from './node-details.ts';
-import type { Placement } from './placement.ts';
 
 /** The consistency that a read requires. */
 export type ReadConsistency =

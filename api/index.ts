@@ -151,8 +151,9 @@ export {
   regionNameRule,
   regionOf,
   regionsMax,
-} from './placement.ts';
-export type { Placement, PlacementChange, PlacementRequest, PlacementResult } from './placement.ts';
+} from '../base/region.ts';
+export type { Placement } from '../raft/index.ts';
+export type { PlacementChange, PlacementRequest, PlacementResult } from './placement.ts';
 export {
   backoffIntervalBytes,
   backoffIntervalMsMax,

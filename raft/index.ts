@@ -13,6 +13,7 @@ export {
   encodeMembership,
   bootstrapEntry,
 } from './core/membership/membership.ts';
+export { isSameLocation, locationOf } from './core/membership/placement.ts';
 export { hashInterval } from './core/health/divergence.ts';
 export type { DivergenceStatus, Fence } from './core/health/divergence.ts';
 export { defaultCoreConfig } from './core/config.ts';
@@ -30,8 +31,10 @@ export type {
   EntryId,
   EntryKind,
   HardState,
+  Location,
   Member,
   Membership,
+  Placement,
   HashReport,
   ClockStatus,
 } from './core/types.ts';

@@ -1,6 +1,8 @@
 /** The core's plain, immutable value types (C-3). */
 import type { LogIndex, NodeId, Term, WallMs } from '../../base/brand.ts';
 
+export { regionOf } from '../../base/region.ts';
+
 /**
  * - `normal`: a state machine command.
  * - `leaderStart`: the no-op with which a leader begins its term (E-18).
@@ -55,17 +57,6 @@ export type Placement = {
   /** The members in these regions may hold read leases. Sorted. */
   readonly readLeaseRegions: readonly string[];
 };
-
-export const defaultRegion = 'default';
-export const regionsMax = 32;
-
-export function regionOf(member: Location | undefined): string {
-  return member?.region ?? defaultRegion;
-}
-
-export function isRegionName(text: string): boolean {
-  return /^[a-z0-9-]{1,63}$/.test(text);
-}
 
 /**
  * A cluster configuration, in force as soon as it is appended (M-1). While `votersOld` is present it is joint and needs

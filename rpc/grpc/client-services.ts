@@ -209,6 +209,9 @@ export class ClientServices {
       TransferLeadership: this.#administrative(
         async (request, deadline) => await admin.transferLeadership(request, deadline),
       ),
+      SetPlacement: this.#administrative(
+        async (request, deadline) => await admin.setPlacement(request, deadline),
+      ),
       ...(compaction && {
         Compact: this.#administrative((request) => admin.compact(request, compaction)),
       }),
