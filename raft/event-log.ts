@@ -1,6 +1,6 @@
 import type { NodeId } from '../base/brand.ts';
 import type { Logger } from '../base/logger.ts';
-import type { CoreEvent } from './core/ready.ts';
+import type { CoreEvent, ReadLeaseChange } from './core/ready.ts';
 import type { ClockStatus } from './core/types.ts';
 
 export function logEvent(logger: Logger, event: CoreEvent, self: NodeId): void {
@@ -22,6 +22,9 @@ export function logEvent(logger: Logger, event: CoreEvent, self: NodeId): void {
       return;
     case 'transferAborted':
       logger.warn({ target: event.target, term: event.term }, 'leadership transfer timed out');
+      return;
+    case 'readLeaseChanged':
+      logReadLease(logger, event.peer, event.change);
       return;
     case 'contradicted':
       // The loop throws `LogContradictedError` instead.
@@ -52,6 +55,22 @@ export function logEvent(logger: Logger, event: CoreEvent, self: NodeId): void {
         { index: event.index, hashes: Object.fromEntries(event.hashes) },
         'the states of the nodes differ, and no quorum agrees',
       );
+  }
+}
+
+function logReadLease(logger: Logger, peer: NodeId, change: ReadLeaseChange): void {
+  switch (change) {
+    case 'granted':
+      logger.info({ peer }, 'granted a read lease: writes wait for this node');
+      return;
+    case 'released':
+      logger.info({ peer }, 'a read lease was released');
+      return;
+    case 'lagging':
+      logger.warn({ peer }, 'revoked the read lease of a node that lags: check its disk and its link');
+      return;
+    case 'expired':
+      logger.warn({ peer }, 'a read lease expired: writes no longer wait for this node');
   }
 }
 

@@ -19,6 +19,7 @@ export type { DivergenceStatus, Fence } from './core/health/divergence.ts';
 export { defaultCoreConfig } from './core/config.ts';
 export type { CoreConfig } from './core/config.ts';
 export type { Echo } from './core/reads/freshness.ts';
+export type { ReadLeaseOrder } from './core/reads/read-lease.ts';
 export type { CoreStatus } from './core/status.ts';
 export type { Envelope, RaftMessage } from './core/message.ts';
 export type { CoreEvent, LogWrite, ReadTicket, Role } from './core/ready.ts';

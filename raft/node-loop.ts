@@ -182,6 +182,7 @@ export class NodeLoop<Result> {
     const now = clock.monotonic();
     this.#reportStall(now);
     if (now >= core.nextDeadline()) core.tick(now);
+    requests.reads.failUnleased(core, now);
     requests.incoming.run(core, nodeClock);
     requests.operator.run(core, nodeClock);
     requests.reads.request(core, clock.monotonic());

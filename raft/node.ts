@@ -1,5 +1,5 @@
 /** The API of a Raft node. Wires the core to its loop, the applier, compaction and snapshots. */
-import type { NodeId, Term } from '../base/brand.ts';
+import type { LogIndex, NodeId, Term } from '../base/brand.ts';
 import { invariant } from '../base/invariant.ts';
 import { Applier } from './applier.ts';
 import { RaftCore } from './core/core.ts';
@@ -7,7 +7,7 @@ import type { MembershipRequest } from './core/membership/reconfiguration.ts';
 import type { Envelope } from './core/message.ts';
 import type { ReadTicket, Role } from './core/ready.ts';
 import type { CoreStatus } from './core/status.ts';
-import type { EntryId } from './core/types.ts';
+import type { Entry, EntryId } from './core/types.ts';
 import { RaftMeters } from './meters.ts';
 import { NodeClock } from './node-clock.ts';
 import { NodeLoop } from './node-loop.ts';
@@ -195,6 +195,44 @@ export class RaftNode<Result> {
     if (ticket === undefined || ticket.readIndex > this.#deps.stateMachine.lastApplied)
       return undefined;
     return ticket;
+  }
+
+  /**
+   * Returns a ticket for the end of the log if this node holds a read lease, whatever it has applied (G-6). The value
+   * is valid only if `holds(ticket)` is true after it was read (G-8).
+   */
+  tryHolderTicket(): ReadTicket | undefined {
+    if (!this.#loop.isRunning) return undefined;
+    return this.#core.holderTicket(this.#deps.clock.monotonic());
+  }
+
+  /** Returns the entries in (after, upTo], or undefined unless all of them are in memory. */
+  unappliedEntries(after: LogIndex, upTo: LogIndex): readonly Entry[] | undefined {
+    return this.#core.entriesInMemory(after, upTo);
+  }
+
+  /**
+   * Calls `settle` exactly once: with `ticket` when its read index is applied, or with undefined if its lease ends
+   * first. The caller may have lowered the index to the last entry that touches its read (G-6).
+   */
+  whenAppliedUnder(ticket: ReadTicket, settle: SettleRead): void {
+    if (!this.#loop.isRunning || !this.holds(ticket)) {
+      settle(undefined);
+      return;
+    }
+    this.#requests.reads.serveWhenApplied(ticket, [settle]);
+    // The last turn may have left committed entries to a later one.
+    this.#loop.schedule();
+  }
+
+  /** Gives up this node's read lease for good, before it stops. It takes effect when `mayDelayCommits` is false. */
+  releaseReadLease(): void {
+    this.#core.releaseReadLease();
+  }
+
+  /** The leader may be counting a read lease for this node, so writes would wait if it stopped now (G-4). */
+  get mayDelayCommits(): boolean {
+    return this.#core.mayDelayCommits(this.#deps.clock.monotonic());
   }
 
   /**

@@ -1,12 +1,13 @@
-/**
- * How long a stopping leader waits for a membership change, which blocks a leadership transfer. With a live quorum a
- * change takes milliseconds; without one, the node must stop anyway.
- */
+/** What a node gives up before it stops, so that the cluster need not wait for a timeout: leadership and read leases. */
 import { pause } from '../base/clock.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { RaftNode } from './node.ts';
 
+/**
+ * How long a stopping leader waits for a membership change, which blocks a leadership transfer, and a holder for its
+ * release. With a live quorum either takes a round trip or two; without one, the node must stop anyway.
+ */
 export const changeWaitMs = 2000;
 const retryMs = 20;
 /**
@@ -15,11 +16,14 @@ const retryMs = 20;
  */
 export const lingerMs = 250;
 
-type LeavingNode = Pick<RaftNode<unknown>, 'leadership' | 'status' | 'transferLeadership'>;
+type LeavingNode = Pick<RaftNode<unknown>, 'leadership' | 'status' | 'transferLeadership' | 'releaseReadLease' | 'mayDelayCommits'>;
 type Deps = { readonly clock: Clock; readonly logger: Logger };
 
-/** Transfers leadership before shutdown, to spare the cluster an election timeout. Resolves at once on a non-leader. */
+/** Releases the read lease and transfers leadership. Resolves at once on a node that has neither. */
 export async function transferBeforeShutdown(node: LeavingNode, deps: Deps): Promise<void> {
+  node.releaseReadLease();
+  const deadline = deps.clock.monotonic() + changeWaitMs;
+  while (node.mayDelayCommits && deps.clock.monotonic() < deadline) await pause(deps.clock, retryMs);
   if (!(await transfer(node, deps))) return;
   await pause(deps.clock, lingerMs);
   // A successor that is also stopping may have transferred leadership back.

@@ -1281,6 +1281,12 @@ export namespace kvorum {
 
                 /** Heartbeat clockSkewMs */
                 clockSkewMs?: (number|null);
+
+                /** Heartbeat readLeaseGrant */
+                readLeaseGrant?: (kvorum.raft.v1.IReadLeaseGrant|null);
+
+                /** Heartbeat readLeaseRevoked */
+                readLeaseRevoked?: (boolean|null);
             }
 
             /** Represents a Heartbeat. */
@@ -1310,6 +1316,15 @@ export namespace kvorum {
                 /** Heartbeat clockSkewMs. */
                 public clockSkewMs?: (number|null);
 
+                /** Heartbeat readLeaseGrant. */
+                public readLeaseGrant?: (kvorum.raft.v1.IReadLeaseGrant|null);
+
+                /** Heartbeat readLeaseRevoked. */
+                public readLeaseRevoked?: (boolean|null);
+
+                /** Heartbeat readLease. */
+                public readLease?: ("readLeaseGrant"|"readLeaseRevoked");
+
                 /**
                  * Encodes the specified Heartbeat message. Does not implicitly {@link kvorum.raft.v1.Heartbeat.verify|verify} messages.
                  * @param message Heartbeat message or plain object to encode
@@ -1327,6 +1342,56 @@ export namespace kvorum {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.raft.v1.Heartbeat;
+            }
+
+            /** Properties of a ReadLeaseGrant. */
+            interface IReadLeaseGrant {
+
+                /** ReadLeaseGrant stamp */
+                stamp?: (number|null);
+
+                /** ReadLeaseGrant durationMs */
+                durationMs?: (number|null);
+
+                /** ReadLeaseGrant floor */
+                floor?: (number|null);
+            }
+
+            /** Represents a ReadLeaseGrant. */
+            class ReadLeaseGrant implements IReadLeaseGrant {
+
+                /**
+                 * Constructs a new ReadLeaseGrant.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.raft.v1.IReadLeaseGrant);
+
+                /** ReadLeaseGrant stamp. */
+                public stamp: number;
+
+                /** ReadLeaseGrant durationMs. */
+                public durationMs: number;
+
+                /** ReadLeaseGrant floor. */
+                public floor: number;
+
+                /**
+                 * Encodes the specified ReadLeaseGrant message. Does not implicitly {@link kvorum.raft.v1.ReadLeaseGrant.verify|verify} messages.
+                 * @param message ReadLeaseGrant message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.raft.v1.IReadLeaseGrant, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ReadLeaseGrant message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ReadLeaseGrant
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.raft.v1.ReadLeaseGrant;
             }
 
             /** Properties of an Echo. */
@@ -1437,6 +1502,9 @@ export namespace kvorum {
 
                 /** HeartbeatResponse diskLow */
                 diskLow?: (boolean|null);
+
+                /** HeartbeatResponse wantsReadLease */
+                wantsReadLease?: (boolean|null);
             }
 
             /** Represents a HeartbeatResponse. */
@@ -1465,6 +1533,9 @@ export namespace kvorum {
 
                 /** HeartbeatResponse diskLow. */
                 public diskLow: boolean;
+
+                /** HeartbeatResponse wantsReadLease. */
+                public wantsReadLease: boolean;
 
                 /**
                  * Encodes the specified HeartbeatResponse message. Does not implicitly {@link kvorum.raft.v1.HeartbeatResponse.verify|verify} messages.

@@ -3489,6 +3489,8 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {kvorum.raft.v1.IEcho|null} [echo] Heartbeat echo
                  * @property {kvorum.raft.v1.IStateHash|null} [diverged] Heartbeat diverged
                  * @property {number|null} [clockSkewMs] Heartbeat clockSkewMs
+                 * @property {kvorum.raft.v1.IReadLeaseGrant|null} [readLeaseGrant] Heartbeat readLeaseGrant
+                 * @property {boolean|null} [readLeaseRevoked] Heartbeat readLeaseRevoked
                  */
 
                 /**
@@ -3554,12 +3556,39 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Heartbeat.prototype.clockSkewMs = null;
 
+                /**
+                 * Heartbeat readLeaseGrant.
+                 * @member {kvorum.raft.v1.IReadLeaseGrant|null|undefined} readLeaseGrant
+                 * @memberof kvorum.raft.v1.Heartbeat
+                 * @instance
+                 */
+                Heartbeat.prototype.readLeaseGrant = null;
+
+                /**
+                 * Heartbeat readLeaseRevoked.
+                 * @member {boolean|null|undefined} readLeaseRevoked
+                 * @memberof kvorum.raft.v1.Heartbeat
+                 * @instance
+                 */
+                Heartbeat.prototype.readLeaseRevoked = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 // Virtual OneOf for proto3 optional field
                 Object.defineProperty(Heartbeat.prototype, "_clockSkewMs", {
                     get: $util.oneOfGetter($oneOfFields = ["clockSkewMs"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                /**
+                 * Heartbeat readLease.
+                 * @member {"readLeaseGrant"|"readLeaseRevoked"|undefined} readLease
+                 * @memberof kvorum.raft.v1.Heartbeat
+                 * @instance
+                 */
+                Object.defineProperty(Heartbeat.prototype, "readLease", {
+                    get: $util.oneOfGetter($oneOfFields = ["readLeaseGrant", "readLeaseRevoked"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -3591,6 +3620,10 @@ export const kvorum = $root.kvorum = (() => {
                         $root.kvorum.raft.v1.StateHash.encode(message.diverged, writer.uint32(/* id 6, wireType 2 =*/50).fork(), q + 1).ldelim();
                     if (message.clockSkewMs != null && Object.hasOwnProperty.call(message, "clockSkewMs"))
                         writer.uint32(/* id 7, wireType 0 =*/56).sint64(message.clockSkewMs);
+                    if (message.readLeaseGrant != null && Object.hasOwnProperty.call(message, "readLeaseGrant"))
+                        $root.kvorum.raft.v1.ReadLeaseGrant.encode(message.readLeaseGrant, writer.uint32(/* id 8, wireType 2 =*/66).fork(), q + 1).ldelim();
+                    if (message.readLeaseRevoked != null && Object.hasOwnProperty.call(message, "readLeaseRevoked"))
+                        writer.uint32(/* id 9, wireType 0 =*/72).bool(message.readLeaseRevoked);
                     return writer;
                 };
 
@@ -3652,6 +3685,14 @@ export const kvorum = $root.kvorum = (() => {
                                 message.clockSkewMs = $number(reader.sint64());
                                 break;
                             }
+                        case 8: {
+                                message.readLeaseGrant = $root.kvorum.raft.v1.ReadLeaseGrant.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 9: {
+                                message.readLeaseRevoked = reader.bool();
+                                break;
+                            }
                         default:
                             reader.skipType(tag & 7, long);
                             break;
@@ -3666,6 +3707,143 @@ export const kvorum = $root.kvorum = (() => {
                 };
 
                 return Heartbeat;
+            })();
+
+            v1.ReadLeaseGrant = (function() {
+
+                /**
+                 * Properties of a ReadLeaseGrant.
+                 * @memberof kvorum.raft.v1
+                 * @interface IReadLeaseGrant
+                 * @property {number|null} [stamp] ReadLeaseGrant stamp
+                 * @property {number|null} [durationMs] ReadLeaseGrant durationMs
+                 * @property {number|null} [floor] ReadLeaseGrant floor
+                 */
+
+                /**
+                 * Constructs a new ReadLeaseGrant.
+                 * @memberof kvorum.raft.v1
+                 * @classdesc Represents a ReadLeaseGrant.
+                 * @implements IReadLeaseGrant
+                 * @constructor
+                 * @param {kvorum.raft.v1.IReadLeaseGrant=} [properties] Properties to set
+                 */
+                function ReadLeaseGrant(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ReadLeaseGrant stamp.
+                 * @member {number} stamp
+                 * @memberof kvorum.raft.v1.ReadLeaseGrant
+                 * @instance
+                 */
+                ReadLeaseGrant.prototype.stamp = 0;
+
+                /**
+                 * ReadLeaseGrant durationMs.
+                 * @member {number} durationMs
+                 * @memberof kvorum.raft.v1.ReadLeaseGrant
+                 * @instance
+                 */
+                ReadLeaseGrant.prototype.durationMs = 0;
+
+                /**
+                 * ReadLeaseGrant floor.
+                 * @member {number} floor
+                 * @memberof kvorum.raft.v1.ReadLeaseGrant
+                 * @instance
+                 */
+                ReadLeaseGrant.prototype.floor = 0;
+
+                /**
+                 * Encodes the specified ReadLeaseGrant message. Does not implicitly {@link kvorum.raft.v1.ReadLeaseGrant.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.raft.v1.ReadLeaseGrant
+                 * @static
+                 * @param {kvorum.raft.v1.IReadLeaseGrant} message ReadLeaseGrant message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ReadLeaseGrant.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.stamp != null && Object.hasOwnProperty.call(message, "stamp"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.stamp);
+                    if (message.durationMs != null && Object.hasOwnProperty.call(message, "durationMs"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.durationMs);
+                    if (message.floor != null && Object.hasOwnProperty.call(message, "floor"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.floor);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ReadLeaseGrant message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.raft.v1.ReadLeaseGrant
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.raft.v1.ReadLeaseGrant} ReadLeaseGrant
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ReadLeaseGrant.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.raft.v1.ReadLeaseGrant();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.stamp = $number(reader.uint64());
+                                break;
+                            }
+                        case 2: {
+                                message.durationMs = $number(reader.uint64());
+                                break;
+                            }
+                        case 3: {
+                                message.floor = $number(reader.uint64());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ReadLeaseGrant;
             })();
 
             v1.Echo = (function() {
@@ -3924,6 +4102,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {kvorum.raft.v1.IStateHash|null} [stateHash] HeartbeatResponse stateHash
                  * @property {number|null} [wallMs] HeartbeatResponse wallMs
                  * @property {boolean|null} [diskLow] HeartbeatResponse diskLow
+                 * @property {boolean|null} [wantsReadLease] HeartbeatResponse wantsReadLease
                  */
 
                 /**
@@ -3989,6 +4168,14 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 HeartbeatResponse.prototype.diskLow = false;
 
+                /**
+                 * HeartbeatResponse wantsReadLease.
+                 * @member {boolean} wantsReadLease
+                 * @memberof kvorum.raft.v1.HeartbeatResponse
+                 * @instance
+                 */
+                HeartbeatResponse.prototype.wantsReadLease = false;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
@@ -4026,6 +4213,8 @@ export const kvorum = $root.kvorum = (() => {
                         writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.wallMs);
                     if (message.diskLow != null && Object.hasOwnProperty.call(message, "diskLow"))
                         writer.uint32(/* id 7, wireType 0 =*/56).bool(message.diskLow);
+                    if (message.wantsReadLease != null && Object.hasOwnProperty.call(message, "wantsReadLease"))
+                        writer.uint32(/* id 8, wireType 0 =*/64).bool(message.wantsReadLease);
                     return writer;
                 };
 
@@ -4085,6 +4274,10 @@ export const kvorum = $root.kvorum = (() => {
                             }
                         case 7: {
                                 message.diskLow = reader.bool();
+                                break;
+                            }
+                        case 8: {
+                                message.wantsReadLease = reader.bool();
                                 break;
                             }
                         default:

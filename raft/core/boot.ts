@@ -67,6 +67,7 @@ export function boot({ nodeId, config }: CoreOptions, stored: BootState, deps: C
     divergence: new Divergence(nodeId, events, stored.fence),
     clock,
     disk,
+    shutdown: { hasBegun: false },
     peerClocks: new PeerClocks({ nodeId, config, clock }),
     peerDisks: new PeerDisks({ nodeId, config, disk }),
     lostPeers: new Set(),

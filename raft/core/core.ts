@@ -31,7 +31,7 @@ import { send } from './shared.ts';
 import type { CoreDeps, Shared } from './shared.ts';
 import { statusOf } from './status.ts';
 import type { CoreStatus } from './status.ts';
-import type { EntryId, HardState, HashReport } from './types.ts';
+import type { Entry, EntryId, HardState, HashReport } from './types.ts';
 
 /**
  * Bytes of applied entries kept in memory although no peer needs them. Small, so that they die in V8's young
@@ -212,10 +212,34 @@ export class RaftCore {
     return role.kind === 'leader' ? role.reads.leaseTicket(now) : undefined;
   }
 
-  /** The final check of a lease read (Q-6). The caller samples `now` after it has read the value. */
+  /** Returns a ticket for the end of the log if this node can serve under a read lease now. Has no side effects. */
+  holderTicket(now: MonotonicMs): ReadTicket | undefined {
+    const { role } = this.#election;
+    return role.kind === 'follower' ? role.holder.ticket(now) : undefined;
+  }
+
+  entriesInMemory(after: LogIndex, upTo: LogIndex): readonly Entry[] | undefined {
+    return this.#shared.persistence.log.inMemory(after, upTo);
+  }
+
+  /** Gives up any read lease with the next heartbeat response, and asks for none again. */
+  releaseReadLease(): void {
+    this.#shared.shutdown.hasBegun = true;
+  }
+
+  /** The leader may be counting a read lease for this node. */
+  mayDelayCommits(now: MonotonicMs): boolean {
+    const { role } = this.#election;
+    return role.kind === 'follower' && role.holder.mayDelayCommits(now);
+  }
+
+  /** The final check of a lease read (Q-6, G-8). The caller samples `now` after it has read the value. */
   leaseHolds(ticket: ReadTicket, now: MonotonicMs): boolean {
     if (ticket.kind === 'readIndex') return true;
     const { role } = this.#election;
+    if (ticket.kind === 'readLease') {
+      return role.kind === 'follower' && role.holder.holds(ticket.leaseId, now);
+    }
     return role.kind === 'leader' && ticket.term === this.term && role.reads.isLeaseValid(now);
   }
 
@@ -235,12 +259,13 @@ export class RaftCore {
     this.#shared.clock.onWallClock(wall, now);
   }
 
-  /** The monotonic clock may have stopped: voids the lease until a quorum acknowledges a new round (T-4). */
+  /** The monotonic clock may have stopped: voids any lease until a new round renews it (T-4). */
   suspectPause(now: MonotonicMs): void {
     this.#noteInput(now);
     this.#shared.freshness.forget();
     const { role } = this.#election;
     if (role.kind === 'leader') role.voidLease(now);
+    if (role.kind === 'follower') role.holder.drop();
   }
 
   /** Records whether this node's free disk space is below the reserve. */

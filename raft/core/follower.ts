@@ -4,6 +4,7 @@ import type { LogIndex, MonotonicMs, NodeId } from '../../base/brand.ts';
 import { decodeMembership, MembershipDecodeError } from './membership/membership.ts';
 import type { IndexedMembership } from './membership/membership.ts';
 import type { MessageOf } from './message.ts';
+import { ReadLeaseHolder } from './reads/holder.ts';
 import { ForwardedReads } from './reads/reads.ts';
 import type { RequestReadResult } from './results.ts';
 import { send } from './shared.ts';
@@ -14,6 +15,7 @@ type Append = MessageOf<'append'>;
 
 export class Follower {
   readonly kind = 'follower';
+  readonly holder: ReadLeaseHolder;
   readonly #shared: Shared;
   readonly #reads: ForwardedReads;
   /** The leader of this term, once known. */
@@ -26,6 +28,7 @@ export class Follower {
   constructor(shared: Shared, leader: NodeId | undefined) {
     this.#shared = shared;
     this.leader = leader;
+    this.holder = new ReadLeaseHolder(shared);
     this.#reads = new ForwardedReads(shared.config.pendingReadsMax);
   }
 
@@ -73,6 +76,7 @@ export class Follower {
       stateHash,
       wall,
       isDiskLow: this.#shared.disk.isLow || undefined,
+      wantsReadLease: this.holder.onHeartbeat(message, stamp, now) || undefined,
     });
   }
 
@@ -81,8 +85,13 @@ export class Follower {
     this.#matchIndex = index;
   }
 
-  /** Asks the leader for a read index. */
+  /** Asks the leader for a read index, unless a read lease shows that the whole log is committed. */
   requestRead(now: MonotonicMs): RequestReadResult {
+    const ticket = this.holder.ticket(now);
+    // Waiting for an uncommitted entry would take at least as long as asking.
+    if (ticket !== undefined && ticket.readIndex <= this.#shared.persistence.commitIndex) {
+      return { kind: 'ticket', ticket };
+    }
     if (this.leader === undefined) return { kind: 'noLeader' };
     if (this.#reads.isFull) return { kind: 'overloaded' };
     const readId = this.#shared.nextId();
@@ -101,15 +110,17 @@ export class Follower {
     reads.push({ readId: requestId, ticket });
   }
 
-  /** When the oldest forwarded read times out. Even a live leader may have lost the request. */
+  /** When the read lease ends, or the oldest forwarded read times out: even a live leader may have lost it. */
   get nextDeadline(): number {
     const { electionTimeoutMs } = this.#shared.config;
-    return (this.#reads.oldestSentAt ?? Infinity) + electionTimeoutMs;
+    const timeoutAt = (this.#reads.oldestSentAt ?? Infinity) + electionTimeoutMs;
+    return Math.min(timeoutAt, this.holder.nextDeadline);
   }
 
   /** Fails reads to which the leader has not responded within an election timeout. */
   onTick(now: MonotonicMs): void {
     const { config, reads } = this.#shared;
+    this.holder.onTick(now);
     for (const readId of this.#reads.takeOlderThan(now - config.electionTimeoutMs)) {
       reads.push({ readId, ticket: undefined });
     }

@@ -11,6 +11,7 @@ import { encodeMembership } from './membership/membership.ts';
 import { Reconfiguration } from './membership/reconfiguration.ts';
 import type { MembershipChanged, MembershipRequest } from './membership/reconfiguration.ts';
 import type { MessageOf, RaftMessage } from './message.ts';
+import { ReadLeaseGrantor } from './reads/grantor.ts';
 import { LeaderReads } from './reads/leader-reads.ts';
 import type { Reader } from './reads/reads.ts';
 import { Rounds } from './reads/rounds.ts';
@@ -30,6 +31,7 @@ import type { Entry, Membership } from './types.ts';
 export class Leader {
   readonly kind = 'leader';
   readonly reads: LeaderReads;
+  readonly grantor: ReadLeaseGrantor;
   readonly reconfiguration: Reconfiguration;
   readonly #shared: Shared;
   /** Index of the term's empty first entry, whose commit also commits all earlier terms (E-18). */
@@ -38,8 +40,6 @@ export class Leader {
   readonly #rounds: Rounds;
   readonly #pacing: Pacing;
   readonly #transfer: TransferCoordinator;
-  /** Each peer's latest heartbeat stamp, to echo back (see `Freshness`). */
-  readonly #stamps = new Map<NodeId, number>();
   /** The time of the election or of the latest membership change; CheckQuorum counts from here at the earliest. */
   #quorumSince: MonotonicMs;
   #nextHeartbeatAt: MonotonicMs;
@@ -62,9 +62,10 @@ export class Leader {
     this.#nextHeartbeatAt = now;
     this.#pacing = new Pacing(config, now);
     this.reconfiguration = new Reconfiguration({ shared, startIndex, peers });
-    this.#transfer = new TransferCoordinator(shared, peers, this.reconfiguration);
+    this.#transfer = new TransferCoordinator(shared, peers, this);
     const transfer = this.#transfer.state;
     this.reads = new LeaderReads(shared, { startIndex, rounds, peers, transfer });
+    this.grantor = new ReadLeaseGrantor(shared, { rounds, peers, reads: this.reads, transfer });
     shared.peerClocks.forget();
     shared.peerDisks.forget();
     this.#syncPeers();
@@ -74,8 +75,8 @@ export class Leader {
   }
 
   get nextDeadline(): number {
-    const transferDeadline = this.#transfer.state.deadline;
-    return Math.min(this.#nextHeartbeatAt, this.#pacing.nextDeadline, transferDeadline);
+    const sendAt = Math.min(this.#nextHeartbeatAt, this.#pacing.nextDeadline);
+    return Math.min(sendAt, this.#transfer.state.deadline, this.grantor.nextDeadline);
   }
 
   get progress(): ReadonlyMap<NodeId, Progress> {
@@ -147,7 +148,9 @@ export class Leader {
 
   transferTo(target: NodeId | undefined, now: MonotonicMs): TransferBegun {
     this.#now = now;
-    return this.#transfer.begin(target, now);
+    const begun = this.#transfer.begin(target, now);
+    if (begun.kind === 'begun') this.#hastenRevocations();
+    return begun;
   }
 
   transferNow(now: MonotonicMs): void {
@@ -184,10 +187,12 @@ export class Leader {
   onTick(now: MonotonicMs): void {
     this.#now = now;
     this.#pacing.onTick(now);
+    if (this.grantor.expire(now)) this.#onReadLeaseEnded();
     this.#transfer.expire(now);
     if (now < this.#nextHeartbeatAt) return;
     this.#nextHeartbeatAt = asMonotonicMs(now + this.#shared.config.heartbeatMs);
     this.#openRound(now);
+    this.grantor.onHeartbeat(now);
     this.#leaveJoint();
     this.#promoteLearner();
     this.#transfer.checkClocks(now);
@@ -276,7 +281,7 @@ export class Leader {
     const progress = this.#recordContact(from, round, now);
     if (progress === undefined) return;
     const { persistence, peerClocks, peerDisks, divergence } = this.#shared;
-    if (stamp > 0) this.#stamps.set(from, stamp);
+    if (stamp > 0) progress.stamp = stamp;
     progress.onHeartbeatResponse(persistence.log.last.index);
     this.reconfiguration.onContact(from, message.appliedIndex, now);
     const sentAt = round < this.reads.firstTrustedRound ? undefined : this.#rounds.sentAt(round);
@@ -285,6 +290,19 @@ export class Leader {
     }
     peerDisks.onResponse(from, message.isDiskLow === true);
     if (stateHash !== undefined) divergence.onReport(from, stateHash, this.#membership);
+    if (this.grantor.onResponse(from, message, now)) this.#onReadLeaseEnded();
+  }
+
+  /** Resumes whatever waited for a holder. */
+  #onReadLeaseEnded(): void {
+    this.#advanceCommit();
+    this.#leaveJoint();
+    this.#transfer.onReadLeaseEnded(this.#now);
+  }
+
+  /** Heartbeats carry the revocations of read leases, so the next one is sent now. */
+  #hastenRevocations(): void {
+    if (this.grantor.hasHolders) this.#openRound(this.#now);
   }
 
   #onReadIndex(peer: NodeId, requestId: number, now: MonotonicMs): void {
@@ -345,7 +363,7 @@ export class Leader {
   #sendHeartbeat(peer: NodeId, progress: Progress): void {
     const { persistence, divergence, peerClocks } = this.#shared;
     const { commitIndex } = persistence;
-    const stamp = this.#stamps.get(peer);
+    const { stamp } = progress;
     send(this.#shared, peer, {
       kind: 'heartbeat',
       commitIndex: asLogIndex(Math.min(commitIndex, progress.matchIndex)),
@@ -355,6 +373,7 @@ export class Leader {
       echo: stamp === undefined ? undefined : { stamp, commitIndex },
       diverged: divergence.noticeFor(peer),
       clockSkewMs: peerClocks.skewOf(peer),
+      readLease: this.grantor.orderFor(peer, this.#now),
     });
   }
 
@@ -384,17 +403,19 @@ export class Leader {
   #advanceCommit(): void {
     const { nodeId, persistence, memberships } = this.#shared;
     const { log } = persistence;
-    const index = committedIndex({
+    const quorumIndex = committedIndex({
       sets: this.#membership,
       matchOf: (voter) => (voter === nodeId ? log.durableIndex : this.#peers.matchOf(voter)),
       termAt: (at) => log.termAt(at),
       term: persistence.term,
     });
-    if (index === undefined) return;
+    if (quorumIndex === undefined) return;
+    const index = this.grantor.limitCommit(quorumIndex);
     const before = persistence.commitIndex;
     if (!persistence.advanceCommit(index)) return;
     this.#pacing.onCommit(log.last.index, this.#now);
     for (const progress of this.#peers.all.values()) progress.onCommitted(index);
+    this.grantor.onCommitted(index);
     if (before < this.#startIndex) this.reads.onFirstCommit();
     const membershipIndex = memberships.latest.index;
     if (before < membershipIndex && membershipIndex <= index) this.#syncPeers();
@@ -411,6 +432,7 @@ export class Leader {
     this.#quorumSince = this.#now;
     this.#rounds.recompute(membership);
     this.#syncPeers();
+    this.#hastenRevocations();
     // The new quorum may be smaller (K-3).
     this.#advanceCommit();
     return index;
@@ -418,6 +440,8 @@ export class Leader {
 
   /** Level-triggered on every commit and heartbeat, so any leader finishes a change that another began (M-4). */
   #leaveJoint(): void {
+    // The read leases rest on the promises of the old voters, which count for as long as it is joint (G-3).
+    if (this.grantor.hasHolders) return;
     const exit = this.reconfiguration.findExit();
     if (exit !== undefined) this.#appendMembership(exit, this.#shared.persistence.log.lastStamp);
   }

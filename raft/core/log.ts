@@ -145,6 +145,13 @@ export class RaftLog {
     return this.#entries.slice(first, Math.min(end - this.#windowStart, first + Math.max(1, fits)));
   }
 
+  /** Returns the entries in (after, upTo], or undefined unless all of them are in memory. */
+  inMemory(after: LogIndex, upTo: LogIndex): readonly Entry[] | undefined {
+    if (after >= upTo) return [];
+    if (after + 1 < this.#windowStart || upTo > this.#last.index) return undefined;
+    return this.#entries.slice(after + 1 - this.#windowStart, upTo + 1 - this.#windowStart);
+  }
+
   /** Returns the in-memory bytes above `index`. Derived from running totals, so it cannot drift (L-6). */
   bytesAbove(index: LogIndex): number {
     const total = this.#bytesUpTo.at(-1) ?? this.#bytesBefore;

@@ -4,6 +4,7 @@
  */
 import type { LogIndex, NodeId, Term, WallMs } from '../../base/brand.ts';
 import type { Echo } from './reads/freshness.ts';
+import type { ReadLeaseOrder } from './reads/read-lease.ts';
 import type { Entry, EntryId, HashReport } from './types.ts';
 
 /** `term` is the sender's term, except in `preVote`, where it is the term that the sender would campaign in. */
@@ -60,6 +61,7 @@ export type RaftMessage =
       readonly diverged?: HashReport | undefined;
       /** How far the receiver's wall clock is ahead of the median, if known (N-2). */
       readonly clockSkewMs?: number | undefined;
+      readonly readLease?: ReadLeaseOrder | undefined;
     }
   /**
    * `stamp` identifies this response, even across restarts; 0 means "do not echo". `appliedIndex` keeps a learner that
@@ -76,6 +78,8 @@ export type RaftMessage =
       readonly wall?: WallMs | undefined;
       /** The sender's free disk space is below the reserve. */
       readonly isDiskLow?: true | undefined;
+      /** Asks for a read lease, or its renewal (G-1). Without it, the response releases any lease. */
+      readonly wantsReadLease?: true | undefined;
     }
   /** The leader asks the receiver to campaign at once, if its log holds `last` (thesis 3.10). */
   | { readonly kind: 'timeoutNow'; readonly last: EntryId }

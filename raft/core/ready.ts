@@ -23,12 +23,22 @@ export type LogWrite = {
 };
 
 /** Proof that a read may be served locally once `lastApplied >= readIndex`. */
-export type ReadTicket = {
+export type ReadTicket =
   /** For `lease`, the value is valid only if `leaseHolds` is still true after it was read (Q-6). */
-  readonly kind: 'lease' | 'readIndex';
-  readonly term: Term;
-  readonly readIndex: LogIndex;
-};
+  | { readonly kind: 'lease' | 'readIndex'; readonly term: Term; readonly readIndex: LogIndex }
+  /**
+   * Likewise (G-8). `readIndex` is the end of the holder's log and may be uncommitted; a read need not wait for the
+   * entries that do not touch it (G-6).
+   */
+  | {
+      readonly kind: 'readLease';
+      readonly term: Term;
+      readonly readIndex: LogIndex;
+      readonly leaseId: number;
+    };
+
+/** `lagging`: the lease was revoked, and is in force until it is `released` or has `expired` (G-9). */
+export type ReadLeaseChange = 'granted' | 'lagging' | 'released' | 'expired';
 
 /** The outcome of a read that `requestRead` left pending. */
 export type ReadResult = {
@@ -56,6 +66,8 @@ export type CoreEvent =
   | { readonly kind: 'snapshotInstalled'; readonly last: EntryId }
   /** `target` did not take over in time. This node has no lease for the rest of the term (Q-8). */
   | { readonly kind: 'transferAborted'; readonly term: Term; readonly target: NodeId }
+  /** As this leader counts it. Renewals are not reported. */
+  | { readonly kind: 'readLeaseChanged'; readonly peer: NodeId; readonly change: ReadLeaseChange }
   /** The leader sent an entry that conflicts with a committed one (L-2.5). The driver must stop. */
   | { readonly kind: 'contradicted'; readonly committed: EntryId; readonly sent: EntryId }
   /** `peer` acknowledged `matchIndex`, but its log now ends at `lastIndex`. An operator must replace it. */

@@ -35,6 +35,8 @@ export type Shared = {
   readonly clock: ClockSkew;
   /** `isLow`: free space is below the reserve. Set by the driver. */
   readonly disk: { isLow: boolean };
+  /** `hasBegun`: the node is about to stop, and takes no more read leases. Set by the driver. */
+  readonly shutdown: { hasBegun: boolean };
   /** Used only by a leader, but kept here because the same node may lead the next term (Q-8). */
   readonly peerClocks: PeerClocks;
   readonly peerDisks: PeerDisks;

@@ -16,6 +16,8 @@ export type PeerStatus = {
   readonly state: ProgressState;
   /** Time since the peer last responded; undefined if it has not in this term. */
   readonly silentMs: number | undefined;
+  /** By the leader's count, so commits wait for this peer (G-4). */
+  readonly holdsReadLease: boolean;
   /** Present for learners. */
   readonly learner: LearnerStatus | undefined;
 };
@@ -29,6 +31,8 @@ export type CoreStatus = {
   readonly lastIndex: LogIndex;
   readonly durableIndex: LogIndex;
   readonly leaseHeld: boolean;
+  /** This follower or learner can serve strong reads by itself. Never true on a leader, which has `leaseHeld`. */
+  readonly holdsReadLease: boolean;
   /** Sorted by id; empty unless this node leads. */
   readonly peers: readonly PeerStatus[];
   readonly membership: Membership;
@@ -57,6 +61,7 @@ export function statusOf(shared: Shared, role: RoleState, now: MonotonicMs): Cor
     lastIndex: log.last.index,
     durableIndex: log.durableIndex,
     leaseHeld: leading?.reads.isLeaseValid(now) ?? false,
+    holdsReadLease: role.kind === 'follower' && role.holder.ticket(now) !== undefined,
     peers: leading === undefined ? [] : peersOf(leading, now),
     membership,
     membershipIndex,
@@ -73,7 +78,8 @@ function peersOf(leader: Leader, now: MonotonicMs): readonly PeerStatus[] {
   for (const [peer, { matchIndex, nextIndex, state, lastContact }] of leader.progress) {
     const silentMs = lastContact === undefined ? undefined : now - lastContact;
     const learner = leader.reconfiguration.statusOf(peer, now);
-    peers.push({ peer, matchIndex, nextIndex, state, silentMs, learner });
+    const holdsReadLease = leader.grantor.isHolder(peer);
+    peers.push({ peer, matchIndex, nextIndex, state, silentMs, holdsReadLease, learner });
   }
   return peers;
 }

@@ -4,28 +4,34 @@
  */
 import type { MonotonicMs, NodeId } from '../../base/brand.ts';
 import type { Reconfiguration } from './membership/reconfiguration.ts';
+import type { ReadLeaseGrantor } from './reads/grantor.ts';
 import type { Peers } from './replication/peers.ts';
 import { send } from './shared.ts';
 import type { Shared } from './shared.ts';
 import { Transfer } from './transfer.ts';
 import type { TransferBegun } from './transfer.ts';
 
+type LeaderView = {
+  readonly reconfiguration: Pick<Reconfiguration, 'isUnderWay'>;
+  readonly grantor: Pick<ReadLeaseGrantor, 'hasHolders'>;
+};
+
 export class TransferCoordinator {
   readonly state = new Transfer();
   readonly #shared: Shared;
   readonly #peers: Peers;
-  readonly #reconfiguration: Pick<Reconfiguration, 'isUnderWay'>;
+  readonly #leader: LeaderView;
 
-  constructor(shared: Shared, peers: Peers, reconfiguration: Pick<Reconfiguration, 'isUnderWay'>) {
+  constructor(shared: Shared, peers: Peers, leader: LeaderView) {
     this.#shared = shared;
     this.#peers = peers;
-    this.#reconfiguration = reconfiguration;
+    this.#leader = leader;
   }
 
   begin(target: NodeId | undefined, now: MonotonicMs): TransferBegun {
     const { nodeId, config, memberships, peerClocks } = this.#shared;
     if (target === nodeId) return { kind: 'refused', reason: 'isLeader' };
-    if (this.#reconfiguration.isUnderWay) return { kind: 'refused', reason: 'configBusy' };
+    if (this.#leader.reconfiguration.isUnderWay) return { kind: 'refused', reason: 'configBusy' };
     if (target !== undefined && !memberships.latest.membership.voters.includes(target)) {
       return { kind: 'refused', reason: 'notAVoter' };
     }
@@ -39,17 +45,29 @@ export class TransferCoordinator {
     return { kind: 'begun', target: chosen };
   }
 
-  /** Sends TimeoutNow to the best successor without waiting for it to catch up (M-6, Q-10). */
+  /**
+   * Sends TimeoutNow to the best successor without waiting for it to catch up (M-6, Q-10). With read leases in force it
+   * sends none, and an ordinary election follows (G-3).
+   */
   sendNow(now: MonotonicMs): void {
     this.state.revokeLease();
+    if (this.#leader.grantor.hasHolders) return;
     const successor = this.#findSuccessor(now);
     if (successor !== undefined) this.#sendTimeoutNow(successor);
   }
 
+  /** TimeoutNow also waits until every read lease has ended (G-3). */
   sendIfCaughtUp(): void {
+    if (this.#leader.grantor.hasHolders) return;
     const { last } = this.#shared.persistence.log;
     const target = this.state.takeReadyTarget((peer) => this.#peers.matchOf(peer) === last.index);
     if (target !== undefined) this.#sendTimeoutNow(target);
+  }
+
+  /** Waiting for a dead holder uses up nearly all the time of an attempt, so it starts again. */
+  onReadLeaseEnded(now: MonotonicMs): void {
+    this.state.postpone(now + this.#shared.config.electionTimeoutMs);
+    this.sendIfCaughtUp();
   }
 
   expire(now: MonotonicMs): void {

@@ -46,6 +46,10 @@ export class Transfer {
     if (this.#attempt?.target !== target) this.#attempt = { target, deadline, isSent: false };
   }
 
+  postpone(deadline: number): void {
+    if (this.#attempt !== undefined) this.#attempt = { ...this.#attempt, deadline };
+  }
+
   /** Returns the target once, as soon as it has the whole log. */
   takeReadyTarget(isCaughtUp: (target: NodeId) => boolean): NodeId | undefined {
     const attempt = this.#attempt;

@@ -12,6 +12,8 @@ const readersMax = 50_000;
 /** Receives a ticket under which the read may be served now, or undefined if it failed and may be retried. */
 export type SettleRead = (ticket: ReadTicket | undefined) => void;
 
+type Waiting = { readonly ticket: ReadTicket; readonly readers: SettleRead[] };
+
 type Options = {
   readonly lastApplied: () => LogIndex;
   /** How long to wait for the core's confirmation. */
@@ -27,7 +29,7 @@ export class PendingReads {
     { readonly since: MonotonicMs; readonly readers: SettleRead[] }
   >();
   /** Reads whose index is not yet applied. */
-  #waiting: { readonly ticket: ReadTicket; readonly readers: SettleRead[] }[] = [];
+  #waiting: Waiting[] = [];
   #waitingCount = 0;
 
   constructor(options: Options) {
@@ -56,7 +58,7 @@ export class PendingReads {
     const outcome = core.requestRead(now);
     switch (outcome.kind) {
       case 'ticket':
-        this.#serveWhenApplied(outcome.ticket, readers);
+        this.serveWhenApplied(outcome.ticket, readers);
         return;
       case 'pending':
         this.#unconfirmed.set(outcome.readId, { since: now, readers });
@@ -72,16 +74,13 @@ export class PendingReads {
     if (unconfirmed === undefined) return;
     this.#unconfirmed.delete(readId);
     if (ticket === undefined) for (const settle of unconfirmed.readers) settle(undefined);
-    else this.#serveWhenApplied(ticket, unconfirmed.readers);
+    else this.serveWhenApplied(ticket, unconfirmed.readers);
   }
 
   onApplied(applied: LogIndex): void {
     if (this.#waiting.length === 0) return;
-    const due = this.#waiting.filter(({ ticket }) => ticket.readIndex <= applied);
-    if (due.length === 0) return;
-    this.#waiting = this.#waiting.filter(({ ticket }) => ticket.readIndex > applied);
-    for (const { ticket, readers } of due) {
-      this.#waitingCount -= readers.length;
+    const isDue = ({ ticket }: Waiting): boolean => ticket.readIndex <= applied;
+    for (const { ticket, readers } of this.#take(isDue)) {
       for (const settle of readers) settle(ticket);
     }
   }
@@ -93,6 +92,14 @@ export class PendingReads {
       this.#unconfirmed.delete(readId);
       for (const settle of readers) settle(undefined);
     }
+  }
+
+  /** Fails the reads whose read lease has ended: the entries that they wait for may never commit (G-6). */
+  failUnleased(core: Pick<RaftCore, 'leaseHolds'>, now: MonotonicMs): void {
+    if (this.#waiting.length === 0) return;
+    const isVoid = ({ ticket }: Waiting): boolean =>
+      ticket.kind === 'readLease' && !core.leaseHolds(ticket, now);
+    for (const { readers } of this.#take(isVoid)) for (const settle of readers) settle(undefined);
   }
 
   abandon(): void {
@@ -108,7 +115,7 @@ export class PendingReads {
     for (const settle of readers) settle(undefined);
   }
 
-  #serveWhenApplied(ticket: ReadTicket, readers: SettleRead[]): void {
+  serveWhenApplied(ticket: ReadTicket, readers: SettleRead[]): void {
     if (ticket.readIndex <= this.#options.lastApplied()) {
       for (const settle of readers) settle(ticket);
     } else if (this.#waitingCount + readers.length > readersMax) {
@@ -117,5 +124,12 @@ export class PendingReads {
       this.#waiting.push({ ticket, readers });
       this.#waitingCount += readers.length;
     }
+  }
+
+  #take(isTaken: (waiting: Waiting) => boolean): readonly Waiting[] {
+    const taken = this.#waiting.filter(isTaken);
+    if (taken.length > 0) this.#waiting = this.#waiting.filter((waiting) => !isTaken(waiting));
+    for (const { readers } of taken) this.#waitingCount -= readers.length;
+    return taken;
   }
 }

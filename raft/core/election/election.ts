@@ -18,6 +18,7 @@ import { Follower } from '../follower.ts';
 import { Leader } from '../leader.ts';
 import { isSoleVoter } from '../membership/membership.ts';
 import type { Envelope, MessageOf } from '../message.ts';
+import { mayHaveHolders } from '../reads/read-lease.ts';
 import { send } from '../shared.ts';
 import type { Shared } from '../shared.ts';
 import { Candidate } from './candidate.ts';
@@ -41,7 +42,9 @@ export class Election {
     this.#shared = shared;
     this.#role = new Follower(shared, undefined);
     const { nodeId, config, memberships, persistence } = shared;
-    const isAlone = memberships.isSoleCommittedVoter(nodeId, persistence.commitIndex);
+    const isAlone =
+      memberships.isSoleCommittedVoter(nodeId, persistence.commitIndex) &&
+      !mayHaveHolders(memberships.latest.membership, nodeId);
     this.#promiseUntil = isAlone ? now : now + config.electionTimeoutMs;
     this.#deadline = isAlone ? now : this.#drawDeadline(now);
   }
@@ -265,7 +268,8 @@ export class Election {
 
   /**
    * A failed transfer leaves the term without a lease, so the leader campaigns for a new term (Q-8). It may set the
-   * transfer flag, because the promises that the flag overrides were made to this node.
+   * transfer flag, because the promises that the flag overrides were made to this node, and its read leases have ended:
+   * none was renewed since the transfer began, which is longer ago than they last.
    */
   #campaignIfTransferFailed(now: MonotonicMs): void {
     if (this.#role.kind !== 'leader' || !this.#role.hasTransferFailed || !this.#mayCampaign) return;
@@ -319,6 +323,9 @@ export class Election {
 
   #leaveRole(): void {
     if (isSteady(this.#role)) this.#role.leave();
+    if (this.#role.kind !== 'leader') return;
+    // The leader counted itself in the quorum behind its read leases, which outlive its role (G-3).
+    this.#promiseUntil = Math.max(this.#promiseUntil, this.#role.grantor.lastExpiry);
   }
 
   #setRole(role: RoleState, reason: string): void {

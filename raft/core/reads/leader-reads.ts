@@ -35,6 +35,11 @@ export class LeaderReads {
     return this.#firstTrustedRound;
   }
 
+  /** When the lease ends, if it is valid. */
+  get leaseEnd(): number {
+    return (this.#deps.rounds.quorumSentAt ?? -Infinity) + this.#shared.config.leaseMs;
+  }
+
   get isFull(): boolean {
     return this.#queue.isFull;
   }

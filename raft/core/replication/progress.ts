@@ -45,6 +45,8 @@ export class Progress {
   #isSpare = false;
   /** When the peer last responded in this term. */
   lastContact: MonotonicMs | undefined;
+  /** The stamp of its latest heartbeat response, to echo back (see `Freshness`). */
+  stamp: number | undefined;
   /** The leader's current round when `matchIndex` last advanced. */
   #matchedInRound = 0;
 
@@ -171,6 +173,11 @@ export class Progress {
 
   onCommitted(index: LogIndex): void {
     this.#isSpare = this.#state === 'replicate' && this.#matchIndex < index;
+  }
+
+  /** Commits wait for this peer from now on, so it is not spare (G-4). */
+  onNeeded(): void {
+    this.#isSpare = false;
   }
 
   /** Makes an append due now, because the peer is waiting to learn that `index` is committed. */

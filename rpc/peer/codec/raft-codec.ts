@@ -18,6 +18,7 @@ import type {
   Envelope,
   HashReport,
   RaftMessage,
+  ReadLeaseOrder,
 } from '../../../raft/index.ts';
 import type { Handshake } from '../handshake.ts';
 import { handshakeFromWire } from '../handshake.ts';
@@ -140,6 +141,8 @@ function toWire({ term, message }: Envelope): kvorum.raft.v1.IRaftMessage {
           echo: message.echo ? echoToWire(message.echo) : null,
           diverged: message.diverged ? hashToWire(message.diverged) : null,
           clockSkewMs: message.clockSkewMs ?? null,
+          readLeaseGrant: grantToWire(message.readLease),
+          readLeaseRevoked: message.readLease === 'revoked' ? true : null,
         },
       };
     case 'heartbeatResponse':
@@ -152,6 +155,7 @@ function toWire({ term, message }: Envelope): kvorum.raft.v1.IRaftMessage {
           stateHash: message.stateHash ? hashToWire(message.stateHash) : null,
           wallMs: message.wall === undefined ? null : toU64(message.wall),
           diskLow: message.isDiskLow ?? null,
+          wantsReadLease: message.wantsReadLease ?? null,
         },
       };
     case 'timeoutNow':
@@ -191,6 +195,19 @@ function echoToWire({ stamp, commitIndex }: Echo): kvorum.raft.v1.IEcho {
 
 function echoFromWire({ stamp, commitIndex }: kvorum.raft.v1.IEcho): Echo {
   return { stamp: fromU64(stamp), commitIndex: logIndex(commitIndex) };
+}
+
+function grantToWire(order: ReadLeaseOrder | undefined): kvorum.raft.v1.IReadLeaseGrant | null {
+  if (order === undefined || order === 'revoked') return null;
+  const { stamp, durationMs, floor } = order;
+  return { stamp: toU64(stamp), durationMs: toU64(durationMs), floor: toU64(floor) };
+}
+
+function readLeaseFromWire(heartbeat: kvorum.raft.v1.IHeartbeat): ReadLeaseOrder | undefined {
+  if (heartbeat.readLeaseRevoked) return 'revoked';
+  if (!heartbeat.readLeaseGrant) return undefined;
+  const { stamp, durationMs, floor } = heartbeat.readLeaseGrant;
+  return { stamp: fromU64(stamp), durationMs: fromU64(durationMs), floor: logIndex(floor) };
 }
 
 function hashToWire({ index, hash }: HashReport): kvorum.raft.v1.IStateHash {
@@ -248,6 +265,7 @@ function kindFromWire(message: kvorum.raft.v1.IRaftMessage, term: Term): RaftMes
       echo: echo ? echoFromWire(echo) : undefined,
       diverged: diverged ? hashFromWire(diverged) : undefined,
       clockSkewMs: typeof clockSkewMs === 'number' ? fromS64(clockSkewMs) : undefined,
+      readLease: readLeaseFromWire(message.heartbeat),
     };
   }
   if (message.heartbeatResponse) {
@@ -260,6 +278,7 @@ function kindFromWire(message: kvorum.raft.v1.IRaftMessage, term: Term): RaftMes
       stateHash: stateHash ? hashFromWire(stateHash) : undefined,
       wall: typeof wallMs === 'number' ? asWallMs(fromU64(wallMs)) : undefined,
       isDiskLow: diskLow === true || undefined,
+      wantsReadLease: message.heartbeatResponse.wantsReadLease === true || undefined,
     };
   }
   return rareKindFromWire(message);

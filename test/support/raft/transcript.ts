@@ -251,6 +251,8 @@ function describeEvent(node: number, event: CoreEvent): string | undefined {
       return `n${node} installs a snapshot up to ${event.last.index}/${event.last.term}`;
     case 'transferAborted':
       return `n${node} aborts the transfer to ${nameOf(event.target)}`;
+    case 'readLeaseChanged':
+      return `n${node} counts the read lease of ${nameOf(event.peer)}: ${event.change}`;
     case 'diverged':
       return `n${node} finds ${nameOf(event.node)} diverged at ${event.index}: ${event.hash}, the quorum has ${event.quorumHash}`;
     case 'clockChanged':
