@@ -1,6 +1,7 @@
 /** `startNode`: the one place where the parts of a node are connected. */
 import type { ClusterId, NodeId } from '../base/brand.ts';
 import type { Clock } from '../base/clock.ts';
+import { leaseMsOf } from '../base/election-timeout.ts';
 import { invariant } from '../base/invariant.ts';
 import {
   defaultCompactionConfig,
@@ -130,8 +131,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     ...defaultCoreConfig,
     electionTimeoutMs,
     heartbeatMs: settings.heartbeatMs,
-    // The lease must end before the followers' promise not to vote (E-10); 0.9 is the default ratio.
-    leaseMs: Math.floor(electionTimeoutMs * 0.9),
+    leaseMs: leaseMsOf(electionTimeoutMs),
     pauseSuspectMs: Math.max(electionTimeoutMs / 2, 2 * settings.heartbeatMs),
     stallStepDownMs: electionTimeoutMs,
     clockSkewMsMax: settings.clockSkewMsMax,
