@@ -8,6 +8,11 @@ export type MemberView = {
   readonly name: string;
   readonly grpcAddress: string;
   readonly voter: boolean;
+  readonly region: string | undefined;
+  readonly zone: string | undefined;
+  readonly isReplica: boolean;
+  /** By its own report, or else by the leader's. */
+  readonly holdsReadLease: boolean;
   /** Undefined for a node that is not a member. */
   readonly standing: MemberRole | undefined;
   /** Why this voter does not count toward fault tolerance. Undefined for a healthy voter or a learner. */
@@ -141,6 +146,10 @@ function combine(
       name: member.name,
       grpcAddress: member.grpcAddress,
       voter: member.voter,
+      region: member.region,
+      zone: member.zone,
+      isReplica: member.isReplica === true,
+      holdsReadLease: (status ?? member).holdsReadLease === true,
       standing: standingOf(member),
       impairment,
       status,
@@ -153,6 +162,10 @@ function combine(
     const { name } = status;
     const nonMember = {
       voter: false,
+      region: undefined,
+      zone: undefined,
+      isReplica: false,
+      holdsReadLease: false,
       standing: undefined,
       impairment: undefined,
       problem: undefined,
@@ -165,6 +178,10 @@ function combine(
     ({ status, impairment }) => status !== undefined && impairment === undefined,
   );
   return { members, leader: current, toleratedFailures };
+}
+
+export function isVoter({ standing }: MemberView): boolean {
+  return standing !== undefined && standing !== 'learner';
 }
 
 function standingOf({ standing, voter }: MemberStatus): MemberRole {

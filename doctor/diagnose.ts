@@ -9,10 +9,12 @@ import {
   checkMargin,
   checkReachability,
 } from './checks/quorum.ts';
+import { checkRegions } from './checks/regions.ts';
 import { checkCertificates, checkWarnings } from './checks/security.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { Diagnosis, Finding, Severity, Unexamined } from './finding.ts';
 import { namesOf } from './format.ts';
+import { adviseLocally, isLocal } from './local-advice.ts';
 
 const severities: readonly Severity[] = ['critical', 'warning', 'note'];
 
@@ -25,6 +27,7 @@ const checks = [
   checkWarnings,
   checkCertificates,
   checkBackup,
+  checkRegions,
   checkElections,
   checkVersions,
   checkEndpoints,
@@ -37,7 +40,10 @@ export function diagnose(view: ClusterView, servesReads?: boolean): Diagnosis {
   const findings = checks
     .flatMap((check) => check(view))
     .toSorted((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
-  return { findings, unexamined: findUnexamined(view) };
+  return {
+    findings: isLocal(view) ? findings.map(adviseLocally) : findings,
+    unexamined: findUnexamined(view),
+  };
 }
 
 function diagnoseUnseen(view: ClusterView, servesReads: boolean | undefined): Diagnosis {

@@ -24,7 +24,9 @@ export function hasDiverged({ status }: MemberView, { leader }: ClusterView): bo
 
 export function describeHealth(view: ClusterView): string {
   if (view.leader === undefined) return 'unavailable';
-  const isHealthy = view.members.every(
+  // Replicas come and go.
+  const counted = view.members.filter(({ isReplica, status }) => !isReplica || status);
+  const isHealthy = counted.every(
     (member) =>
       member.status !== undefined &&
       member.impairment === undefined &&

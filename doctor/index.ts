@@ -3,11 +3,15 @@
  *
  *   cluster-view   asks every node for its status, and combines the responses; all else is pure
  *   health         the state and lag of each member, and the health of the whole
+ *   regions        the members by region and zone, their round trips, and whose loss is survived
+ *   distances      what those round trips mean for writes and the election timeout
  *   diagnose       runs the checks in checks/, and orders their findings
  */
-export { explainMissingLeader, isCutOff, silentMsMax, viewCluster } from './cluster-view.ts';
+export { explainMissingLeader, isCutOff, isVoter, silentMsMax, viewCluster } from './cluster-view.ts';
 export type { ClusterView, MemberView } from './cluster-view.ts';
 export { diagnose } from './diagnose.ts';
+export { findUnworkableTimeout, roundTripMsOf, writeCostOf } from './distances.ts';
+export type { WriteCost } from './distances.ts';
 export type { Diagnosis, Finding } from './finding.ts';
 export { formatBytes, formatSkew } from './format.ts';
 export {
@@ -20,3 +24,5 @@ export {
   stateOf,
   warningsOf,
 } from './health.ts';
+export { describeSurvival, geographyOf, locationOf } from './regions.ts';
+export type { Geography } from './regions.ts';

@@ -110,10 +110,13 @@ const checkLag: NodeCheck = (member, view) => {
     impairment === 'catching up' && 'is catching up',
   ].find((each) => typeof each === 'string');
   if (reason === undefined) return undefined;
+  // Replicas come and go, so one that has yet to get its first snapshot is routine.
+  const isNew = isJoining || (member.isReplica && status.appliedIndex === 0);
+  const awaited = isJoining ? 'does not vote yet' : 'is not ready yet';
   return {
-    code: isJoining ? 'NODE_JOINING' : 'NODE_LAGS',
-    severity: isJoining ? 'note' : 'warning',
-    problem: isJoining ? `${name} does not vote yet: it ${reason}` : `${name} ${reason}`,
+    code: isNew ? 'NODE_JOINING' : 'NODE_LAGS',
+    severity: isNew ? 'note' : 'warning',
+    problem: isNew ? `${name} ${awaited}: it ${reason}` : `${name} ${reason}`,
     remedy:
       'Watch its LAG. If that does not shrink, its disk or network is slower than the writes: reduce the load, or use a faster machine.',
     command: 'kvorum members',

@@ -5,6 +5,7 @@ import {
   explainMissingLeader,
   findUnreachedLeader,
   isCutOff,
+  isVoter,
 } from '../cluster-view.ts';
 import type { ClusterView, MemberView } from '../cluster-view.ts';
 import type { Finding } from '../finding.ts';
@@ -67,7 +68,8 @@ export function checkMargin(view: ClusterView): readonly Finding[] {
   if (leader === undefined) return [];
   const voters = members.filter(isVoter);
   const common = { nodes: [], runbook: 'no-failure-is-tolerated' };
-  const peers = leader.members.map(({ peerAddress }) => peerAddress).join(',');
+  const lasting = leader.members.filter(({ isReplica }) => isReplica !== true);
+  const peers = lasting.map(({ peerAddress }) => peerAddress).join(',');
   const command = `kvorum start --config NEW_NODE.yaml --join ${shell(peers)}`;
   if (voters.length < 3) {
     const problem = `with ${countOf(voters.length, 'voter')}, the cluster stops when a single node fails`;
@@ -102,8 +104,9 @@ export function checkReachability(view: ClusterView): readonly Finding[] {
     if (status === undefined) {
       if (name === unreached?.leader.name) return [];
       const seen = view.leader?.members.find((each) => each.name === name);
-      const finding = isHeard(seen) ? unreachable(member) : down(member, view);
-      return [{ ...common, ...finding, problem: `${finding.problem}: ${problem}` }];
+      const cause = isHeard(seen) ? unreachable(member) : down(member, view);
+      const finding = { ...common, ...cause, problem: `${cause.problem}: ${problem}` };
+      return [member.isReplica ? { ...finding, severity: 'note' } : finding];
     }
     if (member.standing === undefined) {
       return [
@@ -131,7 +134,7 @@ export function checkReachability(view: ClusterView): readonly Finding[] {
   });
 }
 
-type Cause = Pick<Finding, 'code' | 'problem' | 'remedy' | 'command'>;
+type Cause = Pick<Finding, 'code' | 'problem' | 'remedy' | 'command'> & Partial<Finding>;
 
 function unreachable({ name }: MemberView): Cause {
   return {
@@ -142,7 +145,17 @@ function unreachable({ name }: MemberView): Cause {
   };
 }
 
-function down({ name, standing }: MemberView, { leader }: ClusterView): Cause {
+function down({ name, standing, isReplica }: MemberView, { leader }: ClusterView): Cause {
+  if (isReplica) {
+    return {
+      code: 'REPLICA_DOWN',
+      problem: `the replica ${name} is down`,
+      remedy:
+        'The leader removes it after a while. If you need its capacity for reads, start another.',
+      command: null,
+      runbook: 'a-replica-is-down',
+    };
+  }
   const replace =
     standing === 'learner'
       ? `remove it with kvorum cluster remove ${shell(name)}`
@@ -212,8 +225,4 @@ export function checkEndpoints({ foreign = [] }: ClusterView): readonly Finding[
 /** A voter that only the caller cannot reach still counts. */
 function isHealthy({ impairment }: MemberView): boolean {
   return impairment === undefined;
-}
-
-function isVoter({ standing }: MemberView): boolean {
-  return standing !== undefined && standing !== 'learner';
 }

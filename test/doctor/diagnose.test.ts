@@ -67,6 +67,9 @@ const changing = {
   transferTarget: undefined,
 };
 
+const world = (placement = {}) => cluster(5).place('us us eu eu asia', placement);
+const withReplica = () => cluster(4).place('us eu asia asia*');
+
 /** A fault, and each finding as "severity code nodes". */
 const faults: readonly (readonly [string, SampleCluster, ...string[]])[] = [
   ['nothing', cluster()],
@@ -206,6 +209,58 @@ const faults: readonly (readonly [string, SampleCluster, ...string[]])[] = [
   ],
   ['a failing backup', cluster().set('n1', failingFor(60_000)), 'warning BACKUP_FAILS'],
   ['a long failing backup', cluster().set('n1', failingFor(2 * hourMs)), 'critical BACKUP_FAILS'],
+  ['three regions', world({ leaderRegions: ['us', 'eu'], readLeaseRegions: ['us', 'eu', 'asia'] })],
+  ['three zones', cluster().place('us/a us/b us/c')],
+  ['one region without zones', cluster().place('us us us')],
+  ['two regions', cluster().place('us/a us/a eu'), 'warning REGION_HOLDS_QUORUM n1,n2'],
+  [
+    'two equal regions',
+    cluster(4).place('us us eu eu'),
+    'warning REGION_HOLDS_QUORUM n3,n4',
+    'warning REGION_HOLDS_QUORUM n1,n2',
+    'note EVEN_VOTERS',
+  ],
+  ['two zones', cluster().place('us/a us/b us/b'), 'warning ZONE_HOLDS_QUORUM n2,n3'],
+  ['zones of one name in three regions', cluster().place('us/a eu/a asia/a')],
+  ['a home region', cluster(5).place('us/a us/b us/c eu* eu*'), 'note REGION_HOLDS_QUORUM n1,n2,n3'],
+  ['one voter with replicas', cluster().place('us eu* asia*'), 'warning TOO_FEW_VOTERS'],
+  ['a dead replica', withReplica().kill('n4'), 'note REPLICA_DOWN n4'],
+  ['a hidden replica', withReplica().hide('n4'), 'note NODE_UNREACHABLE n4'],
+  [
+    'a new replica',
+    withReplica().setMember('n4', { isReceivingSnapshot: true }).set('n4', at(0)),
+    'note NODE_JOINING n4',
+  ],
+  [
+    'a short election timeout',
+    world().set('all', { electionTimeoutMs: 200 }),
+    'warning ELECTION_TIMEOUT_TOO_SHORT',
+  ],
+  [
+    'a short election timeout, and only a replica far away',
+    cluster(4).place('us us us asia*').set('all', { electionTimeoutMs: 200 }),
+    'note REGION_HOLDS_QUORUM n1,n2,n3',
+  ],
+  ['a leader elsewhere', world({ leaderRegions: ['eu', 'us'] }), 'warning LEADER_NOT_PREFERRED n1'],
+  ['a leader in no listed region', world({ leaderRegions: ['eu'] }), 'warning LEADER_NOT_PREFERRED n1'],
+  [
+    'a preferred region that is down',
+    world({ leaderRegions: ['asia', 'us'] }).kill('n5'),
+    'warning NODE_DOWN n5',
+    'note LEADER_NOT_PREFERRED n1',
+  ],
+  [
+    'a missing lease',
+    world({ readLeaseRegions: ['us', 'eu'] }).set('n4', { holdsReadLease: undefined }),
+    'warning NO_READ_LEASE n4',
+  ],
+  ['a dead holder', world({ readLeaseRegions: ['eu'] }).kill('n4'), 'warning NODE_DOWN n4'],
+  [
+    'regions without members',
+    world({ leaderRegions: ['mars', 'us'], readLeaseRegions: ['moon'] }),
+    'warning EMPTY_REGION',
+    'warning EMPTY_REGION',
+  ],
   ['release 0.1.0', cluster().set('all', released), 'warning NO_RECENT_BACKUP'],
   ['no node', cluster(1).hide('n1'), 'critical NO_RESPONSE'],
 ];
@@ -259,6 +314,18 @@ test("a node's warning is split into problem, remedy and command, even one of a 
     { remedy: 'To update the list:', command: 'kvorum cluster add new:4514' },
     { severity: 'warning', problem: 'n2: odd', remedy: 'See the runbook.', command: null },
   ]);
+});
+
+test('nodes that reach each other over loopback get no command of systemd', async () => {
+  const down = async (host: string) => {
+    const broken = cluster(5).kill('n3');
+    for (const port of [1, 2, 3, 4, 5])
+      broken.setMember(`n${port}`, { peerAddress: `${host}:${port}` });
+    return (await examine(broken)).findings;
+  };
+  expect(await down('10.0.0.1')).toMatchObject([{ command: 'systemctl start kvorum' }]);
+  expect(await down('127.0.0.1')).toMatchObject([{ code: 'NODE_DOWN', command: null }]);
+  expect((await down('[::1]'))[0]?.remedy).toMatch(/^Under kvorum up, press h/);
 });
 
 test('an endpoint of another cluster is a finding', async () => {

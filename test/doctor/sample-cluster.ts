@@ -1,8 +1,8 @@
 /** A cluster with nothing to find, which tests break in one place. */
-import type { BackupStatus, MemberStatus, NodeDetails, NodeStatus } from '../../api/index.ts';
+import type { BackupStatus, MemberStatus, NodeDetails, NodeStatus, Placement } from '../../api/index.ts';
 import { asLogIndex } from '../../base/brand.ts';
 import { FakeClient } from '../cmd/fake-client.ts';
-import { addressOf, idOf, sampleStatus } from '../cmd/node-status.ts';
+import { addressOf, idOf, sampleMembers, sampleStatus } from '../cmd/node-status.ts';
 
 export const nowMs = Date.UTC(2030, 0, 31);
 export const hourMs = 3_600_000;
@@ -19,6 +19,15 @@ export const backup: BackupStatus = {
   problem: undefined,
   gaps: [],
 };
+
+const replica = { voter: false, standing: 'learner', staysLearner: true, isReplica: true } as const;
+
+/** Each node but n1 measures a little more. */
+const roundTripsMs = new Map([
+  ['eu us', 90],
+  ['asia us', 190],
+  ['asia eu', 160],
+]);
 
 export class SampleCluster {
   readonly client = new FakeClient();
@@ -79,6 +88,41 @@ export class SampleCluster {
     return this.set('n1', {
       members: members.map((each) => (each.name === name ? { ...each, ...change } : each)),
     });
+  }
+
+  /**
+   * Puts n1, n2, … in the given `region` or `region/zone`; a final `*` makes a replica. Every node reports the same
+   * membership, and every member of a region with read leases but the leader holds one.
+   */
+  place(locations: string, placement: Partial<Placement> = {}): this {
+    const { leaderRegions = [], readLeaseRegions = [] } = placement;
+    const placed = locations.split(' ').map((location, at) => {
+      const [region = '', zone] = location.replace('*', '').split('/');
+      return {
+        region,
+        ...(zone !== undefined && { zone }),
+        ...(location.endsWith('*') && replica),
+        holdsReadLease: at > 0 && readLeaseRegions.includes(region),
+      };
+    });
+    const membership = {
+      index: asLogIndex(8),
+      isCommitted: true,
+      isJoint: false,
+      transferTarget: undefined,
+      placement: { leaderRegions, readLeaseRegions },
+    };
+    for (const [own, status] of this.#statusesOf('all').entries()) {
+      const members = status.members.map((member, at) => {
+        const pair = [placed[own]?.region, placed[at]?.region].toSorted().join(' ');
+        const measured = at !== own && { roundTripMs: (roundTripsMs.get(pair) ?? 1) + own };
+        return { ...member, ...placed[at], ...measured };
+      });
+      const holdsReadLease = placed[own]?.holdsReadLease;
+      Object.assign(status, { members, membership, holdsReadLease, electionTimeoutMs: 2000 });
+      if (own === 0) this.client.view = sampleMembers({ members, membership });
+    }
+    return this;
   }
 
   /** The node does not respond to the caller. */
