@@ -82,10 +82,22 @@ function controlChanges(
   const load = after.isLoadOn ? 'the sample load started' : 'the sample load stopped';
   return [
     ...(before.isLoadOn === after.isLoadOn ? [] : [info(load)]),
+    ...regionChanges(before.isolatedRegions, after.isolatedRegions),
     ...after.nodes.flatMap((node) => {
       const was = before.nodes.find(({ name }) => name === node.name) ?? node;
       return [...processChange(was, node), ...linkChange(was, node)];
     }),
+  ];
+}
+
+function regionChanges(before: readonly string[] = [], after: readonly string[] = []): Change[] {
+  return [
+    ...after
+      .filter((region) => !before.includes(region))
+      .map((region) => warning(`region ${region} was cut off from the others`)),
+    ...before
+      .filter((region) => !after.includes(region))
+      .map((region) => info(`region ${region} was reconnected`)),
   ];
 }
 

@@ -1,9 +1,12 @@
 /** The nodes and the health of a cluster, as the UI shows them. Pure. */
+import { regionOf } from '../../../api/index.ts';
 import type { NodeStatus } from '../../../api/index.ts';
 import {
   describeHealth,
+  describeSurvival,
   diagnose,
   explainMissingLeader,
+  geographyOf,
   lagOf,
   stateOf,
 } from '../../../doctor/index.ts';
@@ -13,6 +16,7 @@ import type {
   ClusterFinding,
   ClusterSnapshot,
   ControlsState,
+  GeographyView,
   NodeStats,
   NodeView,
 } from './types.ts';
@@ -27,6 +31,7 @@ export const connecting: Overview = {
   term: null,
   toleratedFailures: -1,
   nodes: [],
+  geography: null,
   findings: [],
 };
 
@@ -58,13 +63,14 @@ export function overviewOf(
     term: Math.max(...statuses.map(({ term }) => term)),
     toleratedFailures,
     nodes: view.members.map((member) => nodeOf(member, view)),
+    geography: geographyViewOf(view),
     findings: diagnose(view).findings.map(findingOf),
   };
 }
 
 function withoutStatus(
   { refusal, connectionError, foreign }: ClusterView,
-  { clusterId, nodes }: Overview,
+  { clusterId, nodes, geography }: Overview,
   endpoints: readonly string[],
 ): Overview {
   const problem =
@@ -77,7 +83,21 @@ function withoutStatus(
     health: refusal === undefined ? 'unreachable' : 'refused',
     problem,
     clusterId,
-    nodes: nodes.map((node) => ({ ...node, ...unknown, problem: null })),
+    nodes: nodes.map((node) => ({ ...node, ...unknown, problem: null, holdsReadLease: false })),
+    geography: geography && { ...geography, roundTrips: [], survival: [] },
+  };
+}
+
+function geographyViewOf(view: ClusterView): GeographyView | null {
+  const geography = geographyOf(view);
+  if (!geography.isConfigured) return null;
+  return {
+    regions: geography.regions.map(({ name }) => ({
+      name,
+      leaderPreference: geography.leaderRegions.indexOf(name) + 1 || null,
+    })),
+    roundTrips: geography.roundTrips,
+    survival: view.leader === undefined ? [] : describeSurvival(geography),
   };
 }
 
@@ -88,6 +108,9 @@ function nodeOf(member: MemberView, view: ClusterView): NodeView {
     name,
     address: grpcAddress,
     isVoter: voter,
+    region: member.standing === undefined ? null : regionOf(member),
+    zone: member.zone ?? null,
+    holdsReadLease: member.holdsReadLease,
     role: isLeader ? 'leader' : roleOf(member),
     ...healthOf(member, view),
     lagEntries: isLeader ? 0 : (lagOf(member, view) ?? null),
@@ -95,9 +118,9 @@ function nodeOf(member: MemberView, view: ClusterView): NodeView {
   };
 }
 
-function roleOf({ status, voter }: MemberView): NodeView['role'] {
+function roleOf({ status, voter, isReplica }: MemberView): NodeView['role'] {
   if (status === undefined) return null;
-  if (!voter) return 'learner';
+  if (!voter) return isReplica ? 'replica' : 'learner';
   return status.role === 'candidate' || status.role === 'preCandidate' ? 'candidate' : 'follower';
 }
 
@@ -128,9 +151,12 @@ function findingOf({ code, severity, problem, remedy, command }: Finding): Clust
 /** What a fault of `kvorum up` causes. */
 const faultCodes = new Set(['NO_LEADER', 'LEADER_UNREACHABLE', 'NODE_DOWN', 'NODE_CUT_OFF']);
 
-/** The doctor advises on a deployment under systemd, which `kvorum up` is not. */
-export function adviseUnderUp(finding: ClusterFinding, { nodes }: ControlsState): ClusterFinding {
-  const hasFault = nodes.some((node) => node.process !== 'running' || node.isPartitioned);
+/** Unlike the doctor, the console knows that `kvorum up` runs the cluster, and which faults it has injected. */
+export function adviseUnderUp(finding: ClusterFinding, controls: ControlsState): ClusterFinding {
+  const { nodes, isolatedRegions = [] } = controls;
+  const hasFault =
+    isolatedRegions.length > 0 ||
+    nodes.some((node) => node.process !== 'running' || node.isPartitioned);
   if (hasFault && faultCodes.has(finding.code)) {
     return { ...finding, advice: 'Press Heal to undo the faults.', command: null };
   }

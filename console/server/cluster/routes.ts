@@ -18,10 +18,6 @@ const actionSchema: v.GenericSchema<ControlAction> = v.variant('action', [
     action: v.picklist(['isolate-region', 'reconnect-region']),
     region: v.pipe(v.string(), v.maxLength(63)),
   }),
-  v.object({
-    action: v.picklist(['isolate-region', 'reconnect-region']),
-    region: v.pipe(v.string(), v.maxLength(64)),
-  }),
 ]);
 
 /** The polling of the nodes ends when `signal` aborts. */

@@ -20,6 +20,8 @@ export type ClusterSnapshot = {
   readonly toleratedFailures: number;
   /** By name. While no node responds, these are the last known members. */
   readonly nodes: readonly NodeView[];
+  /** Null for a cluster without regions or zones. */
+  readonly geography: GeographyView | null;
   /** Newest first. */
   readonly events: readonly ClusterEvent[];
   /** Most urgent first. */
@@ -42,13 +44,32 @@ export type ClusterHealth =
   | 'unreachable'
   | 'refused';
 
+export type GeographyView = {
+  /** Those with a member. The preferred leader regions come first, in their order. */
+  readonly regions: readonly RegionView[];
+  /** Each pair of regions once, if it was measured. */
+  readonly roundTrips: readonly { readonly from: string; readonly to: string; readonly ms: number }[];
+  /** Phrases that say which region's and zone's loss the cluster survives. Empty without a leader. */
+  readonly survival: readonly string[];
+};
+
+export type RegionView = {
+  readonly name: string;
+  /** 1 for the most preferred leader region; null if it is none. */
+  readonly leaderPreference: number | null;
+};
+
 export type NodeView = {
   readonly name: string;
   /** Its gRPC address. */
   readonly address: string;
   readonly isVoter: boolean;
+  /** Null for a node that is not a member. */
+  readonly region: string | null;
+  readonly zone: string | null;
+  readonly holdsReadLease: boolean;
   /** Null if it does not respond. A deposed leader that does not know it yet is a follower here. */
-  readonly role: 'leader' | 'follower' | 'candidate' | 'learner' | null;
+  readonly role: 'leader' | 'follower' | 'candidate' | 'learner' | 'replica' | null;
   /** `cut-off`: it responds, but is not in contact with a leader. `impaired`: see `problem`, such as a full disk. */
   readonly health: 'healthy' | 'catching-up' | 'impaired' | 'cut-off' | 'unreachable';
   readonly problem: string | null;
@@ -115,8 +136,6 @@ export type ControlsState = {
   /** False for a cluster of one node. */
   readonly canPartition: boolean;
   readonly nodes: readonly NodeControlState[];
-  /** Only under `up --regions`. An isolated region's nodes still reach each other. */
-  readonly regions?: readonly { readonly name: string; readonly isIsolated: boolean }[];
   /** The regions that are cut off from the others. Absent unless `kvorum up` runs several. */
   readonly isolatedRegions?: readonly string[];
 };

@@ -1,4 +1,5 @@
 import './cluster.css';
+import './regions.css';
 import { useState } from 'react';
 import type { ReactNode } from 'react';
 import type { ClusterHealth, ClusterSnapshot, Sample } from '../../server/cluster/types.ts';
@@ -16,10 +17,11 @@ import {
 } from '../components/index.ts';
 import type { Tone } from '../components/index.ts';
 import { Charts } from './charts.tsx';
-import { ClusterControls, NodeControls } from './controls.tsx';
+import { ClusterControls, NodeControls, RegionControls } from './controls.tsx';
 import { Events } from './events.tsx';
 import { Findings, FindingsLink } from './findings.tsx';
 import { NodeTable } from './node-table.tsx';
+import { RegionMap } from './region-map.tsx';
 import { Topology } from './topology.tsx';
 import { useCluster } from './use-cluster.ts';
 
@@ -31,6 +33,8 @@ const healths: Readonly<Record<ClusterHealth, { label: string; tone: Tone }>> = 
   unreachable: { label: 'Unreachable', tone: 'danger' },
   refused: { label: 'Not permitted', tone: 'neutral' },
 };
+
+const regionsBesideEventsMax = 3;
 
 export function ClusterPage(): ReactNode {
   const { snapshot, samples, error } = useCluster();
@@ -50,6 +54,7 @@ export function ClusterPage(): ReactNode {
     );
   }
   const { controls, leader, findings } = snapshot;
+  const regionCount = snapshot.geography?.regions.length ?? 0;
   const { label, tone } = error
     ? ({ label: 'Not live', tone: 'neutral' } as const)
     : healths[snapshot.health];
@@ -75,7 +80,7 @@ export function ClusterPage(): ReactNode {
       {/* The frame reports a stopped console. */}
       {error && error.status !== 0 && <Notice tone="warning">{error.message}</Notice>}
       <div className={error ? 'stack is-stale' : 'stack'}>
-        <div className="overview">
+        <div className={regionCount > regionsBesideEventsMax ? 'overview is-wide' : 'overview'}>
           <Replication
             snapshot={error ? { ...snapshot, controls: null } : snapshot}
             latest={error ? undefined : samples.at(-1)}
@@ -109,9 +114,14 @@ function Replication({
   snapshot: ClusterSnapshot;
   latest: Sample | undefined;
 }): ReactNode {
-  const { controls, leader } = snapshot;
+  const { controls, leader, geography } = snapshot;
   const [chosen, choose] = useState<string>();
   const selection = { name: chosen ?? leader ?? controls?.nodes[0]?.name ?? '', choose };
+  const drawing = {
+    snapshot,
+    isWriting: (latest?.writesPerSecond ?? 0) > 0,
+    selection: controls ? selection : undefined,
+  };
   return (
     <Card
       title="Replication"
@@ -119,11 +129,19 @@ function Replication({
       actions={controls && <NodeControls controls={controls} {...selection} />}
       flush
     >
-      <Topology
-        snapshot={snapshot}
-        isWriting={(latest?.writesPerSecond ?? 0) > 0}
-        selection={controls ? selection : undefined}
-      />
+      {geography && geography.regions.length > 1 ? (
+        <RegionMap geography={geography} {...drawing} />
+      ) : (
+        <Topology {...drawing} />
+      )}
+      {geography && (
+        <div className="region-footer">
+          <p className="muted">{geography.survival.map(sentence).join(' ')}</p>
+          {controls?.isolatedRegions && (
+            <RegionControls regions={geography.regions} isolated={controls.isolatedRegions} />
+          )}
+        </div>
+      )}
     </Card>
   );
 }

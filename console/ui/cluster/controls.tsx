@@ -1,7 +1,7 @@
 /** The load and the faults of `kvorum up`. Their effects arrive with the next snapshot. */
 import { useMutation } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
-import type { ControlAction, ControlsState } from '../../server/cluster/types.ts';
+import type { ControlAction, ControlsState, RegionView } from '../../server/cluster/types.ts';
 import { api } from '../api/index.ts';
 import { Button, toast } from '../components/index.ts';
 import type { IconName } from '../components/index.ts';
@@ -36,8 +36,8 @@ type ClusterControlsProps = { controls: ControlsState; leader: string | null };
 
 /** The highlighted button is the next step towards seeing a failover: load, kill, heal. */
 export function ClusterControls({ controls, leader }: ClusterControlsProps): ReactNode {
-  const { isLoadOn, nodes } = controls;
-  const hasFault = nodes.some((node) => node.process !== 'running' || node.isPartitioned);
+  const { isLoadOn, nodes, isolatedRegions = [] } = controls;
+  const hasFault = isolatedRegions.length > 0 || nodes.some((node) => node.process !== 'running' || node.isPartitioned);
   const isLeaderUp = nodes.some(({ name, process }) => name === leader && process === 'running');
   return (
     <>
@@ -62,6 +62,27 @@ export function ClusterControls({ controls, leader }: ClusterControlsProps): Rea
         disabled={!hasFault}
       />
     </>
+  );
+}
+
+type RegionControlsProps = { regions: readonly RegionView[]; isolated: readonly string[] };
+
+export function RegionControls({ regions, isolated }: RegionControlsProps): ReactNode {
+  return (
+    <fieldset className="node-controls row" aria-label="Faults of regions">
+      {regions.map(({ name: region }) => {
+        const isIsolated = isolated.includes(region);
+        return (
+          <Control
+            key={region}
+            small
+            action={{ action: isIsolated ? 'reconnect-region' : 'isolate-region', region }}
+            icon={isIsolated ? 'link' : 'unlink'}
+            label={`${isIsolated ? 'Reconnect' : 'Cut off'} ${region}`}
+          />
+        );
+      })}
+    </fieldset>
   );
 }
 

@@ -18,6 +18,7 @@ export function statusOf(node: NodeView, { controls }: ClusterSnapshot): NodeSta
   if (control?.process === 'paused') return { label: 'Paused', tone: 'warning' };
   if (control?.process === 'restarting') return { label: 'Restarting', tone: 'warning' };
   if (control?.isPartitioned === true) return { label: 'Partitioned', tone: 'warning' };
+  if (controls?.isolatedRegions?.includes(node.region ?? '') === true) return byHealth['cut-off'];
   return byHealth[node.health];
 }
 

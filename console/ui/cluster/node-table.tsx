@@ -17,6 +17,11 @@ function statistic(header: string, show: (stats: NodeStats) => string): Column<N
   return { header, numeric: true, render: ({ stats }) => (stats === null ? unknown : show(stats)) };
 }
 
+const location: Column<NodeView> = {
+  header: 'Region',
+  render: ({ region, zone }) => (zone === null ? (region ?? unknown) : `${region}/${zone}`),
+};
+
 function columnsOf(snapshot: ClusterSnapshot): Column<NodeView>[] {
   const health = (node: NodeView): ReactNode => {
     const { label, tone } = statusOf(node, snapshot);
@@ -32,6 +37,7 @@ function columnsOf(snapshot: ClusterSnapshot): Column<NodeView>[] {
     { header: 'Node', render: ({ name }) => <strong>{name}</strong> },
     { header: 'Health', render: health },
     { header: 'Role', render: (node) => roleOf(node) ?? unknown },
+    ...(snapshot.geography === null ? [] : [location]),
     { header: 'Address', render: ({ address }) => <code>{address}</code> },
     {
       header: 'Lag',

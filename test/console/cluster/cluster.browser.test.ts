@@ -1,10 +1,12 @@
-/** The Cluster page, on a real `kvorum up`. */
+/** The Cluster page, on a real `kvorum up`; its regions, on statuses that the test makes up. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { SystemClock } from '../../../base/system.ts';
 import { connectToCluster } from '../../../console/index.ts';
+import type { Controls } from '../../../console/index.ts';
+import { SampleCluster } from '../../doctor/sample-cluster.ts';
 import { TestProcess, waitFor } from '../../support/cluster/cluster-process.ts';
 import { freeBasePort, freePorts } from '../../support/free-ports.ts';
 import { expectAccessible, serveConsole, useBrowser } from '../support/browser.ts';
@@ -38,6 +40,42 @@ test('a cluster that does not respond is shown as unreachable', async () => {
   const alert = page.getByRole('alert').filter({ hasText: 'Cluster unreachable' });
   expect(await alert.textContent()).toContain(endpoints[0]);
   await expectAccessible(page);
+});
+
+test('regions are drawn with their round trips and leases, and can be cut off', async () => {
+  const placement = { leaderRegions: ['us', 'eu'], readLeaseRegions: ['asia'] };
+  const { client, endpoints } = new SampleCluster(6).place('us us eu eu asia asia*', placement);
+  const backend = connectToCluster({ endpoints, timeoutMs: 1000 }, new SystemClock());
+  onTestFinished(() => backend.close());
+  let isolatedRegions: string[] = [];
+  const controls: Controls = {
+    state: () => ({ isLoadOn: false, canPartition: true, nodes: [], isolatedRegions }),
+    act: async (request) => {
+      isolatedRegions = request.action === 'isolate-region' ? [request.region] : [];
+      return await Promise.resolve({ done: request.action });
+    },
+  };
+  const cluster = () => ({ ...backend.cluster(), status: client.status.bind(client) });
+  const page = await browser.open((await serveConsole({ ...backend, cluster, controls })).loginUrl);
+  const card = page.getByRole('region', { name: 'Replication' });
+  const drawing = async () => await card.getByRole('img').getAttribute('aria-label');
+
+  await expect.poll(drawing, pollOptions).toMatch(/^Region us: n1: Leader.* Region eu: n3/);
+  expect(await drawing()).toContain(
+    'Region asia: n5: Follower, lag 0, read lease; n6: Replica, lag 0, read lease. ' +
+      'us to eu: 90 ms. us to asia: 190 ms. eu to asia: 162 ms',
+  );
+  await card.getByText('Survives the loss of any one region.').waitFor();
+
+  await card.getByRole('button', { name: 'Cut off eu' }).click();
+  await expect.poll(drawing, pollOptions).toContain('us to eu: cut off. us to asia: 190 ms');
+  await page.getByText('region eu was cut off from the others').waitFor();
+  await expectAccessible(page);
+
+  await page.setViewportSize({ width: 375, height: 700 });
+  await card.getByRole('button', { name: 'Reconnect eu' }).click();
+  await expect.poll(drawing, pollOptions).toContain('us to eu: 90 ms');
+  expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(375);
 });
 
 test('three buttons show a failover under load', async () => {
