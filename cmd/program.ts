@@ -15,7 +15,7 @@ import { choiceOption } from './cli/choice-option.ts';
 import type { OpenClient } from './cli/client-port.ts';
 import { findClientToken } from './cli/client-token.ts';
 import { clusterCommand, membersCommand } from './cli/cluster/cluster-commands.ts';
-import type { RunWithCluster } from './cli/cluster/cluster-commands.ts';
+import type { RunWithCluster } from './cli/cluster/cluster-changes.ts';
 import type { CommandIo } from './cli/command-io.ts';
 import { compactCommand } from './cli/compact.ts';
 import { doctorCommand } from './cli/doctor.ts';

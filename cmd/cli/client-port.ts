@@ -20,6 +20,8 @@ import type {
   ClusterMembers,
   CompactionStatus,
   NodeStatus,
+  PlacementRequest,
+  PlacementResult,
   TokenRequest,
 } from '../../api/index.ts';
 import type { AtomicResult, Check, LoadCommand, Mutation } from '../../storage/index.ts';
@@ -114,6 +116,7 @@ export interface KvClient {
 export interface AdminCalls {
   members(): Promise<ClusterMembers>;
   changeMembership(request: ChangeRequest): Promise<ChangeResult>;
+  setPlacement(request: PlacementRequest): Promise<PlacementResult>;
   /** Resolves to the new leader. */
   transferLeadership(target: string | undefined): Promise<NodeId>;
   /** Starts or polls a compaction. Unlike the others, it goes to the member that advertises `address`. */

@@ -15,8 +15,8 @@ const runbook = 'docs/operations/runbook.md';
 const colors = { critical: 31, warning: 33, note: 36 } as const;
 
 const help = `
-Checks the quorum, lag, disks, clocks, versions, ports, backups and certificates. It changes nothing, and needs no
-leader. Once the cluster has an admin token, any other token can only check that a strong read succeeds.
+Checks the quorum, regions, lag, disks, clocks, versions, ports, backups and certificates. It changes nothing, and needs
+no leader. Once the cluster has an admin token, any other token can only check that a strong read succeeds.
 
 Exits with 0 if there are only notes or nothing, 11 for a warning, and 12 for a critical finding;
 with 5 if the token is no admin token, and 6 if no node responds.

@@ -10,6 +10,7 @@ const otherSpellings: readonly (readonly [RegExp, string])[] = [
   [/^(?:member|members? (?:list|ls)|cluster (?:members|list))$/, 'members'],
   [/^(?:(?:endpoint|cluster) (?:status|health)|health)$/, 'status'],
   [/^(?:cluster )?move-leader$/, 'cluster transfer-leader'],
+  [/^(regions|prefer-leader|read-leases)$/, 'cluster $1'],
   [/^(get|set|delete|list|watch)$/, 'kv $1'],
   [/^(?:kv )?put$/, 'kv set'],
   [/^(?:kv )?(?:del|rm)$/, 'kv delete'],
@@ -77,7 +78,7 @@ export function formatFailure(failure: Failure, args: readonly string[]): string
 
 /** Scans the raw arguments, because the format is needed even if parsing failed. */
 function wantsJson(args: readonly string[]): boolean {
-  if (args.includes('doctor') && args.includes('--json')) return true;
+  if ((args.includes('doctor') || args.includes('cluster')) && args.includes('--json')) return true;
   return args.some(
     (arg, position) =>
       /^(?:--output=)?(?:nd)?json$/i.test(arg) &&

@@ -6,6 +6,7 @@ import { asLogIndex } from '../../base/brand.ts';
 import type { ChangeResult, ChangeRequest, ClusterMembers, TokenRequest } from '../../api/admin.ts';
 import type { DatabaseEntry, TokenEntry } from '../../client/core/catalog-client.ts';
 import type { NodeStatus } from '../../api/gateway.ts';
+import type { PlacementRequest } from '../../api/placement.ts';
 import type { AtomicResult } from '../../storage/index.ts';
 import type {
   AdminCalls,
@@ -201,6 +202,18 @@ export class FakeClient implements KvClient, AdminCalls, CatalogCalls {
     const next = this.changeResults.length > 1 ? this.changeResults.shift() : this.changeResults[0];
     if (next instanceof Error) throw next;
     return { membershipIndex: asLogIndex(9), nodeId: idOf('n3'), waitsFor: undefined, ...next };
+  }
+
+  readonly placements: PlacementRequest[] = [];
+
+  async setPlacement(request: PlacementRequest): ReturnType<AdminCalls['setPlacement']> {
+    this.placements.push(request);
+    await this.#hangOrFail();
+    const { leaderRegions = [], readLeaseRegions = [] } = {
+      ...this.view.membership.placement,
+      ...request,
+    };
+    return { membershipIndex: asLogIndex(9), placement: { leaderRegions, readLeaseRegions } };
   }
 
   async transferLeadership(target: string | undefined): Promise<NodeStatus['nodeId']> {

@@ -24,6 +24,7 @@ export function previewChange(change: AdminChange, view: ClusterMembers): string
     }
     case 'promote': {
       const member = requireMember(view, change.member);
+      if (member.isReplica === true) throw invalid('A replica cannot be promoted.');
       return `promote ${describe(member)}; ${describeQuorumAfter(view, { added: 1 - votes(member) })}`;
     }
     case 'demote': {
@@ -96,8 +97,8 @@ function invalid(message: string): CommandError {
   return new CommandError(message, { exitCode: exitCodes.usage, code: 'INVALID_REQUEST' });
 }
 
-function describe({ name, id, voter }: MemberStatus): string {
-  return `${voter ? 'voter' : 'learner'} ${name} (${id})`;
+function describe({ name, id, voter, isReplica }: MemberStatus): string {
+  return `${voter ? 'voter' : isReplica === true ? 'replica' : 'learner'} ${name} (${id})`;
 }
 
 function votes({ voter }: MemberStatus): number {

@@ -2,6 +2,7 @@
  * Actions of the `cluster` commands: preview a change, confirm a removal or demotion, apply the change and wait for it
  * to complete. Every command is safe to repeat, because it resumes from the current membership.
  */
+import type { Command } from 'commander';
 import { asLogIndex } from '../../../base/brand.ts';
 import type { LogIndex, NodeId } from '../../../base/brand.ts';
 import { pause } from '../../../base/clock.ts';
@@ -17,23 +18,30 @@ import { exitCodes } from '../../exit-codes.ts';
 import type { ExitCode } from '../../exit-codes.ts';
 import { parseAddress } from '../../input/address.ts';
 import { previewChange, previewTransfer } from './change-preview.ts';
-import type { AdminCalls } from '../client-port.ts';
+import type { AdminCalls, KvClient } from '../client-port.ts';
 import type { CommandIo } from '../command-io.ts';
 import { requireConfirmation } from '../confirm.ts';
 import { CommandError } from '../errors.ts';
+import type { GlobalOptions } from '../global-options.ts';
 import type { Output } from '../output.ts';
 
 /** Interval between checks of a learner's progress. */
 const pollMs = 500;
 
 export type ClusterContext = {
-  readonly client: AdminCalls;
+  readonly client: AdminCalls & Pick<KvClient, 'status'>;
   readonly output: Output;
   readonly io: Pick<CommandIo, 'ask' | 'stdinIsTerminal' | 'canConnect'>;
   readonly clock: Clock;
   /** Called before a request that may change the cluster is sent. */
   readonly onSending: () => void;
 };
+
+/** Opens a client and runs `action`, whose result becomes the exit code. */
+export type RunWithCluster = (
+  command: Command,
+  action: (context: ClusterContext, options: GlobalOptions) => Promise<number>,
+) => Promise<void>;
 
 export type ChangeOptions = {
   readonly dryRun: boolean;

@@ -11,7 +11,7 @@ import {
   streamBackup,
 } from '../../../client/core/index.ts';
 import type { DatabaseEntry } from '../../../client/core/index.ts';
-import type { ChangeRequest, NodeStatus, TokenRequest } from '../../../api/index.ts';
+import type { ChangeRequest, NodeStatus, PlacementRequest, TokenRequest } from '../../../api/index.ts';
 import type {
   AdminCalls,
   CatalogCalls,
@@ -128,6 +128,10 @@ export class ClusterClient implements KvClient, AdminCalls, CatalogCalls {
     target: string | undefined,
   ): ReturnType<AdminCalls['transferLeadership']> {
     return await this.#admin.transferLeadership(target);
+  }
+
+  async setPlacement(request: PlacementRequest): ReturnType<AdminCalls['setPlacement']> {
+    return await this.#admin.setPlacement(request);
   }
 
   async compact(...call: Parameters<AdminCalls['compact']>): ReturnType<AdminCalls['compact']> {

@@ -16,16 +16,10 @@ import { formatAddress } from '../../input/address.ts';
 import { dayMs, parseDuration } from '../../input/duration.ts';
 import { valueOf } from '../../input/parsed.ts';
 import { changeCluster, transferLeader } from './cluster-changes.ts';
-import type { ChangeOptions, ClusterContext } from './cluster-changes.ts';
+import type { ChangeOptions, RunWithCluster } from './cluster-changes.ts';
 import { UsageError } from '../errors.ts';
-import type { GlobalOptions } from '../global-options.ts';
 import { showMembers } from './members.ts';
-
-/** Opens a client and runs `action`, whose result becomes the exit code. */
-export type RunWithCluster = (
-  command: Command,
-  action: (context: ClusterContext, options: GlobalOptions) => Promise<number>,
-) => Promise<void>;
+import { regionCommands } from './region-commands.ts';
 
 type RawChangeOptions = {
   readonly dryRun?: boolean;
@@ -52,7 +46,7 @@ export function membersCommand(runWithCluster: RunWithCluster): Command {
 export function clusterCommand(runWithCluster: RunWithCluster): Command {
   const cluster = new Command('cluster')
     .description(
-      'add, replace and remove members, transfer leadership, and recover from a lost majority',
+      'change members, transfer leadership, manage regions, and recover from a lost majority',
     )
     .addHelpText('after', clusterHelp);
   for (const command of [
@@ -62,6 +56,7 @@ export function clusterCommand(runWithCluster: RunWithCluster): Command {
     promoteCommand(runWithCluster),
     demoteCommand(runWithCluster),
     transferCommand(runWithCluster),
+    ...regionCommands(runWithCluster),
   ]) {
     cluster.addCommand(command);
   }

@@ -1,9 +1,10 @@
 /** The `members` command: lists the members as the leader sees them. */
+import { regionOf } from '../../../api/index.ts';
 import type { ClusterMembers, MemberStatus } from '../../../api/index.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import type { ExitCode } from '../../exit-codes.ts';
 import type { AdminCalls } from '../client-port.ts';
-import { isCutOff, knownMatchIndex } from '../../../doctor/index.ts';
+import { isCutOff, knownMatchIndex, locationOf } from '../../../doctor/index.ts';
 import type { GlobalOptions } from '../global-options.ts';
 import { formatTable } from '../output.ts';
 import type { Output } from '../output.ts';
@@ -21,11 +22,14 @@ export async function showMembers(context: {
 }
 
 function formatMembers(view: ClusterMembers, options: { readonly color: boolean }): string {
-  const header = ['NODE', 'ID', 'ROLE', 'LAG', 'SILENT', 'PEER', 'GRPC', 'NOTE'];
+  const hasRegions = view.members.some(({ region, zone }) => (region ?? zone) !== undefined);
+  const columns = ['ROLE', 'LAG', 'SILENT', 'PEER', 'GRPC', 'NOTE'];
+  const header = ['NODE', 'ID', ...(hasRegions ? ['REGION'] : []), ...columns];
   const rows = byName(view).map((member) => [
     member.name,
     member.id,
-    roleOf(member, view),
+    ...(hasRegions ? [locationOf(member)] : []),
+    member.isReplica === true ? 'replica' : roleOf(member, view),
     formatLag(lagOf(member, view)),
     formatSilence(member, view),
     member.peerAddress,
@@ -52,14 +56,15 @@ function summarize(view: ClusterMembers): string {
 
 /** Returns the items of the NOTE column. */
 function notesOn(member: MemberStatus, view: ClusterMembers): readonly string[] {
-  const { learner, staysLearner, replaces, isReceivingSnapshot } = member;
+  const { learner, staysLearner, replaces, isReceivingSnapshot, isReplica } = member;
   const obstacle = learner?.obstacle;
   const replaced = view.members.find(({ id }) => id === replaces);
   const isAlive = replaced?.voter === true && !isCutOff(replaced);
   return [
     ...(member.id !== view.leaderId && isCutOff(member) ? ['cut off'] : []),
     ...(isReceivingSnapshot === true ? ['receiving a snapshot'] : []),
-    ...(staysLearner === true ? ['permanent learner'] : []),
+    ...(staysLearner === true && isReplica !== true ? ['permanent learner'] : []),
+    ...(member.holdsReadLease === true ? ['read lease'] : []),
     ...(obstacle === undefined || staysLearner === true ? [] : [obstacle]),
     ...(replaces === undefined ? [] : [`replacing ${nameIn(view, replaces)}`]),
     ...(isAlive ? [`${replaced.name} is alive`] : []),
@@ -106,6 +111,10 @@ function toJson(view: ClusterMembers): unknown {
       role: roleOf(member, view),
       peerAddress: member.peerAddress,
       grpcAddress: member.grpcAddress,
+      region: regionOf(member),
+      zone: member.zone ?? null,
+      replica: member.isReplica ?? false,
+      holdsReadLease: member.holdsReadLease ?? false,
       lag: lagOf(member, view) ?? null,
       silentMs: member.silentMs ?? null,
       learner: member.learner ?? null,

@@ -1,4 +1,5 @@
 /** The `status` command: shows the status of every member in one table. */
+import { regionOf } from '../../../api/index.ts';
 import {
   backupOf,
   describeHealth,
@@ -7,7 +8,9 @@ import {
   explainMissingLeader,
   formatBytes,
   formatSkew,
+  geographyOf,
   lagOf,
+  locationOf,
   stateOf,
   viewCluster,
   warningsOf,
@@ -21,6 +24,7 @@ import { CommandError } from '../errors.ts';
 import type { GlobalOptions } from '../global-options.ts';
 import { formatTable } from '../output.ts';
 import type { Output } from '../output.ts';
+import { formatRegions, regionsToJson } from './regions.ts';
 
 type StatusContext = {
   readonly client: Pick<KvClient, 'status'>;
@@ -61,10 +65,16 @@ export async function showStatus(context: StatusContext): Promise<ExitCode> {
   });
 }
 
-/** Formats a summary line, a table of members and any warnings, without a trailing newline. */
+/** Formats a summary line, a table of members, any warnings and the regions, without a trailing newline. */
 export function formatView(view: ClusterView, options: { readonly color: boolean }): string {
-  const header = ['NODE', 'ROLE', 'STATE', 'LAG', 'FSYNC p99', 'DISK', 'VERSION', 'GRPC'];
-  const rows = view.members.map((member) => toRow(member, view));
+  const hasRegions = geographyOf(view).isConfigured;
+  const columns = ['ROLE', 'STATE', 'LAG', 'FSYNC p99', 'DISK', 'VERSION', 'GRPC'];
+  const header = ['NODE', ...(hasRegions ? ['REGION'] : []), ...columns];
+  const rows = view.members.map((member) => [
+    member.name,
+    ...(hasRegions ? [member.standing === undefined ? '–' : locationOf(member)] : []),
+    ...toCells(member, view),
+  ]);
   const cutOff = view.members
     .filter(({ status, impairment }) => status !== undefined && impairment === 'cut off')
     .map(({ name, problem }) => `${name} is cut off: ${problem}`);
@@ -76,6 +86,7 @@ export function formatView(view: ClusterView, options: { readonly color: boolean
     ...describeUpgrade(view),
     ...describeBackup(backupOf(view)),
     ...warnings,
+    ...(hasRegions ? ['', formatRegions(view, options)] : []),
   ].join('\n');
 }
 
@@ -97,14 +108,13 @@ function summarize(view: ClusterView): string {
   ].join('   ');
 }
 
-function toRow(member: MemberView, view: ClusterView): readonly string[] {
-  const { status } = member;
+function toCells(member: MemberView, view: ClusterView): readonly string[] {
+  const { status, isReplica } = member;
   if (status === undefined) {
-    return [member.name, '–', 'unreachable', '–', '–', '–', '–', member.grpcAddress];
+    return [isReplica ? 'replica' : '–', 'unreachable', '–', '–', '–', '–', member.grpcAddress];
   }
   return [
-    member.name,
-    member.standing === 'learner' ? 'learner' : status.role,
+    isReplica ? 'replica' : member.standing === 'learner' ? 'learner' : status.role,
     stateOf(member, view),
     formatLag(lagOf(member, view)),
     `${(status.fsyncP99Us / 1000).toFixed(1)} ms`,
@@ -130,11 +140,16 @@ function toJson(view: ClusterView): unknown {
     underWay: describePendingChanges(view),
     warnings: warningsOf(view),
     backup: backupToJson(backupOf(view)),
+    ...regionsToJson(view),
     members: view.members.map((member) => ({
       name: member.name,
       grpcAddress: member.grpcAddress,
       voter: member.voter,
       standing: member.standing ?? null,
+      region: member.standing === undefined ? null : regionOf(member),
+      zone: member.zone ?? null,
+      replica: member.isReplica,
+      holdsReadLease: member.holdsReadLease,
       reachable: member.status !== undefined,
       lag: lagOf(member, view) ?? null,
       status: member.status ?? null,
