@@ -20,6 +20,9 @@ export function logEvent(logger: Logger, event: CoreEvent, self: NodeId): void {
     case 'snapshotInstalled':
       logger.info({ index: event.last.index, term: event.last.term }, 'installed a snapshot');
       return;
+    case 'transferToPreferred':
+      logger.info({ target: event.target }, 'transferring leadership to a preferred region');
+      return;
     case 'transferAborted':
       logger.warn({ target: event.target, term: event.term }, 'leadership transfer timed out');
       return;

@@ -16,6 +16,7 @@ import type { IndexedMembership } from './membership/membership.ts';
 import { Outbox } from './outbox.ts';
 import { PeerClocks } from './health/peer-clocks.ts';
 import { PeerDisks } from './health/peer-disks.ts';
+import { PreferredLeader } from './health/preferred-leader.ts';
 import { emptyHardState, Persistence } from './persistence.ts';
 import type { CoreEvent } from './ready.ts';
 import { createIdSource } from './shared.ts';
@@ -70,6 +71,7 @@ export function boot({ nodeId, config }: CoreOptions, stored: BootState, deps: C
     shutdown: { hasBegun: false },
     peerClocks: new PeerClocks({ nodeId, config, clock }),
     peerDisks: new PeerDisks({ nodeId, config, disk }),
+    preferredLeader: new PreferredLeader(nodeId, config),
     lostPeers: new Set(),
     nextId: createIdSource(deps),
     events,

@@ -68,6 +68,7 @@ export class Leader {
     this.grantor = new ReadLeaseGrantor(shared, { rounds, peers, reads: this.reads, transfer });
     shared.peerClocks.forget();
     shared.peerDisks.forget();
+    shared.preferredLeader.onElected(this.#membership);
     this.#syncPeers();
     for (const peer of shared.lostPeers) peers.get(peer)?.onLost();
     this.#appendEntries([{ kind: 'leaderStart', command: new Uint8Array(0) }], log.lastStamp);
@@ -197,6 +198,7 @@ export class Leader {
     this.#promoteLearner();
     this.#transfer.checkClocks(now);
     this.#transfer.checkDisks(this.#quorumSince, now);
+    this.#transfer.checkRegion(now);
   }
 
   onDurable(now: MonotonicMs): void {
@@ -289,6 +291,7 @@ export class Leader {
       peerClocks.onResponse(from, { wall, sentAt }, now);
     }
     peerDisks.onResponse(from, message.isDiskLow === true);
+    this.#shared.preferredLeader.onResponse(from, message.appliedIndex);
     if (stateHash !== undefined) divergence.onReport(from, stateHash, this.#membership);
     if (this.grantor.onResponse(from, message, now)) this.#onReadLeaseEnded();
   }

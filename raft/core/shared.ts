@@ -12,6 +12,7 @@ import type { RaftMessage } from './message.ts';
 import type { Outbox } from './outbox.ts';
 import type { PeerClocks } from './health/peer-clocks.ts';
 import type { PeerDisks } from './health/peer-disks.ts';
+import type { PreferredLeader } from './health/preferred-leader.ts';
 import type { Persistence } from './persistence.ts';
 import type { CoreEvent, ReadResult } from './ready.ts';
 import type { EntryChecksum } from './types.ts';
@@ -40,6 +41,7 @@ export type Shared = {
   /** Used only by a leader, but kept here because the same node may lead the next term. */
   readonly peerClocks: PeerClocks;
   readonly peerDisks: PeerDisks;
+  readonly preferredLeader: PreferredLeader;
   /** Peers that this node, as leader, found to have lost acknowledged entries. */
   readonly lostPeers: Set<NodeId>;
   /** Returns increasing ids for reads and heartbeat stamps, unique even across restarts. */

@@ -1,6 +1,7 @@
 /**
  * Leadership transfer for one term (thesis 3.10): picks the target, and sends it TimeoutNow once it has the whole
- * log. Also starts a transfer unasked when this leader's wall clock is skewed (N-2) or its disk is nearly full (W-13).
+ * log. Also starts a transfer unasked when this leader's wall clock is skewed (N-2), its disk is nearly full (W-13), or
+ * another region is preferred.
  */
 import type { MonotonicMs, NodeId } from '../../base/brand.ts';
 import type { Reconfiguration } from './membership/reconfiguration.ts';
@@ -35,7 +36,7 @@ export class TransferCoordinator {
     if (target !== undefined && !memberships.latest.membership.voters.includes(target)) {
       return { kind: 'refused', reason: 'notAVoter' };
     }
-    const chosen = target ?? this.state.target ?? this.#findSuccessor(now);
+    const chosen = target ?? this.state.target ?? this.#findPreferred(now) ?? this.#findSuccessor(now);
     if (chosen === undefined || !this.#peers.isInContact(chosen, now)) {
       return { kind: 'refused', reason: 'unreachable' };
     }
@@ -93,6 +94,41 @@ export class TransferCoordinator {
     peerDisks.evaluate(memberships.latest.membership, isReachable, now);
     if (this.state.target !== undefined || !peerDisks.isTransferDue(now)) return;
     if (this.begin(undefined, now).kind === 'begun') peerDisks.onTransferAttempt(now);
+  }
+
+  /** Likewise for a preferred region; see `PreferredLeader`. */
+  checkRegion(now: MonotonicMs): void {
+    const { preferredLeader, memberships, persistence, events } = this.#shared;
+    const { membership } = memberships.latest;
+    if (!preferredLeader.follow(membership)) return;
+    const isHealthy = (voter: NodeId): boolean => this.#isHealthy(voter, now);
+    preferredLeader.evaluate({ membership, commitIndex: persistence.commitIndex, isHealthy }, now);
+    if (this.state.target !== undefined) return;
+    const target = this.#peers.findMostUpToDate(preferredLeader.findDue(now), now);
+    if (target === undefined || this.begin(target, now).kind !== 'begun') return;
+    preferredLeader.onTransferAttempt(now);
+    events.push({ kind: 'transferToPreferred', target });
+  }
+
+  #isHealthy(voter: NodeId, now: MonotonicMs): boolean {
+    const { divergence, peerClocks, peerDisks } = this.#shared;
+    return (
+      this.#peers.get(voter)?.state === 'replicate' &&
+      this.#peers.isInContact(voter, now) &&
+      !peerClocks.isSkewed(voter) &&
+      !peerDisks.isLow(voter) &&
+      divergence.noticeFor(voter) === undefined
+    );
+  }
+
+  #findPreferred(now: MonotonicMs): NodeId | undefined {
+    const { preferredLeader, memberships } = this.#shared;
+    const { voters } = memberships.latest.membership;
+    // The successors are those of the last heartbeat.
+    const current = preferredLeader.successors.filter(
+      (id) => voters.includes(id) && this.#isHealthy(id, now),
+    );
+    return this.#peers.findMostUpToDate(current, now);
   }
 
   /** Returns the most up-to-date voter that is neither skewed (N-2) nor diverged (H-2), preferably with free space. */
