@@ -6,6 +6,7 @@ import { invariant } from '../base/invariant.ts';
 import {
   defaultCompactionConfig,
   defaultCoreConfig,
+  locationOf,
   transferBeforeShutdown,
   RaftNode,
 } from '../raft/index.ts';
@@ -18,6 +19,7 @@ import {
   GrpcBootstrapPeers,
   PeerTransport,
   RequestMeter,
+  RoundTrips,
   SnapshotClient,
 } from '../rpc/index.ts';
 import {
@@ -27,6 +29,7 @@ import {
   ContinuousBackup,
   describeMembers,
   describeMembership,
+  LocationKeeper,
   readsOf,
   RecentEvents,
   RequestGateway,
@@ -52,6 +55,7 @@ import { enterCluster, membershipCodec } from './bootstrap.ts';
 import { logClock } from './log-clock.ts';
 import type { NodePorts, NodeSettings } from './ports.ts';
 import { followRebuild } from './rebuild.ts';
+import { Regions } from './regions.ts';
 
 /** What front ends need of a running node. */
 export type NodeParts = {
@@ -176,6 +180,8 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     forwardClient.setPeers(roster.peers);
   };
   connectPeers();
+  const location = locationOf(settings);
+  const roundTrips = new RoundTrips(peerIdentity, location, { clock, addressOf, dialPeer });
 
   const diskUsage = new DiskUsage(dataDir.directory, clock, stats);
   opened.add(() => diskUsage.close());
@@ -194,7 +200,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       commitIndex: core.commitIndex,
       appliedIndex: core.lastApplied,
       lastIndex: core.lastIndex,
-      members: describeMembers(core, nodeId),
+      members: describeMembers(core, nodeId, (peer) => roundTrips.of(peer)),
       membership: describeMembership(core),
       logBaseIndex: log.base.index,
       fsyncP99Us: log.fsyncP99Us,
@@ -208,6 +214,8 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       diskRoom: diskCare.status(),
       clusterVersion: stateMachine.clusterVersion,
       maxClusterVersion: settings.maxClusterVersion,
+      electionTimeoutMs,
+      ...location,
       ...(backupStatus && { backup: backupStatus }),
     };
   };
@@ -244,10 +252,11 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   });
   const calls = new GrpcBootstrapPeers(settings.name, { clock, membershipCodec, callPeer });
   const hello: NodeParts['hello'] = async (address) => await calls.hello(address);
+  const clusterVersion = (): number => stateMachine.clusterVersion;
   const versions: VersionKeeper = new VersionKeeper({
     nodeId,
     node: () => node,
-    current: () => stateMachine.clusterVersion,
+    current: clusterVersion,
     allowed: () => settings.maxClusterVersion,
     hello,
     clock,
@@ -255,6 +264,24 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     audit,
     onFatal,
   });
+  const locations: LocationKeeper = new LocationKeeper({
+    node: () => node,
+    membership: () => roster.latest,
+    clusterVersion,
+    audit,
+    onFatal,
+  });
+  const regions: Regions = new Regions(
+    { nodeId, location, electionTimeoutMs },
+    {
+      clock,
+      logger,
+      membership: () => roster.latest,
+      isLeader: () => node.leaderTerm !== undefined,
+      roundTrips,
+      locations,
+    },
+  );
   const backup: ContinuousBackup = new ContinuousBackup({
     clusterId,
     nodeId,
@@ -307,6 +334,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
         if (event.kind === 'membershipChanged') {
           roster.update(event.membership);
           connectPeers();
+          regions.wake();
         }
         if (event.kind === 'roleChanged') {
           versions.wake();
@@ -323,8 +351,10 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   );
   gateway.attach(node);
   observer?.onStarted(stores, node);
+  regions.wake();
   opened.add(async () => {
     versions.stop();
+    regions.close();
     backup.close();
     gateway.stop();
     await node.stop();
@@ -361,7 +391,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
 
   const admin = new ClusterAdmin(
     { nodeId, clusterId, electionTimeoutMs },
-    { node, clock, hello, requiredVersion: () => versions.required },
+    { node, clock, hello, clusterVersion, requiredVersion: () => versions.required },
   );
   const receive = (envelopes: readonly Envelope[]): void => {
     observer?.onReceived(envelopes);
@@ -374,6 +404,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     isRemoved,
     onOtherCluster: (handshake) => ports.onOtherCluster?.(handshake),
     onContact: (id, address) => transport.recordHandshake(id, address),
+    onLocation: (id, announced) => locations.onAnnounced(id, announced),
     watchWrite: (write) => node.watchWrite(write),
     offerSnapshot: async (offer) => await node.offerSnapshot(offer),
     join: async (request) => await auditJoin(audit, request, admin.join(request)),

@@ -46,6 +46,7 @@ export type {
   Lineage,
   RecoveryHandlers,
 } from './peer/recovery-calls.ts';
+export { RoundTrips } from './peer/round-trips.ts';
 export { PeerServer } from './peer/server.ts';
 export { PeerService } from './peer/service.ts';
 export type { ClusterDecision, LocalCluster, StreamSink } from './peer/service.ts';

@@ -14,6 +14,7 @@ export { AuditLog, endOfError, endOfFailure } from './admin/audit-log.ts';
 export type { ActionEnd, Actor, AuditedAction } from './admin/audit-log.ts';
 export { auditJoin } from './admin/audited-join.ts';
 export { ClusterAdmin } from './admin/cluster-admin.ts';
+export { LocationKeeper } from './admin/location-keeper.ts';
 export { describeMembers, describeMembership } from './admin/member-status.ts';
 export { RecentEvents } from './admin/recent-events.ts';
 export { Roster } from './admin/roster.ts';

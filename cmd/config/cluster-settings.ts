@@ -1,4 +1,5 @@
-/** The settings that place a node in its cluster: its name, its advertised addresses, and whether it bootstraps or joins. */
+/** The settings that place a node in its cluster: its name, region and addresses, and whether it bootstraps or joins. */
+import { parseRegionName, regionNameRule } from '../../base/region.ts';
 import { formatAddress, isWildcardHost, parseAddress, parseHost } from '../input/address.ts';
 import type { Address } from '../input/address.ts';
 import { parseBoolean } from '../input/choice.ts';
@@ -126,6 +127,12 @@ export function parseName(text: string): Parsed<string> {
   const value = text.trim();
   if (/^[A-Za-z0-9][A-Za-z0-9-]{0,62}$/.test(value)) return { value };
   return { problem: `"${text}" is not 1 to 63 letters, digits and dashes` };
+}
+
+/** Also reads a zone. */
+export function parseRegion(text: string): Parsed<string> {
+  const value = parseRegionName(text);
+  return value === undefined ? { problem: `"${text}" is not ${regionNameRule}` } : { value };
 }
 
 function parseMember(text: string): Parsed<string> {

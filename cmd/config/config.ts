@@ -12,7 +12,7 @@ import { parseBoolean, parseChoice } from '../input/choice.ts';
 import { dayMs, parseDuration } from '../input/duration.ts';
 import { parseInteger } from '../input/number.ts';
 import { parseSize } from '../input/size.ts';
-import { parseName, readCluster, readJoin } from './cluster-settings.ts';
+import { parseName, parseRegion, readCluster, readJoin } from './cluster-settings.ts';
 import type { Advertised, JoinConfig } from './cluster-settings.ts';
 import { byDefault, SettingReader } from './config-sources.ts';
 import type { ConfigSources, SettingOrigin } from './config-sources.ts';
@@ -45,6 +45,9 @@ export type NodeConfig = {
   readonly initialCluster: ReadonlyMap<string, Address>;
   /** Set if the node joins an existing cluster. Ignored once it is a member. */
   readonly join: JoinConfig | undefined;
+  /** Where the node runs, in lower case. */
+  readonly region?: string | undefined;
+  readonly zone?: string | undefined;
   /** Election timeouts are randomized in [this, twice this). */
   readonly electionTimeoutMs: number;
   readonly heartbeatMs: number;
@@ -121,6 +124,8 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
   const { peerCredentialPaths, peerAcceptsClearText } = readPeerSecurity(reader);
   const { advertised, initialCluster } = readCluster(reader, { name, grpc, peer, joins });
   const join = readJoin(reader, advertised?.peer);
+  const region = reader.read('region', parseRegion);
+  const zone = reader.read('zone', parseRegion);
   checkListeners(reader, { http, grpc, peer });
   const { electionTimeoutMs, heartbeatMs } = readTimes(reader);
   const clockSkewMsMax = reader.read(
@@ -201,6 +206,8 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
     advertised,
     initialCluster,
     join,
+    region,
+    zone,
     electionTimeoutMs,
     heartbeatMs,
     clockSkewMsMax,

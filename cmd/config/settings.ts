@@ -100,6 +100,16 @@ export const nodeSettings: readonly {
     description: 'with --join: name or id of a dead voter to replace',
   },
   {
+    name: 'region',
+    argument: '<name>',
+    description: 'region in which this node runs, such as us-east (default: default)',
+  },
+  {
+    name: 'zone',
+    argument: '<name>',
+    description: 'zone within that region, such as us-east-1a (default: none)',
+  },
+  {
     name: 'election-timeout',
     argument: '<duration>',
     description: 'time without contact from the leader before an election starts (default: 500ms)',

@@ -9,6 +9,132 @@ export namespace kvorum {
         /** Namespace v1. */
         namespace v1 {
 
+            /** Properties of a ProbeRequest. */
+            interface IProbeRequest {
+
+                /** ProbeRequest handshake */
+                handshake?: (kvorum.raft.v1.IHandshake|null);
+
+                /** ProbeRequest ping */
+                ping?: (kvorum.raft.v1.ProbeRequest.IPing|null);
+            }
+
+            /** Represents a ProbeRequest. */
+            class ProbeRequest implements IProbeRequest {
+
+                /**
+                 * Constructs a new ProbeRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.raft.v1.IProbeRequest);
+
+                /** ProbeRequest handshake. */
+                public handshake?: (kvorum.raft.v1.IHandshake|null);
+
+                /** ProbeRequest ping. */
+                public ping?: (kvorum.raft.v1.ProbeRequest.IPing|null);
+
+                /** ProbeRequest content. */
+                public content?: ("handshake"|"ping");
+
+                /**
+                 * Encodes the specified ProbeRequest message. Does not implicitly {@link kvorum.raft.v1.ProbeRequest.verify|verify} messages.
+                 * @param message ProbeRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.raft.v1.IProbeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ProbeRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ProbeRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.raft.v1.ProbeRequest;
+            }
+
+            namespace ProbeRequest {
+
+                /** Properties of a Ping. */
+                interface IPing {
+
+                    /** Ping region */
+                    region?: (string|null);
+
+                    /** Ping zone */
+                    zone?: (string|null);
+                }
+
+                /** Represents a Ping. */
+                class Ping implements IPing {
+
+                    /**
+                     * Constructs a new Ping.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: kvorum.raft.v1.ProbeRequest.IPing);
+
+                    /** Ping region. */
+                    public region: string;
+
+                    /** Ping zone. */
+                    public zone: string;
+
+                    /**
+                     * Encodes the specified Ping message. Does not implicitly {@link kvorum.raft.v1.ProbeRequest.Ping.verify|verify} messages.
+                     * @param message Ping message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    public static encode(message: kvorum.raft.v1.ProbeRequest.IPing, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Ping message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns Ping
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.raft.v1.ProbeRequest.Ping;
+                }
+            }
+
+            /** Properties of a ProbeResponse. */
+            interface IProbeResponse {
+            }
+
+            /** Represents a ProbeResponse. */
+            class ProbeResponse implements IProbeResponse {
+
+                /**
+                 * Constructs a new ProbeResponse.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.raft.v1.IProbeResponse);
+
+                /**
+                 * Encodes the specified ProbeResponse message. Does not implicitly {@link kvorum.raft.v1.ProbeResponse.verify|verify} messages.
+                 * @param message ProbeResponse message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.raft.v1.IProbeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ProbeResponse message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ProbeResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.raft.v1.ProbeResponse;
+            }
+
             /** Properties of a LineageRequest. */
             interface ILineageRequest {
             }

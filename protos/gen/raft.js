@@ -38,6 +38,356 @@ export const kvorum = $root.kvorum = (() => {
              */
             const v1 = {};
 
+            v1.ProbeRequest = (function() {
+
+                /**
+                 * Properties of a ProbeRequest.
+                 * @memberof kvorum.raft.v1
+                 * @interface IProbeRequest
+                 * @property {kvorum.raft.v1.IHandshake|null} [handshake] ProbeRequest handshake
+                 * @property {kvorum.raft.v1.ProbeRequest.IPing|null} [ping] ProbeRequest ping
+                 */
+
+                /**
+                 * Constructs a new ProbeRequest.
+                 * @memberof kvorum.raft.v1
+                 * @classdesc Represents a ProbeRequest.
+                 * @implements IProbeRequest
+                 * @constructor
+                 * @param {kvorum.raft.v1.IProbeRequest=} [properties] Properties to set
+                 */
+                function ProbeRequest(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ProbeRequest handshake.
+                 * @member {kvorum.raft.v1.IHandshake|null|undefined} handshake
+                 * @memberof kvorum.raft.v1.ProbeRequest
+                 * @instance
+                 */
+                ProbeRequest.prototype.handshake = null;
+
+                /**
+                 * ProbeRequest ping.
+                 * @member {kvorum.raft.v1.ProbeRequest.IPing|null|undefined} ping
+                 * @memberof kvorum.raft.v1.ProbeRequest
+                 * @instance
+                 */
+                ProbeRequest.prototype.ping = null;
+
+                // OneOf field names bound to virtual getters and setters
+                let $oneOfFields;
+
+                /**
+                 * ProbeRequest content.
+                 * @member {"handshake"|"ping"|undefined} content
+                 * @memberof kvorum.raft.v1.ProbeRequest
+                 * @instance
+                 */
+                Object.defineProperty(ProbeRequest.prototype, "content", {
+                    get: $util.oneOfGetter($oneOfFields = ["handshake", "ping"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                /**
+                 * Encodes the specified ProbeRequest message. Does not implicitly {@link kvorum.raft.v1.ProbeRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.raft.v1.ProbeRequest
+                 * @static
+                 * @param {kvorum.raft.v1.IProbeRequest} message ProbeRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ProbeRequest.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.handshake != null && Object.hasOwnProperty.call(message, "handshake"))
+                        $root.kvorum.raft.v1.Handshake.encode(message.handshake, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                    if (message.ping != null && Object.hasOwnProperty.call(message, "ping"))
+                        $root.kvorum.raft.v1.ProbeRequest.Ping.encode(message.ping, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ProbeRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.raft.v1.ProbeRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.raft.v1.ProbeRequest} ProbeRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ProbeRequest.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.raft.v1.ProbeRequest();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.handshake = $root.kvorum.raft.v1.Handshake.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 2: {
+                                message.ping = $root.kvorum.raft.v1.ProbeRequest.Ping.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                ProbeRequest.Ping = (function() {
+
+                    /**
+                     * Properties of a Ping.
+                     * @memberof kvorum.raft.v1.ProbeRequest
+                     * @interface IPing
+                     * @property {string|null} [region] Ping region
+                     * @property {string|null} [zone] Ping zone
+                     */
+
+                    /**
+                     * Constructs a new Ping.
+                     * @memberof kvorum.raft.v1.ProbeRequest
+                     * @classdesc Represents a Ping.
+                     * @implements IPing
+                     * @constructor
+                     * @param {kvorum.raft.v1.ProbeRequest.IPing=} [properties] Properties to set
+                     */
+                    function Ping(properties) {
+                        if (properties)
+                            for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    }
+
+                    /**
+                     * Ping region.
+                     * @member {string} region
+                     * @memberof kvorum.raft.v1.ProbeRequest.Ping
+                     * @instance
+                     */
+                    Ping.prototype.region = "";
+
+                    /**
+                     * Ping zone.
+                     * @member {string} zone
+                     * @memberof kvorum.raft.v1.ProbeRequest.Ping
+                     * @instance
+                     */
+                    Ping.prototype.zone = "";
+
+                    /**
+                     * Encodes the specified Ping message. Does not implicitly {@link kvorum.raft.v1.ProbeRequest.Ping.verify|verify} messages.
+                     * @function encode
+                     * @memberof kvorum.raft.v1.ProbeRequest.Ping
+                     * @static
+                     * @param {kvorum.raft.v1.ProbeRequest.IPing} message Ping message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Ping.encode = function encode(message, writer, q) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (q === undefined)
+                            q = 0;
+                        if (q > $util.recursionLimit)
+                            throw Error("max depth exceeded");
+                        if (message.region != null && Object.hasOwnProperty.call(message, "region"))
+                            writer.uint32(/* id 1, wireType 2 =*/10).string(message.region);
+                        if (message.zone != null && Object.hasOwnProperty.call(message, "zone"))
+                            writer.uint32(/* id 2, wireType 2 =*/18).string(message.zone);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Ping message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof kvorum.raft.v1.ProbeRequest.Ping
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {kvorum.raft.v1.ProbeRequest.Ping} Ping
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Ping.decode = function decode(reader, length, error, long) {
+                        if (!(reader instanceof $Reader))
+                            reader = $readerOf(reader);
+                        if (long === undefined)
+                            long = 0;
+                        if (long > $Reader.recursionLimit)
+                            throw Error("maximum nesting depth exceeded");
+                        let end, message;
+                        if (length === undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = new $root.kvorum.raft.v1.ProbeRequest.Ping();
+                        while (reader.pos < end) {
+                            let tag = reader.uint32();
+                            if (tag === error)
+                                break;
+                            switch (tag >>> 3) {
+                            case 1: {
+                                    message.region = reader.string();
+                                    break;
+                                }
+                            case 2: {
+                                    message.zone = reader.string();
+                                    break;
+                                }
+                            default:
+                                reader.skipType(tag & 7, long);
+                                break;
+                            }
+                        }
+                        if (length !== undefined) {
+                            if (reader.pos !== end)
+                                throw RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        return message;
+                    };
+
+                    return Ping;
+                })();
+
+                return ProbeRequest;
+            })();
+
+            v1.ProbeResponse = (function() {
+
+                /**
+                 * Properties of a ProbeResponse.
+                 * @memberof kvorum.raft.v1
+                 * @interface IProbeResponse
+                 */
+
+                /**
+                 * Constructs a new ProbeResponse.
+                 * @memberof kvorum.raft.v1
+                 * @classdesc Represents a ProbeResponse.
+                 * @implements IProbeResponse
+                 * @constructor
+                 * @param {kvorum.raft.v1.IProbeResponse=} [properties] Properties to set
+                 */
+                function ProbeResponse(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Encodes the specified ProbeResponse message. Does not implicitly {@link kvorum.raft.v1.ProbeResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.raft.v1.ProbeResponse
+                 * @static
+                 * @param {kvorum.raft.v1.IProbeResponse} message ProbeResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ProbeResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ProbeResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.raft.v1.ProbeResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.raft.v1.ProbeResponse} ProbeResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ProbeResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.raft.v1.ProbeResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ProbeResponse;
+            })();
+
             v1.LineageRequest = (function() {
 
                 /**

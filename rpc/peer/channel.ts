@@ -28,6 +28,7 @@ export const peerMethods = {
   forward: '/kvorum.raft.v1.Peer/Forward',
   snapshot: '/kvorum.raft.v1.Peer/InstallSnapshot',
   dispatch: '/kvorum.raft.v1.Peer/Dispatch',
+  probe: '/kvorum.raft.v1.Peer/Probe',
   lineage: '/kvorum.raft.v1.Peer/Lineage',
   supersede: '/kvorum.raft.v1.Peer/Supersede',
   resetAdmin: '/kvorum.raft.v1.Peer/ResetAdmin',

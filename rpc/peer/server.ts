@@ -19,8 +19,8 @@ import { grpcCodes } from '../codec/status.ts';
 const waitingBytesMax = 1024 * 1024;
 
 const bounds = {
-  // Enough for the largest cluster: five streams per member, plus those that linger for seconds after a restart.
-  connectionsMax: 256,
+  // Enough for the largest cluster: six streams per member, plus those that linger for seconds after a restart.
+  connectionsMax: 512,
   evictsWhenFull: true,
   // Heartbeats queued behind non-members could cost the leader its quorum.
   prefersAuthenticated: true,
@@ -30,7 +30,7 @@ const bounds = {
   streamWindowBytes: 4 * 1024 * 1024,
   connectionWindowBytes: 4 * 1024 * 1024,
   // The sum over all connections, so that no connection can starve another.
-  callsMax: 256 * 8,
+  callsMax: 512 * 8,
   // Holds a full append from each member plus what arrives while it waits. Non-members can use at most a quarter.
   requestBytesMax: 512 * 1024 * 1024,
   // The largest unary request; streams have their own limit.
@@ -77,6 +77,7 @@ export class PeerServer {
       [peerMethods.forward, stream((sink) => service.forward(sink))],
       [peerMethods.snapshot, stream((sink) => service.snapshot(sink))],
       [peerMethods.dispatch, stream((sink) => service.dispatch(sink))],
+      [peerMethods.probe, stream((sink) => service.probe(sink))],
     ]);
     for (const [method, handler] of recovery === undefined ? [] : recoveryMethods(recovery)) {
       handlers.set(method, unary(handler));

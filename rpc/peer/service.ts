@@ -5,6 +5,7 @@
  * - Forward: commands for the leader (`forward-client.ts`).
  * - InstallSnapshot: snapshot transfer (`snapshot-client.ts`).
  * - Dispatch: queue consumers (`dispatch-client.ts`).
+ * - Probe: round trips and locations (`round-trips.ts`).
  *
  * Every stream must begin with a valid handshake. Malformed input ends only its own stream, never this node.
  */
@@ -14,7 +15,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import { kvorum } from '../../protos/gen/raft.js';
-import type { EntryId, Envelope, Membership } from '../../raft/index.ts';
+import type { EntryId, Envelope, Location, Membership } from '../../raft/index.ts';
 import type { PeerStarts } from '../../storage/index.ts';
 import { decodeDispatch, encodeDispatchEvents } from './codec/dispatch-codec.ts';
 import type { DispatchHandlers, DispatchLink, JoinResult, JoinRequest } from '../../api/index.ts';
@@ -29,6 +30,7 @@ import { peerMessageBytesMax } from './channel.ts';
 import { PeerProtocolError, PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
 import { decodeExchange, decodeWire, fromU64 } from './codec/raft-codec.ts';
 import { decodeSnapshotRequest } from './codec/snapshot-codec.ts';
+import { decodeProbe } from './round-trips.ts';
 import { SnapshotSession } from './snapshot-service.ts';
 import type { OfferSnapshot } from './snapshot-service.ts';
 
@@ -61,6 +63,8 @@ export type LocalCluster = Omit<HandshakeContext, 'nodeId'> & {
   readonly receive: (from: NodeId, envelopes: readonly Envelope[]) => Promise<void> | undefined;
   /** Reports an accepted handshake and the address that the peer advertises. */
   readonly onContact: (from: NodeId, peerAddress: string) => void;
+  /** Reports where a peer says that it is. */
+  readonly onLocation?: (from: NodeId, location: Location) => void;
   /** Reports a handshake from another cluster, which is then rejected. */
   readonly onOtherCluster?: (handshake: Handshake) => void;
   /** See `RaftNode.watchWrite`. */
@@ -270,6 +274,26 @@ export class PeerService {
         link?.close();
       },
     );
+  }
+
+  /** Opens a stream that responds to one peer's pings. */
+  probe(sink: StreamSink): StreamSession {
+    let from: NodeId | undefined;
+    const respond = (): void => sink.write(wire.ProbeResponse.encode({}).finish());
+    return this.#session(sink, (bytes) => {
+      const content = decodeProbe(bytes);
+      if (content.kind === 'ping') {
+        if (from === undefined) throw new PeerProtocolError('expected a handshake');
+        respond();
+        this.#requireCluster().onLocation?.(from, content.location);
+        return undefined;
+      }
+      if (from !== undefined) throw new PeerProtocolError('received a second handshake');
+      return this.#admit(content.handshake, () => {
+        ({ from } = content.handshake);
+        respond();
+      });
+    });
   }
 
   /** Opens a stream that receives a snapshot from the leader. */

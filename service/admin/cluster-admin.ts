@@ -45,7 +45,7 @@ import {
 } from './member-names.ts';
 import { describeMembers, describeMembership } from './member-status.ts';
 import { changeFailure, transferFailure } from './membership-errors.ts';
-import { requireKnownRegions, requireRegionsVersion } from './placement-check.ts';
+import { awaitPlacementAllowed } from './placement-check.ts';
 
 export type AdminNode = Pick<
   RaftNode<unknown>,
@@ -65,6 +65,8 @@ export type ClusterAdminDeps = {
   readonly hello: (address: string) => Promise<PeerInfo>;
   /** The cluster version that a new member must support. */
   readonly requiredVersion: () => number;
+  /** The version in this node's applied state. */
+  readonly clusterVersion: () => number;
 };
 
 type CoreStatus = ReturnType<AdminNode['status']>;
@@ -107,12 +109,18 @@ export class ClusterAdmin implements AdminPort {
     { change, basedOn, force }: ChangeRequest<AdminChange | PlacementChange>,
     { deadline }: { readonly deadline: MonotonicMs },
   ): Promise<ChangeResult> {
+    if (change.kind === 'setPlacement') {
+      const { clock, clusterVersion } = this.#deps;
+      const membership = (): Membership => this.#requireLeader().membership;
+      await awaitPlacementAllowed(
+        change,
+        { force, deadline },
+        { clock, clusterVersion, membership },
+      );
+    }
     const status = this.#requireSettled();
     const { membership } = status;
-    const step =
-      change.kind === 'setPlacement'
-        ? this.#planPlacement(change, membership, force)
-        : await this.#plan(change, status);
+    const step = await this.#plan(change, status);
     const { nodeId } = step;
     if (step.kind === 'none') return this.#result(status.membershipIndex, nodeId);
     const isPinned = basedOn !== 0;
@@ -223,7 +231,7 @@ export class ClusterAdmin implements AdminPort {
     };
   }
 
-  async #plan(change: AdminChange, status: CoreStatus): Promise<Step> {
+  async #plan(change: AdminChange | PlacementChange, status: CoreStatus): Promise<Step> {
     const { membership } = status;
     switch (change.kind) {
       case 'add':
@@ -246,15 +254,11 @@ export class ClusterAdmin implements AdminPort {
         const node = resolveMember(membership, member);
         return { kind: 'propose', nodeId: node, change: { kind, node, peerAddress, grpcAddress } };
       }
+      case 'setPlacement':
+        return { kind: 'propose', nodeId: this.#options.nodeId, change };
       default:
         return assertNever(change);
     }
-  }
-
-  #planPlacement(change: PlacementChange, membership: Membership, force: boolean): Step {
-    requireRegionsVersion(this.#deps.requiredVersion());
-    if (!force) requireKnownRegions(change, membership);
-    return { kind: 'propose', nodeId: this.#options.nodeId, change };
   }
 
   async #planAdd(

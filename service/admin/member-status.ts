@@ -6,13 +6,18 @@ import type { MembershipStatus, MemberStatus, MemberRole } from '../../api/index
 type CoreStatus = ReturnType<RaftNode<unknown>['status']>;
 
 /** Returns all members, sorted by id, as the node `self` sees them. */
-export function describeMembers(core: CoreStatus, self: NodeId): readonly MemberStatus[] {
+export function describeMembers(
+  core: CoreStatus,
+  self: NodeId,
+  roundTripOf?: (peer: NodeId) => number | undefined,
+): readonly MemberStatus[] {
   const { membership, peers, role, durableIndex } = core;
   return [...membership.members].map(([id, member]) => {
     const peer = peers.find((candidate) => candidate.peer === id);
     const isLeader = id === self && role === 'leader';
     const { name, peerAddress, grpcAddress, staysLearner, replaces } = member;
     const { region, zone, isReplica } = member;
+    const roundTripMs = roundTripOf?.(id);
     return {
       id,
       name,
@@ -29,6 +34,7 @@ export function describeMembers(core: CoreStatus, self: NodeId): readonly Member
       ...(region !== undefined && { region }),
       ...(zone !== undefined && { zone }),
       ...(isReplica === true && { isReplica }),
+      ...(roundTripMs !== undefined && { roundTripMs }),
     };
   });
 }

@@ -1,38 +1,73 @@
 /** What the leader checks before it proposes a placement. */
-import { InvalidRequestError, UpgradeRequiredError, regionOf } from '../../api/index.ts';
+import type { MonotonicMs } from '../../base/brand.ts';
+import { pause } from '../../base/clock.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { KvorumError } from '../../base/errors.ts';
+import { regionOf } from '../../base/region.ts';
+import { InvalidRequestError, UpgradeRequiredError, upgradeWaitMs } from '../../api/index.ts';
 import type { PlacementChange } from '../../api/index.ts';
 import type { Membership } from '../../raft/index.ts';
 
 /** Older nodes reject a membership with locations, replicas or a placement (N-6). */
 export const regionsClusterVersion = 2;
 
-export function requireRegionsVersion(current: number): void {
-  if (current >= regionsClusterVersion) return;
-  throw new UpgradeRequiredError(regionsClusterVersion, current, 'placement by region');
+const retryMs = 100;
+
+type Deps = {
+  readonly clock: Clock;
+  readonly clusterVersion: () => number;
+  /** Throws if this node does not lead. */
+  readonly membership: () => Membership;
+};
+
+/**
+ * Resolves if the change is allowed, and rejects with the reason if not. It waits a moment before it gives up, because
+ * a cluster that has just started is about to raise its version and to record its regions.
+ */
+export async function awaitPlacementAllowed(
+  change: PlacementChange,
+  { force, deadline }: { readonly force: boolean; readonly deadline: MonotonicMs },
+  { clock, clusterVersion, membership }: Deps,
+): Promise<void> {
+  const giveUpAt = Math.min(deadline, clock.monotonic() + upgradeWaitMs);
+  for (;;) {
+    const current = membership();
+    const error =
+      findOldVersion(clusterVersion()) ?? (force ? undefined : findUselessRegion(change, current));
+    if (error === undefined) return;
+    if (clock.monotonic() + retryMs >= giveUpAt) throw error;
+    await pause(clock, retryMs);
+  }
+}
+
+function findOldVersion(current: number): KvorumError | undefined {
+  if (current >= regionsClusterVersion) return undefined;
+  return new UpgradeRequiredError(regionsClusterVersion, current, 'placement by region');
 }
 
 /**
- * Throws if the change adds a region where it would have no effect, which is probably a typing error. A region that is
- * already listed may stay, even if its members are gone.
+ * Finds an added region that would have no effect, which is probably a typing error. A region that is already listed
+ * may stay, even if its members are gone.
  */
-export function requireKnownRegions(change: PlacementChange, membership: Membership): void {
-  const { members, placement } = membership;
+function findUselessRegion(
+  change: PlacementChange,
+  { members, placement }: Membership,
+): KvorumError | undefined {
   const known = new Set([...members.values()].map(regionOf));
   const canLead = new Set([...members.values()].filter((one) => !one.staysLearner).map(regionOf));
   const leaders = added(change.leaderRegions, placement?.leaderRegions);
   const holders = added(change.readLeaseRegions, placement?.readLeaseRegions);
   const unknown = [...leaders, ...holders].find((region) => !known.has(region));
   if (unknown !== undefined) {
-    throw new InvalidRequestError(
+    return new InvalidRequestError(
       `No member is in the region ${unknown}; the regions are ${listOf(known)}. --force accepts it anyway.`,
     );
   }
   const voterless = leaders.find((region) => !canLead.has(region));
-  if (voterless !== undefined) {
-    throw new InvalidRequestError(
-      `The region ${voterless} has no voter that could lead; the voters are in ${listOf(canLead)}. --force accepts it anyway.`,
-    );
-  }
+  if (voterless === undefined) return undefined;
+  return new InvalidRequestError(
+    `The region ${voterless} has no voter that could lead; the voters are in ${listOf(canLead)}. --force accepts it anyway.`,
+  );
 }
 
 function added(next: readonly string[] = [], current: readonly string[] = []): readonly string[] {

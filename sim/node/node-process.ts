@@ -201,6 +201,7 @@ export class NodeProcess {
       (sink) => {
         if (method === peerMethods.forward) return service.forward(sink);
         if (method === peerMethods.dispatch) return service.dispatch(sink);
+        if (method === peerMethods.probe) return service.probe(sink);
         if (method !== peerMethods.snapshot) return service.exchange(sink);
         const receiving = service.snapshot(sink);
         return {

@@ -32,6 +32,7 @@ function setUp(
       node,
       clock,
       requiredVersion: () => 2,
+      clusterVersion: () => 2,
       hello: async (address) => {
         await Promise.resolve();
         helloCalls.push(address);

@@ -1,0 +1,89 @@
+/**
+ * What a node does about regions, once a second: it announces its location and measures its round trips. While neither
+ * the node nor any member has a region or zone, nothing runs.
+ */
+import type { NodeId } from '../base/brand.ts';
+import type { Clock, Timer } from '../base/clock.ts';
+import type { Logger } from '../base/logger.ts';
+import { regionOf } from '../base/region.ts';
+import type { Location, Membership } from '../raft/index.ts';
+import type { RoundTrips } from '../rpc/index.ts';
+import type { LocationKeeper } from '../service/index.ts';
+
+const intervalMs = 1000;
+
+type RegionsOptions = {
+  readonly nodeId: NodeId;
+  readonly location: Location;
+  readonly electionTimeoutMs: number;
+};
+
+type RegionsDeps = {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** The latest membership. */
+  readonly membership: () => Membership;
+  readonly isLeader: () => boolean;
+  readonly roundTrips: Pick<RoundTrips, 'measure' | 'of'>;
+  readonly locations: Pick<LocationKeeper, 'onAnnounced'>;
+};
+
+export class Regions {
+  readonly #options: RegionsOptions;
+  readonly #deps: RegionsDeps;
+  #timer: Timer | undefined;
+  #isClosed = false;
+
+  constructor(options: RegionsOptions, deps: RegionsDeps) {
+    this.#options = options;
+    this.#deps = deps;
+  }
+
+  /** Call at the start, and when the membership changes. */
+  wake(): void {
+    if (this.#timer !== undefined || this.#isClosed || !this.#isInUse) return;
+    this.#timer = this.#deps.clock.after(0, () => this.#run());
+  }
+
+  /** Idempotent. */
+  close(): void {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+    this.#deps.roundTrips.measure([]);
+  }
+
+  get #isInUse(): boolean {
+    const all = [this.#options.location, ...this.#deps.membership().members.values()];
+    return all.some(({ region, zone }) => region !== undefined || zone !== undefined);
+  }
+
+  #run(): void {
+    const { nodeId, location } = this.#options;
+    const { clock, membership, isLeader, roundTrips, locations } = this.#deps;
+    if (!this.#isInUse) {
+      this.#timer = undefined;
+      roundTrips.measure([]);
+      return;
+    }
+    this.#timer = clock.after(intervalMs, () => this.#run());
+    roundTrips.measure(peersToMeasure(membership(), nodeId, isLeader()));
+    locations.onAnnounced(nodeId, location);
+  }
+}
+
+/**
+ * The leader measures every member. The others measure the voters, one of which leads, and one learner of each region
+ * without a voter. So every pair of regions is measured, and a further replica adds only a few streams.
+ */
+function peersToMeasure(membership: Membership, self: NodeId, isLeader: boolean): NodeId[] {
+  const { voters, votersOld = [], members } = membership;
+  if (!members.has(self)) return [];
+  const chosen = new Set([...voters, ...votersOld]);
+  const covered = new Set([...chosen].map((id) => regionOf(members.get(id))));
+  for (const [id, member] of members) {
+    if (isLeader || !covered.has(regionOf(member))) chosen.add(id);
+    covered.add(regionOf(member));
+  }
+  chosen.delete(self);
+  return [...chosen];
+}
