@@ -8,8 +8,8 @@ import { createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { dialDirectly } from './redirects.ts';
 
-/** Per connection and direction. With 100 ms each way, that allows 160 MB/s. */
-const inTransitBytesMax = 16 * 1024 * 1024;
+/** Per connection and direction. With 100 ms each way, that allows over 600 MB/s. */
+const inTransitBytesMax = 64 * 1024 * 1024;
 /** Counted for each chunk on top of its bytes, so that tiny chunks are bounded too. */
 const chunkOverheadBytes = 256;
 /** Timers count whole milliseconds, so bytes arrive at the nearest one. */

@@ -4,7 +4,12 @@ import { join } from 'node:path';
 const loopback = '127.0.0.1';
 const portStride = 10;
 
-export type ClusterShape = { readonly nodes: number; readonly basePort: number };
+export type ClusterShape = {
+  readonly nodes: number;
+  readonly basePort: number;
+  /** For `placeInRegions`. */
+  readonly regions?: readonly string[];
+};
 
 type NodePorts = readonly [http: number, grpc: number, peer: number];
 
@@ -31,6 +36,7 @@ export type NodePlan = {
   readonly peerAddress: string;
   /** Arguments of `kvorum`. */
   readonly args: readonly string[];
+  readonly region?: string;
   readonly launch?: NodeLaunch;
 };
 
