@@ -10,12 +10,21 @@ export const upHelp = `
 In a terminal, you can press keys to inject and heal faults. Press l to start or stop a sample load; a status line
 then shows the longest time that a client waited. The web console, whose link is printed, has buttons for the same.
 
+With --regions, the leader is preferred in the order given, every region gets read leases and an endpoint, and the keys
+1, 2, … cut a region off. The links between regions are delayed like real ones for us, us-west, eu, asia, au, sa and
+names such as eu-north-1; any other region is 100 ms away. Clients, and nodes that you start yourself, have no delay.
+
 If the cluster requires an admin token, pass it with --token-file.
 
 Examples:
   kvorum up
+  kvorum up --regions us,eu,asia --dir /tmp/world
   kvorum up --nodes 5 --dir /tmp/five --base-port 14512
-  kvorum up --no-console`;
+  kvorum up --no-console
+
+To add a read replica to a running cluster:
+  kvorum start --replica --join 127.0.0.1:4514 --region asia --token-file kvorum-data/token \\
+    --http 127.0.0.1:4612 --grpc 127.0.0.1:4613 --peer 127.0.0.1:4614`;
 
 export const databaseHelp = `
 Databases are isolated from each other. The database "default" always exists.
@@ -103,7 +112,8 @@ Examples:
   kvorum status --endpoint node1.example:4513,node2.example:4513 --output json`;
 
 export const benchHelp = `
-All workloads except put and atomic first write every key.
+All workloads except put and atomic first write every key. On a cluster with regions, bench then measures the latency of
+each kind of operation through a node of each region, under a light load.
 
 Examples:
   kvorum bench

@@ -201,8 +201,13 @@ class ProgramRun {
       .description('start a local cluster, one process per node')
       .option(
         '--nodes <count>',
-        `number of nodes (default: as in the existing data, or ${defaultNodeCount})`,
+        `number of nodes (default: as in the existing data, or ${defaultNodeCount}; 5 for 3 to 5 regions)`,
       )
+      .option(
+        '--regions <names...>',
+        'spread the nodes over regions, such as us,eu,asia, with delays between them',
+      )
+      .option('--no-read-leases', 'with regions: send strong reads to the leader')
       .option('--dir <dir>', 'data directory', './kvorum-data')
       .option('--base-port <port>', `first port of the first node (default: ${defaultBasePort})`)
       .option(
@@ -227,6 +232,8 @@ class ProgramRun {
           callerToken: callerFile === '' ? undefined : await findClientToken(callerFile, io),
           nodes: options['nodes'],
           basePort: options['basePort'],
+          regions: command.opts<{ readonly regions?: readonly string[] }>().regions?.join(','),
+          hasReadLeases: command.getOptionValue('readLeases') === true,
           directory: expandHome(options['dir'] ?? ''),
           quiet,
           color,

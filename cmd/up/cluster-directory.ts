@@ -4,8 +4,9 @@
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { planJoiningNode, planNodes } from '../../launcher/index.ts';
+import { placeInRegions, planJoiningNode, planNodes } from '../../launcher/index.ts';
 import type { ClusterShape, NodePlan } from '../../launcher/index.ts';
+import { reasonOf, UsageError } from '../cli/errors.ts';
 import { valueOf } from '../input/parsed.ts';
 import { decodeLeniently } from '../input/text.ts';
 import { decodeShape, encodeShape, tokenPathIn } from './plan.ts';
@@ -30,8 +31,13 @@ export class ClusterDirectory {
     return { problem: `${path} is not what up wrote; restore it, or choose another --dir` };
   }
 
-  /** A first node that was restored or recovered (node/seed.ts) founds the cluster alone, so the others join it. */
   planNodes(shape: ClusterShape, flags: readonly string[]): readonly NodePlan[] {
+    const plans = this.#planMembers(shape, flags);
+    return shape.regions === undefined ? plans : placeInRegions(plans, shape.regions);
+  }
+
+  /** A first node that was restored or recovered (node/seed.ts) founds the cluster alone, so the others join it. */
+  #planMembers(shape: ClusterShape, flags: readonly string[]): readonly NodePlan[] {
     const plans = planNodes(shape, this.#path, flags);
     const [first, ...others] = plans;
     if (first === undefined || !existsSync(join(first.directory, 'state', 'SEED'))) return plans;
@@ -104,6 +110,16 @@ export class ClusterDirectory {
     const path = join(this.#path, name);
     writeFileSync(`${path}.new`, text);
     renameSync(`${path}.new`, path);
+  }
+}
+
+/** Runs `make`, and reports its failure as one of `--dir`. */
+export function explainDirectoryError(make: () => string): string {
+  try {
+    return make();
+  } catch (error) {
+    const message = `--dir: the directory can't be used: ${reasonOf(error)}`;
+    throw new UsageError(message, { cause: error });
   }
 }
 

@@ -8,11 +8,13 @@ import type { NodeState, Supervisor } from './supervisor.ts';
 
 type Result = Awaited<ReturnType<Controls['act']>>;
 type NodeAction = Extract<ControlAction, { readonly node: string }>;
+type RegionAction = Extract<ControlAction, { readonly region: string }>;
 type Load = Pick<LoadDisplay, 'onFault' | 'stop'>;
 
 type ControlsDeps = {
   readonly supervisor: Supervisor;
   readonly links: Links;
+  readonly regions: readonly string[];
   readonly startLoad: () => Load;
 };
 
@@ -35,18 +37,24 @@ export class LocalControls implements Controls {
   }
 
   state(): ControlsState {
-    const { supervisor, links } = this.#deps;
+    const { supervisor, links, regions } = this.#deps;
     const nodes = [...supervisor.states].map(([name, state]) => ({
       name,
       process: processByState[state],
       isPartitioned: links.isolated.has(name),
     }));
-    return { isLoadOn: this.#load !== undefined, canPartition: nodes.length > 1, nodes };
+    return {
+      isLoadOn: this.#load !== undefined,
+      canPartition: nodes.length > 1,
+      nodes,
+      ...(regions.length > 1 && { isolatedRegions: [...links.isolatedRegions] }),
+    };
   }
 
   async act(request: ControlAction): Promise<Result> {
     if (this.#isClosed) return { problem: 'the cluster is stopping' };
     if ('node' in request) return await this.#actOnNode(request);
+    if ('region' in request) return await this.#actOnRegion(request);
     if (request.action === 'heal') return this.#heal();
     if (request.action === 'load-on') {
       this.#load ??= this.#deps.startLoad();
@@ -91,6 +99,22 @@ export class LocalControls implements Controls {
     }
   }
 
+  async #actOnRegion({ action, region }: RegionAction): Promise<Result> {
+    const { links, regions } = this.#deps;
+    if (regions.length < 2) {
+      return { problem: 'only a cluster with several regions can lose one; see --regions' };
+    }
+    if (!regions.includes(region)) {
+      return { problem: `there is no such region; use ${regions.join(', ')}` };
+    }
+    if (action === 'reconnect-region') {
+      links.reconnectRegion(region);
+      return { done: `reconnected ${region}` };
+    }
+    await links.isolateRegion(region);
+    return this.#fault(`cut off ${region}`, `cut ${region} off from the other regions`);
+  }
+
   #fault(name: string, done: string): Result {
     this.#load?.onFault(name);
     return { done };
@@ -100,7 +124,9 @@ export class LocalControls implements Controls {
     const { supervisor, links } = this.#deps;
     const isolated = [...links.isolated];
     for (const name of isolated) links.reconnect(name);
-    const healed = new Set([...isolated, ...supervisor.heal()]);
+    const regions = [...links.isolatedRegions];
+    for (const region of regions) links.reconnectRegion(region);
+    const healed = new Set([...regions, ...isolated, ...supervisor.heal()]);
     return { done: healed.size === 0 ? 'every node runs' : `healed ${[...healed].join(', ')}` };
   }
 

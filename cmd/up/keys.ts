@@ -1,10 +1,12 @@
-/** What the terminal's keys do, other than quitting. Faults hit the leader. */
+/** What the terminal's keys do, other than quitting. Letters inject faults into the leader, and digits into a region. */
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { ControlAction, Controls } from '../../console/index.ts';
 import type { ClusterView } from '../../doctor/index.ts';
+import type { NodePlan } from '../../launcher/index.ts';
 import { formatView } from '../cli/cluster/status.ts';
-import { describeFault } from './screen.ts';
+import { regionsOf } from './region-screen.ts';
+import { describeFault, noMajority } from './screen.ts';
 import type { LeaderFault } from './screen.ts';
 
 /** How long and how often `up` polls for a new leader after a fault. */
@@ -13,6 +15,7 @@ const successorPollMs = 50;
 
 export type KeyDeps = {
   readonly controls: Controls;
+  readonly plans: readonly NodePlan[];
   readonly clock: Clock;
   readonly view: () => Promise<ClusterView>;
   readonly print: (text: string) => void;
@@ -39,6 +42,7 @@ export async function onKey(key: string, deps: KeyDeps): Promise<void> {
       return deps.print('done' in result ? result.done : result.problem);
     }
     default:
+      if (/^[1-9]$/.test(key)) await toggleRegion(key, deps);
   }
 }
 
@@ -53,11 +57,42 @@ async function injectLeaderFault(fault: LeaderFault, deps: KeyDeps): Promise<voi
   const action: ControlAction = { action: fault === 'cut off' ? 'partition' : fault, node: name };
   const result = await controls.act(action);
   if ('problem' in result) return print(result.problem);
-  const { nodes } = controls.state();
-  const connected = nodes.filter((node) => node.process === 'running' && !node.isPartitioned);
-  const hasQuorum = connected.length > nodes.length / 2;
+  const hasQuorum = findMajority(deps) !== undefined;
   print(describeFault({ fault, name, hasQuorum }));
   if (hasQuorum) await announceSuccessor(name, deps);
+}
+
+async function toggleRegion(key: string, deps: KeyDeps): Promise<void> {
+  const { controls, print } = deps;
+  const region = regionsOf(deps.plans)[Number(key) - 1];
+  const { isolatedRegions } = controls.state();
+  if (region === undefined || isolatedRegions === undefined) return;
+  const isCutOff = isolatedRegions.includes(region);
+  const result = await controls.act({
+    action: isCutOff ? 'reconnect-region' : 'isolate-region',
+    region,
+  });
+  if ('problem' in result) return print(result.problem);
+  if (isCutOff) return print(result.done);
+  const majority = findMajority(deps);
+  const undo = `press ${key} to reconnect it`;
+  if (majority === undefined) return print(`${result.done}; ${noMajority}; ${undo}`);
+  print(`${result.done}; ${undo}`);
+  const leader = (await deps.view()).leader?.name;
+  if (leader !== undefined && !majority.includes(leader)) await announceSuccessor(leader, deps);
+}
+
+/** Returns the nodes that run and reach each other, if they are a majority. An isolated region may be one. */
+function findMajority({ controls, plans }: KeyDeps): readonly string[] | undefined {
+  const { nodes, isolatedRegions = [] } = controls.state();
+  const able = nodes.filter((node) => node.process === 'running' && !node.isPartitioned);
+  const sideOf = (name: string): string | undefined => {
+    const { region } = plans.find((plan) => plan.name === name) ?? {};
+    return isolatedRegions.find((isolated) => isolated === region);
+  };
+  return [undefined, ...isolatedRegions]
+    .map((side) => able.map(({ name }) => name).filter((name) => sideOf(name) === side))
+    .find((names) => names.length > nodes.length / 2);
 }
 
 async function announceSuccessor(formerLeader: string, deps: KeyDeps): Promise<void> {
@@ -80,11 +115,12 @@ async function toggleLoad({ controls, print }: KeyDeps): Promise<void> {
 
 async function showStatus(deps: KeyDeps): Promise<void> {
   const view = await deps.view();
-  const { nodes } = deps.controls.state();
+  const { nodes, isolatedRegions = [] } = deps.controls.state();
   const notRunning = nodes
     .filter(({ process }) => process !== 'running')
     .map(({ name, process }) => `${name} is ${process}`);
-  const cutOff = nodes.filter((node) => node.isPartitioned).map(({ name }) => `${name} is cut off`);
+  const partitioned = nodes.filter((node) => node.isPartitioned).map(({ name }) => name);
+  const cutOff = [...isolatedRegions, ...partitioned].map((name) => `${name} is cut off`);
   const isRefused = view.refusal !== undefined && view.leader === undefined;
   const table = isRefused ? deps.refusal : formatView(view, { color: deps.color });
   deps.print([table, ...notRunning, ...cutOff].join('\n'));

@@ -1,12 +1,13 @@
 /**
- * The network between the nodes of `up`. They connect directly, at the addresses in their data. To partition a node, its
- * connections to and from its peers are routed to a port that accepts them and never responds. Clients still reach it.
+ * The network between the nodes of `up`. Within a region they connect directly, at the addresses in their data, and
+ * between regions through delayed links. To partition a node or a region, the connections to and from its peers are
+ * routed to a port that accepts them and never responds. Clients reach every node directly.
  */
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { Server } from 'node:net';
 import { invariant } from '../../base/invariant.ts';
-import { launchWithRoutes } from '../../launcher/index.ts';
+import { launchWithRoutes, RegionLinks } from '../../launcher/index.ts';
 import type { NodePlan, ProcessExit, Routes } from '../../launcher/index.ts';
 import type { NodeProcess, NodeSpawner } from './supervisor.ts';
 
@@ -14,8 +15,10 @@ export class Links implements NodeSpawner {
   readonly #plans: readonly NodePlan[];
   readonly #spawner: NodeSpawner;
   /** The latest process of each node. */
-  readonly #processes = new Map<string, NodeProcess>();
+  readonly #processes = new Map<NodePlan, NodeProcess>();
   readonly #isolated = new Set<string>();
+  readonly #isolatedRegions = new Set<string>();
+  #delays: RegionLinks | undefined;
   /** Opened at the first partition. */
   #sink: Promise<Server> | undefined;
   #sinkPort = 0;
@@ -25,11 +28,17 @@ export class Links implements NodeSpawner {
     this.#spawner = spawner;
   }
 
+  /** Opens the links between regions. Call it before the first `spawn`. */
+  async open(): Promise<void> {
+    const peers = this.#plans.map(({ region, ports }) => ({ region, ports: [ports[2]] }));
+    this.#delays = await RegionLinks.open(peers);
+  }
+
   /** A node that starts during a partition is subject to it from its first connection. */
   spawn(plan: NodePlan, onExit: (exit: ProcessExit) => void): NodeProcess {
-    const launch = launchWithRoutes(this.#routesOf(plan.name));
+    const launch = launchWithRoutes(this.#routesOf(plan));
     const process = this.#spawner.spawn({ ...plan, launch }, onExit);
-    this.#processes.set(plan.name, process);
+    this.#processes.set(plan, process);
     return process;
   }
 
@@ -37,10 +46,12 @@ export class Links implements NodeSpawner {
     return this.#isolated;
   }
 
+  get isolatedRegions(): ReadonlySet<string> {
+    return this.#isolatedRegions;
+  }
+
   async isolate(name: string): Promise<void> {
-    const address = (await (this.#sink ??= openSink())).address();
-    invariant(typeof address === 'object' && address !== null, 'the links are closed');
-    this.#sinkPort = address.port;
+    await this.#openSink();
     this.#isolated.add(name);
     this.#sendRoutes();
   }
@@ -50,20 +61,45 @@ export class Links implements NodeSpawner {
     this.#sendRoutes();
   }
 
+  /** The region's nodes still reach each other. */
+  async isolateRegion(region: string): Promise<void> {
+    await this.#openSink();
+    this.#isolatedRegions.add(region);
+    this.#sendRoutes();
+  }
+
+  reconnectRegion(region: string): void {
+    this.#isolatedRegions.delete(region);
+    this.#sendRoutes();
+  }
+
   async close(): Promise<void> {
     (await this.#sink)?.close();
+    await this.#delays?.close();
+  }
+
+  async #openSink(): Promise<void> {
+    const address = (await (this.#sink ??= openSink())).address();
+    invariant(typeof address === 'object' && address !== null, 'the links are closed');
+    this.#sinkPort = address.port;
   }
 
   #sendRoutes(): void {
-    for (const [name, process] of this.#processes) process.send(this.#routesOf(name));
+    for (const [plan, process] of this.#processes) process.send(this.#routesOf(plan));
   }
 
-  /** Decides for each peer of `from` whether it is reached directly. */
-  #routesOf(from: string): Routes {
-    const blocked = this.#plans.filter(
-      ({ name }) => name !== from && (this.#isolated.has(from) || this.#isolated.has(name)),
-    );
-    return Object.fromEntries(blocked.map(({ ports }) => [ports[2], this.#sinkPort]));
+  /** Decides for each peer of `from` whether it is reached directly, with a delay, or not at all. */
+  #routesOf(from: NodePlan): Routes {
+    const blocked = this.#plans.filter((to) => this.#isCut(from, to) || this.#isCut(to, from));
+    return {
+      ...this.#delays?.routesFrom(from.region),
+      ...Object.fromEntries(blocked.map(({ ports }) => [ports[2], this.#sinkPort])),
+    };
+  }
+
+  #isCut({ name, region = '' }: NodePlan, other: NodePlan): boolean {
+    if (this.#isolated.has(name)) return name !== other.name;
+    return this.#isolatedRegions.has(region) && region !== other.region;
   }
 }
 

@@ -1,9 +1,12 @@
-/** The shape of the cluster that `up` starts. Its directory records it, because neither the node count nor the ports may change once there is data. */
+/** The shape of the cluster that `up` starts. Its directory records it, because the node count, the ports and the regions cannot change once there is data. */
 import { join } from 'node:path';
+import { parseRegionName, regionNameRule } from '../../api/index.ts';
+import type { Placement } from '../../api/index.ts';
 import { portsOf } from '../../launcher/index.ts';
 import type { ClusterShape } from '../../launcher/index.ts';
 import { initialMembersMax } from '../config/cluster-settings.ts';
 import { parseInteger } from '../input/number.ts';
+import { parseList } from '../input/parsed.ts';
 import type { Parsed } from '../input/parsed.ts';
 
 const portMax = 65_535;
@@ -14,6 +17,7 @@ export const defaultBasePort = 4512;
 export type ShapeFlags = {
   readonly nodes: string | undefined;
   readonly basePort: string | undefined;
+  readonly regions?: string | undefined;
 };
 
 /** Chooses the shape from the flags, else the recorded shape, else the defaults. */
@@ -22,7 +26,10 @@ export function decideShape(
   recorded: ClusterShape | undefined,
 ): { readonly shape: ClusterShape } | { readonly problems: readonly string[] } {
   const problems: string[] = [];
-  const nodes = decideNumber(requested.nodes, recorded?.nodes ?? defaultNodeCount);
+  const decided = decideRegions(requested.regions, recorded);
+  if ('problem' in decided) problems.push(`--regions: ${decided.problem}`);
+  const regions = 'value' in decided ? decided.value : [];
+  const nodes = decideNumber(requested.nodes, recorded?.nodes ?? nodeCountFor(regions.length));
   const basePort = decideNumber(requested.basePort, recorded?.basePort ?? defaultBasePort);
   if (!(nodes >= 1 && nodes <= initialMembersMax)) {
     problems.push(
@@ -33,6 +40,8 @@ export function decideShape(
       `--nodes: the data are those of a cluster of ${recorded.nodes}; ` +
         `leave out --nodes, or choose another --dir for a cluster of ${nodes}`,
     );
+  } else if (nodes < regions.length) {
+    problems.push(`--nodes: ${regions.length} regions need at least ${regions.length} nodes`);
   }
   const basePortMax = portMax - Math.max(...portsOf(0, initialMembersMax - 1));
   if (!(basePort >= 1 && basePort <= basePortMax)) {
@@ -45,7 +54,63 @@ export function decideShape(
         'leave out --base-port, or choose another --dir',
     );
   }
-  return problems.length > 0 ? { problems } : { shape: { nodes, basePort } };
+  if (problems.length > 0) return { problems };
+  return { shape: { nodes, basePort, ...(regions.length > 0 && { regions }) } };
+}
+
+/** An odd number. From three regions on, the cluster survives the loss of any of them. */
+function nodeCountFor(regions: number): number {
+  if (regions < 3) return defaultNodeCount;
+  return regions <= 5 ? 5 : 7;
+}
+
+/** Each node stays in its region, so the recorded order counts even if the flag has another. */
+function decideRegions(
+  flag: string | undefined,
+  recorded: ClusterShape | undefined,
+): Parsed<readonly string[]> {
+  const kept = recorded?.regions ?? [];
+  if (flag === undefined) return { value: kept };
+  const parsed = parseRegions(flag);
+  if ('problem' in parsed || recorded === undefined) return parsed;
+  const given = parsed.value;
+  if (given.toSorted().join() === kept.toSorted().join()) return { value: kept };
+  const had = kept.length === 0 ? 'without regions' : `in ${kept.join(', ')}`;
+  return {
+    problem:
+      `the data are those of a cluster ${had}; ` +
+      `leave out --regions, or choose another --dir for a cluster in ${given.join(', ')}`,
+  };
+}
+
+function parseRegions(text: string): Parsed<readonly string[]> {
+  const parsed = parseList(text, (item): Parsed<string> => {
+    const value = parseRegionName(item);
+    return value === undefined ? { problem: `"${item}" is not ${regionNameRule}` } : { value };
+  });
+  if ('problem' in parsed) return parsed;
+  const twice = parsed.value.find((region, at) => parsed.value.indexOf(region) < at);
+  if (twice !== undefined) {
+    return { problem: `${twice} is listed twice; for more nodes in each region, use --nodes` };
+  }
+  if (parsed.value.length <= initialMembersMax) return parsed;
+  return { problem: `a local cluster has at most ${initialMembersMax} regions` };
+}
+
+/** Returns the placement that the flags ask for. Without them, a cluster keeps the one that it has. */
+export function decidePlacement(
+  flags: Pick<ShapeFlags, 'regions'> & { readonly hasReadLeases: boolean },
+  shape: ClusterShape,
+): Parsed<Partial<Placement> | undefined> {
+  if (flags.regions === undefined) {
+    if (flags.hasReadLeases) return { value: undefined };
+    if (shape.regions !== undefined) return { value: { readLeaseRegions: [] } };
+    return { problem: 'only a cluster with --regions has read leases' };
+  }
+  const parsed = parseRegions(flags.regions);
+  if ('problem' in parsed) return parsed;
+  const { value: regions } = parsed;
+  return { value: { leaderRegions: regions, readLeaseRegions: flags.hasReadLeases ? regions : [] } };
 }
 
 /** The default is the last port before the second node's, so that a cluster needs no wider range of ports. */
@@ -69,8 +134,8 @@ function decideNumber(text: string | undefined, fallback: number): number {
 }
 
 /** Encodes the content of cluster.json. */
-export function encodeShape(shape: ClusterShape): string {
-  return `${JSON.stringify({ version: 1, nodes: shape.nodes, basePort: shape.basePort })}\n`;
+export function encodeShape({ nodes, basePort, regions }: ClusterShape): string {
+  return `${JSON.stringify({ version: 1, nodes, basePort, regions })}\n`;
 }
 
 /** Returns undefined if the text is malformed. */
@@ -83,8 +148,12 @@ export function decodeShape(text: string): ClusterShape | undefined {
   }
   if (typeof value !== 'object' || value === null) return undefined;
   const fields: Readonly<Record<string, unknown>> = Object.fromEntries(Object.entries(value));
-  const { version, nodes, basePort } = fields;
+  const { version, nodes, basePort, regions } = fields;
   if (version !== 1 || typeof nodes !== 'number' || typeof basePort !== 'number') return undefined;
   if (!Number.isInteger(nodes) || !Number.isInteger(basePort)) return undefined;
-  return { nodes, basePort };
+  if (regions === undefined) return { nodes, basePort };
+  if (!Array.isArray(regions) || regions.some((name) => typeof name !== 'string')) return undefined;
+  const parsed = parseRegions(regions.join(','));
+  if ('problem' in parsed || parsed.value.length > nodes) return undefined;
+  return { nodes, basePort, regions: parsed.value };
 }

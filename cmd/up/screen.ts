@@ -3,6 +3,7 @@ import { assertNever } from '../../base/invariant.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { defaultEndpoints } from '../cli/global-options.ts';
 import { tokenPathIn } from './plan.ts';
+import { describeRegionKeys, regionsOf } from './region-screen.ts';
 import { recentMs } from './load-stats.ts';
 import type { LoadSummary, WorstWaits } from './load-stats.ts';
 import type { NodePlan, ProcessExit } from '../../launcher/index.ts';
@@ -12,6 +13,19 @@ const keys = {
   faults: '[k]ill leader  [p]ause leader',
   others: '[l]oad  [s]tatus  [h]eal  [q]uit',
 } as const;
+
+export const noMajority = 'no majority is left, so nothing can be written';
+
+const tryCommands = [
+  `npx kvorum kv set users/ada '{"name":"Ada"}'`,
+  'npx kvorum kv get users/ada',
+  'npx kvorum status',
+];
+const tryRegionCommands = [
+  `deno eval --unstable-kv 'const kv = await Deno.openKv(); for (const call of ["set", "get", "get"]) { console.time(call); await kv[call](["a"]); console.timeEnd(call); }'`,
+  'npx kvorum bench',
+  'npx kvorum cluster regions',
+];
 
 /** Formats the banner for a cluster that has a leader. */
 export function welcome(cluster: {
@@ -26,6 +40,8 @@ export function welcome(cluster: {
   readonly hasKeys: boolean;
   /** Whether the leader can be partitioned. */
   readonly hasLinks: boolean;
+  /** From `describeRegions`. */
+  readonly regionLines?: readonly string[] | undefined;
   /** From `describeConsole`. */
   readonly consoleLine?: string | undefined;
 }): string {
@@ -33,22 +49,24 @@ export function welcome(cluster: {
   const endpoints = plans.map(({ grpcAddress }) => grpcAddress).join(',');
   const count = plans.length === 1 ? '1 node' : `${plans.length} nodes`;
   const headline = upCount === plans.length ? `✔ ${count} up` : `only ${upCount} of ${count} up`;
+  const regions = regionsOf(plans);
+  // The last region is the least preferred for the leader, so it shows best what read leases do.
+  const tried = plans.find(({ region }) => region === regions.at(-1));
   const seconds = (cluster.tookMs / 1000).toFixed(1);
   return [
     `${headline} in ${seconds} s   leader ${leader}   data in ${directory}`,
-    `  gRPC  ${endpoints}`,
+    ...(cluster.regionLines ?? [`  gRPC  ${endpoints}`]),
     `  logs  ${plans.map(({ logPath }) => logPath).join(' ')}`,
-    '  try this in another terminal:',
-    `    export DENO_KV_DEFAULT_PATH=http://127.0.0.1:${plans[0]?.ports[0]}`,
+    `  try this in another terminal${tried?.region === undefined ? '' : `, as a program in ${tried.region}`}:`,
+    `    export DENO_KV_DEFAULT_PATH=${tried?.httpUrl}`,
     `    export DENO_KV_ACCESS_TOKEN=${token ?? `$(cat ${quoteForShell(tokenPathIn(directory))})`}`,
     ...(endpoints === defaultEndpoints ? [] : [`    export KVORUM_ENDPOINT=${endpoints}`]),
-    `    npx kvorum kv set users/ada '{"name":"Ada"}'`,
-    '    npx kvorum kv get users/ada',
-    '    npx kvorum status',
+    ...(regions.length === 0 ? tryCommands : tryRegionCommands).map((line) => `    ${line}`),
     ...(cluster.consoleLine === undefined ? [] : [cluster.consoleLine]),
     cluster.hasKeys
       ? `  keys: ${keys.faults}  ${cluster.hasLinks ? '[c]ut leader off  ' : ''}${keys.others}`
       : '  stop it with SIGTERM or Ctrl-C',
+    ...(cluster.hasKeys ? describeRegionKeys(regions) : []),
   ].join('\n');
 }
 
@@ -84,7 +102,7 @@ export function describeFault(injected: {
   }[injected.fault];
   const next = injected.hasQuorum
     ? 'the others elect a new one; press h to heal it'
-    : 'no majority is left, so nothing can be written; press h to heal';
+    : `${noMajority}; press h to heal`;
   return `${done}; ${next}`;
 }
 

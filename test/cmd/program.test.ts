@@ -194,8 +194,15 @@ test('up receives its own options and the global ones', async () => {
     color: false,
     verbose: true,
     chaos: false,
+    hasReadLeases: true,
     hasConsole: true,
   });
+});
+
+test('up takes regions that the shell has split at a space', async () => {
+  const run = new Run();
+  await run.program('up', '--regions', 'US,', 'EU', '--no-read-leases');
+  expect(run.upOptions).toMatchObject({ regions: 'US,,EU', hasReadLeases: false });
 });
 
 test('up uses the token from --token-file or KVORUM_TOKEN_FILE', async () => {

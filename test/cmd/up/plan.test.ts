@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { decideShape, decodeShape, encodeShape } from '../../../cmd/up/plan.ts';
+import { decidePlacement, decideShape, decodeShape, encodeShape } from '../../../cmd/up/plan.ts';
 import { planNodes } from '../../../launcher/index.ts';
 
 const nothing = { nodes: undefined, basePort: undefined };
@@ -58,7 +58,60 @@ test('a shape round-trips, and malformed text is rejected', () => {
     '{"version":1,"nodes":"3","basePort":4512}',
     '{"version":1,"nodes":3.5,"basePort":4512}',
     '{"version":1,"nodes":3}',
+    '{"version":1,"nodes":3,"basePort":4512,"regions":"us"}',
+    '{"version":1,"nodes":3,"basePort":4512,"regions":[1]}',
+    '{"version":1,"nodes":3,"basePort":4512,"regions":[]}',
+    '{"version":1,"nodes":1,"basePort":4512,"regions":["us","eu"]}',
   ]) {
     expect([text, decodeShape(text)]).toEqual([text, undefined]);
   }
+});
+
+const world = { nodes: 5, basePort: 4512, regions: ['us', 'eu', 'asia'] };
+
+test.each([
+  ['us', 3],
+  ['US, EU', 3],
+  [' us  eu,asia, ', 5],
+  ['a,b,c,d,e', 5],
+  ['a,b,c,d,e,f', 7],
+])('--regions "%s" gets %i nodes', (regions, nodes) => {
+  expect(decideShape({ ...nothing, regions }, undefined)).toEqual({
+    shape: { nodes, basePort: 4512, regions: regions.toLowerCase().match(/\w+/g) },
+  });
+});
+
+test.each([
+  ['', 'must not be empty'],
+  ['us,US', 'us is listed twice; for more nodes in each region, use --nodes'],
+  ['us,são', '"são" is not 1 to 63 lower-case letters, digits and hyphens'],
+  ['a,b,c,d,e,f,g,h', 'a local cluster has at most 7 regions'],
+])('--regions "%s" is refused', (regions, problem) => {
+  expect(decideShape({ ...nothing, regions }, undefined)).toEqual({
+    problems: [`--regions: ${problem}`],
+  });
+});
+
+test('existing data keep their regions, whatever the order in the flag', () => {
+  expect(decodeShape(encodeShape(world))).toEqual(world);
+  expect(decideShape(nothing, world)).toEqual({ shape: world });
+  expect(decideShape({ ...nothing, regions: 'Asia,us,eu' }, world)).toEqual({ shape: world });
+  expect(decideShape({ ...nothing, regions: 'us,eu' }, world)).toEqual({
+    problems: [
+      '--regions: the data are those of a cluster in us, eu, asia; leave out --regions, or choose another --dir for a cluster in us, eu',
+    ],
+  });
+  expect(decideShape({ ...nothing, regions: 'us' }, { nodes: 3, basePort: 4512 })).toEqual({
+    problems: [expect.stringContaining('the data are those of a cluster without regions; ')],
+  });
+});
+
+test('only what the flags name of the placement is set', () => {
+  const order = ['asia', 'us', 'eu'];
+  const decide = (regions: string | undefined, hasReadLeases: boolean) =>
+    decidePlacement({ regions, hasReadLeases }, world);
+  expect(decide('asia,us,eu', true)).toEqual({ value: { leaderRegions: order, readLeaseRegions: order } });
+  expect(decide('asia,us,eu', false)).toEqual({ value: { leaderRegions: order, readLeaseRegions: [] } });
+  expect(decide(undefined, false)).toEqual({ value: { readLeaseRegions: [] } });
+  expect(decide(undefined, true)).toEqual({ value: undefined });
 });

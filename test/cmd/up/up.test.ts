@@ -13,7 +13,7 @@ import { createServer } from 'node:net';
 import type { Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { exitCodes } from '../../../cmd/exit-codes.ts';
 import { SystemClock } from '../../../base/system.ts';
 import { tryListen } from '../../../launcher/index.ts';
@@ -94,7 +94,7 @@ class Run {
 
   async start(options: Partial<UpOptions> = {}): Promise<number> {
     const flags = { nodes: undefined, basePort, directory: join(directory, 'data') };
-    const switches = { quiet: false, color: false, verbose: false, chaos: false };
+    const switches = { quiet: false, color: false, verbose: false, chaos: false, hasReadLeases: true };
     const tokens = { token: undefined, callerToken: undefined };
     return await up(
       { ...flags, ...switches, ...tokens, hasConsole: false, consolePort: undefined, ...options },
@@ -220,6 +220,39 @@ test.each([false, true])(
   },
 );
 
+test('with regions, up sets the placement, and digits cut a region off and reconnect it', async () => {
+  const run = terminal();
+  const setPlacement = vi.spyOn(run.client, 'setPlacement');
+  const code = run.start({ regions: 'US, eu,asia', nodes: '3' });
+  await run.sees('cut off or reconnect a region: [1] us  [2] eu  [3] asia');
+  const regions = ['us', 'eu', 'asia'];
+  expect(setPlacement.mock.calls).toEqual([
+    [{ leaderRegions: regions, readLeaseRegions: regions, force: true }],
+  ]);
+  expect(run.io.stdout).toContain(`PATH=http://127.0.0.1:${Number(basePort) + 20}\n`);
+  run.press('4');
+  run.press('3');
+  await run.sees('cut asia off from the other regions; press 3 to reconnect it');
+  run.press('2');
+  await run.sees('cut eu off from the other regions; no majority is left');
+  run.press('s');
+  await run.sees('asia is cut off\neu is cut off');
+  run.press('2');
+  await run.sees('reconnected eu');
+  run.press('h');
+  await run.sees('healed asia');
+  run.press('q');
+  expect(await code).toBe(exitCodes.done);
+
+  const again = terminal();
+  const setAgain = vi.spyOn(again.client, 'setPlacement');
+  const ended = again.start();
+  await again.sees('[3] asia');
+  again.press('q');
+  await ended;
+  expect(setAgain).not.toHaveBeenCalled();
+});
+
 test('the console is announced with a link, and its buttons act on any node', async () => {
   const run = terminal();
   const code = run.start({ hasConsole: true });
@@ -234,6 +267,9 @@ test('the console is announced with a link, and its buttons act on any node', as
   });
   expect(await act('kill', 'n9')).toMatchObject({
     error: { message: 'there is no such node; use n1, n2, n3' },
+  });
+  expect(await call('/api/cluster/controls', { action: 'isolate-region', region: 'us' })).toMatchObject({
+    error: { message: 'only a cluster with several regions can lose one; see --regions' },
   });
   expect(await act('load-on')).toMatchObject({
     isLoadOn: true,
@@ -331,6 +367,8 @@ test.each([
   [{ hasConsole: true, consolePort: '70000' }, '--console-port: "70000" must be at most 65535'],
   [{ hasConsole: true, basePort: '4512', consolePort: '4523' }, '4523 is a port of a node'],
   [{ consolePort: '1' }, '--console-port and --no-console exclude each other'],
+  [{ hasReadLeases: false }, '--no-read-leases: only a cluster with --regions has read leases'],
+  [{ regions: 'us,eu,asia', nodes: '2' }, '--nodes: 3 regions need at least 3 nodes'],
   [{ directory: '' }, '--dir: must not be empty'],
   [{ nodes: '1', chaos: true }, '--chaos: a cluster of one node has no links'],
 ])('%j is refused before anything is started', async (options, problem) => {

@@ -1,0 +1,322 @@
+/** One run of `kvorum up`: starts the nodes, prints the first screen, and serves the keys and the console until it is stopped. */
+import type { Placement } from '../../api/index.ts';
+import { pause } from '../../base/clock.ts';
+import type { Clock } from '../../base/clock.ts';
+import { viewCluster } from '../../doctor/index.ts';
+import type { ClusterView } from '../../doctor/index.ts';
+import { isListening } from '../../launcher/index.ts';
+import type { NodePlan } from '../../launcher/index.ts';
+import type { ClientOptions, OpenClient } from '../cli/client-port.ts';
+import type { CommandIo } from '../cli/command-io.ts';
+import { exitCodes } from '../exit-codes.ts';
+import type { ExitCode } from '../exit-codes.ts';
+import { explainDirectoryError } from './cluster-directory.ts';
+import type { ClusterDirectory } from './cluster-directory.ts';
+import { LocalControls } from './controls.ts';
+import { onKey } from './keys.ts';
+import { Links } from './links.ts';
+import { LoadDisplay } from './load-display.ts';
+import { followLogs } from './log-follower.ts';
+import { readLogTail } from './node-logs.ts';
+import { settlePlacement } from './placement.ts';
+import { Printer } from './printer.ts';
+import { describeRegions, regionsOf } from './region-screen.ts';
+import type { LoadClient } from './sample-load.ts';
+import { describeConsole, describeEvent, describeRefusal, welcome } from './screen.ts';
+import { Supervisor } from './supervisor.ts';
+import type { NodeSpawner } from './supervisor.ts';
+import { openUpConsole } from './up-console.ts';
+import type { UpConsole, UpConsoleOptions } from './up-console.ts';
+
+const readyTimeoutMs = 60_000;
+const readyPollMs = 50;
+const quitKeys = ['q', '\u0003', '\u0004'];
+
+/** The options that a run takes from the command line as they are. */
+export type CommonOptions = {
+  readonly directory: string;
+  /** The token for `up`'s own requests and its console; needed if the cluster has an admin token. */
+  readonly callerToken: string | undefined;
+  /** Prints only warnings. */
+  readonly quiet: boolean;
+  readonly color: boolean;
+  /** Also prints the log lines of all nodes. */
+  readonly verbose: boolean;
+};
+
+type RunOptions = CommonOptions & {
+  /** The default database's token. */
+  readonly token: string;
+  /** Undefined keeps the cluster's. */
+  readonly placement: Partial<Placement> | undefined;
+  readonly consoleOptions: Pick<UpConsoleOptions, 'port' | 'secret'> | undefined;
+};
+
+export type RunDeps = {
+  readonly clock: Clock;
+  readonly io: CommandIo;
+  readonly spawner: NodeSpawner;
+  readonly openClient: OpenClient;
+  /** Opens a client of the default database. */
+  readonly openLoadClient: (options: ClientOptions) => LoadClient;
+  readonly version: string;
+  /** Calls `listener` with each key press. Returns a function that unsubscribes. */
+  readonly onKey: (listener: (key: string) => void) => () => void;
+  readonly directory: ClusterDirectory;
+};
+
+export class LocalCluster {
+  readonly #options: RunOptions;
+  readonly #plans: readonly NodePlan[];
+  readonly #deps: RunDeps;
+  readonly #links: Links;
+  readonly #controls: LocalControls;
+  readonly #client: ReturnType<OpenClient>;
+  readonly #supervisor: Supervisor;
+  readonly #printer: Printer;
+  readonly #stopped: Promise<void>;
+  #requestStop: () => void = () => undefined;
+  #isStopping = false;
+  #onGiveUp: (code: ExitCode) => void = () => undefined;
+  #console: Promise<UpConsole | undefined> | undefined;
+
+  constructor(options: RunOptions, plans: readonly NodePlan[], deps: RunDeps) {
+    this.#options = options;
+    this.#plans = plans;
+    this.#deps = deps;
+    this.#links = new Links(plans, deps.spawner);
+    this.#printer = new Printer(deps.io, options);
+    this.#client = deps.openClient({
+      endpoints: this.#endpoints,
+      timeoutMs: 1_000,
+      token: options.callerToken,
+    });
+    this.#stopped = new Promise((settle) => {
+      this.#requestStop = settle;
+    });
+    this.#supervisor = new Supervisor(plans, {
+      clock: deps.clock,
+      spawner: this.#links,
+      report: (event) => {
+        const text = describeEvent(event, readLogTail(event.node.logPath));
+        if (text !== undefined) this.#warn(text);
+        if (event.kind === 'gaveUp') this.#onGiveUp(toExitCode(event.exit.code));
+      },
+    });
+    this.#controls = new LocalControls({
+      supervisor: this.#supervisor,
+      links: this.#links,
+      regions: regionsOf(plans),
+      startLoad: () => this.#startLoad(),
+    });
+  }
+
+  async run(): Promise<ExitCode> {
+    const endSignals = this.#deps.io.onInterrupt(() => {
+      this.#interrupt();
+    });
+    const startedAt = this.#deps.clock.monotonic();
+    await this.#links.open();
+    this.#supervisor.start();
+    this.#console = this.#openConsole();
+    const { verbose } = this.#options;
+    const endLogs = followLogs(this.#plans, { ...this.#deps, printer: this.#printer, verbose });
+    let endKeys: (() => void) | undefined;
+    try {
+      const problem = await this.#waitUntilReady(startedAt);
+      if (problem !== undefined) return problem;
+      if (this.#deps.io.stdinIsTerminal && !this.#isStopping) {
+        endKeys = this.#deps.onKey((key) => this.#onKey(key));
+      }
+      await this.#stopped;
+      return exitCodes.done;
+    } finally {
+      this.#isStopping = true;
+      endKeys?.();
+      this.#print('stopping');
+      await (await this.#console)?.close();
+      await this.#controls.close();
+      await this.#supervisor.stop();
+      await this.#links.close();
+      endLogs();
+      this.#client.close();
+      endSignals();
+      this.#print('stopped; the data stay where they are');
+    }
+  }
+
+  /** The first interrupt stops the nodes gracefully, the second kills them. */
+  #interrupt(): void {
+    if (this.#isStopping) this.#supervisor.killAll();
+    this.#isStopping = true;
+    this.#requestStop();
+  }
+
+  /** Waits until all nodes respond and one leads. Returns an exit code if that fails. */
+  async #waitUntilReady(startedAt: number): Promise<ExitCode | undefined> {
+    let gaveUp: ExitCode | undefined;
+    this.#onGiveUp = (code) => {
+      gaveUp = code;
+    };
+    const { clock } = this.#deps;
+    while (!this.#isStopping) {
+      const able = [...this.#supervisor.states.values()].filter((state) => state !== 'failed');
+      if (gaveUp !== undefined && able.length < this.#quorum) return gaveUp;
+      const view = await this.#view(able.length);
+      if (view?.refusal !== undefined) {
+        const consoleLine = await this.#announceConsole();
+        this.#print(['the nodes are up', this.#refusal, consoleLine ?? []].flat().join('\n'));
+        return undefined;
+      }
+      if (view?.leader !== undefined) {
+        await this.#welcome(view, startedAt);
+        return undefined;
+      }
+      if (clock.monotonic() - startedAt > readyTimeoutMs) {
+        this.#warn(
+          `no leader after ${readyTimeoutMs / 1000} s; see the logs: ` +
+            this.#plans.map(({ logPath }) => logPath).join(' '),
+        );
+        return exitCodes.unavailable;
+      }
+      await pause(clock, readyPollMs);
+    }
+    return undefined;
+  }
+
+  /** Prints the first screen. `first` is the first view with a leader. */
+  async #welcome(first: ClusterView, startedAt: number): Promise<void> {
+    const { clock, io } = this.#deps;
+    const plans = this.#plans;
+    const hasRegions = regionsOf(plans).length > 0;
+    const placed = hasRegions ? await this.#place() : first;
+    if (hasRegions && this.#isStopping) return;
+    const view = placed.leader === undefined ? first : placed;
+    const consoleLine = await this.#announceConsole();
+    this.#print(
+      welcome({
+        plans,
+        upCount: this.#countResponding(view),
+        leader: view.leader?.name ?? '',
+        directory: this.#options.directory,
+        // Output that is not a terminal may end up in a log, so it gets no secret.
+        token: io.stdoutIsTerminal ? this.#options.token : undefined,
+        tookMs: clock.monotonic() - startedAt,
+        hasKeys: io.stdinIsTerminal,
+        hasLinks: plans.length > 1,
+        regionLines: hasRegions ? describeRegions(plans, view) : undefined,
+        consoleLine,
+      }),
+    );
+  }
+
+  /** Returns the view once the placement is in effect. */
+  async #place(): Promise<ClusterView> {
+    const failure = await settlePlacement(this.#options.placement, {
+      admin: this.#client,
+      view: this.#viewNow,
+      clock: this.#deps.clock,
+      isStopping: () => this.#isStopping,
+    });
+    if (failure !== undefined && !this.#isStopping) {
+      this.#warn(`warning: the leader regions and read leases are not set: ${failure.message}`);
+    }
+    return await this.#viewNow();
+  }
+
+  readonly #viewNow = async (): Promise<ClusterView> =>
+    await viewCluster(this.#client, this.#endpoints);
+
+  /** Nodes that were added by hand, such as read replicas, do not count. */
+  #countResponding({ members }: ClusterView): number {
+    const own = members.filter(({ name }) => this.#plans.some((plan) => plan.name === name));
+    return own.filter(({ status }) => status !== undefined).length;
+  }
+
+  /** Returns the cluster's status once at least `countMin` nodes respond. */
+  async #view(countMin: number): Promise<ClusterView | undefined> {
+    const listening = await Promise.all(
+      this.#plans.map(async ({ ports }) => await isListening(ports[1])),
+    );
+    if (listening.filter(Boolean).length < countMin) return undefined;
+    const view = await this.#viewNow();
+    // A node that rejects the token is up.
+    if (view.refusal !== undefined) return view;
+    return this.#countResponding(view) < countMin ? undefined : view;
+  }
+
+  async #openConsole(): Promise<UpConsole | undefined> {
+    const { consoleOptions, callerToken, token } = this.#options;
+    if (consoleOptions === undefined) return undefined;
+    const { clock, version } = this.#deps;
+    return await openUpConsole(
+      {
+        ...consoleOptions,
+        endpoints: this.#endpoints,
+        token: callerToken ?? token,
+        version,
+        environment: this.#deps.io.environment,
+      },
+      { controls: this.#controls, printer: this.#printer, clock },
+    );
+  }
+
+  /** Stores the console's link, and returns its line of the first screen. */
+  async #announceConsole(): Promise<string | undefined> {
+    const running = await this.#console;
+    if (running === undefined) return undefined;
+    const { directory, io } = this.#deps;
+    const linkPath = explainDirectoryError(() => directory.storeConsoleUrl(running.loginUrl));
+    return describeConsole(running, io.stdoutIsTerminal ? undefined : linkPath);
+  }
+
+  #onKey(key: string): void {
+    if (quitKeys.includes(key)) return this.#interrupt();
+    void onKey(key, {
+      controls: this.#controls,
+      plans: this.#plans,
+      clock: this.#deps.clock,
+      view: this.#viewNow,
+      print: (text) => this.#print(text),
+      isStopping: () => this.#isStopping,
+      refusal: this.#refusal,
+      color: this.#options.color,
+    });
+  }
+
+  #startLoad(): LoadDisplay {
+    const { clock, io, openLoadClient } = this.#deps;
+    const { token } = this.#options;
+    return new LoadDisplay({
+      client: openLoadClient({ endpoints: this.#endpoints, timeoutMs: 1_000, token }),
+      clock,
+      printer: this.#printer,
+      isTerminal: io.stdoutIsTerminal,
+      findLeader: async () => (await this.#viewNow()).leader?.name,
+    });
+  }
+
+  #warn(text: string): void {
+    this.#printer.warn(text);
+  }
+
+  #print(text: string): void {
+    this.#printer.print(text);
+  }
+
+  get #refusal(): string {
+    return describeRefusal({ hasToken: this.#options.callerToken !== undefined });
+  }
+
+  get #quorum(): number {
+    return Math.floor(this.#plans.length / 2) + 1;
+  }
+
+  get #endpoints(): readonly string[] {
+    return this.#plans.map(({ grpcAddress }) => grpcAddress);
+  }
+}
+
+function toExitCode(code: number | null): ExitCode {
+  return Object.values(exitCodes).find((candidate) => candidate === code) ?? exitCodes.otherError;
+}
