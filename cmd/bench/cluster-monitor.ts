@@ -22,6 +22,9 @@ export type NodeSample = {
   readonly grpcAddress: string;
   readonly isLeader: boolean;
   readonly knowsLeader?: boolean;
+  /** Undefined for a node without one. */
+  readonly region?: string | undefined;
+  readonly holdsReadLease?: boolean;
   /** User plus system time since the process started. */
   readonly cpuUs: number;
   readonly memoryBytes: number;
@@ -88,6 +91,12 @@ export class ClusterMonitor {
     this.#members = members;
   }
 
+  /** The regions in the membership, whether or not a node of theirs responds. */
+  get regions(): readonly string[] {
+    const members = this.#members.flatMap(({ status }) => status.members);
+    return [...new Set(members.flatMap(({ region }) => region || []))];
+  }
+
   /** Samples every member that responds, in endpoint order. */
   async sample(): Promise<readonly NodeSample[]> {
     const samples = await Promise.all(
@@ -100,6 +109,8 @@ export class ClusterMonitor {
             grpcAddress: endpoint,
             isLeader: status.role === Role.ROLE_LEADER,
             knowsLeader: status.leaderId !== '',
+            region: status.region === '' ? undefined : status.region,
+            holdsReadLease: status.holdsReadLease,
             cpuUs: status.cpuUs,
             memoryBytes: status.memoryBytes,
           },

@@ -1,6 +1,6 @@
 /** The load generator behind `kvorum bench`. The benchmark scripts reuse it to measure other databases. */
 export { kvorumDialect } from './kvorum-dialect.ts';
-export { runLoad, type LoadTarget } from './load-run.ts';
+export { callOnce, runLoad, type LoadTarget } from './load-run.ts';
 export { measure, Tally, type LoadResult, type MeasuredTime } from './tally.ts';
 export {
   encodeBenchKey,

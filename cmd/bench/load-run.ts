@@ -163,16 +163,33 @@ class Caller implements CallHandler {
   }
 
   onEnd(end: CallEnd): void {
-    this.#run.done(this, this.#sentMs, this.#failureOf(end));
-  }
-
-  #failureOf(end: CallEnd): string | undefined {
-    if (end.kind === 'unsent') return 'UNSENT';
-    if (end.kind === 'unknown') return `UNKNOWN_${end.reason.toUpperCase()}`;
-    if (end.code !== 0) return statusNames[end.code] ?? `STATUS_${end.code}`;
     const isComplete = this.#responseBytes >= (this.#operation?.responseBytesMin ?? 0);
-    return isComplete && this.#accepted ? undefined : 'UNEXPECTED_ANSWER';
+    this.#run.done(this, this.#sentMs, failureOf(end, isComplete && this.#accepted));
   }
+}
+
+/** Makes one call, off the hot path. Returns the code of its failure, or undefined if it succeeds. */
+export async function callOnce(
+  client: LoadTarget,
+  { path, message, accepts, responseBytesMin }: Operation,
+): Promise<string | undefined> {
+  return await new Promise((resolve) => {
+    let [bytes, isAccepted] = [0, true];
+    client.call(path, message, {
+      onMessage: (response) => {
+        bytes += response.length;
+        isAccepted &&= accepts(response);
+      },
+      onEnd: (end) => resolve(failureOf(end, isAccepted && bytes >= responseBytesMin)),
+    });
+  });
+}
+
+function failureOf(end: CallEnd, isExpected: boolean): string | undefined {
+  if (end.kind === 'unsent') return 'UNSENT';
+  if (end.kind === 'unknown') return `UNKNOWN_${end.reason.toUpperCase()}`;
+  if (end.code !== 0) return statusNames[end.code] ?? `STATUS_${end.code}`;
+  return isExpected ? undefined : 'UNEXPECTED_ANSWER';
 }
 
 /** Names of the gRPC status codes, by number. */

@@ -16,6 +16,8 @@ import {
   type LoadShape,
   type WorkloadName,
 } from '../bench/index.ts';
+import { formatRegions, measureRegions, regionKeysMax } from '../bench/region-latency.ts';
+import type { RegionLatency } from '../bench/region-latency.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { readTlsTrust } from '../config/tls-files.ts';
 import { parseChoice } from '../input/choice.ts';
@@ -46,11 +48,21 @@ type BenchContext = {
   readonly random: Random;
 };
 
+type Connected = BenchContext & {
+  readonly client: LoadClient;
+  readonly monitor: ClusterMonitor;
+  /** Opens one more connection, to a single node. */
+  readonly connect: (endpoint: string) => Promise<LoadClient>;
+  readonly signal: AbortSignal;
+};
+
 const concurrencyMax = 10_000;
 const keysMax = 100_000_000;
 const connectionsMax = 100;
 const valueBytesMax = 65_536;
 const fillConcurrency = 8;
+/** For batches of small values, which would otherwise spend most of the fill waiting on long links. */
+const smallFill = { valueBytesMax: 1024, concurrency: 32 };
 const fillMsMax = 600_000;
 
 /** Fills the key space if the workload reads, runs it and prints the results. Ctrl-C prints the results so far. */
@@ -68,8 +80,10 @@ export async function runBench(raw: RawBenchOptions, context: BenchContext): Pro
       { endpoints, connectionsPerEndpoint: options.connections, fields, tls },
       deps,
     );
+    const connect = async (endpoint: string): Promise<LoadClient> =>
+      await LoadClient.open({ endpoints: [endpoint], connectionsPerEndpoint: 1, fields, tls }, deps);
     try {
-      await measure(options, { ...context, client, monitor, signal: interrupt.signal });
+      await measure(options, { ...context, client, monitor, connect, signal: interrupt.signal });
     } finally {
       client.close();
     }
@@ -124,25 +138,10 @@ async function findTargets(
   });
 }
 
-async function measure(
-  options: BenchOptions,
-  context: BenchContext & { client: LoadClient; monitor: ClusterMonitor; signal: AbortSignal },
-): Promise<void> {
+async function measure(options: BenchOptions, context: Connected): Promise<void> {
   const { io, global, monitor, signal } = context;
   const deps = { dialect: kvorumDialect(options.valueBytes), random: context.random };
-  if (options.workload !== 'put' && options.workload !== 'atomic') {
-    const filled = await runLoad(
-      startFill(options, deps),
-      { concurrency: fillConcurrency, warmupMs: 0, durationMs: fillMsMax, signal },
-      context,
-    );
-    if (Object.keys(filled.errors).length > 0) {
-      throw new CommandError(`failed to write the initial keys: ${formatErrors(filled)}`, {
-        exitCode: exitCodes.otherError,
-        code: 'FILL_FAILED',
-      });
-    }
-  }
+  if (readsKeys(options)) await fill(options, context);
   let before: Promise<readonly NodeSample[]> = Promise.resolve([]);
   const showsProgress = io.stdoutIsTerminal && !global.quiet && global.format === 'table';
   const startedMs = context.clock.monotonic() + options.warmupMs;
@@ -165,6 +164,7 @@ async function measure(
   );
   if (showsProgress) io.writeError('\r\u001b[K');
   const after = await monitor.sample();
+  const hasRegions = monitor.regions.length > 0 && !signal.aborted;
   const cpuUs = cpuUsBetween(await before, after);
   const report = {
     ...options,
@@ -172,8 +172,43 @@ async function measure(
     serverCpuUs: result.operations === 0 ? 0 : Math.round((cpuUs / result.operations) * 10) / 10,
     nodes: after.map(({ name, isLeader, memoryBytes }) => ({ name, isLeader, memoryBytes })),
   };
-  if (global.format === 'table' || global.format === 'raw') await io.writeOut(formatTable(report));
-  else await io.writeOut(`${JSON.stringify(report)}\n`);
+  const isText = global.format === 'table' || global.format === 'raw';
+  if (isText) await io.writeOut(formatTable(report));
+  const regions = hasRegions ? await measureByRegion(options, after, context) : undefined;
+  if (!isText) await io.writeOut(`${JSON.stringify({ ...report, regions })}\n`);
+  else if (regions !== undefined) await io.writeOut(`\n${formatRegions(regions)}`);
+}
+
+function readsKeys({ workload }: BenchOptions): boolean {
+  return workload !== 'put' && workload !== 'atomic';
+}
+
+async function fill(shape: LoadShape, context: Connected): Promise<void> {
+  const { random, signal } = context;
+  const isSmall = shape.valueBytes <= smallFill.valueBytesMax;
+  const concurrency = isSmall ? smallFill.concurrency : fillConcurrency;
+  const filled = await runLoad(
+    startFill(shape, { dialect: kvorumDialect(shape.valueBytes), random }),
+    { concurrency, warmupMs: 0, durationMs: fillMsMax, signal },
+    context,
+  );
+  if (Object.keys(filled.errors).length === 0) return;
+  throw new CommandError(`failed to write the initial keys: ${formatErrors(filled)}`, {
+    exitCode: exitCodes.otherError,
+    code: 'FILL_FAILED',
+  });
+}
+
+/** Uses only the first keys, so that a workload that did not fill the key space need not do so now. */
+async function measureByRegion(
+  options: BenchOptions,
+  nodes: readonly NodeSample[],
+  context: Connected,
+): Promise<readonly RegionLatency[]> {
+  const shape = { keys: Math.min(options.keys, regionKeysMax), valueBytes: options.valueBytes };
+  if (!readsKeys(options)) await fill(shape, context);
+  const { regions } = context.monitor;
+  return await measureRegions({ ...shape, durationMs: options.durationMs, regions, nodes }, context);
 }
 
 function formatTable(

@@ -5,6 +5,7 @@ import { runProgram } from '../../../cmd/program.ts';
 import { SystemClock } from '../../../base/system.ts';
 import { AdminClient } from '../../../client/core/admin-client.ts';
 import { CatalogClient } from '../../../client/core/catalog-client.ts';
+import { waitFor } from '../../support/cluster/cluster-process.ts';
 import { hashOf, tokenIdOf, uuidOf } from '../../support/rpc/catalog-fixture.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
 import { FakeClient } from '../fake-client.ts';
@@ -54,6 +55,28 @@ test('bench prints its results as a table or as JSON', async () => {
   const report: unknown = JSON.parse(json.io.stdout);
   expect(report).toMatchObject({ workload: 'get', errors: {}, nodes: [{ name: 'n1' }] });
   expect(report).toHaveProperty('operations');
+  expect(report).not.toHaveProperty('regions');
+  expect(table.io.stdout).not.toContain('region');
+});
+
+test('with regions, bench also prints the latency of each kind of operation', async () => {
+  await using single = await SingleNode.start({ region: 'eu' });
+  await waitFor('the region', () => single.node.status().members[0]?.region);
+  const table = await run(single.endpoint, 'table', short);
+  expect(table.io.stdout).toMatch(/^REGION +THROUGH +STRONG GET +EVENTUAL GET +LIST +PUT +ATOMIC$/m);
+  expect(table.io.stdout).toMatch(/^eu +n1 \(leader\)(?: +[\d.]+ \/ [\d.]+){5}$/m);
+  const json = await run(single.endpoint, 'json', short);
+  const measured = { operations: 3, errors: {} };
+  expect(JSON.parse(json.io.stdout)).toMatchObject({
+    workload: 'put',
+    regions: [
+      {
+        region: 'eu',
+        node: { name: 'n1', isLeader: true },
+        workloads: { get: measured, 'get-eventual': measured, list: measured, put: measured, atomic: measured },
+      },
+    ],
+  });
 });
 
 test('bench sends the token and the database name', async () => {
