@@ -36,8 +36,8 @@ type ProcessOptions = (
   | Supervised
   /** Passes stdout and stderr to `onOutput`. The exit is reported only after all output. */
   | { readonly kind: 'captured'; readonly cwd: string; readonly onOutput: (text: string) => void }
-  /** Shares the stderr of this process. */
-  | { readonly kind: 'attached' }
+  /** Passes each line of stderr to `onErrorLine`, and discards stdout. */
+  | { readonly kind: 'attached'; readonly onErrorLine?: (line: string) => void }
 ) & {
   /** Changes to the inherited environment. */
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
@@ -119,8 +119,18 @@ function spawnChild(
 ): ChildProcess {
   // oxlint-disable-next-line node/no-process-env -- the child inherits it
   const env = { ...process.env, ...options.environment };
-  if (options.kind === 'attached')
-    return spawn(file, args, { env, stdio: ['ignore', 'ignore', 'inherit'] });
+  if (options.kind === 'attached') {
+    const child = spawn(file, args, { env, stdio: ['ignore', 'ignore', 'pipe'] });
+    let partial = '';
+    const onText = (text: string): void => {
+      const lines = `${partial}${text}`.split('\n');
+      partial = lines.pop() ?? '';
+      for (const line of lines) options.onErrorLine?.(line);
+    };
+    child.stderr.setEncoding('utf8').on('data', onText);
+    child.stderr.on('end', () => onText(partial === '' ? '' : '\n'));
+    return child;
+  }
   if (options.kind === 'captured') {
     const child = spawn(file, args, { cwd: options.cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
     child.stdout.setEncoding('utf8').on('data', options.onOutput);

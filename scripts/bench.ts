@@ -11,6 +11,10 @@ await runScenario('bench', {
     'write outage after the leader is killed, compared with etcd',
     () => import('./bench/scenarios/failover.ts'),
   ],
+  regions: [
+    'reads, writes and outages across three regions, compared with etcd',
+    () => import('./bench/scenarios/regions.ts'),
+  ],
   apply: ['cost of the state machine on LevelDB', () => import('./bench/scenarios/apply.ts')],
   snapshot: [
     'cost of reading and installing a snapshot',

@@ -51,6 +51,20 @@ export async function connectTo(endpoint: string, connections: number): Promise<
   );
 }
 
+/** Writes each of `keys` keys once, through the node at `endpoint`. */
+export async function fillThrough(
+  endpoint: string,
+  fill: { readonly keys: number; readonly dialect: Dialect; readonly concurrency: number },
+): Promise<void> {
+  const { keys, dialect, concurrency } = fill;
+  const client = await connectTo(endpoint, 4);
+  const next = startFill({ keys, valueBytes }, { dialect, random });
+  const options = { concurrency, warmupMs: 0, durationMs: fillMsMax };
+  const { errors } = await runLoad(next, options, { client, clock }).finally(() => client.close());
+  if (Object.keys(errors).length > 0)
+    throw new Error(`filling through ${endpoint} failed: ${JSON.stringify(errors)}`);
+}
+
 export class BenchCluster {
   readonly name: ClusterName;
   readonly dialect: Dialect;
@@ -146,14 +160,7 @@ export class BenchCluster {
 
   /** Writes each of `keys` keys once. */
   async fill(keys: number): Promise<void> {
-    const client = await connectTo(await this.findLeader(), 4);
-    const next = startFill({ keys, valueBytes }, { dialect: this.dialect, random });
-    const options = { concurrency: 8, warmupMs: 0, durationMs: fillMsMax };
-    const { errors } = await runLoad(next, options, { client, clock }).finally(() =>
-      client.close(),
-    );
-    if (Object.keys(errors).length > 0)
-      throw new Error(`filling ${this.name} failed: ${JSON.stringify(errors)}`);
+    await fillThrough(await this.findLeader(), { keys, dialect: this.dialect, concurrency: 8 });
   }
 
   /** Named by port, because two Kvorum clusters may share `processes`. */

@@ -1,4 +1,4 @@
-/** Three etcd nodes on loopback: their arguments, leader discovery and compaction. */
+/** etcd nodes on loopback: their arguments, leader discovery and compaction. */
 import { spawnSync } from 'node:child_process';
 import protobuf from 'protobufjs/minimal.js';
 
@@ -10,6 +10,9 @@ export type EtcdNode = {
   readonly name: string;
   /** Address for clients. */
   readonly client: string;
+  readonly peerPort: number;
+  /** Where its peers dial it. */
+  readonly advertisedPort: number;
   readonly args: readonly string[];
 };
 
@@ -24,28 +27,35 @@ export function etcdVersion(): string {
   return /Version: (\S+)/.exec(stdout)?.[1] ?? 'of an unknown version';
 }
 
-/** Throws if etcd is not installed. Node i uses `basePort` plus 10 i, and the port after it. */
+/**
+ * Throws if etcd is not installed. Node i uses `basePort` plus 10 i, and the port after it. With `isProxied`
+ * it advertises the next one to its peers, where the caller must listen.
+ */
 export function planEtcdNodes(
   folderOf: (name: string) => string,
   basePort: number,
+  { count, isProxied } = { count: 3, isProxied: false },
 ): readonly EtcdNode[] {
   etcdVersion();
-  const nodes = [0, 1, 2].map((at) => ({
+  const nodes = Array.from({ length: count }, (_, at) => ({
     name: `e${at + 1}`,
     client: `127.0.0.1:${basePort + at * 10}`,
-    peer: `127.0.0.1:${basePort + at * 10 + 1}`,
+    peerPort: basePort + at * 10 + 1,
+    advertisedPort: basePort + at * 10 + (isProxied ? 2 : 1),
   }));
-  const initial = nodes.map(({ name, peer }) => `${name}=http://${peer}`).join(',');
-  return nodes.map(({ name, client, peer }) => ({
+  const initial = nodes.map(({ name, advertisedPort }) => `${name}=http://127.0.0.1:${advertisedPort}`).join(',');
+  return nodes.map(({ name, client, peerPort, advertisedPort }) => ({
     name,
     client,
+    peerPort,
+    advertisedPort,
     args: [
       `--name=${name}`,
       `--data-dir=${folderOf(name)}`,
       `--listen-client-urls=http://${client}`,
       `--advertise-client-urls=http://${client}`,
-      `--listen-peer-urls=http://${peer}`,
-      `--initial-advertise-peer-urls=http://${peer}`,
+      `--listen-peer-urls=http://127.0.0.1:${peerPort}`,
+      `--initial-advertise-peer-urls=http://127.0.0.1:${advertisedPort}`,
       `--initial-cluster=${initial}`,
       '--initial-cluster-state=new',
       '--logger=zap',

@@ -26,9 +26,14 @@ export class Processes {
     return join(this.#folder, name);
   }
 
-  start(command: readonly string[]): LocalProcess {
+  start(command: readonly string[], environment?: Readonly<Record<string, string>>): LocalProcess {
     const child = new LocalProcess(command, {
       kind: 'attached',
+      environment,
+      // No log level turns the audit log off.
+      onErrorLine: (line) => {
+        if (!line.startsWith('{"level":"audit"')) progress(line);
+      },
       onExit: ({ reason }) => {
         if (reason !== undefined) progress(reason);
       },

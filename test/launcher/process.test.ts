@@ -24,6 +24,16 @@ test('a paused process is stopped gracefully, and stopping it again does nothing
   expect(await child.stop('SIGKILL')).toEqual({ code: 5, signal: null });
 });
 
+test('an attached process reports whole lines of stderr, the last one too', async () => {
+  const lines: string[] = [];
+  const script = 'console.log("out"); process.stderr.write("x".repeat(100_000) + "\\nlast");';
+  const onErrorLine = (line: string): void => void lines.push(line);
+  const child = new LocalProcess([process.execPath, '-e', script], { kind: 'attached', onErrorLine });
+  await child.exited;
+  await poll(() => lines[1], { timeoutMs: 20_000, intervalMs: 10 });
+  expect(lines).toEqual(['x'.repeat(100_000), 'last']);
+});
+
 test('a command that does not exist is reported as an exit with the reason', async () => {
   const child = new LocalProcess(['./no-such-program'], { kind: 'attached' });
   expect((await child.stop('SIGKILL')).reason).toContain('ENOENT');
