@@ -1,16 +1,19 @@
 /** The transport-independent interface through which front ends write, read and get a node's status. */
 import type { ClusterId, LogIndex, MonotonicMs, NodeId, Term } from '../base/brand.ts';
-import type { ClockStatus, DivergenceStatus, Placement, Role } from '../raft/index.ts';
+import type { ClockStatus, DivergenceStatus, Entry, Placement, Role } from '../raft/index.ts';
 import type {
   ClientCommand,
   CommandResult,
   DiskStatus,
   EncodedList,
   EncodedRange,
+  KeyRange,
   ListLimit,
   ReadView,
   StoredBlob,
   StoredEntry,
+  Touches,
+  UnappliedWindow,
 } from '../storage/index.ts';
 import type { BackupStatus } from './continuous-backup.ts';
 import type { NodeDetails } from './node-details.ts';
@@ -29,29 +32,54 @@ export type ReadConsistency =
 
 /** Permission to serve one strong read from the local state. */
 export interface ReadPermit {
-  /** What proves that the state is current: the leader's lease, or a round to a quorum. */
-  readonly kind: 'lease' | 'readIndex';
+  /** What proves that the state is current: the leader's lease, a read lease, or a round to a quorum. */
+  readonly kind: 'lease' | 'readLease' | 'readIndex';
   /** Must be called after the read. The value may be returned only if this is true (Q-6). */
   confirm(): boolean;
 }
 
-/** This node's applied state. */
-export interface KvReads {
+/** Permission to serve one strong read under a read lease, if no unapplied entry up to `logEnd` touches it (G-6). */
+export interface HolderPermit extends Pick<ReadPermit, 'confirm'> {
+  /** The end of this node's log when the read arrived. */
+  readonly logEnd: LogIndex;
+  /** Returns the entries up to `logEnd` that are not applied now; undefined if they are too many to examine. */
+  findUnapplied(): UnappliedWindow | undefined;
+  /** Resolves to true when `index` is applied, or to false if the lease ends or the deadline passes first. */
+  whenApplied(index: LogIndex, deadline: MonotonicMs): Promise<boolean>;
+}
+
+/** The first `limit` entries of a range; `limit` is at least 1, and may be infinite. */
+export type PlannedList = KeyRange & { readonly limit: number };
+
+/** Lookups in this node's applied state that name the keys which they depend on. */
+export interface KeyReads {
   /** `get` reflects exactly the entries up to this index. */
   readonly appliedIndex: LogIndex;
-  readonly clusterVersion: number;
-  /** So many deleted ranges are still being reclaimed that further ones should wait. */
-  readonly isReclaimBehind: boolean;
   /** Synchronous, so all gets in one turn of the event loop see the same state. */
   get(database: number, key: Uint8Array): StoredEntry | undefined;
   /** Returns undefined unless the key holds an uploaded blob. */
   findBlob(database: number, key: Uint8Array): StoredBlob | undefined;
-  /** Also serves a blob that its key has recently given up. */
-  readBlobChunk(database: number, blob: number, chunk: number): Uint8Array | undefined;
   /** Returns the first entries of a recently listed range from the cache. Undefined means: scan a view. */
   findList(range: EncodedRange, limit: ListLimit): EncodedList | undefined;
+  /** Opens a snapshot of the current state in which the caller scans only `lists`. The caller must close it. */
+  viewFor(lists: readonly PlannedList[]): ReadView;
+}
+
+/** This node's applied state. */
+export interface KvReads extends KeyReads {
+  readonly clusterVersion: number;
+  /** So many deleted ranges are still being reclaimed that further ones should wait. */
+  readonly isReclaimBehind: boolean;
+  /** Some stored entry has a deadline. */
+  readonly hasDeadlines: boolean;
+  /** Returns false for a database that is dropped, still being loaded, or unknown. */
+  isLive(database: number): boolean;
+  /** Also serves a blob that its key has recently given up. */
+  readBlobChunk(database: number, blob: number, chunk: number): Uint8Array | undefined;
   /** Opens a snapshot of the current state, which the caller must close. */
   view(): ReadView;
+  /** Returns what an unapplied entry may change (G-7). */
+  touchesOf(entry: Entry): Touches;
 }
 
 /**
@@ -179,6 +207,8 @@ export interface Gateway {
   write(command: ClientCommand, times: RequestTimes): Promise<CommandResult>;
   /** The fast path for strong reads: returns a permit if this node holds the leader lease and has applied enough. */
   tryLeaseRead(): ReadPermit | undefined;
+  /** Returns a permit if this node holds a read lease, whatever it has applied. */
+  tryHolderRead(): HolderPermit | undefined;
   /** Resolves when a strong read may be served from the local state. Rejects with a `KvorumError`. */
   readBarrier(times: RequestTimes): Promise<ReadPermit>;
   /**

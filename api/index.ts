@@ -77,12 +77,15 @@ export {
 } from './errors.ts';
 export type {
   Gateway,
+  HolderPermit,
+  KeyReads,
   KvReads,
   MemberStatus,
   MembershipStatus,
   NodeStatus,
   NodeWarning,
   ReadConsistency,
+  PlannedList,
   ReadPermit,
   RequestTimes,
   MemberRole,

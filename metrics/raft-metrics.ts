@@ -59,6 +59,11 @@ export const raftMetrics: readonly Definition[] = [
     'Snapshots that this node received and installed.',
     ({ raft }) => raft.snapshotsInstalled,
   ),
+  gauge(
+    'kvorum_read_lease_held',
+    '1 if this node holds a read lease.',
+    ({ status }) => status.holdsReadLease === true,
+  ),
   gauge('kvorum_raft_voters', 'Members that vote.', ({ status }) => votersOf(status).length),
   gauge(
     'kvorum_raft_failures_tolerated',

@@ -34,6 +34,8 @@ export const requestMetrics: readonly Definition[] = [
   ),
   counter('kvorum_reads_served_total', 'Reads, by how they were ordered.', ({ requests }) => [
     [{ path: 'lease' }, requests.reads.lease],
+    [{ path: 'read_lease' }, requests.reads.readLease],
+    [{ path: 'read_lease_waited' }, requests.reads.readLeaseWaited],
     [{ path: 'read_index' }, requests.reads.readIndex],
     [{ path: 'eventual' }, requests.reads.eventual],
   ]),

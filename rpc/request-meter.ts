@@ -4,6 +4,7 @@ import type { Clock } from '../base/clock.ts';
 import { KvorumError } from '../base/errors.ts';
 import { Histogram, latencyBoundsMs } from '../base/metrics.ts';
 import type { CallHead } from '../net/index.ts';
+import { ReadCounts } from '../service/index.ts';
 import type { HttpHead } from './http/http-port.ts';
 
 /** A `stream` lasts as long as its client wants, so it is not timed. */
@@ -103,7 +104,7 @@ function makeMeters(meter: (name: string, kind: OperationKind) => OperationMeter
 export class RequestMeter {
   readonly operations: Readonly<Record<Operation, OperationMeter>>;
   /** Reads by how they were ordered; `LocalReads` counts them. */
-  readonly reads = { lease: 0, readIndex: 0, eventual: 0 };
+  readonly reads = new ReadCounts();
   readonly #slow: SlowWatch = { thresholdMs: Infinity, onSlow: () => undefined };
 
   constructor(clock: Clock) {

@@ -2,7 +2,7 @@
  * The request logic of a node: implements the interfaces of api/ over Raft and the state machine, independently of any
  * transport.
  *
- *   kv/      writes (batching, forwarding, safe retries) and reads (lease, ReadIndex, bounded staleness)
+ *   kv/      writes (batching, forwarding, safe retries) and reads (leases, ReadIndex, bounded staleness)
  *   watch/   watches and change streams
  *   queue/   consumers on each node, and the dispatcher on the leader
  *   admin/   access control, membership changes, the cluster version, and the audit log
@@ -31,7 +31,7 @@ export type {
   StoredObject,
 } from './backup/repository.ts';
 export { RequestGateway } from './kv/gateway.ts';
-export { LocalReads } from './kv/local-reads.ts';
+export { LocalReads, ReadCounts } from './kv/local-reads.ts';
 export type { WithStaleness } from './kv/local-reads.ts';
 export { openBlob, readBlobPart } from './kv/read-blob.ts';
 export type { BlobPart, BlobPosition, OpenedBlob } from './kv/read-blob.ts';

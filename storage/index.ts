@@ -148,7 +148,11 @@ export { attemptsOfMessage, decodeQueuedMessage } from './kv/queue/queued-messag
 export type { QueuedMessage } from './kv/queue/queued-message.ts';
 export type { EncodedList, ListLimit } from './kv/read/list-cache.ts';
 export type { ListEncoding } from './kv/read/list-page.ts';
-export type { EncodedRange, ReadView } from './kv/read/reader.ts';
+export type { EncodedRange, KeyRange, ReadView } from './kv/read/reader.ts';
+export type { Touches } from './kv/touches/entry-touches.ts';
+export { Footprint } from './kv/touches/footprint.ts';
+export { UnappliedEntries } from './kv/touches/unapplied-entries.ts';
+export type { UnappliedWindow } from './kv/touches/unapplied-entries.ts';
 export {
   decodeRecord,
   encodeRecord,

@@ -72,7 +72,8 @@ export class BlobService {
       return;
     }
     const { result: opened } = await this.#reads.run(call.readOptions, deadline, {
-      read: () => tryOpenBlob(this.#gateway.state, database, call.key),
+      isKeyed: true,
+      read: (state) => tryOpenBlob(state, database, call.key),
     });
     if (opened instanceof NotABlobError) throw opened;
     yield encodeOpenedBlob(opened);

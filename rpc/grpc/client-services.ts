@@ -113,6 +113,7 @@ export class ClientServices {
       kv,
       meters: this.#meters,
       admit: (...args) => this.#admit(...args),
+      admitRead: (...args) => this.#admitRead(...args),
       isAuthenticated: (head) => deps.guard.isAuthenticated(head),
       toFailure: (error) => {
         this.#reportIfBug(error);
@@ -171,6 +172,7 @@ export class ClientServices {
     const changesService = changes && new ChangesService({ ...this.#deps, changes });
     const blobs = new BlobService(this.#deps);
     const { get, list, atomic, session, blobWrite, blobRead } = this.#meters;
+    const read = kv.get.bind(kv);
     return {
       ...(watchService && {
         Watch: this.#longLived(this.#meters.watch, (...call) => watchService.watch(...call)),
@@ -180,7 +182,7 @@ export class ClientServices {
           changesService.changes(...call),
         ),
       }),
-      Get: this.#unary(get, (...call) => kv.get(...call)),
+      Get: this.#responding(get, (call, request) => this.#admitRead(call, request, read)),
       List: this.#streaming(list, (...call) => kv.list(...call)),
       Atomic: this.#responding(atomic, (call, request) =>
         this.#admit(call, request, (...args) => kv.atomic(...args, call)),
@@ -345,6 +347,22 @@ export class ClientServices {
       : handle(request, deadline, access);
   }
 
+  /** Like `#admit`, and checks again after a wait: the awaited entries may have revoked the token or dropped the database. */
+  #admitRead(
+    call: Pick<ServerCall, 'head' | 'timeoutMs'>,
+    request: Uint8Array,
+    handle: UnaryHandler,
+  ): UnaryResponse {
+    return this.#admit(call, request, (bytes, deadline, access) => {
+      const response = handle(bytes, deadline, access);
+      if (response instanceof Uint8Array) return response;
+      return response.then((late) => {
+        this.#requireDatabase(call, access.database);
+        return late;
+      });
+    });
+  }
+
   #administrative(
     handle: (request: Uint8Array, deadline: MonotonicMs) => UnaryResponse,
   ): MethodHandler {
@@ -491,7 +509,7 @@ export class ClientServices {
   }
 
   /** Throws if a new call with the same headers would be rejected, or would reach a different database. */
-  #requireDatabase(call: ServerCall, database: number): void {
+  #requireDatabase(call: Pick<ServerCall, 'head'>, database: number): void {
     const access = this.#deps.guard.admit(call.head, 'stream');
     // The token is unknown, and this node may be too far behind to reject it.
     if (access === undefined) throw new NoLeaderError();

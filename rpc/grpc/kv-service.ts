@@ -23,7 +23,7 @@ import {
   SlowReaderError,
   limits,
 } from '../../api/index.ts';
-import type { Gateway } from '../../api/index.ts';
+import type { Gateway, KeyReads } from '../../api/index.ts';
 import {
   decodeAtomicRequest,
   decodeGetRequest,
@@ -72,12 +72,12 @@ export class KvService {
     const { keys, readOptions, withExpiry } = decodeGetRequest(request);
     const { database } = access;
     let heldBytes = 0;
-    const read = (): Found => {
+    const read = (state: KeyReads): Found => {
       // All gets behind one read barrier read before any of them responds, so their total needs a limit.
       if (this.#foundBytes >= limits.callBytesInFlightMax) {
         throw new OverloadedError('too many bytes are being read on this node; retry later');
       }
-      const found = { keys, ...readKeys(this.#gateway.state, database, keys) };
+      const found = { keys, ...readKeys(state, database, keys) };
       heldBytes = found.bytes;
       this.#foundBytes += heldBytes;
       return found;
@@ -89,7 +89,7 @@ export class KvService {
       discard();
       return encodeFound(dated, withExpiry);
     };
-    const dated = this.#reads.run(readOptions, deadline, { read, discard });
+    const dated = this.#reads.run(readOptions, deadline, { read, discard, isKeyed: true });
     return dated instanceof Promise ? dated.then(encode) : encode(dated);
   }
 
@@ -150,7 +150,11 @@ export class KvService {
     let view: ReadView | undefined;
     try {
       const { result, stalenessMs } = await this.#reads.run(call.readOptions, deadline, {
-        read: () => this.#findList(database, call) ?? this.#gateway.state.view(),
+        isKeyed: true,
+        read: (state) => {
+          const { start, end, reverse, limit } = call;
+          return findList(state, database, call) ?? state.viewFor([{ database, start, end, reverse, limit }]);
+        },
         discard: (unusable) => {
           if ('close' in unusable) unusable.close();
         },
@@ -192,22 +196,6 @@ export class KvService {
     } finally {
       await messages.return();
     }
-  }
-
-  /** Returns the whole list if it is in memory and fits one message. */
-  #findList(
-    database: number,
-    { start, end, reverse, limit, keysOnly, withExpiry }: ListCall,
-  ): { readonly list: EncodedList; readonly appliedIndex: LogIndex } | undefined {
-    if (keysOnly || withExpiry) return undefined;
-    const { state } = this.#gateway;
-    const countMax = Math.min(limit, limits.listChunkEntriesMax);
-    const list = state.findList(
-      { database, start, end, reverse, encoding: listEncoding },
-      { countMax, bytesMax: limits.instantListBytesMax },
-    );
-    if (list === undefined || (list.count === countMax && countMax < limit)) return undefined;
-    return { list, appliedIndex: state.appliedIndex };
   }
 
   #explainWriteFailure(error: unknown, deadline: MonotonicMs): unknown {
@@ -263,6 +251,22 @@ function encodeFound(
   const encode = withExpiry ? encodeGetResponseWithExpiry : encodeGetResponse;
   return encode(keys, entries, { appliedIndex, stalenessMs });
 }
+
+  /** Returns the whole list if it is in memory and fits one message. */
+  function findList(
+ state: KeyReads,
+    database: number,
+    { start, end, reverse, limit, keysOnly, withExpiry }: ListCall,
+  ): { readonly list: EncodedList; readonly appliedIndex: LogIndex } | undefined {
+    if (keysOnly || withExpiry) return undefined;
+    const countMax = Math.min(limit, limits.listChunkEntriesMax);
+    const list = state.findList(
+      { database, start, end, reverse, encoding: listEncoding },
+      { countMax, bytesMax: limits.instantListBytesMax },
+    );
+    if (list === undefined || (list.count === countMax && countMax < limit)) return undefined;
+    return { list, appliedIndex: state.appliedIndex };
+  }
 
 async function* listChunks(
   view: ReadView,

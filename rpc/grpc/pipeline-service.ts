@@ -10,6 +10,12 @@ import { PipelineStream, type PipelineStreamDeps } from './pipeline-stream.ts';
 
 type Handle = (request: Uint8Array, deadline: MonotonicMs, access: CallAccess) => UnaryResponse;
 
+type Admit = (
+  call: Pick<ServerCall, 'head' | 'timeoutMs'>,
+  request: Uint8Array,
+  handle: Handle,
+) => UnaryResponse;
+
 export type PipelineServiceDeps = Pick<
   PipelineStreamDeps,
   'clock' | 'isAuthenticated' | 'toFailure' | 'toCallFailure'
@@ -18,11 +24,9 @@ export type PipelineServiceDeps = Pick<
   readonly kv: KvService;
   readonly meters: RequestMeter['operations'];
   /** Authorizes and runs a request like a new call with these headers and this timeout. */
-  readonly admit: (
-    call: Pick<ServerCall, 'head' | 'timeoutMs'>,
-    request: Uint8Array,
-    handle: Handle,
-  ) => UnaryResponse;
+  readonly admit: Admit;
+  /** The same for a get or a list. */
+  readonly admitRead: Admit;
 };
 
 export class PipelineService {
@@ -57,7 +61,7 @@ export class PipelineService {
   }
 
   #open(call: ServerCall): PipelineStream {
-    const { clock, isAuthenticated, toFailure, toCallFailure, admit, kv } = this.#deps;
+    const { clock, isAuthenticated, toFailure, toCallFailure, admit, admitRead, kv } = this.#deps;
     const atomic: Handle = (request, deadline, access) =>
       kv.atomic(request, deadline, access, call);
     const stream = new PipelineStream(call, {
@@ -69,7 +73,9 @@ export class PipelineService {
       meters: this.#meters,
       node: () => this.#describeNode(),
       run: ({ head }, { method, timeoutMs, bytes }) =>
-        admit({ head, timeoutMs }, bytes, method === 'atomic' ? atomic : this.#handles[method]),
+        method === 'get' || method === 'list'
+          ? admitRead({ head, timeoutMs }, bytes, this.#handles[method])
+          : admit({ head, timeoutMs }, bytes, method === 'atomic' ? atomic : this.#handles[method]),
       onClosed: () => this.#streams.delete(stream),
     });
     this.#streams.add(stream);

@@ -28,7 +28,7 @@ import {
   listChunkEntriesMax,
   streamedReadMsMax,
 } from '../../api/index.ts';
-import type { Gateway, KvReads } from '../../api/index.ts';
+import type { Gateway, KeyReads } from '../../api/index.ts';
 import type { HttpResponse, HttpRequest } from '../http/http-port.ts';
 import { LocalReads } from '../../service/index.ts';
 import type { Caller } from './callers.ts';
@@ -103,13 +103,14 @@ export class SnapshotReads {
   read(caller: Caller, request: ReadRequest): HttpResponse | Promise<HttpResponse> {
     const call = { caller, ranges: decodeRanges(request.body), request };
     const dated = this.#reads.run({ kind: 'strong' }, this.#deadline(), {
-      read: () => this.#find(call),
+      isKeyed: true,
+      read: (state) => this.#find(state, call),
       discard: (found) => {
         if (found.kind === 'view') this.#close(found.view);
       },
     });
     return dated instanceof Promise
-      ? dated.then(({ result }) => this.#finish(call, result))
+      ? dated.then(({ result }) => this.#finishLate(call, result))
       : this.#finish(call, dated.result);
   }
 
@@ -118,16 +119,16 @@ export class SnapshotReads {
   }
 
   /** Synchronous, so that all ranges see one state. */
-  #find({ caller, ranges }: ReadCall): Found {
-    const { state } = this.#gateway;
-    const points = findPoints(state, caller.access.database, ranges);
+  #find(state: KeyReads, { caller, ranges }: ReadCall): Found {
+    const { database } = caller.access;
+    const points = findPoints(state, database, ranges);
     if (points !== undefined) return { kind: 'points', ranges: points };
-    const lists = findLists(state, caller.access.database, ranges);
+    const lists = findLists(state, database, ranges);
     if (lists !== undefined) return { kind: 'lists', lists };
     if (this.#openViews >= limits.openViewsMax) {
       throw new OverloadedError('too many lists are open on this node');
     }
-    const view = state.view();
+    const view = state.viewFor(ranges.map(({ start, end, reverse, limit }) => ({ database, start, end, reverse, limit })));
     this.#openViews += 1;
     return { kind: 'view', view };
   }
@@ -135,6 +136,17 @@ export class SnapshotReads {
   #close(view: ReadView): void {
     this.#openViews -= 1;
     view.close();
+  }
+
+  /** The entries that the read waited for may have revoked its token or dropped its database. */
+  #finishLate(call: ReadCall, found: Found): HttpResponse | Promise<HttpResponse> {
+    try {
+      this.#checkAccess(call.caller);
+    } catch (error) {
+      if (found.kind === 'view') this.#close(found.view);
+      throw error;
+    }
+    return this.#finish(call, found);
   }
 
   #finish(call: ReadCall, found: Found): HttpResponse | Promise<HttpResponse> {
@@ -245,7 +257,7 @@ function decodeRanges(body: Uint8Array): readonly WireRange[] {
 
 /** Serves ranges that are empty or need only a lookup of their start key; undefined if any range needs a scan. */
 function findPoints(
-  state: KvReads,
+  state: KeyReads,
   database: number,
   ranges: readonly WireRange[],
 ): readonly (FoundEntry | undefined)[] | undefined {
@@ -268,7 +280,7 @@ function findPoints(
 
 /** Returns undefined unless all ranges are in memory. */
 function findLists(
-  state: KvReads,
+  state: KeyReads,
   database: number,
   ranges: readonly WireRange[],
 ): readonly EncodedList[] | undefined {

@@ -1,12 +1,12 @@
 /**
  * Routes client requests, whichever node leads. Writes pass through set-batcher.ts to pending-writes.ts. Strong reads
- * get a ticket from the leader lease or from ReadIndex.
+ * get a ticket from the leader lease, a read lease or ReadIndex.
  */
 import type { LogIndex, MonotonicMs, NodeId, Term } from '../../base/brand.ts';
 import { KvorumError } from '../../base/errors.ts';
 import type { CoreEvent, Entry, RaftNode, ReadTicket } from '../../raft/index.ts';
 import type { Applied, ClientCommand, CommandResult } from '../../storage/index.ts';
-import { clusterVersionOf } from '../../storage/index.ts';
+import { clusterVersionOf, UnappliedEntries } from '../../storage/index.ts';
 import { AppliedWaiters } from './applied-waiters.ts';
 import { storesMore } from './disk-full.ts';
 import {
@@ -20,6 +20,7 @@ import {
 } from '../../api/index.ts';
 import type {
   Gateway,
+  HolderPermit,
   KvReads,
   NodeStatus,
   ReadPermit,
@@ -39,6 +40,9 @@ export type GatewayNode = Pick<
   | 'propose'
   | 'proposeIn'
   | 'tryReadTicket'
+  | 'tryHolderTicket'
+  | 'unappliedEntries'
+  | 'whenAppliedUnder'
   | 'requestRead'
   | 'holds'
   | 'ageMs'
@@ -64,6 +68,7 @@ export class RequestGateway implements Gateway {
   readonly #leaderWaiters: LeaderWaiters;
   readonly #writes: PendingWrites;
   readonly #sets: SetBatcher;
+  readonly #unapplied: UnappliedEntries;
   /** Reads that wait for a ticket from the Raft node, which may be stalled on its disk. */
   readonly #ticketWaiters = new Set<(ticket?: ReadTicket) => void>();
   #stopping = false;
@@ -85,6 +90,10 @@ export class RequestGateway implements Gateway {
     this.#sets = new SetBatcher({
       clock: deps.clock,
       write: (command, times) => this.#writes.add(command, times),
+    });
+    this.#unapplied = new UnappliedEntries({
+      entries: (after, upTo) => this.#requireNode().unappliedEntries(after, upTo),
+      touchesOf: (entry) => this.state.touchesOf(entry),
     });
   }
 
@@ -127,12 +136,31 @@ export class RequestGateway implements Gateway {
     return ticket === undefined ? undefined : this.#permitFor(ticket);
   }
 
+  tryHolderRead(): HolderPermit | undefined {
+    const ticket = this.#node?.tryHolderTicket();
+    if (ticket === undefined || this.#stopping) return undefined;
+    const { term, readIndex: logEnd } = ticket;
+    return {
+      logEnd,
+      confirm: () => this.#holds(ticket),
+      findUnapplied: () =>
+        this.#unapplied.findWindow({ term, after: this.state.appliedIndex, upTo: logEnd }),
+      whenApplied: async (readIndex, deadline) => {
+        const lowered = { ...ticket, readIndex };
+        const applied = await this.#awaitTicket(deadline, (node, settle) =>
+          node.whenAppliedUnder(lowered, settle),
+        );
+        return applied !== undefined;
+      },
+    };
+  }
+
   async readBarrier({ deadline, holdMs = electionHoldMs }: RequestTimes): Promise<ReadPermit> {
     const heldUntil = Math.min(deadline, this.#deps.clock.monotonic() + holdMs);
     for (;;) {
       this.#requireRunning();
       if (this.isFenced) throw new DivergedError();
-      const ticket = await this.#requestTicket(deadline);
+      const ticket = await this.#awaitTicket(deadline, (node, settle) => node.requestRead(settle));
       if (ticket !== undefined) return this.#permitFor(ticket);
       this.#requireRunning();
       if (this.#deps.isRemoved()) throw StoppingError.removed();
@@ -227,7 +255,10 @@ export class RequestGateway implements Gateway {
   }
 
   /** Returns undefined if the node has no ticket by `deadline`: it may know the read index and never apply it. */
-  async #requestTicket(deadline: MonotonicMs): Promise<ReadTicket | undefined> {
+  async #awaitTicket(
+    deadline: MonotonicMs,
+    request: (node: GatewayNode, settle: (ticket?: ReadTicket) => void) => void,
+  ): Promise<ReadTicket | undefined> {
     const { clock } = this.#deps;
     const node = this.#requireNode();
     return await new Promise((resolve) => {
@@ -238,15 +269,16 @@ export class RequestGateway implements Gateway {
       };
       const timer = clock.after(Math.max(0, deadline - clock.monotonic()), settle);
       this.#ticketWaiters.add(settle);
-      node.requestRead(settle);
+      request(node, settle);
     });
   }
 
   #permitFor(ticket: ReadTicket): ReadPermit {
-    return {
-      kind: ticket.kind,
-      confirm: () => !this.isFenced && !this.#isDamaged && this.#requireNode().holds(ticket),
-    };
+    return { kind: ticket.kind, confirm: () => this.#holds(ticket) };
+  }
+
+  #holds(ticket: ReadTicket): boolean {
+    return !this.isFenced && !this.#isDamaged && this.#requireNode().holds(ticket);
   }
 
   #requireRunning(): void {

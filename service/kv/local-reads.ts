@@ -2,7 +2,8 @@
  * Serves reads from this node's state, once it meets the requested consistency.
  *
  *   strong     under a permit that is confirmed after the read and before the response (Q-6); on a leader with a
- *              lease this is one synchronous step
+ *              lease this is one synchronous step, and so it is under a read lease (holder-read.ts) unless a write to
+ *              the same keys is in flight
  *   eventual   immediately, or once the minimum versionstamp is applied
  *   bounded    immediately if the state's age, also sampled after the read, is within the bound; otherwise as a
  *              strong read, which meets any bound
@@ -12,19 +13,28 @@
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { DivergedError, NoLeaderError, TooStaleError } from '../../api/index.ts';
-import type { Gateway, ReadConsistency, ReadPermit } from '../../api/index.ts';
-
-/** One attempt to read. `read` is synchronous; `discard` releases a result that must not be returned. */
-export type Reading<T> = {
-  readonly read: () => T;
-  readonly discard?: (result: T) => void;
-};
+import type { Gateway, HolderPermit, ReadConsistency, ReadPermit } from '../../api/index.ts';
+import { attemptHolderRead } from './holder-read.ts';
+import type { Attempt, Reading } from './holder-read.ts';
 
 /** A result, and an upper bound on its staleness if one is known. The bound is never negative. */
 export type WithStaleness<T> = { readonly result: T; readonly stalenessMs: number | undefined };
 
 /** The reads that were served, by how they were ordered. */
-type ReadCounts = Record<ReadPermit['kind'] | 'eventual', number>;
+export class ReadCounts {
+  lease = 0;
+  /** Under a read lease, without waiting for an entry. */
+  readLease = 0;
+  readLeaseWaited = 0;
+  readIndex = 0;
+  eventual = 0;
+}
+
+const pathAfterBarrier: Readonly<Record<ReadPermit['kind'], keyof ReadCounts>> = {
+  lease: 'lease',
+  readLease: 'readLeaseWaited',
+  readIndex: 'readIndex',
+};
 
 /** Attempts to confirm one read. Each costs a round trip to a quorum. */
 const permitAttemptsMax = 10;
@@ -45,7 +55,7 @@ export class LocalReads {
     this.#gateway = deps.gateway;
     this.#clock = deps.clock;
     this.#holdMs = deps.holdMs;
-    this.#counts = deps.requests?.reads ?? { lease: 0, readIndex: 0, eventual: 0 };
+    this.#counts = deps.requests?.reads ?? new ReadCounts();
   }
 
   /** Returns synchronously where possible. Throws, or rejects with, a `KvorumError`. */
@@ -72,7 +82,7 @@ export class LocalReads {
   ): WithStaleness<T> | Promise<WithStaleness<T>> {
     if (this.#gateway.isFenced) throw new DivergedError();
     if (this.#gateway.lacksState) return this.#confirmed(deadline, reading);
-    const result = reading.read();
+    const result = reading.read(this.#gateway.state);
     const stalenessMs = this.#gateway.ageMs();
     if (
       maxStalenessMs === undefined ||
@@ -82,7 +92,9 @@ export class LocalReads {
       return { result, stalenessMs };
     }
     reading.discard?.(result);
-    return this.#confirmed(deadline, reading).catch((error: unknown) => {
+    const strong = this.#strong(deadline, reading);
+    if (!(strong instanceof Promise)) return strong;
+    return strong.catch((error: unknown) => {
       if (!(error instanceof NoLeaderError)) throw error;
       throw TooStaleError.tooOld(this.#gateway.ageMs(), maxStalenessMs);
     });
@@ -94,27 +106,56 @@ export class LocalReads {
   ): WithStaleness<T> | Promise<WithStaleness<T>> {
     const permit = this.#gateway.tryLeaseRead();
     if (permit !== undefined) {
-      const result = reading.read();
-      if (permit.confirm()) return this.#served(result, permit);
+      const result = reading.read(this.#gateway.state);
+      if (permit.confirm()) return this.#served(result, permit.kind);
       reading.discard?.(result);
     }
-    return this.#confirmed(deadline, reading);
+    const holder = reading.isKeyed === true ? this.#gateway.tryHolderRead() : undefined;
+    if (holder === undefined) return this.#confirmed(deadline, reading);
+    return this.#underReadLease(holder, deadline, reading, 'readLease');
+  }
+
+  /** Waits at most twice: for the entries that touch the read, then, if its new result is touched too, for all. */
+  #underReadLease<T>(
+    holder: HolderPermit,
+    deadline: MonotonicMs,
+    reading: Reading<T>,
+    path: 'readLease' | 'readLeaseWaited',
+  ): WithStaleness<T> | Promise<WithStaleness<T>> {
+    const finish = (attempt: Attempt<T>): WithStaleness<T> | Promise<WithStaleness<T>> => {
+      if ('waitFor' in attempt) {
+        const index = path === 'readLease' ? attempt.waitFor : holder.logEnd;
+        return holder
+          .whenApplied(index, deadline)
+          .then((isApplied) =>
+            isApplied
+              ? this.#underReadLease(holder, deadline, reading, 'readLeaseWaited')
+              : this.#confirmed(deadline, reading),
+          );
+      }
+      if (holder.confirm()) {
+        return this.#served(attempt.result, path);
+      }
+      reading.discard?.(attempt.result);
+      return this.#confirmed(deadline, reading);
+    };
+    const attempt = attemptHolderRead(holder, this.#gateway.state, reading);
+    return attempt instanceof Promise ? attempt.then(finish) : finish(attempt);
   }
 
   async #confirmed<T>(deadline: MonotonicMs, reading: Reading<T>): Promise<WithStaleness<T>> {
     for (let attempt = 0; attempt < permitAttemptsMax; attempt++) {
       const permit = await this.#gateway.readBarrier({ deadline, holdMs: this.#holdMs });
-      const result = reading.read();
-      if (permit.confirm()) return this.#served(result, permit);
+      const result = reading.read(this.#gateway.state);
+      if (permit.confirm()) return this.#served(result, pathAfterBarrier[permit.kind]);
       reading.discard?.(result);
       if (this.#clock.monotonic() >= deadline) break;
     }
     throw new NoLeaderError();
   }
 
-  #served<T>(result: T, { kind }: ReadPermit): WithStaleness<T> {
-    if (kind === 'lease') this.#counts.lease += 1;
-    else this.#counts.readIndex += 1;
+  #served<T>(result: T, path: keyof ReadCounts): WithStaleness<T> {
+    this.#counts[path] += 1;
     return { result, stalenessMs: 0 };
   }
 }

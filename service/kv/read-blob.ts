@@ -2,7 +2,7 @@
 import type { StoredEntry } from '../../storage/index.ts';
 import { inlineBlob, inlineChunkKeys, readInlineBlobSize } from '../../storage/index.ts';
 import { BlobGoneError, NotABlobError } from '../../api/index.ts';
-import type { KvReads } from '../../api/index.ts';
+import type { KeyReads, KvReads } from '../../api/index.ts';
 
 /** The unread rest of an uploaded blob. */
 export type BlobPosition = {
@@ -21,7 +21,7 @@ export type OpenedBlob = BlobPart & { readonly entry: StoredEntry; readonly byte
  * because its chunks do not outlive it.
  */
 export function openBlob(
-  state: KvReads,
+  state: KeyReads,
   database: number,
   key: Uint8Array,
 ): OpenedBlob | undefined {

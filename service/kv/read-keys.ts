@@ -2,7 +2,7 @@
 import type { LogIndex } from '../../base/brand.ts';
 import type { StoredEntry } from '../../storage/index.ts';
 import { AnswerTooLargeError, limits } from '../../api/index.ts';
-import type { KvReads } from '../../api/index.ts';
+import type { KeyReads } from '../../api/index.ts';
 
 /** One entry per key. */
 export type FoundKeys = {
@@ -13,7 +13,7 @@ export type FoundKeys = {
 };
 
 /** Synchronous, so all keys come from one state. Throws `AnswerTooLargeError` as soon as it passes the limit. */
-export function readKeys(state: KvReads, database: number, keys: readonly Uint8Array[]): FoundKeys {
+export function readKeys(state: KeyReads, database: number, keys: readonly Uint8Array[]): FoundKeys {
   let bytes = 0;
   const entries = keys.map((key) => {
     const entry = state.get(database, key);

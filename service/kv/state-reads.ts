@@ -6,6 +6,7 @@ export function readsOf(
   machine: KvStateMachine,
   wrapView: (view: ReadView) => ReadView = (view) => view,
 ): KvReads {
+  const view = (): ReadView => wrapView(machine.openView());
   return {
     get appliedIndex() {
       return machine.lastApplied;
@@ -16,10 +17,16 @@ export function readsOf(
     get isReclaimBehind() {
       return machine.isReclaimBehind;
     },
+    get hasDeadlines() {
+      return machine.expiringCount > 0;
+    },
+    isLive: (database) => database === 0 || machine.catalog.find(database) !== undefined,
     get: (database, key) => machine.get(database, key),
     findBlob: (database, key) => machine.findBlob(database, key),
     readBlobChunk: (database, blob, chunk) => machine.readBlobChunk(database, blob, chunk),
     findList: (range, limit) => machine.findList(range, limit),
-    view: () => wrapView(machine.openView()),
+    view,
+    viewFor: view,
+    touchesOf: (entry) => machine.touchesOf(entry),
   };
 }

@@ -8,7 +8,7 @@
 import type { LogIndex, Term, WallMs } from '../../base/brand.ts';
 import { asLogIndex, asTerm, asWallMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
-import { assertNever, invariant } from '../../base/invariant.ts';
+import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Entry } from '../../raft/index.ts';
 import type { DiskRoom } from '../disk-room.ts';
@@ -26,8 +26,8 @@ import { CheckedEngine } from './checked-engine.ts';
 import type { CheckpointMark } from './memtable/checkpoint-mark.ts';
 import { decodeCheckpointMark, encodeCheckpointMark } from './memtable/checkpoint-mark.ts';
 import { ClusterVersion } from './cluster-version.ts';
-import { decodeCommand } from './command-codec.ts';
-import type { Applied, Command } from './model/command.ts';
+import { commandOf } from './command-codec.ts';
+import type { Applied } from './model/command.ts';
 import type { Effects } from './effects.ts';
 import { noWrites } from './effects.ts';
 import { EncodedWrites } from './memtable/encoded-writes.ts';
@@ -453,20 +453,6 @@ export function laterOf(left: WallMs, right: WallMs): WallMs {
 }
 
 const noEffects: Effects = { result: undefined, writes: noWrites };
-
-/** Decodes the entry's command, if it has one. Throws on an unknown command (N-7). */
-function commandOf(entry: Entry): Command | undefined {
-  switch (entry.kind) {
-    case 'leaderStart':
-    case 'config':
-      return undefined;
-    case 'normal':
-    case 'internal':
-      return decodeCommand(entry.command);
-    default:
-      return assertNever(entry.kind);
-  }
-}
 
 /** Yields the data, the mark and the metadata as one batch, so that they become durable atomically (D-1). */
 function* checkpointWrites(

@@ -191,7 +191,8 @@ function passesCheck(record: RecordText | undefined, expected: Uint8Array | unde
   return recordVersionstamp(record) === formatVersionstamp(expected);
 }
 
-function targetKey(mutation: Mutation, versionstamp: string): KeyText {
+/** Returns the user key that a mutation writes. `versionstamp` is in hex. */
+export function targetKey(mutation: Mutation, versionstamp: string): KeyText {
   const key = textOfBytes(mutation.key);
   // Appends a string key part: tag, hex digits, terminator.
   return mutation.kind === 'setVersionstampedKey' ? `${key}\u0002${versionstamp}\0` : key;

@@ -5,6 +5,7 @@
 import { asNodeId, asTerm } from '../../base/brand.ts';
 import { assertNever, invariant } from '../../base/invariant.ts';
 import { kvorum } from '../../protos/gen/storage.js';
+import type { Entry } from '../../raft/index.ts';
 import { decodeBackupCommand, encodeBackupCommand } from './backup/backup-codec.ts';
 import {
   decodeBlobCommand,
@@ -409,5 +410,19 @@ function decoding<Message>(decode: () => Message): Message {
     return decode();
   } catch (error) {
     throw unknown('bytes that are not protobuf', error);
+  }
+}
+
+/** Decodes the entry's command, if it has one. Throws on an unknown command (N-7). */
+export function commandOf(entry: Entry): Command | undefined {
+  switch (entry.kind) {
+    case 'leaderStart':
+    case 'config':
+      return undefined;
+    case 'normal':
+    case 'internal':
+      return decodeCommand(entry.command);
+    default:
+      return assertNever(entry.kind);
   }
 }

@@ -12,7 +12,7 @@ import { contains } from './ranges/tombstone.ts';
 import type { Span } from './read/range-scan.ts';
 
 /** What follows a key in the keys of its inline blob's chunks. */
-const inlineChunkSuffixes = Array.from({ length: inlineBlob.chunksMax }, (_, number) =>
+export const inlineChunkSuffixes = Array.from({ length: inlineBlob.chunksMax }, (_, number) =>
   textOfBytes(encodeKey([inlineBlob.chunkPart, number])),
 );
 

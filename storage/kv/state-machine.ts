@@ -46,6 +46,8 @@ import { StagedSnapshotSink } from './snapshot/snapshot-sink.ts';
 import { ViewSnapshotSource } from './snapshot/snapshot-source.ts';
 import { StateRecords } from './snapshot/state-records.ts';
 import { SweepSearches } from './sweep-searches.ts';
+import type { Touches } from './touches/entry-touches.ts';
+import { touchesOf } from './touches/entry-touches.ts';
 import { WatchedKeys } from './changes/watched-keys.ts';
 import { WatchedRanges } from './changes/watched-ranges.ts';
 
@@ -362,6 +364,11 @@ export class KvStateMachine implements StateMachine<Applied> {
   /** Returns the first entries of `range` if the list cache has them all. Sees the same state as `get`. */
   findList(range: EncodedRange, limit: ListLimit): EncodedList | undefined {
     return this.#state.findList(range, limit);
+  }
+
+  /** Returns what an entry above `lastApplied` may change. Blocks for one lookup per rejected message. */
+  touchesOf(entry: Entry): Touches {
+    return touchesOf(entry, { find: this.#state.find, catalog: this.catalog });
   }
 
   /** Opens a view of the applied state. The caller must close it soon, because it pins memory. */

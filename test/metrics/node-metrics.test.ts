@@ -102,6 +102,11 @@ test('a follower reports nothing about other members', async () => {
   expect(names.filter((name) => /peer|tolerated/.test(name))).toEqual([]);
 });
 
+test('a node reports whether it holds a read lease', async () => {
+  expect(await seriesWith({})).toMatchObject({ kvorum_read_lease_held: 0 });
+  expect(await seriesWith({ holdsReadLease: true })).toMatchObject({ kvorum_read_lease_held: 1 });
+});
+
 test('a lag that is unknown has no series, instead of one as large as the commit index', async () => {
   const zero = asLogIndex(0);
   const members = [member(1), member(2, { matchIndex: zero, silentMs: undefined })];

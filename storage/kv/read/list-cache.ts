@@ -20,6 +20,8 @@ export type EncodedList = {
   readonly count: number;
   /** In the form of `ListedEntry.key`; undefined if the list is empty. */
   readonly lastKey: string | undefined;
+  /** None of the entries expires earlier. */
+  readonly expiresAt: number;
 };
 
 export type ListLimit = {
@@ -74,7 +76,7 @@ export class ListCache {
   ): EncodedList | undefined {
     const { reverse } = span;
     let { start, end } = span;
-    const list: ListBuilder = { slices: [], bytes: 0, count: 0, lastKey: undefined };
+    const list: ListBuilder = { slices: [], bytes: 0, count: 0, lastKey: undefined, expiresAt: Infinity };
     const first = reverse ? this.#firstFrom(end) - 1 : this.#firstEndingAfter(start);
     const used: Slot[] = [];
     for (let step = 0; start < end && list.count < countMax; step += 1) {
@@ -175,6 +177,7 @@ type ListBuilder = {
   bytes: number;
   count: number;
   lastKey: string | undefined;
+  expiresAt: number;
 };
 
 /** Appends the page's entries in a span that starts within the page. */
@@ -197,6 +200,7 @@ function take(
     list.bytes += slice.length;
   }
   list.count += count;
+  list.expiresAt = Math.min(list.expiresAt, page.expiresAt);
   list.lastKey = page.keyAt(reverse ? pastLast - count : first + count - 1);
 }
 

@@ -27,7 +27,7 @@ import { chainedScan } from './chained-scan.ts';
 import type { RangeScan, ListedEntry, Span } from './range-scan.ts';
 
 /** A range of encoded keys in one database. */
-type KeyRange = {
+export type KeyRange = {
   readonly database: number;
   /** Inclusive. */
   readonly start: Uint8Array;

@@ -58,6 +58,10 @@ export class FakeGateway implements Gateway {
     return this.leads ? this.#permit() : undefined;
   }
 
+  tryHolderRead(): undefined {
+    return undefined;
+  }
+
   async readBarrier({ deadline, holdMs }: RequestTimes): Promise<ReadPermit> {
     this.barriers++;
     await this.onBarrier(deadline, holdMs);
@@ -128,6 +132,7 @@ export class FakeGateway implements Gateway {
 class FakeState implements KvReads {
   readonly clusterVersion = 2;
   readonly isReclaimBehind = false;
+  readonly hasDeadlines = false;
   readonly #gateway: FakeGateway;
 
   constructor(gateway: FakeGateway) {
@@ -156,6 +161,18 @@ class FakeState implements KvReads {
 
   view(): ReadView {
     return this.#gateway.view();
+  }
+
+  viewFor(): ReadView {
+    return this.view();
+  }
+
+  isLive(): boolean {
+    return true;
+  }
+
+  touchesOf(): never {
+    throw new Error('this node holds no read lease');
   }
 }
 

@@ -440,6 +440,16 @@ describe.each(['own', 'library'] as const)('the client port, served by %j', (kin
       expect(node.gateway.barriers).toBe(1);
     });
 
+    test('a strong get that waits for the revocation of its token is refused', async () => {
+      const node = await startGuarded({ isVouchedFor: true, hasState: true });
+      using client = node.client;
+      expect(client).toBeDefined();
+      node.gateway.leads = false;
+      node.gateway.onBarrier = async () => await Promise.resolve(void node.fixture.revokeToken(2));
+      const get = framed(kvorum.kv.v1.GetRequest.encode({ keys: [keyOf('a')] }).finish());
+      expect(await node.call('/kvorum.kv.v1.KV/Get', get, 'of-shop')).toBe(status.UNAUTHENTICATED);
+    });
+
     test('a list ends when its token is revoked', async () => {
       const node = await startGuarded({ isVouchedFor: true, hasState: true });
       using client = node.client;

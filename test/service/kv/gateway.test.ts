@@ -41,6 +41,9 @@ function makeGateway() {
     propose: (_bytes, settle) => proposals.push(settle),
     proposeIn: (_term, _bytes, settle) => proposals.push(settle),
     tryReadTicket: () => undefined,
+    tryHolderTicket: () => undefined,
+    unappliedEntries: () => undefined,
+    whenAppliedUnder: () => undefined,
     requestRead: (settle) => readers.push(settle),
     holds: () => true,
     get isFenced() {

@@ -1,0 +1,55 @@
+/**
+ * One attempt at a strong read on the holder of a read lease (G-6). Every committed entry is in its log (G-4). So if no
+ * unapplied entry there touches the read, the applied state gives the same result as the state at the commit index.
+ */
+import type { LogIndex } from '../../base/brand.ts';
+import { AnswerTooLargeError } from '../../api/index.ts';
+import type { HolderPermit, KeyReads, KvReads } from '../../api/index.ts';
+import { RecordedReads } from './recorded-reads.ts';
+
+/** One attempt to read. `read` is synchronous; `discard` releases a result that must not be returned. */
+export type Reading<T> = {
+  readonly read: (state: KeyReads) => T;
+  readonly discard?: (result: T) => void;
+  /** `read` depends only on what it looks up in `state`, so it need not wait for writes to other keys. */
+  readonly isKeyed?: true;
+};
+
+/** A result that is valid if the lease still holds, or the index to apply before the next attempt. */
+export type Attempt<T> = { readonly result: T } | { readonly waitFor: LogIndex };
+
+/** Synchronous, unless it has to scan a view to learn what a list depends on. */
+export function attemptHolderRead<T>(
+  holder: HolderPermit,
+  state: KvReads,
+  reading: Reading<T>,
+): Attempt<T> | Promise<Attempt<T>> {
+  const { logEnd } = holder;
+  if (state.appliedIndex >= logEnd) return { result: reading.read(state) };
+  const unapplied = holder.findUnapplied();
+  if (unapplied === undefined) return { waitFor: logEnd };
+  const recorded = new RecordedReads(state);
+  let result: T;
+  try {
+    result = reading.read(recorded);
+  } catch (error) {
+    // The values may have shrunk since.
+    if (error instanceof AnswerTooLargeError) return { waitFor: logEnd };
+    throw error;
+  }
+  const conclude = (waitFor: LogIndex | undefined): Attempt<T> => {
+    if (waitFor === undefined) return { result };
+    reading.discard?.(result);
+    return { waitFor };
+  };
+  if (!recorded.hasFootprint) return conclude(logEnd);
+  const touching = unapplied.findLastTouching(recorded.widestFootprint());
+  if (touching === undefined || !recorded.hasViews) return conclude(touching);
+  return recorded.probeFootprint().then(
+    (footprint) => conclude(unapplied.findLastTouching(footprint)),
+    (error: unknown) => {
+      reading.discard?.(result);
+      throw error;
+    },
+  );
+}
