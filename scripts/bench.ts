@@ -21,6 +21,10 @@ await runScenario('bench', {
     () => import('./bench/scenarios/snapshot.ts'),
   ],
   install: ['cost to writers of a node that joins', () => import('./bench/scenarios/install.ts')],
+  'long-link': [
+    'replication, forwarding and snapshots over a long round trip, against none',
+    () => import('./bench/scenarios/long-link.ts'),
+  ],
   expiry: ['cost to writers of mass expiry', () => import('./bench/scenarios/expiry.ts')],
   'delete-range': [
     'latency of deleting a prefix, and its cost to other clients',

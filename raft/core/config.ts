@@ -39,9 +39,9 @@ export type CoreConfig = {
   readonly entryBytesMax: number;
   /** Entry bytes per append; a single entry may exceed it (L-5). The default keeps messages below 2 MiB. */
   readonly appendBytesMax: number;
-  /** Unacknowledged appends per peer. */
+  /** Unacknowledged appends per peer. The default allows 10,000 a second over a round trip of 200 ms. */
   readonly inflightMessagesMax: number;
-  /** Unacknowledged entry bytes per peer. The default keeps a fast link busy. */
+  /** Unacknowledged entry bytes per peer. The default allows 80 MiB a second over a round trip of 200 ms. */
   readonly inflightBytesMax: number;
   /** Uncommitted entry bytes above which proposals are refused. */
   readonly uncommittedBytesMax: number;
@@ -75,8 +75,8 @@ export const defaultCoreConfig: CoreConfig = {
   pauseSuspectMs: 250,
   entryBytesMax: 1024 * 1024,
   appendBytesMax: 512 * 1024,
-  inflightMessagesMax: 256,
-  inflightBytesMax: 8 * 1024 * 1024,
+  inflightMessagesMax: 2048,
+  inflightBytesMax: 16 * 1024 * 1024,
   uncommittedBytesMax: 64 * 1024 * 1024,
   applyAheadBytesMax: 64 * 1024 * 1024,
   applyBatchBytesMax: 4 * 1024 * 1024,

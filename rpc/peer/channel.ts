@@ -49,15 +49,15 @@ export interface PeerStream {
   write(bytes: Uint8Array, onWritten: () => void): void;
   /** Drops the connection immediately. Idempotent. */
   close(): void;
-  /** Number of completed steps of the TLS setup. Absent without TLS. */
-  readonly tlsSteps?: number;
+  /** Number of completed steps of the connection's setup, each of at most two round trips. */
+  readonly setupSteps?: number;
 }
 
 const connectTimeoutMs = 1000;
 
 /**
- * Calls `onTimeout` after the first second in which `stream` completes no TLS step. Each step extends the timeout, so
- * that the round trips and CPU cost of TLS cannot make a distant or busy peer unreachable.
+ * Calls `onTimeout` after the first second in which `stream` completes no setup step. Each step extends the timeout,
+ * so that the round trips and the CPU cost of TLS cannot make a distant or busy peer unreachable.
  */
 export function startConnectTimeout(
   stream: PeerStream,
@@ -66,10 +66,10 @@ export function startConnectTimeout(
 ): Timer {
   let steps = 0;
   const check = (): void => {
-    const { tlsSteps = 0 } = stream;
-    if (tlsSteps === steps) onTimeout();
+    const { setupSteps = 0 } = stream;
+    if (setupSteps === steps) onTimeout();
     else timer = clock.after(connectTimeoutMs, check);
-    steps = tlsSteps;
+    steps = setupSteps;
   };
   let timer = clock.after(connectTimeoutMs, check);
   return { cancel: () => timer.cancel() };
@@ -100,7 +100,7 @@ export type PeerDialer = { readonly dialPeer: DialPeer; readonly callPeer: CallP
 /** Rejects with a `KvorumError` if it cannot connect. */
 type Connect = (address: string, attempt: ConnectAttempt) => Promise<Connection>;
 
-export type ConnectAttempt = { readonly signal: AbortSignal; readonly onTlsStep?: () => void };
+export type ConnectAttempt = { readonly signal: AbortSignal; readonly onSetupStep?: () => void };
 
 export function dialerOver(connect: Connect): PeerDialer {
   return {
@@ -121,7 +121,7 @@ class DialedStream implements PeerStream {
   readonly #pendingWrites: { readonly bytes: Uint8Array; readonly onWritten: () => void }[] = [];
   #keepAlive: Timer | undefined;
   #ended = false;
-  tlsSteps = 0;
+  setupSteps = 0;
 
   constructor(
     target: {
@@ -133,10 +133,10 @@ class DialedStream implements PeerStream {
   ) {
     this.#handlers = target.handlers;
     this.#clock = clock;
-    const onTlsStep = (): void => {
-      this.tlsSteps += 1;
+    const onSetupStep = (): void => {
+      this.setupSteps += 1;
     };
-    connect(target.address, { signal: this.#controller.signal, onTlsStep }).then(
+    connect(target.address, { signal: this.#controller.signal, onSetupStep }).then(
       (connection) => this.#onConnected(connection, target.method),
       (error: unknown) => this.#onFailed(error),
     );

@@ -52,8 +52,9 @@ class PeerConnector {
     // A peer port rejects a connection by sending GOAWAY right after SETTINGS (`gate.ts`).
     const open = async (socket: TLSSocket | undefined, refusal: string): Promise<Connection> => {
       const connection = await Connection.open({ host, port, socket }, attempt.signal);
-      if (connection.isOpen) return connection;
-      throw this.#refused(address, refusal);
+      if (!connection.isOpen) throw this.#refused(address, refusal);
+      if (socket === undefined) attempt.onSetupStep?.();
+      return connection;
     };
     if (security.kind === 'clear-text') {
       return await open(
@@ -75,7 +76,7 @@ class PeerConnector {
         'speaks only clear text: give it credentials, or start this node with peer-allow-clear-text while the cluster migrates to TLS',
       );
     }
-    attempt.onTlsStep?.();
+    attempt.onSetupStep?.();
     if (this.#throttle.allows(address)) {
       this.#logger.warn({ address }, 'connecting to a peer in clear text');
     }
@@ -118,7 +119,7 @@ async function handshake(
   attempt: ConnectAttempt,
 ): Promise<TlsOutcome> {
   const { keyring, keys, key } = credential;
-  const { signal, onTlsStep = () => undefined } = attempt;
+  const { signal, onSetupStep = () => undefined } = attempt;
   return await new Promise((resolve, reject) => {
     const socket = connect({
       host,
@@ -146,9 +147,9 @@ async function handshake(
       else if (code.includes('_ALERT_')) resolve({ kind: 'refused', problem: explainAlert(keys) });
       else fail(message.trim());
     });
-    socket.once('connect', onTlsStep);
+    socket.once('connect', onSetupStep);
     socket.once('secureConnect', () => {
-      onTlsStep();
+      onSetupStep();
       const verdict = keys.authenticate(socket, key);
       if ('problem' in verdict) {
         // Flush the end of the handshake, so that the peer can log the cause too.

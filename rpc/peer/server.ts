@@ -27,8 +27,9 @@ const bounds = {
   // A node opens one connection per stream or call.
   streamsPerConnectionMax: 8,
   resetsMax: 16,
-  streamWindowBytes: 4 * 1024 * 1024,
-  connectionWindowBytes: 4 * 1024 * 1024,
+  // Credit returns when half a window is used, so these are twice the entries that a leader keeps in flight.
+  streamWindowBytes: 32 * 1024 * 1024,
+  connectionWindowBytes: 32 * 1024 * 1024,
   // The sum over all connections, so that no connection can starve another.
   callsMax: 512 * 8,
   // Holds a full append from each member plus what arrives while it waits. Non-members can use at most a quarter.

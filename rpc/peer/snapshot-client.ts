@@ -25,8 +25,8 @@ export type SnapshotClientDeps = {
   readonly onDamage?: (error: KvorumError) => void;
 };
 
-/** Unacknowledged chunks: 2 MiB of memory on each side. */
-const chunksAheadMax = 4;
+/** Unacknowledged chunks: 6 MiB of memory on each side, which sustains the full rate over a round trip of 300 ms. */
+const chunksAheadMax = 12;
 /** 256 MiB takes 16 s, which leaves the disk and the event loop time for other work. */
 const bytesPerSecondMax = 16 * 1024 * 1024;
 /**

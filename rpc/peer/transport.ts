@@ -33,10 +33,10 @@ export type PeerTransportDeps = {
   readonly dialPeer: DialPeer;
 };
 
-/** Twice the 256 messages and 8 MiB that the core keeps in flight to one peer. */
+/** Twice the 2,048 messages and 16 MiB that the core keeps in flight to one peer. */
 const defaultBounds: Readonly<Record<Lane, QueueBounds>> = {
   control: { messagesMax: 256, bytesMax: 256 * 64 },
-  bulk: { messagesMax: 512, bytesMax: 16 * 1024 * 1024 },
+  bulk: { messagesMax: 4096, bytesMax: 32 * 1024 * 1024 },
 };
 
 /** How long the links to a removed member stay open, so that it learns that its removal is committed (M-6). */

@@ -2,7 +2,7 @@
 import type { Socket } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Clock } from '../../../base/clock.ts';
-import { peerMethods } from '../../../rpc/peer/channel.ts';
+import { peerMethods, startConnectTimeout } from '../../../rpc/peer/channel.ts';
 import type { PeerStream, StreamEnd } from '../../../rpc/peer/channel.ts';
 import { PeerRefusedError, PeerUnreachableError } from '../../../api/peer-errors.ts';
 import { kvorum } from '../../../protos/gen/raft.js';
@@ -18,6 +18,7 @@ import {
   startPeer,
   systemClock,
 } from '../../support/rpc/peer-nodes.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 import { frame, StepClock, serveTcp } from '../../net/http2/support.ts';
 
 const wire = kvorum.raft.v1;
@@ -158,6 +159,19 @@ describe('a stream', () => {
 
     clock.fire();
     expect(await ends.atLeast(1)).toMatchObject([{ reason: 'the peer does not respond' }]);
+  });
+
+  test('in clear text gets another second for its handshake once it is connected', async () => {
+    const { address } = await startNode();
+    const clock = new ManualClock();
+    const { stream } = open(address, clock);
+    let timeouts = 0;
+    startConnectTimeout(stream, clock, () => (timeouts += 1));
+    await new Promise<void>((resolve) => {
+      stream.write(handshake(), resolve);
+    });
+    await clock.advance(1000);
+    expect(timeouts).toBe(0);
   });
 
   test('has its own connection', async () => {

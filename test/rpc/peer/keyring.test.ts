@@ -309,12 +309,12 @@ test('each step of TLS gives a connection another second, and a stalled one ends
   onTestFinished(() => stream.close());
   let timeouts = 0;
   startConnectTimeout(stream, clock, () => (timeouts += 1));
-  const near = await waitFor('TCP', () => (stream.tlsSteps === 1 ? accepted[0] : undefined));
+  const near = await waitFor('TCP', () => (stream.setupSteps === 1 ? accepted[0] : undefined));
   await clock.advance(1000);
   const far = connectTcp(port, '127.0.0.1');
   for (const socket of [near, far]) socket.on('error', () => undefined);
   near.pipe(far).pipe(near);
-  await waitFor('TLS', () => stream.tlsSteps === 2 || undefined);
+  await waitFor('TLS', () => stream.setupSteps === 2 || undefined);
   await clock.advance(1999);
   expect(timeouts).toBe(0);
   await clock.advance(1);

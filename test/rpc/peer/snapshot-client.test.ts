@@ -86,19 +86,19 @@ describe('a transfer', () => {
     expect(startTransfer(eight).sent).toEqual(['handshake', 'offer']);
   });
 
-  it('keeps four chunks ahead of what is staged, and ends after the last', async () => {
-    const { sent, respond, outcome, isClosed } = startTransfer(eight);
+  it('keeps twelve chunks ahead of what is staged, and ends after the last', async () => {
+    const { sent, respond, outcome, isClosed } = startTransfer([...eight, ...eight]);
     await respond({ kind: 'wanted', next: 0 });
-    expect(sent.slice(2)).toEqual(['chunk 0', 'chunk 1', 'chunk 2', 'chunk 3']);
+    expect(sent.slice(2)).toEqual(Array.from({ length: 12 }, (_, number) => `chunk ${number}`));
     await respond({ kind: 'wanted', next: 1 });
-    expect(sent.slice(6)).toEqual(['chunk 4']);
+    expect(sent.slice(14)).toEqual(['chunk 12']);
     await respond({ kind: 'wanted', next: 4 });
     await respond({ kind: 'wanted', next: 5 });
-    expect(sent.slice(7)).toEqual(['chunk 5', 'chunk 6', 'chunk 7', 'end']);
-    await respond({ kind: 'wanted', next: 8 });
+    expect(sent.slice(15)).toEqual(['chunk 13', 'chunk 14', 'chunk 15', 'end']);
+    await respond({ kind: 'wanted', next: 16 });
     await respond({ kind: 'done' });
     expect(await outcome).toEqual({ kind: 'installed' });
-    expect([sent.length, isClosed()]).toEqual([11, true]);
+    expect([sent.length, isClosed()]).toEqual([19, true]);
   });
 
   it('resumes at the chunk that the receiver wants (S-5)', async () => {

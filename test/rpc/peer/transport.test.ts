@@ -1,7 +1,9 @@
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import { asLogIndex, asTerm, asWallMs } from '../../../base/brand.ts';
 import type { NodeId } from '../../../base/brand.ts';
 import type { Clock } from '../../../base/clock.ts';
+import { Link, LinkState, noLinkFaults } from '../../../launcher/index.ts';
+import { defaultCoreConfig } from '../../../raft/core/config.ts';
 import type { Envelope, RaftMessage } from '../../../raft/core/message.ts';
 import type { PeerIdentity } from '../../../rpc/peer/handshake.ts';
 import type { PeerAddresses } from '../../../rpc/peer/transport.ts';
@@ -71,13 +73,13 @@ async function receiver(id: NodeId, port = 0) {
 
 const read = (requestId: number): RaftMessage => ({ kind: 'readIndexRequest', requestId });
 
-function append(start: number, count: number): RaftMessage {
+function append(start: number, count: number, command?: Uint8Array): RaftMessage {
   const entries = Array.from({ length: count }, (_, offset) => ({
     index: asLogIndex(start + offset),
     term: asTerm(3),
     kind: 'normal' as const,
     stampedAt: asWallMs(1),
-    command: new Uint8Array(130).fill(offset),
+    command: command ?? new Uint8Array(130).fill(offset),
     crc: offset,
   }));
   return {
@@ -261,10 +263,57 @@ test('a paused receiver applies backpressure to the sender, whose queue stays bo
     await new Promise((resolve) => setImmediate(resolve));
   }
   expect(unreachable.items).toEqual([two]);
-  expect(sent).toBeLessThan(100);
+  // The window and the queue have 32 MiB each, and a message has about 0.7 MiB.
+  expect(sent).toBeLessThan(120);
   expect(arrivals.items.length).toBeLessThanOrEqual(2);
   gate.push(true);
   await arrivals.atLeast(10);
+});
+
+describe('before the first acknowledgement or flow-control credit', () => {
+  /** Connects, then lets nothing come back. The clock stands still, so that no keepalive gives up. */
+  async function openOneWay() {
+    const { server, arrivals } = await receiver(two);
+    const back = new LinkState();
+    const link = await Link.open({ target: server.port, forward: new LinkState(), back });
+    onTestFinished(async () => await link.close());
+    const opened = open(at(two, link.port), identity(one), new ManualClock());
+    await opened.connected();
+    back.faults = { ...noLinkFaults, isBlocked: true };
+    return { ...opened, arrivals };
+  }
+
+  function appends(count: number, bytes: number): Envelope[] {
+    const command = new Uint8Array(bytes);
+    return Array.from({ length: count }, (_, n) => envelope(one, two, append(n + 1, 1, command)));
+  }
+
+  const { inflightMessagesMax, inflightBytesMax, appendBytesMax } = defaultCoreConfig;
+  const largeCount = inflightBytesMax / appendBytesMax;
+
+  test.each([
+    ['bytes', largeCount, appendBytesMax],
+    ['messages', inflightMessagesMax, 100],
+  ])("the core's whole window of %s arrives", async (_, count, bytes) => {
+    const { transport, arrivals, unreachable } = await openOneWay();
+    transport.send(appends(count, bytes));
+    expect(await arrivals.atLeast(count)).toHaveLength(count);
+    expect(unreachable.items).toEqual([]);
+  });
+
+  test('a heartbeat passes the appends that wait for credit (R-8)', async () => {
+    const { transport, arrivals } = await openOneWay();
+    transport.send(appends(largeCount, appendBytesMax));
+    await arrivals.atLeast(largeCount);
+    transport.send(appends(1.5 * largeCount, appendBytesMax));
+    await arrivals.atLeast(2 * largeCount - 2);
+    const heartbeat = { kind: 'heartbeat', commitIndex: asLogIndex(0), round: 1 } as RaftMessage;
+    transport.send([envelope(one, two, heartbeat)]);
+    for (let count = 1; (await arrivals.atLeast(count))[count - 1]?.message.kind === 'append';) {
+      count += 1;
+    }
+    expect(arrivals.items.length).toBeLessThanOrEqual(2 * largeCount + 1);
+  });
 });
 
 test('a peer is reached at its new address after setPeers', async () => {
