@@ -1,15 +1,25 @@
 /** An unmodified Deno program reads from a follower that holds a read lease. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { AdminClient } from '../../client/core/index.ts';
 import { openKv } from '../../client/index.ts';
 import { InteractiveClient } from '../clients/dialogue/interactive-client.ts';
 import { scrape, seriesOf } from '../metrics/exposition.ts';
 import { waitFor } from '../support/cluster/cluster-process.ts';
-import { clusterToken, slowElections, startKvCluster } from '../support/cluster/kv-cluster.ts';
+import { clusterToken, startKvCluster } from '../support/cluster/kv-cluster.ts';
 import { systemClock } from '../support/rpc/peer-nodes.ts';
 
+const metricsToken = 'the-token-for-metrics';
+
 test("Deno's reads on a lease holder see every acknowledged write, and need no leader's help", async () => {
-  await using cluster = await startKvCluster(slowElections);
+  const directory = mkdtempSync(join(tmpdir(), 'kvorum-read-leases-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const tokenFile = join(directory, 'token');
+  writeFileSync(tokenFile, metricsToken, { mode: 0o600 });
+  const nodeOptions = ['--election-timeout', '2s', '--metrics-token-file', tokenFile];
+  await using cluster = await startKvCluster({ nodeOptions });
   const endpoints = cluster.nodes.map(({ endpoint }) => endpoint);
   const admin = new AdminClient({ endpoints, timeoutMs: 20_000 }, { clock: systemClock });
   const kv = await openKv(endpoints.map((endpoint) => `http://${endpoint}`).join(','));
@@ -24,7 +34,7 @@ test("Deno's reads on a lease holder see every acknowledged write, and need no l
   // An election or a stall may end the lease. The values must be right even then; only the counts start again.
   for (let attempt = 1; ; attempt += 1) {
     const node = await cluster.waitForFollower();
-    const metrics = async () => seriesOf(await scrape(node.httpUrl, clusterToken));
+    const metrics = async () => seriesOf(await scrape(node.httpUrl, metricsToken));
     await using deno = new InteractiveClient('deno', { path: node.httpUrl, token: clusterToken });
     await deno.send({ kind: 'get', key: 'other' });
     const before = await waitFor('the node to hold a read lease, or to lead', async () => {

@@ -446,7 +446,7 @@ describe.each(['own', 'library'] as const)('the client port, served by %j', (kin
       expect(client).toBeDefined();
       node.gateway.leads = false;
       node.gateway.onBarrier = async () => await Promise.resolve(void node.fixture.revokeToken(2));
-      const get = framed(kvorum.kv.v1.GetRequest.encode({ keys: [keyOf('a')] }).finish());
+      const get = framed(GetRequest.encode({ keys: [keyOf('a')] }).finish());
       expect(await node.call('/kvorum.kv.v1.KV/Get', get, 'of-shop')).toBe(status.UNAUTHENTICATED);
     });
 

@@ -307,8 +307,8 @@ describe('before the first acknowledgement or flow-control credit', () => {
     await arrivals.atLeast(largeCount);
     transport.send(appends(1.5 * largeCount, appendBytesMax));
     await arrivals.atLeast(2 * largeCount - 2);
-    const heartbeat = { kind: 'heartbeat', commitIndex: asLogIndex(0), round: 1 } as RaftMessage;
-    transport.send([envelope(one, two, heartbeat)]);
+    const heartbeat = { commitIndex: asLogIndex(0), round: 1, leaseHeld: true, echo: undefined };
+    transport.send([envelope(one, two, { kind: 'heartbeat', ...heartbeat })]);
     for (let count = 1; (await arrivals.atLeast(count))[count - 1]?.message.kind === 'append';) {
       count += 1;
     }

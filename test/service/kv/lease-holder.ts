@@ -103,7 +103,7 @@ export class LeaseHolder {
   }
 
   #ticket(kind: ReadTicket['kind']): ReadTicket {
-    return { kind, term, readIndex: asLogIndex(this.#logEnd) };
+    return { kind, term, readIndex: asLogIndex(this.#logEnd), leaseId: 1 };
   }
 
   #node(): GatewayNode {
