@@ -216,6 +216,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       maxClusterVersion: settings.maxClusterVersion,
       electionTimeoutMs,
       ...location,
+      ...(core.holdsReadLease && { holdsReadLease: true }),
       ...(backupStatus && { backup: backupStatus }),
     };
   };

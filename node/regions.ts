@@ -1,9 +1,11 @@
 /**
- * What a node does about regions, once a second: it announces its location and measures its round trips. While neither
- * the node nor any member has a region or zone, nothing runs.
+ * What a node does about regions, once a second: it announces its location, measures its round trips and, as the
+ * leader, compares them with the election timeout. While neither the node nor any member has a region or zone, nothing
+ * runs.
  */
 import type { NodeId } from '../base/brand.ts';
 import type { Clock, Timer } from '../base/clock.ts';
+import { electionTimeoutMsMin } from '../base/election-timeout.ts';
 import type { Logger } from '../base/logger.ts';
 import { regionOf } from '../base/region.ts';
 import type { Location, Membership } from '../raft/index.ts';
@@ -11,6 +13,9 @@ import type { RoundTrips } from '../rpc/index.ts';
 import type { LocationKeeper } from '../service/index.ts';
 
 const intervalMs = 1000;
+/** Checks in a row that must find the election timeout too short. The first samples may come from a busy start. */
+const checksBeforeWarning = 10;
+const warningIntervalMs = 10 * 60_000;
 
 type RegionsOptions = {
   readonly nodeId: NodeId;
@@ -33,6 +38,8 @@ export class Regions {
   readonly #deps: RegionsDeps;
   #timer: Timer | undefined;
   #isClosed = false;
+  #failedChecks = 0;
+  #nextWarningAt = -Infinity;
 
   constructor(options: RegionsOptions, deps: RegionsDeps) {
     this.#options = options;
@@ -68,6 +75,26 @@ export class Regions {
     this.#timer = clock.after(intervalMs, () => this.#run());
     roundTrips.measure(peersToMeasure(membership(), nodeId, isLeader()));
     locations.onAnnounced(nodeId, location);
+    this.#checkElectionTimeout();
+  }
+
+  #checkElectionTimeout(): void {
+    const { electionTimeoutMs } = this.#options;
+    const { clock, logger, membership, isLeader, roundTrips } = this.#deps;
+    const { voters, members, placement } = membership();
+    const leaseRegions = placement?.readLeaseRegions ?? [];
+    const awaited = [...members].filter(
+      ([id, member]) => voters.includes(id) || leaseRegions.includes(regionOf(member)),
+    );
+    const roundTripMs = Math.round(Math.max(0, ...awaited.map(([id]) => roundTrips.of(id) ?? 0)));
+    const neededMs = electionTimeoutMsMin({ roundTripMs, hasReadLeases: leaseRegions.length > 0 });
+    this.#failedChecks = isLeader() && neededMs > electionTimeoutMs ? this.#failedChecks + 1 : 0;
+    if (this.#failedChecks < checksBeforeWarning || clock.monotonic() < this.#nextWarningAt) return;
+    this.#nextWarningAt = clock.monotonic() + warningIntervalMs;
+    logger.warn(
+      { roundTripMs, electionTimeoutMs, neededMs },
+      `the election timeout is too short for the distances between the members; give every node --election-timeout ${neededMs}ms or more`,
+    );
   }
 }
 

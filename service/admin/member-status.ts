@@ -34,6 +34,7 @@ export function describeMembers(
       ...(region !== undefined && { region }),
       ...(zone !== undefined && { zone }),
       ...(isReplica === true && { isReplica }),
+      ...(peer?.holdsReadLease === true && { holdsReadLease: true }),
       ...(roundTripMs !== undefined && { roundTripMs }),
     };
   });
