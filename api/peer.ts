@@ -1,5 +1,5 @@
 /** Messages between nodes for bootstrapping, joining and forwarding writes. */
-import type { EntryId, IndexedMembership } from '../raft/index.ts';
+import type { EntryId, IndexedMembership, Location } from '../raft/index.ts';
 import type { ClusterId, NodeId } from '../base/brand.ts';
 
 /** Matches a printable host:port. */
@@ -33,7 +33,20 @@ export type JoinRequest = {
   readonly electionTimeoutMs: number;
   /** The highest cluster version that the node supports. */
   readonly maxClusterVersion: number;
+  /** Present for a read replica: where it runs. */
+  readonly replica?: Location;
 };
+
+/** A read replica asks whether it is still a member, or to be removed. */
+export type ReplicaReport = {
+  readonly clusterId: ClusterId;
+  readonly nodeId: NodeId;
+  readonly isLeaving: boolean;
+};
+
+export type ReplicaStanding =
+  | { readonly kind: 'member' | 'removed' }
+  | { readonly kind: 'redirect'; readonly leader: string };
 
 export type JoinedCluster = {
   readonly clusterId: ClusterId;

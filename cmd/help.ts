@@ -101,6 +101,7 @@ Flags override environment variables, which override the configuration file.
 Examples:
   kvorum start --name n1 --data /var/lib/kvorum
   kvorum start --name n4 --data /var/lib/kvorum --join node1.example:4514,node2.example:4514
+  kvorum start --replica --join node1.example:4514 --region asia
   kvorum start --config /etc/kvorum.yaml --log-level debug
   kvorum start --config /etc/kvorum.yaml --print-config`;
 

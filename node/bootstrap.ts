@@ -1,5 +1,6 @@
 /** The first phase of a start: opens the peer service, then bootstraps or joins a cluster if the data directory has none. */
-import { decodeMembership, encodeMembership } from '../raft/index.ts';
+import type { JoinedCluster, JoinRequest } from '../api/index.ts';
+import { decodeMembership, encodeMembership, locationOf } from '../raft/index.ts';
 import {
   createJoinCall,
   bootstrapCluster,
@@ -10,6 +11,7 @@ import {
   randomClusterId,
 } from '../rpc/index.ts';
 import type { ClusterDecision, LocalCluster } from '../rpc/index.ts';
+import { requireReplicaSupport } from '../service/index.ts';
 import {
   latestClusterVersion,
   readBootstrapRecord,
@@ -17,20 +19,22 @@ import {
   storeBootstrapRecord,
   storePeerStarts,
 } from '../storage/index.ts';
-import type { NodePorts, NodeSettings } from './ports.ts';
+import type { Admission, NodePorts, NodeSettings } from './ports.ts';
 
 export const membershipCodec = { encode: encodeMembership, decode: decodeMembership };
 
+type Timing = Pick<NodeSettings, 'electionTimeoutMs' | 'heartbeatMs'>;
+
 /**
  * Resolves when the data directory durably belongs to a cluster; rejects with `BootstrapError` if it cannot. The peer service
- * refuses streams while `cluster` returns undefined.
+ * refuses streams while `cluster` returns undefined. The result is the timing to run with: a replica adopts the cluster's.
  */
 export async function enterCluster(
   settings: NodeSettings,
   ports: NodePorts,
   cluster: () => LocalCluster | undefined,
-): Promise<void> {
-  const { name, peerAddress, grpcAddress, electionTimeoutMs, admission } = settings;
+): Promise<Timing> {
+  const { name, peerAddress, grpcAddress, admission } = settings;
   const { dataDir, clock, random, logger, listen, signal = new AbortController().signal } = ports;
   if (dataDir.isSeeded && dataDir.identity.clusterId === undefined) {
     // Before the peer port opens, or a bootstrap node could take this one for empty.
@@ -50,20 +54,17 @@ export async function enterCluster(
     });
     await listen(service);
   }
-  if (clusterId !== undefined) return;
+  if (clusterId !== undefined) return settings;
 
-  const calls = { clock, membershipCodec, callPeer: ports.dialer.callPeer };
-  if (admission.kind === 'join') {
-    const { members, staysLearner, replaces } = admission;
-    const self = { name, nodeId, peerAddress, grpcAddress, electionTimeoutMs };
-    const request = { ...self, staysLearner, replaces, maxClusterVersion: latestClusterVersion };
-    const joined = await joinCluster(
-      { self: request, members, signal },
-      { clock, logger, requestJoin: createJoinCall(calls) },
-    );
+  if (admission.kind !== 'bootstrap') {
+    const joined = await join(admission, settings, { ...ports, signal });
     await dataDir.enter(joined.clusterId);
-    return;
+    if (admission.kind === 'join') return settings;
+    const { electionTimeoutMs } = joined;
+    const heartbeatMs = Math.min(settings.heartbeatMs, electionTimeoutMs / 10);
+    return { electionTimeoutMs, heartbeatMs };
   }
+  const calls = { clock, membershipCodec, callPeer: ports.dialer.callPeer };
   const initialCluster = new Map(
     [...admission.initialCluster].map(([member, address]) => [member, { peerAddress: address }]),
   );
@@ -83,6 +84,32 @@ export async function enterCluster(
     },
   );
   await dataDir.adopt(decision);
+  return settings;
+}
+
+async function join(
+  admission: Exclude<Admission, { readonly kind: 'bootstrap' }>,
+  settings: NodeSettings,
+  { dataDir, clock, logger, dialer, signal }: NodePorts & { readonly signal: AbortSignal },
+): Promise<JoinedCluster> {
+  const { name, peerAddress, grpcAddress, electionTimeoutMs } = settings;
+  const { nodeId } = dataDir.identity;
+  const calls = { clock, membershipCodec, callPeer: dialer.callPeer };
+  const role =
+    admission.kind === 'join'
+      ? { staysLearner: admission.staysLearner, replaces: admission.replaces, electionTimeoutMs }
+      : { staysLearner: true, replaces: undefined, electionTimeoutMs: 0, replica: locationOf(settings) };
+  const maxClusterVersion = latestClusterVersion;
+  const self: JoinRequest = { name, nodeId, peerAddress, grpcAddress, maxClusterVersion, ...role };
+  const peers = new GrpcBootstrapPeers(name, calls);
+  const call = createJoinCall(calls);
+  const requestJoin: typeof call = async (address, request) => {
+    // Release 0.1.0 would take a replica for a plain learner, and never remove it.
+    if (admission.kind === 'replica') requireReplicaSupport(await peers.hello(address));
+    return await call(address, request);
+  };
+  const { members } = admission;
+  return await joinCluster({ self, members, signal }, { clock, logger, requestJoin });
 }
 
 async function openPeerService(
@@ -90,7 +117,7 @@ async function openPeerService(
   { dataDir, clock, logger, observer, onFatal }: NodePorts,
   hooks: Pick<ConstructorParameters<typeof PeerService>[1], 'cluster' | 'adopt'>,
 ): Promise<PeerService> {
-  const { name, grpcAddress, electionTimeoutMs } = settings;
+  const { name, grpcAddress } = settings;
   const starts = await readPeerStarts(dataDir.directory, dataDir);
   observer?.onPeerStarts(starts);
   return new PeerService(
@@ -98,7 +125,9 @@ async function openPeerService(
       nodeId: dataDir.identity.nodeId,
       name,
       grpcAddress,
-      electionTimeoutMs,
+      get electionTimeoutMs() {
+        return hooks.cluster()?.electionTimeoutMs ?? settings.electionTimeoutMs;
+      },
       get maxClusterVersion() {
         return settings.maxClusterVersion;
       },

@@ -12,7 +12,7 @@ import {
 } from '../raft/index.ts';
 import type { CoreConfig, Envelope } from '../raft/index.ts';
 import type { CompactionPort, NodeStatus } from '../api/index.ts';
-import type { LocalCluster } from '../rpc/index.ts';
+import type { LocalCluster, PeerIdentity } from '../rpc/index.ts';
 import {
   connectDispatch,
   ForwardClient,
@@ -32,6 +32,8 @@ import {
   LocationKeeper,
   readsOf,
   RecentEvents,
+  ReplicaChurn,
+  ReplicaKeeper,
   RequestGateway,
   Roster,
   ScanScheduler,
@@ -56,6 +58,7 @@ import { logClock } from './log-clock.ts';
 import type { NodePorts, NodeSettings } from './ports.ts';
 import { followRebuild } from './rebuild.ts';
 import { Regions } from './regions.ts';
+import { startReplica, startSnapshotSharing } from './replica/wiring.ts';
 
 /** What front ends need of a running node. */
 export type NodeParts = {
@@ -73,6 +76,8 @@ export type NodeParts = {
   readonly events: RecentEvents;
   readonly backup: ContinuousBackup;
   readonly compaction: CompactionPort;
+  /** Present on a read replica: why it should get no clients now. */
+  readonly replica: { readonly unready: string | undefined } | undefined;
   /** Asks the node at a peer address for its identity. */
   readonly hello: GrpcBootstrapPeers['hello'];
   /** Delivers Raft messages that arrived by a transport other than the peer service. */
@@ -90,10 +95,11 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   const onFatal = (error: unknown): void => {
     if (!dataDir.room.isAbandoned(error)) ports.onFatal(error);
   };
-  const { electionTimeoutMs, limits } = settings;
+  const { limits, replicaTimeoutMs } = settings;
+  const isReplica = settings.admission.kind === 'replica';
   const { dialPeer, callPeer } = ports.dialer;
   let cluster: LocalCluster | undefined;
-  await enterCluster(settings, ports, () => cluster);
+  const { electionTimeoutMs, heartbeatMs } = await enterCluster(settings, ports, () => cluster);
   const { nodeId, clusterId, incarnation } = dataDir.identity;
   invariant(clusterId !== undefined, 'the data directory belongs to a cluster');
   const checkpointCapacity = await findCheckpointBytesMax(dataDir.disk, dataDir.directory);
@@ -134,9 +140,9 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   const coreConfig: CoreConfig = {
     ...defaultCoreConfig,
     electionTimeoutMs,
-    heartbeatMs: settings.heartbeatMs,
+    heartbeatMs,
     leaseMs: leaseMsOf(electionTimeoutMs),
-    pauseSuspectMs: Math.max(electionTimeoutMs / 2, 2 * settings.heartbeatMs),
+    pauseSuspectMs: Math.max(electionTimeoutMs / 2, 2 * heartbeatMs),
     stallStepDownMs: electionTimeoutMs,
     clockSkewMsMax: settings.clockSkewMsMax,
     ...limits?.core,
@@ -148,13 +154,15 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       `${dataDir.directory} belongs to a node of a cluster with other members (${others}): start it with kvorum, and connect to it`,
     );
   }
-  const peerIdentity = {
+  const churn = new ReplicaChurn(log.stored.memberships);
+  const peerIdentity: PeerIdentity = {
     nodeId,
     clusterId,
     incarnation,
     electionTimeoutMs,
     peerAddress: settings.peerAddress,
     startedAtMs: clock.wall(),
+    ...(isReplica && { isReplica }),
   };
   const { openTransport = (...args) => new PeerTransport(...args) } = ports;
   const transport = openTransport(peerIdentity, {
@@ -283,6 +291,10 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       locations,
     },
   );
+  const replicas: ReplicaKeeper = new ReplicaKeeper(
+    { nodeId, clusterId, electionTimeoutMs, replicaTimeoutMs },
+    { node: () => node, clusterVersion, hello, clock, audit, onFatal },
+  );
   const backup: ContinuousBackup = new ContinuousBackup({
     clusterId,
     nodeId,
@@ -318,6 +330,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       random,
       checksum: entryChecksum,
       keptIndex: () => backup.keptIndex,
+      isCatchingUp: (): boolean => replica?.lifecycle.hasCaughtUp === false,
       logger,
       onFatal,
       onApplied: (entries, applied) => {
@@ -334,11 +347,14 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       onEvent: (event) => {
         if (event.kind === 'membershipChanged') {
           roster.update(event.membership);
+          churn.update(event);
+          replicas.wake();
           connectPeers();
           regions.wake();
         }
         if (event.kind === 'roleChanged') {
           versions.wake();
+          replicas.wake();
           backup.update();
         }
         gateway.onEvent(event);
@@ -355,11 +371,14 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   regions.wake();
   opened.add(async () => {
     versions.stop();
+    replicas.stop();
     regions.close();
     backup.close();
     gateway.stop();
     await node.stop();
   });
+  const replica = startReplica(settings, ports, { self: peerIdentity, node, hello });
+  const sharing = startSnapshotSharing(ports, { node, gateway });
   opened.add(
     followRebuild(dataDir.damagedStates, { node, disk: dataDir.disk, clock, logger, onFatal }),
   );
@@ -392,7 +411,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
 
   const admin = new ClusterAdmin(
     { nodeId, clusterId, electionTimeoutMs },
-    { node, clock, hello, clusterVersion, requiredVersion: () => versions.required },
+    { node, clock, hello, clusterVersion, requiredVersion: () => versions.required, rebase: (index) => churn.rebase(index) },
   );
   const receive = (envelopes: readonly Envelope[]): void => {
     observer?.onReceived(envelopes);
@@ -407,8 +426,13 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     onContact: (id, address) => transport.recordHandshake(id, address),
     onLocation: (id, announced) => locations.onAnnounced(id, announced),
     watchWrite: (write) => node.watchWrite(write),
-    offerSnapshot: async (offer) => await node.offerSnapshot(offer),
-    join: async (request) => await auditJoin(audit, request, admin.join(request)),
+    offerSnapshot: replica?.offerSnapshot ?? (async (offer) => await node.offerSnapshot(offer)),
+    shareSnapshot: (to, minIndex, sink) => sharing.share(to, minIndex, sink),
+    reportReplica: async (report) => await replicas.report(report),
+    join: async (request) => {
+      const joining = replicas.prepareJoin(request).then(async () => await admin.join(request));
+      return await auditJoin(audit, request, joining);
+    },
     receive: (from, envelopes) => {
       transport.recordActivity(from);
       receive(envelopes);
@@ -431,11 +455,13 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     events,
     backup,
     compaction: diskCare.compaction,
+    replica: replica?.lifecycle,
     hello,
     receive,
     status,
     callerClock: logClock(clock, stateMachine),
     close: async () => {
+      replica?.lifecycle.stop();
       // Writes that are still in flight will be forwarded to the new leader.
       if (node.leaderTerm !== undefined) await forwardClient.connectAll();
       await transferBeforeShutdown(node, { clock, logger });

@@ -20,7 +20,9 @@ export type Admission =
   | ({ readonly kind: 'join'; readonly members: readonly string[] } & Pick<
       JoinRequest,
       'staysLearner' | 'replaces'
-    >);
+    >)
+  /** A read replica. Its data directory must be new, and its name unique. */
+  | { readonly kind: 'replica'; readonly members: readonly string[] };
 
 export type NodeSettings = {
   readonly name: string;
@@ -41,6 +43,8 @@ export type NodeSettings = {
   readonly heartbeatMs: number;
   /** The node does not lead while its wall clock is further than this from the median of the voters' clocks. */
   readonly clockSkewMsMax: number;
+  /** As the leader, the node removes a read replica that is silent for this long. The default is a minute. */
+  readonly replicaTimeoutMs?: number;
   /** The log is compacted after this many entries, and keeps a fifth of them. */
   readonly compactAfterEntries: number;
   /** Size and age limits of the change log; 0 disables it. */
@@ -106,5 +110,7 @@ export type NodePorts = {
   readonly onFatal: (error: unknown) => void;
   /** The node's readiness to serve may have changed. */
   readonly onHealthChange?: () => void;
+  /** This read replica was removed or has diverged, and is no longer ready. The caller should close it. */
+  readonly onReplicaEnded?: (reason: string) => void;
   readonly onOtherCluster?: LocalCluster['onOtherCluster'];
 };

@@ -56,6 +56,7 @@ export type {
 } from './ports.ts';
 export { defaultCompactionConfig } from './snapshot/compaction.ts';
 export type { CompactionConfig } from './snapshot/compaction.ts';
+export type { SharedState } from './snapshot/shared-state.ts';
 export type { SnapshotOfferResult } from './snapshot/snapshot-installer.ts';
 export type { IncomingSnapshot } from './snapshot/snapshot-receiver.ts';
 export type { IndexedMembership } from './core/membership/membership.ts';

@@ -262,6 +262,7 @@ export class NodeLoop<Result> {
   /** A node that is being removed still gets messages, to learn of its removal, but needs no snapshot. */
   #sendSnapshot(peer: NodeId): void {
     const { members } = this.#core.status(this.#deps.clock.monotonic()).membership;
-    if (members.has(peer)) this.#parts.sending.request(peer, this.#core.term);
+    const member = members.get(peer);
+    if (member !== undefined) this.#parts.sending.request(peer, this.#core.term, member);
   }
 }

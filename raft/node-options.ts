@@ -27,6 +27,8 @@ export type NodeDeps<Result> = {
   readonly logger: Logger;
   /** Compaction keeps the entries after this index. */
   readonly keptIndex?: () => LogIndex | undefined;
+  /** True while the node must not serve from its state, although that is intact. */
+  readonly isCatchingUp?: () => boolean;
   /** Called once when the node cannot continue; the process must exit. */
   readonly onFatal: (error: unknown) => void;
   /** Called after each applied batch, with the results in entry order. */

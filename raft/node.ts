@@ -20,6 +20,8 @@ import type { SettleRead } from './requests/pending-reads.ts';
 import type { TransferOutcome } from './requests/pending-transfer.ts';
 import { Requests } from './requests/requests.ts';
 import { LogCompactor } from './snapshot/log-compactor.ts';
+import { untilFenced } from './snapshot/shared-state.ts';
+import type { SharedState } from './snapshot/shared-state.ts';
 import { SnapshotInstaller } from './snapshot/snapshot-installer.ts';
 import type { SnapshotOfferResult, SnapshotOffer } from './snapshot/snapshot-installer.ts';
 import { SnapshotSending } from './snapshot/snapshot-sender.ts';
@@ -160,9 +162,24 @@ export class RaftNode<Result> {
     this.#loop.receive(envelopes);
   }
 
-  /** Handles a leader's snapshot offer. Rejects if the state machine cannot receive it. */
-  offerSnapshot(offer: SnapshotOffer): Promise<SnapshotOfferResult> {
-    return this.#installer.offer(offer);
+  /** Handles a leader's snapshot offer. Rejects if the state machine cannot receive it. See `SnapshotInstaller`. */
+  offerSnapshot(offer: SnapshotOffer, defers?: () => boolean): Promise<SnapshotOfferResult> {
+    return this.#installer.offer(offer, defers);
+  }
+
+  /** Like `offerSnapshot`, for a member that this node has asked, whether it leads or not. */
+  offerFetchedSnapshot(offer: SnapshotOffer): Promise<SnapshotOfferResult> {
+    return this.#installer.offerFetched(offer);
+  }
+
+  /** Opens a snapshot for a replica, unless the state is unfit or lacks entry `minIndex` (S-13). The caller closes it. */
+  shareSnapshot(minIndex: LogIndex): SharedState | undefined {
+    const { stateMachine } = this.#deps;
+    const core = this.#core;
+    const isUsable = this.#loop.isRunning && !this.#loop.isPaused && !core.lacksState;
+    if (!isUsable || core.isFenced || stateMachine.lastApplied < Math.max(1, minIndex)) return undefined;
+    const source = stateMachine.openSnapshot(this.#describeSnapshot());
+    return { term: core.term, source: untilFenced(source, core) };
   }
 
   /**
@@ -274,9 +291,9 @@ export class RaftNode<Result> {
     return this.#core.isFenced;
   }
 
-  /** The state machine is behind the start of the log, and unusable until a snapshot is installed (S-12). */
+  /** The state machine is behind the start of the log, and unusable until a snapshot is installed (S-12); or `isCatchingUp`. */
   get lacksState(): boolean {
-    return this.#core.lacksState;
+    return this.#core.lacksState || this.#deps.isCatchingUp?.() === true;
   }
 
   /** Voters whose low disk space makes this leader reject client writes; otherwise empty. */

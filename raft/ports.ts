@@ -124,7 +124,10 @@ export interface SnapshotSink {
 
 export type SnapshotOutcome =
   /** The peer installed it, or its log already covered it. */
-  { readonly kind: 'installed' } | { readonly kind: 'failed'; readonly reason: string };
+  | { readonly kind: 'installed' }
+  /** The peer is a replica that is fetching a snapshot from a nearer member (S-13). */
+  | { readonly kind: 'deferred' }
+  | { readonly kind: 'failed'; readonly reason: string };
 
 /** Streams snapshots separately from Raft messages, at lower priority. */
 export interface SnapshotSender {

@@ -17,6 +17,8 @@ export { ClusterAdmin } from './admin/cluster-admin.ts';
 export { LocationKeeper } from './admin/location-keeper.ts';
 export { describeMembers, describeMembership } from './admin/member-status.ts';
 export { RecentEvents } from './admin/recent-events.ts';
+export { ReplicaChurn } from './admin/replica-churn.ts';
+export { ReplicaKeeper, requireReplicaSupport } from './admin/replica-keeper.ts';
 export { Roster } from './admin/roster.ts';
 export { VersionKeeper } from './admin/version-keeper.ts';
 export { ContinuousBackup } from './backup/continuous-backup.ts';

@@ -17,6 +17,7 @@ export type JoinConfig = {
   readonly learner: boolean;
   /** Name or id of the voter to replace. */
   readonly replaces: string | undefined;
+  readonly isReplica?: true;
 };
 
 /** Where clients and peers reach this node. */
@@ -98,12 +99,14 @@ function readAdvertised(
 export function readJoin(
   reader: SettingReader,
   ownAddress: Address | undefined,
+  isReplica: boolean,
 ): JoinConfig | undefined {
   const members = reader.read('join', parsePeers);
   const learner = reader.read('learner', parseBoolean, byDefault('false')) ?? false;
   const replaces = reader.read('replace', parseMember);
   if (!reader.has('join')) {
     if (learner) reader.report('learner: requires join');
+    if (isReplica) reader.report('replica: requires join');
     if (reader.has('replace')) reader.report('replace: requires join');
     return undefined;
   }
@@ -113,6 +116,9 @@ export function readJoin(
   if (learner && replaces !== undefined) {
     reader.report('learner and replace: a permanent learner cannot replace a voter');
   }
+  if (isReplica && replaces !== undefined) {
+    reader.report('replica and replace: a read replica cannot replace a voter');
+  }
   if (members === undefined) return undefined;
   if (ownAddress !== undefined) {
     const address = formatAddress(ownAddress);
@@ -120,7 +126,7 @@ export function readJoin(
       reader.report(`join: ${address} is this node's own address`);
     }
   }
-  return { members, learner, replaces };
+  return { members, learner, replaces, ...(isReplica && { isReplica }) };
 }
 
 export function parseName(text: string): Parsed<string> {

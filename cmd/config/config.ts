@@ -2,6 +2,8 @@
  * A node's configuration: read once from flags, environment and file, validated as a whole, then frozen. No other part
  * of the node reads the environment. All errors are reported together, each with the name of its setting.
  */
+import { randomBytes } from 'node:crypto';
+import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import type { TlsIdentity } from '../../net/index.ts';
 import type { GrpcServerKind, PeerCredentials } from '../../rpc/index.ts';
@@ -25,7 +27,7 @@ export type LogLevel = (typeof logLevels)[number];
 export type NodeConfig = {
   /** Unique in the cluster: letters, digits and dashes. */
   readonly name: string;
-  /** Absolute path; created if it does not exist. */
+  /** Absolute path; created if it does not exist. A read replica makes its own directory inside it. */
   readonly dataDirectory: string;
   readonly http: Address;
   /** For the HTTP and gRPC listeners; undefined for clear text. Loaded later, from `tlsFiles`. */
@@ -53,6 +55,8 @@ export type NodeConfig = {
   readonly heartbeatMs: number;
   /** A node whose wall clock is further than this from the voters' median does not act as leader. */
   readonly clockSkewMsMax: number;
+  /** As the leader, the node removes a read replica that is silent for this long. */
+  readonly replicaTimeoutMs?: number;
   /** Applied entries in the Raft log that trigger compaction. */
   readonly compactAfterEntries: number;
   /** Size and age limits of the change log. 0 in either disables it. */
@@ -80,6 +84,7 @@ const ranges = {
   electionTimeoutMs: { min: 1, max: 60_000 },
   heartbeatMs: { min: 10, max: dayMs },
   clockSkewMs: { min: 1000, max: dayMs },
+  replicaTimeoutMs: { min: 1000, max: dayMs },
   compactAfter: { min: 100, max: 1e9 },
   changeLogBytes: { max: 2 ** 40 },
   changeLogAgeMs: { max: dayMs },
@@ -104,8 +109,7 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
     sources,
     nodeSettings.map(({ name }) => name),
   );
-  const name = reader.read('name', parseName);
-  const data = reader.readPath('data');
+  const { isReplica, name, data } = readIdentity(reader);
   const http = readListener(reader, 'http');
   const tlsFiles = readTls(reader);
   const grpc = readListener(reader, 'grpc');
@@ -123,7 +127,12 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
   const joins = reader.has('join');
   const { peerCredentialPaths, peerAcceptsClearText } = readPeerSecurity(reader);
   const { advertised, initialCluster } = readCluster(reader, { name, grpc, peer, joins });
-  const join = readJoin(reader, advertised?.peer);
+  const join = readJoin(reader, advertised?.peer, isReplica);
+  const replicaTimeoutMs = reader.read(
+    'replica-timeout',
+    (text) => parseDuration(text, ranges.replicaTimeoutMs),
+    byDefault('1m'),
+  );
   const region = reader.read('region', parseRegion);
   const zone = reader.read('zone', parseRegion);
   checkListeners(reader, { http, grpc, peer });
@@ -182,6 +191,7 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
     electionTimeoutMs === undefined ||
     heartbeatMs === undefined ||
     clockSkewMsMax === undefined ||
+    replicaTimeoutMs === undefined ||
     compactAfterEntries === undefined ||
     changeLogBytesMax === undefined ||
     changeLogAgeMsMax === undefined ||
@@ -211,6 +221,7 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
     electionTimeoutMs,
     heartbeatMs,
     clockSkewMsMax,
+    replicaTimeoutMs,
     compactAfterEntries,
     changeLogBytesMax,
     isChangeLogSizeFixed: reader.has('change-log-size') || undefined,
@@ -223,6 +234,21 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
     logLevel,
   });
   return { kind: 'valid', config, origins, tlsFiles, peerCredentialPaths };
+}
+
+/** A read replica needs neither a name nor a directory. */
+function readIdentity(reader: SettingReader): {
+  readonly isReplica: boolean;
+  readonly name: string | undefined;
+  readonly data: string | undefined;
+} {
+  const isReplica = reader.read('replica', parseBoolean, byDefault('false')) === true;
+  if (!isReplica) {
+    return { isReplica, name: reader.read('name', parseName), data: reader.readPath('data') };
+  }
+  const generated = { text: `replica-${randomBytes(4).toString('hex')}`, source: 'generated' };
+  const name = reader.read('name', parseName, generated);
+  return { isReplica, name, data: reader.readPath('data') ?? tmpdir() };
 }
 
 function readTls(reader: SettingReader): TlsFiles | undefined {

@@ -100,6 +100,17 @@ export const nodeSettings: readonly {
     description: 'with --join: name or id of a dead voter to replace',
   },
   {
+    name: 'replica',
+    argument: '[true|false]',
+    description:
+      'with --join: be a read replica, which needs no name or data directory, and leaves when it stops (default: false)',
+  },
+  {
+    name: 'replica-timeout',
+    argument: '<duration>',
+    description: 'as the leader, remove a read replica that is silent for this long (default: 1m)',
+  },
+  {
     name: 'region',
     argument: '<name>',
     description: 'region in which this node runs, such as us-east (default: default)',

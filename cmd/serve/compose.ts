@@ -51,6 +51,7 @@ export type ComposeDeps = {
   /** The node cannot continue; the process must exit with this error. */
   readonly onFatal: (error: unknown) => void;
   readonly onRenewed?: (renewed: RenewedCredentials) => void;
+  readonly onReplicaEnded?: (reason: string) => void;
   /** Aborted if the process is asked to stop during start-up. */
   readonly signal: AbortSignal;
 };
@@ -206,6 +207,7 @@ async function compose(
       catalog,
       clock,
       callerClock: parts.callerClock,
+      isReady: () => parts.replica?.unready === undefined,
       onBug: onFatal,
     },
   );
@@ -236,7 +238,8 @@ async function compose(
       ...withMetrics(kvConnect, metrics),
       readiness: () => {
         const { isFenced, lacksState } = node;
-        return describeUnready({ isFenced, lacksState, leader: node.leadership().leader });
+        const { leader } = node.leadership();
+        return describeUnready({ isFenced, lacksState, leader, replicaUnready: parts.replica?.unready });
       },
       onDraining: () => watches.stop(),
       onBug: onFatal,
@@ -272,6 +275,8 @@ function admissionOf({ join, initialCluster }: NodeConfig): Admission {
     const members = [...initialCluster].map(([name, at]) => [name, formatAddress(at)] as const);
     return { kind: 'bootstrap', initialCluster: new Map(members) };
   }
-  const { members, learner, replaces } = join;
-  return { kind: 'join', members: members.map(formatAddress), staysLearner: learner, replaces };
+  const { learner, replaces } = join;
+  const members = join.members.map(formatAddress);
+  if (join.isReplica === true) return { kind: 'replica', members };
+  return { kind: 'join', members, staysLearner: learner, replaces };
 }

@@ -1,7 +1,8 @@
 /**
  * Runs one node: starts it, waits for a signal or a fatal error, drains it and returns the exit code. A fatal error
  * exits immediately, which is safe because only durable writes were acknowledged. A corrupt state is the exception: the
- * node is closed, its state is moved aside, and it restarts in the same process.
+ * node is closed, its state is moved aside, and it restarts in the same process. A read replica has nothing worth
+ * repairing: it exits, and its next start is a new member.
  */
 import { once } from 'node:events';
 import type { Clock } from '../../base/clock.ts';
@@ -17,6 +18,8 @@ import type { ExitCode } from '../exit-codes.ts';
 import { exitCodeOfNode, exitCodes } from '../exit-codes.ts';
 import type { RenewedCredentials } from './node-credentials.ts';
 import { withCurrentTokens } from './node-credentials.ts';
+import { openScratch } from './replica-scratch.ts';
+import type { Scratch } from './replica-scratch.ts';
 
 /** The process exits if shutdown takes longer than this. The next start recovers. */
 const stopTimeoutMs = 10_000;
@@ -38,6 +41,7 @@ export type ServeDeps = {
 export async function serve(config: NodeConfig, deps: ServeDeps): Promise<ExitCode> {
   const { clock, random, signal } = deps;
   const logger = deps.logger.child({ node: config.name });
+  if (config.join?.isReplica === true) return await serveReplica(config, { ...deps, logger });
   const disk = new NodeDisk();
   const where = { directory: config.dataDirectory, name: config.name };
   // If the directory is unreadable, opening the node reports why.
@@ -61,13 +65,35 @@ export async function serve(config: NodeConfig, deps: ServeDeps): Promise<ExitCo
   }
 }
 
+async function serveReplica(config: NodeConfig, deps: ServeDeps): Promise<ExitCode> {
+  const { logger } = deps;
+  let scratch: Scratch;
+  try {
+    scratch = await openScratch(config.dataDirectory, { disk: new NodeDisk(), logger });
+  } catch (error) {
+    logger.error({ err: error }, 'the node cannot start');
+    return exitCodeOfNode(error);
+  }
+  const { dataDirectory, remove, unlock } = scratch;
+  const exit = (code: ExitCode): void => {
+    remove();
+    deps.exit(code);
+  };
+  const run = new Run({ ...config, dataDirectory }, { ...deps, exit, isSalvaged: false });
+  deps.onUncaught((error) => run.onFatal(error));
+  const result = await run.untilEnd();
+  remove();
+  await unlock();
+  return typeof result === 'number' ? result : exitCodes.otherError;
+}
+
 type RunDeps = ServeDeps & { readonly isSalvaged: boolean };
 
-/** One run of the node, from its start until it is stopped or finds its state corrupt. */
+/** One run of the node, from its start until it is stopped, finds its state corrupt, or ends as a replica. */
 class Run {
   #config: NodeConfig;
   readonly #deps: RunDeps;
-  readonly #damaged = new AbortController();
+  readonly #failed = new AbortController();
   #damage: CorruptionError | undefined;
 
   constructor(config: NodeConfig, deps: RunDeps) {
@@ -94,14 +120,19 @@ class Run {
     } else if (this.#damage === undefined) {
       logger.error({ err: error }, 'the state is damaged');
       this.#damage = error;
-      this.#damaged.abort();
+      this.#failed.abort();
     }
+  };
+
+  readonly #onReplicaEnded = (reason: string): void => {
+    this.#deps.logger.error({ reason }, 'the replica stops; start it again to join as a new one');
+    this.#failed.abort();
   };
 
   /** Resolves once everything is closed. Never rejects. */
   async untilEnd(): Promise<ExitCode | CorruptionError> {
     const { clock, random, logger } = this.#deps;
-    const signal = AbortSignal.any([this.#deps.signal, this.#damaged.signal]);
+    const signal = AbortSignal.any([this.#deps.signal, this.#failed.signal]);
     let node: RunningNode;
     try {
       node = await openNode(this.#config, {
@@ -111,6 +142,7 @@ class Run {
         environment: this.#deps.environment,
         onFatal: this.onFatal,
         onRenewed: this.#onRenewed,
+        onReplicaEnded: this.#onReplicaEnded,
         signal,
       });
     } catch (error) {
@@ -122,7 +154,7 @@ class Run {
     if (!signal.aborted) await once(signal, 'abort');
     if (this.#damage !== undefined) node.stopServing();
     const code = await this.#stop(node);
-    return this.#damage ?? code;
+    return this.#damage ?? (this.#failed.signal.aborted ? exitCodes.otherError : code);
   }
 
   /** A leader first transfers leadership, which also gives its successor the whole log. */

@@ -9,6 +9,103 @@ export namespace kvorum {
         /** Namespace v1. */
         namespace v1 {
 
+            /** Properties of a ReplicaRequest. */
+            interface IReplicaRequest {
+
+                /** ReplicaRequest clusterId */
+                clusterId?: (string|null);
+
+                /** ReplicaRequest nodeId */
+                nodeId?: (string|null);
+
+                /** ReplicaRequest isLeaving */
+                isLeaving?: (boolean|null);
+            }
+
+            /** Represents a ReplicaRequest. */
+            class ReplicaRequest implements IReplicaRequest {
+
+                /**
+                 * Constructs a new ReplicaRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.raft.v1.IReplicaRequest);
+
+                /** ReplicaRequest clusterId. */
+                public clusterId: string;
+
+                /** ReplicaRequest nodeId. */
+                public nodeId: string;
+
+                /** ReplicaRequest isLeaving. */
+                public isLeaving: boolean;
+
+                /**
+                 * Encodes the specified ReplicaRequest message. Does not implicitly {@link kvorum.raft.v1.ReplicaRequest.verify|verify} messages.
+                 * @param message ReplicaRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.raft.v1.IReplicaRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ReplicaRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ReplicaRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.raft.v1.ReplicaRequest;
+            }
+
+            /** Properties of a ReplicaResponse. */
+            interface IReplicaResponse {
+
+                /** ReplicaResponse isMember */
+                isMember?: (boolean|null);
+
+                /** ReplicaResponse leader */
+                leader?: (string|null);
+            }
+
+            /** Represents a ReplicaResponse. */
+            class ReplicaResponse implements IReplicaResponse {
+
+                /**
+                 * Constructs a new ReplicaResponse.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.raft.v1.IReplicaResponse);
+
+                /** ReplicaResponse isMember. */
+                public isMember?: (boolean|null);
+
+                /** ReplicaResponse leader. */
+                public leader?: (string|null);
+
+                /** ReplicaResponse outcome. */
+                public outcome?: ("isMember"|"leader");
+
+                /**
+                 * Encodes the specified ReplicaResponse message. Does not implicitly {@link kvorum.raft.v1.ReplicaResponse.verify|verify} messages.
+                 * @param message ReplicaResponse message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.raft.v1.IReplicaResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ReplicaResponse message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ReplicaResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.raft.v1.ReplicaResponse;
+            }
+
             /** Properties of a ProbeRequest. */
             interface IProbeRequest {
 
@@ -560,6 +657,9 @@ export namespace kvorum {
 
                 /** JoinRequest maxClusterVersion */
                 maxClusterVersion?: (number|null);
+
+                /** JoinRequest replica */
+                replica?: (kvorum.raft.v1.IReplicaLocation|null);
             }
 
             /** Represents a JoinRequest. */
@@ -598,6 +698,9 @@ export namespace kvorum {
                 /** JoinRequest maxClusterVersion. */
                 public maxClusterVersion: number;
 
+                /** JoinRequest replica. */
+                public replica?: (kvorum.raft.v1.IReplicaLocation|null);
+
                 /**
                  * Encodes the specified JoinRequest message. Does not implicitly {@link kvorum.raft.v1.JoinRequest.verify|verify} messages.
                  * @param message JoinRequest message or plain object to encode
@@ -615,6 +718,50 @@ export namespace kvorum {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.raft.v1.JoinRequest;
+            }
+
+            /** Properties of a ReplicaLocation. */
+            interface IReplicaLocation {
+
+                /** ReplicaLocation region */
+                region?: (string|null);
+
+                /** ReplicaLocation zone */
+                zone?: (string|null);
+            }
+
+            /** Represents a ReplicaLocation. */
+            class ReplicaLocation implements IReplicaLocation {
+
+                /**
+                 * Constructs a new ReplicaLocation.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.raft.v1.IReplicaLocation);
+
+                /** ReplicaLocation region. */
+                public region: string;
+
+                /** ReplicaLocation zone. */
+                public zone: string;
+
+                /**
+                 * Encodes the specified ReplicaLocation message. Does not implicitly {@link kvorum.raft.v1.ReplicaLocation.verify|verify} messages.
+                 * @param message ReplicaLocation message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.raft.v1.IReplicaLocation, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ReplicaLocation message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ReplicaLocation
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.raft.v1.ReplicaLocation;
             }
 
             /** Properties of a JoinResponse. */
@@ -749,6 +896,9 @@ export namespace kvorum {
 
                 /** Handshake maxClusterVersion */
                 maxClusterVersion?: (number|null);
+
+                /** Handshake isReplica */
+                isReplica?: (boolean|null);
             }
 
             /** Represents a Handshake. */
@@ -786,6 +936,9 @@ export namespace kvorum {
 
                 /** Handshake maxClusterVersion. */
                 public maxClusterVersion: number;
+
+                /** Handshake isReplica. */
+                public isReplica: boolean;
 
                 /**
                  * Encodes the specified Handshake message. Does not implicitly {@link kvorum.raft.v1.Handshake.verify|verify} messages.
@@ -2212,6 +2365,9 @@ export namespace kvorum {
 
                 /** SnapshotRequest end */
                 end?: (kvorum.raft.v1.ISnapshotEnd|null);
+
+                /** SnapshotRequest declined */
+                declined?: (kvorum.raft.v1.ISnapshotDeclined|null);
             }
 
             /** Represents a SnapshotRequest. */
@@ -2235,8 +2391,11 @@ export namespace kvorum {
                 /** SnapshotRequest end. */
                 public end?: (kvorum.raft.v1.ISnapshotEnd|null);
 
+                /** SnapshotRequest declined. */
+                public declined?: (kvorum.raft.v1.ISnapshotDeclined|null);
+
                 /** SnapshotRequest content. */
-                public content?: ("handshake"|"offer"|"chunk"|"end");
+                public content?: ("handshake"|"offer"|"chunk"|"end"|"declined");
 
                 /**
                  * Encodes the specified SnapshotRequest message. Does not implicitly {@link kvorum.raft.v1.SnapshotRequest.verify|verify} messages.
@@ -2255,6 +2414,44 @@ export namespace kvorum {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.raft.v1.SnapshotRequest;
+            }
+
+            /** Properties of a SnapshotDeclined. */
+            interface ISnapshotDeclined {
+
+                /** SnapshotDeclined isBusy */
+                isBusy?: (boolean|null);
+            }
+
+            /** Represents a SnapshotDeclined. */
+            class SnapshotDeclined implements ISnapshotDeclined {
+
+                /**
+                 * Constructs a new SnapshotDeclined.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.raft.v1.ISnapshotDeclined);
+
+                /** SnapshotDeclined isBusy. */
+                public isBusy: boolean;
+
+                /**
+                 * Encodes the specified SnapshotDeclined message. Does not implicitly {@link kvorum.raft.v1.SnapshotDeclined.verify|verify} messages.
+                 * @param message SnapshotDeclined message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.raft.v1.ISnapshotDeclined, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a SnapshotDeclined message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns SnapshotDeclined
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.raft.v1.SnapshotDeclined;
             }
 
             /** Properties of a SnapshotOffer. */
@@ -2418,6 +2615,12 @@ export namespace kvorum {
 
                 /** SnapshotResponse refused */
                 refused?: (kvorum.raft.v1.ISnapshotRefused|null);
+
+                /** SnapshotResponse deferred */
+                deferred?: (kvorum.raft.v1.ISnapshotDeferred|null);
+
+                /** SnapshotResponse fetch */
+                fetch?: (kvorum.raft.v1.ISnapshotFetch|null);
             }
 
             /** Represents a SnapshotResponse. */
@@ -2438,8 +2641,14 @@ export namespace kvorum {
                 /** SnapshotResponse refused. */
                 public refused?: (kvorum.raft.v1.ISnapshotRefused|null);
 
+                /** SnapshotResponse deferred. */
+                public deferred?: (kvorum.raft.v1.ISnapshotDeferred|null);
+
+                /** SnapshotResponse fetch. */
+                public fetch?: (kvorum.raft.v1.ISnapshotFetch|null);
+
                 /** SnapshotResponse content. */
-                public content?: ("wanted"|"done"|"refused");
+                public content?: ("wanted"|"done"|"refused"|"deferred"|"fetch");
 
                 /**
                  * Encodes the specified SnapshotResponse message. Does not implicitly {@link kvorum.raft.v1.SnapshotResponse.verify|verify} messages.
@@ -2458,6 +2667,82 @@ export namespace kvorum {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.raft.v1.SnapshotResponse;
+            }
+
+            /** Properties of a SnapshotDeferred. */
+            interface ISnapshotDeferred {
+            }
+
+            /** Represents a SnapshotDeferred. */
+            class SnapshotDeferred implements ISnapshotDeferred {
+
+                /**
+                 * Constructs a new SnapshotDeferred.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.raft.v1.ISnapshotDeferred);
+
+                /**
+                 * Encodes the specified SnapshotDeferred message. Does not implicitly {@link kvorum.raft.v1.SnapshotDeferred.verify|verify} messages.
+                 * @param message SnapshotDeferred message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.raft.v1.ISnapshotDeferred, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a SnapshotDeferred message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns SnapshotDeferred
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.raft.v1.SnapshotDeferred;
+            }
+
+            /** Properties of a SnapshotFetch. */
+            interface ISnapshotFetch {
+
+                /** SnapshotFetch handshake */
+                handshake?: (kvorum.raft.v1.IHandshake|null);
+
+                /** SnapshotFetch minIndex */
+                minIndex?: (number|null);
+            }
+
+            /** Represents a SnapshotFetch. */
+            class SnapshotFetch implements ISnapshotFetch {
+
+                /**
+                 * Constructs a new SnapshotFetch.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.raft.v1.ISnapshotFetch);
+
+                /** SnapshotFetch handshake. */
+                public handshake?: (kvorum.raft.v1.IHandshake|null);
+
+                /** SnapshotFetch minIndex. */
+                public minIndex: number;
+
+                /**
+                 * Encodes the specified SnapshotFetch message. Does not implicitly {@link kvorum.raft.v1.SnapshotFetch.verify|verify} messages.
+                 * @param message SnapshotFetch message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.raft.v1.ISnapshotFetch, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a SnapshotFetch message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns SnapshotFetch
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.raft.v1.SnapshotFetch;
             }
 
             /** Properties of a SnapshotDone. */

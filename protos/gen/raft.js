@@ -38,6 +38,279 @@ export const kvorum = $root.kvorum = (() => {
              */
             const v1 = {};
 
+            v1.ReplicaRequest = (function() {
+
+                /**
+                 * Properties of a ReplicaRequest.
+                 * @memberof kvorum.raft.v1
+                 * @interface IReplicaRequest
+                 * @property {string|null} [clusterId] ReplicaRequest clusterId
+                 * @property {string|null} [nodeId] ReplicaRequest nodeId
+                 * @property {boolean|null} [isLeaving] ReplicaRequest isLeaving
+                 */
+
+                /**
+                 * Constructs a new ReplicaRequest.
+                 * @memberof kvorum.raft.v1
+                 * @classdesc Represents a ReplicaRequest.
+                 * @implements IReplicaRequest
+                 * @constructor
+                 * @param {kvorum.raft.v1.IReplicaRequest=} [properties] Properties to set
+                 */
+                function ReplicaRequest(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ReplicaRequest clusterId.
+                 * @member {string} clusterId
+                 * @memberof kvorum.raft.v1.ReplicaRequest
+                 * @instance
+                 */
+                ReplicaRequest.prototype.clusterId = "";
+
+                /**
+                 * ReplicaRequest nodeId.
+                 * @member {string} nodeId
+                 * @memberof kvorum.raft.v1.ReplicaRequest
+                 * @instance
+                 */
+                ReplicaRequest.prototype.nodeId = "";
+
+                /**
+                 * ReplicaRequest isLeaving.
+                 * @member {boolean} isLeaving
+                 * @memberof kvorum.raft.v1.ReplicaRequest
+                 * @instance
+                 */
+                ReplicaRequest.prototype.isLeaving = false;
+
+                /**
+                 * Encodes the specified ReplicaRequest message. Does not implicitly {@link kvorum.raft.v1.ReplicaRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.raft.v1.ReplicaRequest
+                 * @static
+                 * @param {kvorum.raft.v1.IReplicaRequest} message ReplicaRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ReplicaRequest.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.clusterId != null && Object.hasOwnProperty.call(message, "clusterId"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
+                    if (message.nodeId != null && Object.hasOwnProperty.call(message, "nodeId"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.nodeId);
+                    if (message.isLeaving != null && Object.hasOwnProperty.call(message, "isLeaving"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).bool(message.isLeaving);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ReplicaRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.raft.v1.ReplicaRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.raft.v1.ReplicaRequest} ReplicaRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ReplicaRequest.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.raft.v1.ReplicaRequest();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.clusterId = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.nodeId = reader.string();
+                                break;
+                            }
+                        case 3: {
+                                message.isLeaving = reader.bool();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ReplicaRequest;
+            })();
+
+            v1.ReplicaResponse = (function() {
+
+                /**
+                 * Properties of a ReplicaResponse.
+                 * @memberof kvorum.raft.v1
+                 * @interface IReplicaResponse
+                 * @property {boolean|null} [isMember] ReplicaResponse isMember
+                 * @property {string|null} [leader] ReplicaResponse leader
+                 */
+
+                /**
+                 * Constructs a new ReplicaResponse.
+                 * @memberof kvorum.raft.v1
+                 * @classdesc Represents a ReplicaResponse.
+                 * @implements IReplicaResponse
+                 * @constructor
+                 * @param {kvorum.raft.v1.IReplicaResponse=} [properties] Properties to set
+                 */
+                function ReplicaResponse(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ReplicaResponse isMember.
+                 * @member {boolean|null|undefined} isMember
+                 * @memberof kvorum.raft.v1.ReplicaResponse
+                 * @instance
+                 */
+                ReplicaResponse.prototype.isMember = null;
+
+                /**
+                 * ReplicaResponse leader.
+                 * @member {string|null|undefined} leader
+                 * @memberof kvorum.raft.v1.ReplicaResponse
+                 * @instance
+                 */
+                ReplicaResponse.prototype.leader = null;
+
+                // OneOf field names bound to virtual getters and setters
+                let $oneOfFields;
+
+                /**
+                 * ReplicaResponse outcome.
+                 * @member {"isMember"|"leader"|undefined} outcome
+                 * @memberof kvorum.raft.v1.ReplicaResponse
+                 * @instance
+                 */
+                Object.defineProperty(ReplicaResponse.prototype, "outcome", {
+                    get: $util.oneOfGetter($oneOfFields = ["isMember", "leader"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                /**
+                 * Encodes the specified ReplicaResponse message. Does not implicitly {@link kvorum.raft.v1.ReplicaResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.raft.v1.ReplicaResponse
+                 * @static
+                 * @param {kvorum.raft.v1.IReplicaResponse} message ReplicaResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ReplicaResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.isMember != null && Object.hasOwnProperty.call(message, "isMember"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).bool(message.isMember);
+                    if (message.leader != null && Object.hasOwnProperty.call(message, "leader"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.leader);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ReplicaResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.raft.v1.ReplicaResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.raft.v1.ReplicaResponse} ReplicaResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ReplicaResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.raft.v1.ReplicaResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.isMember = reader.bool();
+                                break;
+                            }
+                        case 2: {
+                                message.leader = reader.string();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ReplicaResponse;
+            })();
+
             v1.ProbeRequest = (function() {
 
                 /**
@@ -1509,6 +1782,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {string|null} [replaces] JoinRequest replaces
                  * @property {number|null} [electionTimeoutMs] JoinRequest electionTimeoutMs
                  * @property {number|null} [maxClusterVersion] JoinRequest maxClusterVersion
+                 * @property {kvorum.raft.v1.IReplicaLocation|null} [replica] JoinRequest replica
                  */
 
                 /**
@@ -1599,6 +1873,14 @@ export const kvorum = $root.kvorum = (() => {
                 JoinRequest.prototype.maxClusterVersion = 0;
 
                 /**
+                 * JoinRequest replica.
+                 * @member {kvorum.raft.v1.IReplicaLocation|null|undefined} replica
+                 * @memberof kvorum.raft.v1.JoinRequest
+                 * @instance
+                 */
+                JoinRequest.prototype.replica = null;
+
+                /**
                  * Encodes the specified JoinRequest message. Does not implicitly {@link kvorum.raft.v1.JoinRequest.verify|verify} messages.
                  * @function encode
                  * @memberof kvorum.raft.v1.JoinRequest
@@ -1632,6 +1914,8 @@ export const kvorum = $root.kvorum = (() => {
                         writer.uint32(/* id 8, wireType 0 =*/64).uint32(message.electionTimeoutMs);
                     if (message.maxClusterVersion != null && Object.hasOwnProperty.call(message, "maxClusterVersion"))
                         writer.uint32(/* id 9, wireType 0 =*/72).uint32(message.maxClusterVersion);
+                    if (message.replica != null && Object.hasOwnProperty.call(message, "replica"))
+                        $root.kvorum.raft.v1.ReplicaLocation.encode(message.replica, writer.uint32(/* id 20, wireType 2 =*/162).fork(), q + 1).ldelim();
                     return writer;
                 };
 
@@ -1705,6 +1989,10 @@ export const kvorum = $root.kvorum = (() => {
                                 message.maxClusterVersion = reader.uint32();
                                 break;
                             }
+                        case 20: {
+                                message.replica = $root.kvorum.raft.v1.ReplicaLocation.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
                         default:
                             reader.skipType(tag & 7, long);
                             break;
@@ -1719,6 +2007,128 @@ export const kvorum = $root.kvorum = (() => {
                 };
 
                 return JoinRequest;
+            })();
+
+            v1.ReplicaLocation = (function() {
+
+                /**
+                 * Properties of a ReplicaLocation.
+                 * @memberof kvorum.raft.v1
+                 * @interface IReplicaLocation
+                 * @property {string|null} [region] ReplicaLocation region
+                 * @property {string|null} [zone] ReplicaLocation zone
+                 */
+
+                /**
+                 * Constructs a new ReplicaLocation.
+                 * @memberof kvorum.raft.v1
+                 * @classdesc Represents a ReplicaLocation.
+                 * @implements IReplicaLocation
+                 * @constructor
+                 * @param {kvorum.raft.v1.IReplicaLocation=} [properties] Properties to set
+                 */
+                function ReplicaLocation(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ReplicaLocation region.
+                 * @member {string} region
+                 * @memberof kvorum.raft.v1.ReplicaLocation
+                 * @instance
+                 */
+                ReplicaLocation.prototype.region = "";
+
+                /**
+                 * ReplicaLocation zone.
+                 * @member {string} zone
+                 * @memberof kvorum.raft.v1.ReplicaLocation
+                 * @instance
+                 */
+                ReplicaLocation.prototype.zone = "";
+
+                /**
+                 * Encodes the specified ReplicaLocation message. Does not implicitly {@link kvorum.raft.v1.ReplicaLocation.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.raft.v1.ReplicaLocation
+                 * @static
+                 * @param {kvorum.raft.v1.IReplicaLocation} message ReplicaLocation message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ReplicaLocation.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.region != null && Object.hasOwnProperty.call(message, "region"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.region);
+                    if (message.zone != null && Object.hasOwnProperty.call(message, "zone"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.zone);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ReplicaLocation message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.raft.v1.ReplicaLocation
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.raft.v1.ReplicaLocation} ReplicaLocation
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ReplicaLocation.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.raft.v1.ReplicaLocation();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.region = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.zone = reader.string();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ReplicaLocation;
             })();
 
             v1.JoinResponse = (function() {
@@ -2024,6 +2434,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {string|null} [peerAddress] Handshake peerAddress
                  * @property {number|null} [startedAtMs] Handshake startedAtMs
                  * @property {number|null} [maxClusterVersion] Handshake maxClusterVersion
+                 * @property {boolean|null} [isReplica] Handshake isReplica
                  */
 
                 /**
@@ -2114,6 +2525,14 @@ export const kvorum = $root.kvorum = (() => {
                 Handshake.prototype.maxClusterVersion = 0;
 
                 /**
+                 * Handshake isReplica.
+                 * @member {boolean} isReplica
+                 * @memberof kvorum.raft.v1.Handshake
+                 * @instance
+                 */
+                Handshake.prototype.isReplica = false;
+
+                /**
                  * Encodes the specified Handshake message. Does not implicitly {@link kvorum.raft.v1.Handshake.verify|verify} messages.
                  * @function encode
                  * @memberof kvorum.raft.v1.Handshake
@@ -2147,6 +2566,8 @@ export const kvorum = $root.kvorum = (() => {
                         writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.startedAtMs);
                     if (message.maxClusterVersion != null && Object.hasOwnProperty.call(message, "maxClusterVersion"))
                         writer.uint32(/* id 9, wireType 0 =*/72).uint32(message.maxClusterVersion);
+                    if (message.isReplica != null && Object.hasOwnProperty.call(message, "isReplica"))
+                        writer.uint32(/* id 20, wireType 0 =*/160).bool(message.isReplica);
                     return writer;
                 };
 
@@ -2218,6 +2639,10 @@ export const kvorum = $root.kvorum = (() => {
                             }
                         case 9: {
                                 message.maxClusterVersion = reader.uint32();
+                                break;
+                            }
+                        case 20: {
+                                message.isReplica = reader.bool();
                                 break;
                             }
                         default:
@@ -6120,6 +6545,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {kvorum.raft.v1.ISnapshotOffer|null} [offer] SnapshotRequest offer
                  * @property {kvorum.raft.v1.ISnapshotChunk|null} [chunk] SnapshotRequest chunk
                  * @property {kvorum.raft.v1.ISnapshotEnd|null} [end] SnapshotRequest end
+                 * @property {kvorum.raft.v1.ISnapshotDeclined|null} [declined] SnapshotRequest declined
                  */
 
                 /**
@@ -6169,17 +6595,25 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 SnapshotRequest.prototype.end = null;
 
+                /**
+                 * SnapshotRequest declined.
+                 * @member {kvorum.raft.v1.ISnapshotDeclined|null|undefined} declined
+                 * @memberof kvorum.raft.v1.SnapshotRequest
+                 * @instance
+                 */
+                SnapshotRequest.prototype.declined = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 /**
                  * SnapshotRequest content.
-                 * @member {"handshake"|"offer"|"chunk"|"end"|undefined} content
+                 * @member {"handshake"|"offer"|"chunk"|"end"|"declined"|undefined} content
                  * @memberof kvorum.raft.v1.SnapshotRequest
                  * @instance
                  */
                 Object.defineProperty(SnapshotRequest.prototype, "content", {
-                    get: $util.oneOfGetter($oneOfFields = ["handshake", "offer", "chunk", "end"]),
+                    get: $util.oneOfGetter($oneOfFields = ["handshake", "offer", "chunk", "end", "declined"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -6207,6 +6641,8 @@ export const kvorum = $root.kvorum = (() => {
                         $root.kvorum.raft.v1.SnapshotChunk.encode(message.chunk, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
                     if (message.end != null && Object.hasOwnProperty.call(message, "end"))
                         $root.kvorum.raft.v1.SnapshotEnd.encode(message.end, writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
+                    if (message.declined != null && Object.hasOwnProperty.call(message, "declined"))
+                        $root.kvorum.raft.v1.SnapshotDeclined.encode(message.declined, writer.uint32(/* id 5, wireType 2 =*/42).fork(), q + 1).ldelim();
                     return writer;
                 };
 
@@ -6260,6 +6696,10 @@ export const kvorum = $root.kvorum = (() => {
                                 message.end = $root.kvorum.raft.v1.SnapshotEnd.decode(reader, reader.uint32(), undefined, long + 1);
                                 break;
                             }
+                        case 5: {
+                                message.declined = $root.kvorum.raft.v1.SnapshotDeclined.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
                         default:
                             reader.skipType(tag & 7, long);
                             break;
@@ -6274,6 +6714,113 @@ export const kvorum = $root.kvorum = (() => {
                 };
 
                 return SnapshotRequest;
+            })();
+
+            v1.SnapshotDeclined = (function() {
+
+                /**
+                 * Properties of a SnapshotDeclined.
+                 * @memberof kvorum.raft.v1
+                 * @interface ISnapshotDeclined
+                 * @property {boolean|null} [isBusy] SnapshotDeclined isBusy
+                 */
+
+                /**
+                 * Constructs a new SnapshotDeclined.
+                 * @memberof kvorum.raft.v1
+                 * @classdesc Represents a SnapshotDeclined.
+                 * @implements ISnapshotDeclined
+                 * @constructor
+                 * @param {kvorum.raft.v1.ISnapshotDeclined=} [properties] Properties to set
+                 */
+                function SnapshotDeclined(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * SnapshotDeclined isBusy.
+                 * @member {boolean} isBusy
+                 * @memberof kvorum.raft.v1.SnapshotDeclined
+                 * @instance
+                 */
+                SnapshotDeclined.prototype.isBusy = false;
+
+                /**
+                 * Encodes the specified SnapshotDeclined message. Does not implicitly {@link kvorum.raft.v1.SnapshotDeclined.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.raft.v1.SnapshotDeclined
+                 * @static
+                 * @param {kvorum.raft.v1.ISnapshotDeclined} message SnapshotDeclined message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                SnapshotDeclined.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.isBusy != null && Object.hasOwnProperty.call(message, "isBusy"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).bool(message.isBusy);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a SnapshotDeclined message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.raft.v1.SnapshotDeclined
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.raft.v1.SnapshotDeclined} SnapshotDeclined
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                SnapshotDeclined.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.raft.v1.SnapshotDeclined();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.isBusy = reader.bool();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return SnapshotDeclined;
             })();
 
             v1.SnapshotOffer = (function() {
@@ -6696,6 +7243,8 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {number|null} [wanted] SnapshotResponse wanted
                  * @property {kvorum.raft.v1.ISnapshotDone|null} [done] SnapshotResponse done
                  * @property {kvorum.raft.v1.ISnapshotRefused|null} [refused] SnapshotResponse refused
+                 * @property {kvorum.raft.v1.ISnapshotDeferred|null} [deferred] SnapshotResponse deferred
+                 * @property {kvorum.raft.v1.ISnapshotFetch|null} [fetch] SnapshotResponse fetch
                  */
 
                 /**
@@ -6737,17 +7286,33 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 SnapshotResponse.prototype.refused = null;
 
+                /**
+                 * SnapshotResponse deferred.
+                 * @member {kvorum.raft.v1.ISnapshotDeferred|null|undefined} deferred
+                 * @memberof kvorum.raft.v1.SnapshotResponse
+                 * @instance
+                 */
+                SnapshotResponse.prototype.deferred = null;
+
+                /**
+                 * SnapshotResponse fetch.
+                 * @member {kvorum.raft.v1.ISnapshotFetch|null|undefined} fetch
+                 * @memberof kvorum.raft.v1.SnapshotResponse
+                 * @instance
+                 */
+                SnapshotResponse.prototype.fetch = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 /**
                  * SnapshotResponse content.
-                 * @member {"wanted"|"done"|"refused"|undefined} content
+                 * @member {"wanted"|"done"|"refused"|"deferred"|"fetch"|undefined} content
                  * @memberof kvorum.raft.v1.SnapshotResponse
                  * @instance
                  */
                 Object.defineProperty(SnapshotResponse.prototype, "content", {
-                    get: $util.oneOfGetter($oneOfFields = ["wanted", "done", "refused"]),
+                    get: $util.oneOfGetter($oneOfFields = ["wanted", "done", "refused", "deferred", "fetch"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -6773,6 +7338,10 @@ export const kvorum = $root.kvorum = (() => {
                         $root.kvorum.raft.v1.SnapshotDone.encode(message.done, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
                     if (message.refused != null && Object.hasOwnProperty.call(message, "refused"))
                         $root.kvorum.raft.v1.SnapshotRefused.encode(message.refused, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                    if (message.deferred != null && Object.hasOwnProperty.call(message, "deferred"))
+                        $root.kvorum.raft.v1.SnapshotDeferred.encode(message.deferred, writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
+                    if (message.fetch != null && Object.hasOwnProperty.call(message, "fetch"))
+                        $root.kvorum.raft.v1.SnapshotFetch.encode(message.fetch, writer.uint32(/* id 5, wireType 2 =*/42).fork(), q + 1).ldelim();
                     return writer;
                 };
 
@@ -6822,6 +7391,14 @@ export const kvorum = $root.kvorum = (() => {
                                 message.refused = $root.kvorum.raft.v1.SnapshotRefused.decode(reader, reader.uint32(), undefined, long + 1);
                                 break;
                             }
+                        case 4: {
+                                message.deferred = $root.kvorum.raft.v1.SnapshotDeferred.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 5: {
+                                message.fetch = $root.kvorum.raft.v1.SnapshotFetch.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
                         default:
                             reader.skipType(tag & 7, long);
                             break;
@@ -6836,6 +7413,220 @@ export const kvorum = $root.kvorum = (() => {
                 };
 
                 return SnapshotResponse;
+            })();
+
+            v1.SnapshotDeferred = (function() {
+
+                /**
+                 * Properties of a SnapshotDeferred.
+                 * @memberof kvorum.raft.v1
+                 * @interface ISnapshotDeferred
+                 */
+
+                /**
+                 * Constructs a new SnapshotDeferred.
+                 * @memberof kvorum.raft.v1
+                 * @classdesc Represents a SnapshotDeferred.
+                 * @implements ISnapshotDeferred
+                 * @constructor
+                 * @param {kvorum.raft.v1.ISnapshotDeferred=} [properties] Properties to set
+                 */
+                function SnapshotDeferred(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Encodes the specified SnapshotDeferred message. Does not implicitly {@link kvorum.raft.v1.SnapshotDeferred.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.raft.v1.SnapshotDeferred
+                 * @static
+                 * @param {kvorum.raft.v1.ISnapshotDeferred} message SnapshotDeferred message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                SnapshotDeferred.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    return writer;
+                };
+
+                /**
+                 * Decodes a SnapshotDeferred message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.raft.v1.SnapshotDeferred
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.raft.v1.SnapshotDeferred} SnapshotDeferred
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                SnapshotDeferred.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.raft.v1.SnapshotDeferred();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return SnapshotDeferred;
+            })();
+
+            v1.SnapshotFetch = (function() {
+
+                /**
+                 * Properties of a SnapshotFetch.
+                 * @memberof kvorum.raft.v1
+                 * @interface ISnapshotFetch
+                 * @property {kvorum.raft.v1.IHandshake|null} [handshake] SnapshotFetch handshake
+                 * @property {number|null} [minIndex] SnapshotFetch minIndex
+                 */
+
+                /**
+                 * Constructs a new SnapshotFetch.
+                 * @memberof kvorum.raft.v1
+                 * @classdesc Represents a SnapshotFetch.
+                 * @implements ISnapshotFetch
+                 * @constructor
+                 * @param {kvorum.raft.v1.ISnapshotFetch=} [properties] Properties to set
+                 */
+                function SnapshotFetch(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * SnapshotFetch handshake.
+                 * @member {kvorum.raft.v1.IHandshake|null|undefined} handshake
+                 * @memberof kvorum.raft.v1.SnapshotFetch
+                 * @instance
+                 */
+                SnapshotFetch.prototype.handshake = null;
+
+                /**
+                 * SnapshotFetch minIndex.
+                 * @member {number} minIndex
+                 * @memberof kvorum.raft.v1.SnapshotFetch
+                 * @instance
+                 */
+                SnapshotFetch.prototype.minIndex = 0;
+
+                /**
+                 * Encodes the specified SnapshotFetch message. Does not implicitly {@link kvorum.raft.v1.SnapshotFetch.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.raft.v1.SnapshotFetch
+                 * @static
+                 * @param {kvorum.raft.v1.ISnapshotFetch} message SnapshotFetch message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                SnapshotFetch.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.handshake != null && Object.hasOwnProperty.call(message, "handshake"))
+                        $root.kvorum.raft.v1.Handshake.encode(message.handshake, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                    if (message.minIndex != null && Object.hasOwnProperty.call(message, "minIndex"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.minIndex);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a SnapshotFetch message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.raft.v1.SnapshotFetch
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.raft.v1.SnapshotFetch} SnapshotFetch
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                SnapshotFetch.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.raft.v1.SnapshotFetch();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.handshake = $root.kvorum.raft.v1.Handshake.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 2: {
+                                message.minIndex = $number(reader.uint64());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return SnapshotFetch;
             })();
 
             v1.SnapshotDone = (function() {

@@ -457,10 +457,13 @@ export class Leader {
 
   /** Starts replicating to new members, and stops for those whose removal is committed. */
   #syncPeers(): void {
-    const { memberships, persistence } = this.#shared;
+    const { memberships, persistence, divergence, peerDisks } = this.#shared;
     const { commitIndex, log } = persistence;
     const nextIndex = asLogIndex(log.last.index + 1);
-    this.#peers.follow(memberships.recipients(commitIndex), { nextIndex, commitIndex });
+    const recipients = memberships.recipients(commitIndex);
+    this.#peers.follow(recipients, { nextIndex, commitIndex });
+    divergence.keepOnly(recipients);
+    peerDisks.keepOnly(recipients);
     this.reconfiguration.syncLearners(this.#now);
   }
 }

@@ -1,4 +1,4 @@
-/** Handles a leader's snapshot offers, and replaces the state machine and the log with a received snapshot (P-8). */
+/** Handles snapshot offers, and replaces the state machine and the log with a received snapshot (P-8). */
 import type { NodeId, Term } from '../../base/brand.ts';
 import type { Applier } from '../applier.ts';
 import type { RaftCore } from '../core/core.ts';
@@ -19,6 +19,8 @@ export type SnapshotOfferResult =
   | { readonly kind: 'wanted'; readonly snapshot: IncomingSnapshot }
   /** This node already has everything in the snapshot. */
   | { readonly kind: 'held' }
+  /** This node fetches a snapshot from a nearer member instead (S-13). */
+  | { readonly kind: 'deferred' }
   /** The sender is not the current leader, or this node is stopping or installing another snapshot. */
   | { readonly kind: 'refused'; readonly term: Term };
 
@@ -47,7 +49,11 @@ export class SnapshotInstaller {
     });
   }
 
-  async offer({ from, term, meta }: SnapshotOffer): Promise<SnapshotOfferResult> {
+  /** Handles a leader's offer. If the node needs the snapshot, `defers` may choose to get one elsewhere. */
+  async offer(
+    { from, term, meta }: SnapshotOffer,
+    defers?: () => boolean,
+  ): Promise<SnapshotOfferResult> {
     const { core, loop } = this.#parts;
     if (!loop.isRunning || loop.isPaused) return { kind: 'refused', term: core.term };
     const now = this.#deps.clock.monotonic();
@@ -59,8 +65,23 @@ export class SnapshotInstaller {
       case 'held':
         return { kind: 'held' };
       case 'wanted':
+        if (defers?.() === true) return { kind: 'deferred' };
         return { kind: 'wanted', snapshot: await this.#receiving.accept(meta) };
     }
+  }
+
+  /**
+   * Handles the offer of a member that this node asked (S-13). Its state is committed whoever leads. But if its term is
+   * later than ours, the leader that we follow may lack entries of the snapshot, so it is refused.
+   */
+  async offerFetched({ term, meta }: SnapshotOffer): Promise<SnapshotOfferResult> {
+    const { core, loop } = this.#parts;
+    const isAhead = Math.max(term, meta.last.term) > core.term;
+    if (!loop.isRunning || loop.isPaused || isAhead) return { kind: 'refused', term: core.term };
+    const isNeeded = core.needsSnapshot(meta.last);
+    loop.schedule();
+    if (!isNeeded) return { kind: 'held' };
+    return { kind: 'wanted', snapshot: await this.#receiving.accept(meta) };
   }
 
   stop(): Promise<void> {

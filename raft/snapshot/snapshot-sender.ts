@@ -1,5 +1,9 @@
 /**
- * The leader's outgoing snapshots: at most two at a time, sharing one view of the state machine (S-4).
+ * The leader's outgoing snapshots, which share one view of the state machine (S-4). At most two go to replicas and two
+ * to other members at a time, so that a voter never waits behind replicas.
+ *
+ * A replica may defer the offer while it fetches from a nearer member (S-13). The offer is then repeated, which keeps
+ * the view open, and with it the log that the replica will need.
  *
  * An unused view lingers, so that a receiver whose stream broke can resume (S-5). A view has a maximum age, because it
  * keeps LevelDB from dropping old versions. The age doubles after each expiry, or a very large state would never
@@ -8,10 +12,14 @@
 import type { LogIndex, NodeId, Term } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import type { Member } from '../core/types.ts';
 import type { SnapshotOutcome, SnapshotSender, SnapshotSource } from '../ports.ts';
 
 const sendingMax = 2;
 const lingerMs = 30_000;
+const offerAgainMs = 1000;
+/** After a replica's response, only long enough for the next offer: replicas come often, and the view pins the log. */
+const replicaLingerMs = 3 * offerAgainMs;
 /** The initial maximum age of a view, and the cap on its doubling. */
 const viewAgeMsFirst = 15 * 60_000;
 const viewAgeMsMax = 4 * 60 * 60_000;
@@ -22,7 +30,7 @@ export type SnapshotSendingDeps = {
   readonly logger: Logger;
   /** Opens a view at the applied index. */
   readonly open: () => SnapshotSource;
-  /** Called once per request, with the installed index or undefined on failure. */
+  /** Called once per request, with the installed index, or undefined if it failed or was deferred. */
   readonly onSent: (peer: NodeId, index: LogIndex | undefined) => void;
 };
 
@@ -30,13 +38,18 @@ type View = {
   readonly source: SnapshotSource;
   readonly closesAt: number;
   users: number;
+  /** When it closes if it stays unused. */
+  lingersUntil: number;
   timer: Timer | undefined;
 };
 
+type Request = { readonly peer: NodeId; readonly term: Term; readonly isReplica: boolean };
+
 export class SnapshotSending {
   readonly #deps: SnapshotSendingDeps;
-  #waiting: { readonly peer: NodeId; readonly term: Term }[] = [];
-  readonly #running = new Map<NodeId, AbortController>();
+  #waiting: Request[] = [];
+  readonly #running = new Map<NodeId, Request & { readonly controller: AbortController }>();
+  readonly #deferred = new Set<Timer>();
   #view: View | undefined;
   #viewAgeMs = viewAgeMsFirst;
 
@@ -49,48 +62,64 @@ export class SnapshotSending {
     return this.#view?.source.meta.last.index;
   }
 
-  request(peer: NodeId, term: Term): void {
+  request(peer: NodeId, term: Term, member?: Pick<Member, 'isReplica'>): void {
     if (this.#running.has(peer) || this.#waiting.some((waiting) => waiting.peer === peer)) return;
-    this.#waiting.push({ peer, term });
+    this.#waiting.push({ peer, term, isReplica: member?.isReplica === true });
     this.#next();
   }
 
   /** Cancels running and queued transfers to non-members. */
   keepOnly(members: { has(peer: NodeId): boolean }): void {
     this.#waiting = this.#waiting.filter(({ peer }) => members.has(peer));
-    for (const [peer, controller] of this.#running) if (!members.has(peer)) controller.abort();
+    for (const [peer, { controller }] of this.#running) if (!members.has(peer)) controller.abort();
   }
 
   /** Cancels everything, when the node steps down or stops. */
   stop(): void {
     this.#waiting = [];
-    for (const controller of this.#running.values()) controller.abort();
+    for (const { controller } of this.#running.values()) controller.abort();
+    for (const timer of this.#deferred) timer.cancel();
+    this.#deferred.clear();
     this.#closeView();
   }
 
   #next(): void {
-    while (this.#running.size < sendingMax) {
-      const next = this.#waiting.shift();
-      if (next === undefined) return;
-      void this.#send(next.peer, next.term);
+    for (const request of this.#waiting) {
+      const alike = [...this.#running.values()].filter((it) => it.isReplica === request.isReplica);
+      if (alike.length >= sendingMax) continue;
+      this.#waiting = this.#waiting.filter((other) => other !== request);
+      void this.#send(request);
     }
   }
 
-  async #send(peer: NodeId, term: Term): Promise<void> {
+  async #send(request: Request): Promise<void> {
+    const { peer, term, isReplica } = request;
     const { sender, logger, clock, onSent } = this.#deps;
     const controller = new AbortController();
-    this.#running.set(peer, controller);
+    this.#running.set(peer, { ...request, controller });
     const view = this.#join();
     const { id, last } = view.source.meta;
     const startedAt = clock.monotonic();
-    logger.info({ peer, snapshot: id, index: last.index }, 'sending a snapshot');
+    const fields = { peer, snapshot: id, index: last.index };
+    if (isReplica) logger.debug(fields, 'offering a snapshot to a replica');
+    else logger.info(fields, 'sending a snapshot');
     const outcome = await sender.send({ peer, term }, view.source, controller.signal);
     this.#report(peer, outcome, { id, ms: Math.round(clock.monotonic() - startedAt) });
     this.#running.delete(peer);
-    this.#leave(view);
+    this.#leave(view, isReplica && outcome.kind !== 'failed' ? replicaLingerMs : lingerMs);
     if (outcome.kind === 'installed') this.#viewAgeMs = viewAgeMsFirst;
-    onSent(peer, outcome.kind === 'installed' ? last.index : undefined);
+    if (outcome.kind === 'deferred') this.#offerLater(peer);
+    else onSent(peer, outcome.kind === 'installed' ? last.index : undefined);
     this.#next();
+  }
+
+  /** After a failure, the core requests another snapshot if the peer still needs one. */
+  #offerLater(peer: NodeId): void {
+    const timer = this.#deps.clock.after(offerAgainMs, () => {
+      this.#deferred.delete(timer);
+      this.#deps.onSent(peer, undefined);
+    });
+    this.#deferred.add(timer);
   }
 
   #report(peer: NodeId, outcome: SnapshotOutcome, about: { id: string; ms: number }): void {
@@ -98,7 +127,7 @@ export class SnapshotSending {
     const { id: snapshot, ms } = about;
     if (outcome.kind === 'installed') {
       logger.info({ peer, snapshot, ms }, 'the peer has installed the snapshot');
-    } else {
+    } else if (outcome.kind === 'failed') {
       logger.warn({ peer, snapshot, ms, reason: outcome.reason }, 'sending the snapshot failed');
     }
   }
@@ -109,27 +138,30 @@ export class SnapshotSending {
     const last = this.#view;
     if (last !== undefined && (now >= last.closesAt || last.source.hasEnded)) this.#closeView();
     const closesAt = now + this.#viewAgeMs;
-    this.#view ??= { source: open(), closesAt, users: 0, timer: undefined };
+    this.#view ??= { source: open(), closesAt, users: 0, lingersUntil: now, timer: undefined };
     const view = this.#view;
     view.users += 1;
     view.timer?.cancel();
     view.timer = clock.after(view.closesAt - now, () => {
       this.#viewAgeMs = Math.min(2 * this.#viewAgeMs, viewAgeMsMax);
-      for (const controller of this.#running.values()) controller.abort();
+      for (const { controller } of this.#running.values()) controller.abort();
       this.#closeView();
     });
     return view;
   }
 
-  #leave(view: View): void {
+  #leave(view: View, keepMs: number): void {
+    const { clock } = this.#deps;
+    const now = clock.monotonic();
     view.users -= 1;
+    view.lingersUntil = Math.max(view.lingersUntil, now + keepMs);
     if (view !== this.#view || view.users > 0) return;
     view.timer?.cancel();
     if (view.source.hasEnded) {
       this.#closeView();
       return;
     }
-    view.timer = this.#deps.clock.after(lingerMs, () => {
+    view.timer = clock.after(view.lingersUntil - now, () => {
       this.#closeView();
     });
   }

@@ -30,6 +30,11 @@ export type KvorumServerOptions = {
   readonly gate?: ConnectionGate;
 };
 
+type KvorumServerDeps = ClientServicesDeps & {
+  /** False while the node should get no clients, for a reason that the gateway does not know. */
+  readonly isReady?: () => boolean;
+};
+
 export type GrpcServerKind = 'own' | 'library';
 
 const bounds = {
@@ -54,7 +59,7 @@ const bounds = {
 
 export class KvorumServer {
   readonly #options: KvorumServerOptions;
-  readonly #deps: ClientServicesDeps;
+  readonly #deps: KvorumServerDeps;
   readonly #health: HealthService;
   #server: Pick<GrpcServer, 'port' | 'load' | 'stop' | 'renewTls'> | undefined;
   /** The HTTP port serves them too, within the same limits. */
@@ -62,7 +67,7 @@ export class KvorumServer {
   #stopped: Promise<void> | undefined;
 
   /** Resolves when clients can connect. Rejects with the system's error if the address cannot be bound. */
-  static async open(options: KvorumServerOptions, deps: ClientServicesDeps): Promise<KvorumServer> {
+  static async open(options: KvorumServerOptions, deps: KvorumServerDeps): Promise<KvorumServer> {
     const server = new KvorumServer(options, deps);
     // Imported on demand, because loading grpc-js takes about 100 ms.
     const Transport =
@@ -94,7 +99,7 @@ export class KvorumServer {
     return server;
   }
 
-  private constructor(options: KvorumServerOptions, deps: ClientServicesDeps) {
+  private constructor(options: KvorumServerOptions, deps: KvorumServerDeps) {
     this.#options = options;
     this.#deps = deps;
     this.#health = new HealthService(['', kvServiceName], deps.clock);
@@ -130,7 +135,7 @@ export class KvorumServer {
   reportHealth(): void {
     if (this.#stopped !== undefined) return;
     const { isFenced, lacksState } = this.#deps.gateway;
-    this.#health.isServing = !isFenced && !lacksState;
+    this.#health.isServing = !isFenced && !lacksState && this.#deps.isReady?.() !== false;
   }
 
   async #drain(): Promise<void> {

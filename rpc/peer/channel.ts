@@ -29,6 +29,8 @@ export const peerMethods = {
   snapshot: '/kvorum.raft.v1.Peer/InstallSnapshot',
   dispatch: '/kvorum.raft.v1.Peer/Dispatch',
   probe: '/kvorum.raft.v1.Peer/Probe',
+  fetchSnapshot: '/kvorum.raft.v1.Peer/FetchSnapshot',
+  replica: '/kvorum.raft.v1.Peer/Replica',
   lineage: '/kvorum.raft.v1.Peer/Lineage',
   supersede: '/kvorum.raft.v1.Peer/Supersede',
   resetAdmin: '/kvorum.raft.v1.Peer/ResetAdmin',

@@ -27,6 +27,8 @@ export type Handshake = {
   readonly startedAtMs: number;
   /** The highest cluster version that the sender's build supports. */
   readonly maxClusterVersion: number;
+  /** The sender is a read replica. */
+  readonly isReplica?: true;
 };
 
 /** This node's part of a handshake; see `Handshake` for the fields. */
@@ -37,6 +39,7 @@ export type PeerIdentity = {
   readonly electionTimeoutMs: number;
   readonly peerAddress: string;
   readonly startedAtMs: number;
+  readonly isReplica?: true;
 };
 
 export function createHandshake({ nodeId, ...self }: PeerIdentity, to: NodeId): Handshake {
@@ -105,7 +108,8 @@ export class HandshakeChecker {
     }
     return (
       findVersionMismatch(handshake.maxClusterVersion, context.clusterVersion()) ??
-      this.#checkIncarnation(handshake)
+      // A replica starts only once, and remembering each would push the voters out.
+      (handshake.isReplica === true ? undefined : this.#checkIncarnation(handshake))
     );
   }
 
@@ -171,6 +175,7 @@ export function handshakeFromWire(wire: kvorum.raft.v1.IHandshake): Handshake {
     peerAddress,
     startedAtMs,
     maxClusterVersion: versionFromWire(wire.maxClusterVersion),
+    ...(wire.isReplica === true && { isReplica: true }),
   };
 }
 

@@ -6,12 +6,12 @@
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { decodeJoinResponse, encodeJoinRequest } from './codec/join-codec.ts';
+import { decodeJoinResponse, decodeReplicaStanding, encodeJoinRequest, encodeReplicaReport } from './codec/join-codec.ts';
 import { peerMethods } from './channel.ts';
 import type { CallPeer } from './channel.ts';
 import { BootstrapError, PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
 import type { MembershipCodec } from './service.ts';
-import type { JoinResult, JoinedCluster, JoinRequest } from '../../api/index.ts';
+import type { JoinResult, JoinedCluster, JoinRequest, ReplicaReport, ReplicaStanding } from '../../api/index.ts';
 
 /** Longer than a membership change takes with a healthy quorum. */
 const callTimeoutMs = 5000;
@@ -45,6 +45,18 @@ export function createJoinCall(deps: {
     const call = { address, method: peerMethods.join, bytes, timeoutMs: callTimeoutMs };
     return decodeJoinResponse(await deps.callPeer(call, deps.clock), deps.membershipCodec.decode);
   };
+}
+
+/** The Replica RPC. Throws as `CallPeer` does. */
+export async function reportReplica(
+  call: { readonly address: string; readonly report: ReplicaReport; readonly timeoutMs: number },
+  deps: { readonly clock: Clock; readonly callPeer: CallPeer },
+): Promise<ReplicaStanding> {
+  const { address, report, timeoutMs } = call;
+  const bytes = encodeReplicaReport(report);
+  const method = peerMethods.replica;
+  const reply = await deps.callPeer({ address, method, bytes, timeoutMs }, deps.clock);
+  return decodeReplicaStanding(reply);
 }
 
 /** Resolves once this node's membership is committed. Throws `BootstrapError` if retrying cannot help. */
@@ -90,7 +102,8 @@ function checkJoined(joined: JoinedCluster, { nodeId, electionTimeoutMs }: JoinR
   if (!joined.membership.membership.members.has(nodeId)) {
     throw new BootstrapError('the cluster accepted this node, but its membership does not list it');
   }
-  if (joined.electionTimeoutMs !== electionTimeoutMs) {
+  // A node that reports 0 adopts the cluster's timeout.
+  if (![0, joined.electionTimeoutMs].includes(electionTimeoutMs)) {
     throw new BootstrapError(
       `the election timeout of the cluster is ${joined.electionTimeoutMs} ms, that of this node ` +
         `${electionTimeoutMs} ms; it must be the same on all nodes`,

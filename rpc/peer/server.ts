@@ -74,9 +74,11 @@ export class PeerServer {
       [peerMethods.hello, unary(() => service.hello())],
       [peerMethods.adopt, unary(async (request) => await service.adopt(request))],
       [peerMethods.join, unary(async (request) => await service.join(request))],
+      [peerMethods.replica, unary(async (request) => await service.replica(request))],
       [peerMethods.exchange, stream((sink) => service.exchange(sink))],
       [peerMethods.forward, stream((sink) => service.forward(sink))],
       [peerMethods.snapshot, stream((sink) => service.snapshot(sink))],
+      [peerMethods.fetchSnapshot, stream((sink) => service.fetchSnapshot(sink))],
       [peerMethods.dispatch, stream((sink) => service.dispatch(sink))],
       [peerMethods.probe, stream((sink) => service.probe(sink))],
     ]);

@@ -4,12 +4,13 @@
  * - Exchange: Raft messages (`transport.ts`).
  * - Forward: commands for the leader (`forward-client.ts`).
  * - InstallSnapshot: snapshot transfer (`snapshot-client.ts`).
+ * - FetchSnapshot, Replica: for read replicas (`snapshot-fetch.ts`, `join.ts`).
  * - Dispatch: queue consumers (`dispatch-client.ts`).
  * - Probe: round trips and locations (`round-trips.ts`).
  *
  * Every stream must begin with a valid handshake. Malformed input ends only its own stream, never this node.
  */
-import type { ClusterId, NodeId, WallMs } from '../../base/brand.ts';
+import type { ClusterId, LogIndex, NodeId, WallMs } from '../../base/brand.ts';
 import { asWallMs, isClusterId } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
@@ -18,18 +19,18 @@ import { kvorum } from '../../protos/gen/raft.js';
 import type { EntryId, Envelope, Location, Membership } from '../../raft/index.ts';
 import type { PeerStarts } from '../../storage/index.ts';
 import { decodeDispatch, encodeDispatchEvents } from './codec/dispatch-codec.ts';
-import type { DispatchHandlers, DispatchLink, JoinResult, JoinRequest } from '../../api/index.ts';
+import type { DispatchHandlers, DispatchLink, JoinResult, JoinRequest, ReplicaReport, ReplicaStanding } from '../../api/index.ts';
 import { decodeForward } from './codec/forward-codec.ts';
 import { ForwardSession } from './forward-service.ts';
 import type { Propose } from './forward-service.ts';
 import type { Handshake, HandshakeContext } from './handshake.ts';
 import { HandshakeChecker, isMisdirected } from './handshake.ts';
 import { LogThrottle } from './log-throttle.ts';
-import { decodeJoinRequest, encodeJoinResponse } from './codec/join-codec.ts';
+import { decodeJoinRequest, decodeReplicaReport, encodeJoinResponse, encodeReplicaStanding } from './codec/join-codec.ts';
 import { peerMessageBytesMax } from './channel.ts';
 import { PeerProtocolError, PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
 import { decodeExchange, decodeWire, fromU64 } from './codec/raft-codec.ts';
-import { decodeSnapshotRequest } from './codec/snapshot-codec.ts';
+import { decodeFetchRequest, decodeSnapshotRequest } from './codec/snapshot-codec.ts';
 import { decodeProbe } from './round-trips.ts';
 import { SnapshotSession } from './snapshot-service.ts';
 import type { OfferSnapshot } from './snapshot-service.ts';
@@ -75,8 +76,19 @@ export type LocalCluster = Omit<HandshakeContext, 'nodeId'> & {
   /** See `RaftNode.logEnd`. */
   readonly logEnd: () => Promise<EntryId | undefined>;
   readonly offerSnapshot: OfferSnapshot;
+  /** See `SnapshotSharing.share`. If absent, every fetch is rejected. */
+  readonly shareSnapshot?: (to: NodeId, minIndex: LogIndex, sink: StreamSink) => SharedSnapshot;
+  /** See `ReplicaKeeper.report`. If absent, every report is rejected. */
+  readonly reportReplica?: (report: ReplicaReport) => Promise<ReplicaStanding>;
   /** Connects a peer's queue consumers if this node leads; see `Dispatcher.open`. If absent, all are rejected. */
   readonly openDispatch?: (handlers: DispatchHandlers) => DispatchLink | undefined;
+};
+
+/** The sender's end of a FetchSnapshot stream. */
+export type SharedSnapshot = {
+  /** Throws `PeerProtocolError`. */
+  readonly receive: (bytes: Uint8Array) => void;
+  readonly close: () => void;
 };
 
 export type PeerServiceOptions = {
@@ -180,6 +192,14 @@ export class PeerService {
     const request = decodeJoinRequest(bytes);
     const result = await this.#requireCluster().join(request);
     return encodeJoinResponse(result, this.#deps.membershipCodec.encode);
+  }
+
+  /** Tells a read replica whether it is still a member, after removing it if it asks for that. */
+  async replica(bytes: Uint8Array): Promise<Uint8Array> {
+    requireSize(bytes, handshakeBytesMax);
+    const standing = await this.#requireCluster().reportReplica?.(decodeReplicaReport(bytes));
+    if (standing === undefined) throw new PeerUnreachableError('this node serves no replicas');
+    return encodeReplicaStanding(standing);
   }
 
   /** Opens a stream of Raft messages from one peer. */
@@ -312,6 +332,31 @@ export class PeerService {
         snapshot = new SnapshotSession(handshake.from, { offerSnapshot, ...sink });
       });
     });
+  }
+
+  /** Opens a stream that sends a snapshot to a read replica. */
+  fetchSnapshot(sink: StreamSink): StreamSession {
+    let shared: SharedSnapshot | undefined;
+    let isClosed = false;
+    return this.#session(
+      sink,
+      (bytes) => {
+        if (shared !== undefined) {
+          shared.receive(bytes);
+          return undefined;
+        }
+        const { handshake, minIndex } = decodeFetchRequest(bytes);
+        return this.#admit(handshake, ({ shareSnapshot }) => {
+          if (isClosed) return;
+          shared = shareSnapshot?.(handshake.from, minIndex, sink);
+          if (shared === undefined) throw new PeerUnreachableError('this node serves no replicas');
+        });
+      },
+      () => {
+        isClosed = true;
+        shared?.close();
+      },
+    );
   }
 
   /** Wraps a stream handler: limits the time and size of the handshake, and confines peer errors to this stream. */

@@ -8,7 +8,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import type { SnapshotOutcome, SnapshotSender, SnapshotSource } from '../../raft/index.ts';
 import { createHandshake } from './handshake.ts';
-import type { PeerIdentity } from './handshake.ts';
+import type { Handshake, PeerIdentity } from './handshake.ts';
 import { peerMethods } from './channel.ts';
 import type { Dial, DialPeer, PeerStream } from './channel.ts';
 import type { MembershipCodec } from './service.ts';
@@ -65,7 +65,8 @@ export class SnapshotClient implements SnapshotSender {
 }
 
 type Transfer = {
-  readonly handshake: Extract<SnapshotRequest, { readonly kind: 'handshake' }>['handshake'];
+  /** Absent if the receiver opened the stream. */
+  readonly handshake?: Handshake;
   readonly term: Term;
   readonly source: SnapshotSource;
 };
@@ -74,7 +75,7 @@ type TransferDeps = Pick<SnapshotClientDeps, 'clock' | 'membershipCodec' | 'onDa
   readonly dial: Dial;
 };
 
-/** One attempt to send one snapshot to one peer. Exported for its tests. */
+/** One attempt to send one snapshot to one peer. */
 export class SnapshotTransfer {
   readonly #transfer: Transfer;
   readonly #deps: TransferDeps;
@@ -112,7 +113,7 @@ export class SnapshotTransfer {
         },
       });
       this.#resetTimeout();
-      this.#write({ kind: 'handshake', handshake });
+      if (handshake !== undefined) this.#write({ kind: 'handshake', handshake });
       this.#write({ kind: 'offer', offer: { term, meta: source.meta } });
     });
   }
@@ -128,6 +129,9 @@ export class SnapshotTransfer {
           return;
         case 'refused':
           this.#fail(`the peer refused the snapshot in term ${response.term}`);
+          return;
+        case 'deferred':
+          this.#end(response);
           return;
         case 'wanted':
           this.#onWanted(response.next);

@@ -65,6 +65,7 @@ export class SnapshotSession {
       case 'held':
         return { kind: 'done' };
       case 'refused':
+      case 'deferred':
         return result;
       case 'wanted':
         this.#snapshot = result.snapshot;

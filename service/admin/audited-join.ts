@@ -7,13 +7,13 @@ import type { AuditLog } from './audit-log.ts';
 /** Records the outcome of `joining`, unless the node is only told to ask elsewhere or later. */
 export async function auditJoin(
   audit: Pick<AuditLog, 'record'>,
-  { nodeId, name, peerAddress, grpcAddress, staysLearner, replaces }: JoinRequest,
+  { nodeId, name, peerAddress, grpcAddress, staysLearner, replaces, replica }: JoinRequest,
   joining: Promise<JoinResult>,
 ): Promise<JoinResult> {
   const action = {
     action: 'member.join',
     actor: { kind: 'peer', address: peerAddress },
-    arguments: { nodeId, name, peerAddress, grpcAddress, staysLearner, replaces },
+    arguments: { nodeId, name, peerAddress, grpcAddress, staysLearner, replaces, ...(replica && { replica }) },
   } as const;
   try {
     const result = await joining;

@@ -67,6 +67,8 @@ export type ClusterAdminDeps = {
   readonly requiredVersion: () => number;
   /** The version in this node's applied state. */
   readonly clusterVersion: () => number;
+  /** See `ReplicaChurn.rebase`. */
+  readonly rebase?: (basedOn: LogIndex) => LogIndex;
 };
 
 type CoreStatus = ReturnType<AdminNode['status']>;
@@ -125,7 +127,7 @@ export class ClusterAdmin implements AdminPort {
     if (step.kind === 'none') return this.#result(status.membershipIndex, nodeId);
     const isPinned = basedOn !== 0;
     const request = {
-      basedOn: isPinned ? basedOn : status.membershipIndex,
+      basedOn: isPinned ? (this.#deps.rebase?.(basedOn) ?? basedOn) : status.membershipIndex,
       change: step.change,
       force,
       ...(step.replacesLive !== undefined && { replacesLive: step.replacesLive }),
@@ -534,6 +536,7 @@ function addLearner(
     grpcAddress,
     ...(staysLearner && { staysLearner }),
     ...(isVoter && { replaces: dead }),
+    ...(joiner.replica && { ...joiner.replica, staysLearner: true, isReplica: true }),
   };
   return { kind: 'addLearners', learners: new Map([[nodeId, member]]) };
 }

@@ -1,6 +1,7 @@
 /**
  * Raises the cluster version while this node leads, once every member, learners included, reports that it supports the new one
  * (rule N-6). A member that does not respond holds the version back, because it may still run an older build.
+ * Read replicas are not asked: one that is too old exits, and is replaced.
  */
 import type { NodeId, Term } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
@@ -84,7 +85,7 @@ export class VersionKeeper {
     if (allowed() <= this.required) return;
     const { membership, membershipIndex } = node().status();
     const versions = await Promise.all(
-      [...membership.members].map(async ([id, { peerAddress }]) =>
+      [...membership.members].filter(([, { isReplica }]) => !isReplica).map(async ([id, { peerAddress }]) =>
         id === nodeId ? allowed() : await this.#fetchVersion(id, peerAddress),
       ),
     );

@@ -109,6 +109,15 @@ export class Divergence {
     if (hash !== undefined && hash !== quorumHash) this.#setFence({ index, hash, quorumHash });
   }
 
+  /** Forgets the peers that are gone, since replicas come and go without end. */
+  keepOnly(members: readonly NodeId[]): void {
+    for (const node of this.#reports.keys()) {
+      if (node === this.#self || members.includes(node)) continue;
+      for (const known of [this.#reports, this.#notices, this.#comparedAt]) known.delete(node);
+      for (const { hashes } of this.#points.values()) hashes.delete(node);
+    }
+  }
+
   /** A snapshot replaced the state machine, which lifts the fence (S-12). */
   onStateReplaced(): void {
     this.#fence = undefined;

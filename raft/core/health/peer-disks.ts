@@ -46,6 +46,10 @@ export class PeerDisks {
     this.#shouldLeaveSince = undefined;
   }
 
+  keepOnly(members: readonly NodeId[]): void {
+    for (const peer of this.#low) if (!members.includes(peer)) this.#low.delete(peer);
+  }
+
   onResponse(peer: NodeId, isLow: boolean): void {
     if (isLow) this.#low.add(peer);
     else this.#low.delete(peer);

@@ -298,10 +298,13 @@ function withMembers(membership: Membership, known: ReadonlyMap<NodeId, Member>)
   return { ...membership, members };
 }
 
-/** Records the nodes that `next` drops, because the log entries that show it will be compacted (M-11). */
+/**
+ * Records the nodes that `next` drops, because the log entries that show it will be compacted (M-11). Replicas
+ * would soon push the others out, and never come back (M-12).
+ */
 function withRemoved(next: Membership, before: Membership): Membership {
-  const gone = [...before.members].flatMap(([id, { name }]) =>
-    next.members.has(id) ? [] : [[id, name] as const],
+  const gone = [...before.members].flatMap(([id, { name, isReplica }]) =>
+    next.members.has(id) || isReplica === true ? [] : [[id, name] as const],
   );
   const removed = [...(before.removed ?? []), ...gone].slice(-removedMax);
   return removed.length === 0 ? next : { ...next, removed: new Map(removed) };

@@ -21,7 +21,7 @@ export function sendAppends(shared: Shared, { peer, progress, position, round }:
   for (let due = progress.due(position); due !== undefined; due = progress.due(position)) {
     const prevIndex = asLogIndex(progress.nextIndex - 1);
     const prevTerm = log.termAt(prevIndex);
-    if (prevTerm === undefined) {
+    if (prevTerm === undefined || (prevIndex === 0 && isReplica(shared, peer))) {
       progress.awaitSnapshot();
       snapshots.push(peer);
       return;
@@ -47,6 +47,11 @@ export function sendAppends(shared: Shared, { peer, progress, position, round }:
       commitIndex,
     });
   }
+}
+
+/** A new replica starts from a snapshot, which it can get nearby, instead of the whole log from here (S-13). */
+function isReplica({ memberships }: Shared, peer: NodeId): boolean {
+  return memberships.latest.membership.members.get(peer)?.isReplica === true;
 }
 
 /** Returns where to probe after a rejection: just past the highest entry that the follower may also have (L-4). */

@@ -1,11 +1,12 @@
-/** Codec of the Join call, by which a new node becomes a member. */
+/** Codec of the Join call, by which a new node becomes a member, and of the Replica call. */
 import { asLogIndex, isClusterId, isNodeId } from '../../../base/brand.ts';
+import { isRegionName } from '../../../base/region.ts';
 import { kvorum } from '../../../protos/gen/raft.js';
-import type { Membership } from '../../../raft/index.ts';
+import type { Location, Membership } from '../../../raft/index.ts';
 import { peerProtocol, versionFromWire } from '../handshake.ts';
 import { PeerProtocolError, PeerRefusedError, addressPattern } from '../../../api/index.ts';
 import { decodeWire, fromU64, toU64 } from './raft-codec.ts';
-import type { JoinResult, JoinRequest } from '../../../api/index.ts';
+import type { JoinResult, JoinRequest, ReplicaReport, ReplicaStanding } from '../../../api/index.ts';
 
 const wire = kvorum.raft.v1;
 
@@ -45,7 +46,18 @@ export function decodeJoinRequest(bytes: Uint8Array): JoinRequest {
     replaces: replaces === '' ? undefined : replaces,
     electionTimeoutMs,
     maxClusterVersion: versionFromWire(request.maxClusterVersion),
+    ...(request.replica && { replica: locationFromWire(request.replica) }),
   };
+}
+
+function locationFromWire({
+  region,
+  zone,
+}: kvorum.raft.v1.IReplicaLocation): Location {
+  if ([region, zone].some((name) => name && !isRegionName(name))) {
+    throw new PeerProtocolError('invalid region or zone');
+  }
+  return { ...(region && { region }), ...(zone && { zone }) };
 }
 
 export function encodeJoinResponse(
@@ -91,4 +103,37 @@ export function decodeJoinResponse(
     membership: { index, membership },
     electionTimeoutMs: electionTimeoutMs ?? 0,
   };
+}
+
+export function encodeReplicaReport(report: ReplicaReport): Uint8Array {
+  return wire.ReplicaRequest.encode(report).finish();
+}
+
+/** Throws `PeerProtocolError`. */
+export function decodeReplicaReport(bytes: Uint8Array): ReplicaReport {
+  const { clusterId, nodeId, isLeaving } = decodeWire(() =>
+    wire.ReplicaRequest.decode(new Uint8Array(bytes)),
+  );
+  if (!isClusterId(clusterId)) throw new PeerProtocolError('invalid cluster id');
+  if (!isNodeId(nodeId)) throw new PeerProtocolError('invalid node id');
+  return { clusterId, nodeId, isLeaving };
+}
+
+export function encodeReplicaStanding(standing: ReplicaStanding): Uint8Array {
+  return wire.ReplicaResponse.encode(
+    standing.kind === 'redirect'
+      ? { leader: standing.leader }
+      : { isMember: standing.kind === 'member' },
+  ).finish();
+}
+
+/** Throws `PeerProtocolError`. */
+export function decodeReplicaStanding(bytes: Uint8Array): ReplicaStanding {
+  const { isMember, leader } = decodeWire(() => wire.ReplicaResponse.decode(new Uint8Array(bytes)));
+  // It is in a oneof, so false is present on the wire too.
+  if (typeof isMember === 'boolean') return { kind: isMember ? 'member' : 'removed' };
+  if (typeof leader !== 'string' || !addressPattern.test(leader)) {
+    throw new PeerProtocolError('the Replica response has no outcome');
+  }
+  return { kind: 'redirect', leader };
 }

@@ -1,5 +1,5 @@
-/** Codec of the InstallSnapshot stream. */
-import type { Term } from '../../../base/brand.ts';
+/** Codec of the InstallSnapshot and FetchSnapshot streams. */
+import type { LogIndex, Term } from '../../../base/brand.ts';
 import { asLogIndex, asTerm } from '../../../base/brand.ts';
 import { assertNever } from '../../../base/invariant.ts';
 import { kvorum } from '../../../protos/gen/raft.js';
@@ -23,7 +23,13 @@ export type SnapshotResponse =
   /** All chunks before number `next` are durably staged. */
   | { readonly kind: 'wanted'; readonly next: number }
   | { readonly kind: 'done' }
-  | { readonly kind: 'refused'; readonly term: Term };
+  | { readonly kind: 'refused'; readonly term: Term }
+  | { readonly kind: 'deferred' };
+
+/** The first message of a FetchSnapshot stream. */
+export type FetchStart = { readonly handshake: Handshake; readonly minIndex: LogIndex };
+
+type FetchReply = SnapshotRequest | { readonly kind: 'declined'; readonly isBusy: boolean };
 
 /** A snapshot id is a node id and two numbers, joined by dashes. It becomes part of a file name. */
 const idPattern = /^[0-9A-Za-z-]{1,64}$/;
@@ -65,9 +71,20 @@ export function decodeSnapshotRequest(
   bytes: Uint8Array,
   decodeMembership: (bytes: Uint8Array) => Membership,
 ): SnapshotRequest {
+  const request = decodeFetchReply(bytes, decodeMembership);
+  if (request.kind === 'declined') throw new PeerProtocolError('no snapshot was asked for');
+  return request;
+}
+
+/** Like `decodeSnapshotRequest`, for what the sender of a fetched snapshot sends. */
+export function decodeFetchReply(
+  bytes: Uint8Array,
+  decodeMembership: (bytes: Uint8Array) => Membership,
+): FetchReply {
   const request = decodeWire(() =>
     wire.SnapshotRequest.decode(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)),
   );
+  if (request.declined) return { kind: 'declined', isBusy: request.declined.isBusy === true };
   if (request.handshake) {
     return { kind: 'handshake', handshake: handshakeFromWire(request.handshake) };
   }
@@ -91,6 +108,8 @@ export function encodeSnapshotResponse(response: SnapshotResponse): Uint8Array {
       return wire.SnapshotResponse.encode({ done: {} }).finish();
     case 'refused':
       return wire.SnapshotResponse.encode({ refused: { term: toU64(response.term) } }).finish();
+    case 'deferred':
+      return wire.SnapshotResponse.encode({ deferred: {} }).finish();
     default:
       return assertNever(response);
   }
@@ -100,12 +119,29 @@ export function encodeSnapshotResponse(response: SnapshotResponse): Uint8Array {
 export function decodeSnapshotResponse(bytes: Uint8Array): SnapshotResponse {
   const response = decodeWire(() => wire.SnapshotResponse.decode(new Uint8Array(bytes)));
   if (response.done) return { kind: 'done' };
+  if (response.deferred) return { kind: 'deferred' };
   if (response.refused) return { kind: 'refused', term: asTerm(fromU64(response.refused.term)) };
   // `wanted` is in a oneof, so 0 is present on the wire too.
   if (typeof response.wanted !== 'number') {
     throw new PeerProtocolError('the snapshot response is empty');
   }
   return { kind: 'wanted', next: fromU64(response.wanted) };
+}
+
+export function encodeFetchRequest({ handshake, minIndex }: FetchStart): Uint8Array {
+  return wire.SnapshotResponse.encode({ fetch: { handshake, minIndex: toU64(minIndex) } }).finish();
+}
+
+/** Throws `PeerProtocolError`. */
+export function decodeFetchRequest(bytes: Uint8Array): FetchStart {
+  const { fetch } = decodeWire(() => wire.SnapshotResponse.decode(new Uint8Array(bytes)));
+  if (!fetch?.handshake) throw new PeerProtocolError('expected a handshake');
+  const minIndex = asLogIndex(fromU64(fetch.minIndex));
+  return { handshake: handshakeFromWire(fetch.handshake), minIndex };
+}
+
+export function encodeFetchDeclined(isBusy: boolean): Uint8Array {
+  return wire.SnapshotRequest.encode({ declined: { isBusy } }).finish();
 }
 
 function offerFromWire(

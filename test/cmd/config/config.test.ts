@@ -1,3 +1,4 @@
+import { tmpdir } from 'node:os';
 import { describe, expect, test } from 'vitest';
 import { formatAddress } from '../../../cmd/input/address.ts';
 import { initialMembersMax } from '../../../cmd/config/cluster-settings.ts';
@@ -49,6 +50,7 @@ test('the defaults match the documentation, and the result is frozen', () => {
     electionTimeoutMs: 500,
     heartbeatMs: 50,
     clockSkewMsMax: 10_000,
+    replicaTimeoutMs: 60_000,
     compactAfterEntries: 100_000,
     changeLogBytesMax: 268_435_456,
     changeLogAgeMsMax: 86_400_000,
@@ -57,6 +59,21 @@ test('the defaults match the documentation, and the result is frozen', () => {
     logLevel: 'info',
   });
   expect(Object.isFrozen(config)).toBe(true);
+});
+
+test('a read replica needs only an address to join', () => {
+  const flags = new Map(Object.entries({ replica: 'true', join: 'h' }));
+  const configs = [1, 2].flatMap(() => {
+    const resolved = resolveNodeConfig({ flags, environment: {}, file: undefined });
+    return resolved.kind === 'valid' ? [resolved.config] : [];
+  });
+  expect(configs[0]).toMatchObject({ dataDirectory: tmpdir(), join: { isReplica: true } });
+  expect(configs[0]?.name).toMatch(/^replica-[0-9a-f]{8}$/);
+  expect(new Set(configs.map(({ name }) => name)).size).toBe(2);
+  expect(problems({ replica: 'true' })).toEqual(['replica: requires join']);
+  expect(problems({ replica: 'true', join: 'h', replace: 'n2' })).toEqual([
+    'replica and replace: a read replica cannot replace a voter',
+  ]);
 });
 
 test('every setting has an origin', () => {

@@ -91,6 +91,28 @@ it('sends to two peers at a time from one view; a third waits (S-4)', async () =
   expect(running.map(({ peer }) => peer)).toEqual([a, b, c]);
 });
 
+it('a voter does not wait behind replicas', () => {
+  const { running, sending } = startSending();
+  const voter = asNodeId('00000000000000a4');
+  for (const peer of [a, need(b), need(c)]) sending.request(peer, term, { isReplica: true });
+  sending.request(voter, term);
+  expect(running.map(({ peer }) => peer)).toEqual([a, b, voter]);
+});
+
+it('keeps the log while a replica defers the offer, and not long after (S-13)', async () => {
+  const { clock, running, results, sending } = startSending();
+  for (let offer = 0; offer < 5; offer++) {
+    sending.request(a, term, { isReplica: true });
+    await running[offer]?.end({ kind: 'deferred' });
+    expect(results).toHaveLength(offer);
+    await clock.advance(1000);
+    expect(results.at(-1)).toEqual([a, undefined]);
+    expect(sending.index).toBe(101);
+  }
+  await clock.advance(2000);
+  expect(sending.index).toBeUndefined();
+});
+
 it('a duplicate request sends one snapshot', () => {
   const { running, sending } = startSending();
   sending.request(a, term);

@@ -43,6 +43,13 @@ test.each([
   );
 });
 
+test('the start of a read replica is not remembered (M-12)', () => {
+  const checker = new HandshakeChecker(new Map());
+  const handshake = handshakeFromWire({ ...good, isReplica: true });
+  expect(checker.findRejection(handshake, context)).toBeUndefined();
+  expect(checker.takeChangedStarts()).toBeUndefined();
+});
+
 test('a peer whose incarnation decreases is refused', () => {
   const checker = new HandshakeChecker(new Map());
   checker.findRejection(good, context);

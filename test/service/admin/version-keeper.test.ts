@@ -55,10 +55,18 @@ function leader() {
     await clock.advance(1000);
     await nextTurn();
   };
-  return { world, keeper, round };
+  return { world, keeper, round, members };
 }
 
 type World = ReturnType<typeof leader>['world'];
+
+test('a read replica that does not respond holds nothing back', async () => {
+  const { world, round, members } = leader();
+  const replica = { peerAddress: 'd', isReplica: true };
+  members.set(idOf('d'), replica);
+  await round();
+  expect(world.proposals).toHaveLength(1);
+});
 
 test('the version is raised once when all members support it, and polling then stops', async () => {
   const { world, keeper, round } = leader();

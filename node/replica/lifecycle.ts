@@ -1,0 +1,186 @@
+/**
+ * The life of a read replica after it has joined: it catches up, serves, and leaves. A replica that hears nothing from
+ * a leader asks whether it is still a member, because nobody tells a removed node that was away.
+ */
+import type { ClusterId, NodeId } from '../../base/brand.ts';
+import { pause } from '../../base/clock.ts';
+import type { Clock, Timer } from '../../base/clock.ts';
+import { KvorumError } from '../../base/errors.ts';
+import type { Logger } from '../../base/logger.ts';
+import { PeerRefusedError } from '../../api/index.ts';
+import type { ReplicaReport, ReplicaStanding } from '../../api/index.ts';
+import type { RaftNode } from '../../raft/index.ts';
+
+const checkMs = 100;
+/** In election timeouts: the age of the state at which the replica becomes ready, asks the leader, and becomes unready. */
+const ages = { ready: 2, doubted: 4, unready: 20 };
+/** The pause between two questions to the leader, and the limit for one call. */
+const askMs = 2000;
+const leaveMsMax = 3000;
+const leaveRetryMs = 50;
+
+export type ReplicaLifecycleDeps = {
+  readonly self: {
+    readonly clusterId: ClusterId;
+    readonly nodeId: NodeId;
+    readonly peerAddress: string;
+    readonly electionTimeoutMs: number;
+  };
+  /** The peer addresses through which the replica joined. */
+  readonly joinAddresses: readonly string[];
+  readonly node: Pick<RaftNode<unknown>, 'ageMs' | 'isFenced' | 'status'>;
+  readonly report: (call: {
+    readonly address: string;
+    readonly report: ReplicaReport;
+    readonly timeoutMs: number;
+  }) => Promise<ReplicaStanding>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** `unready` has changed. */
+  readonly onChange: () => void;
+  /** Called repeatedly while the state is current. */
+  readonly onCurrent: () => void;
+  /** Called at most once: the replica can never catch up again. */
+  readonly onEnded: (reason: string) => void;
+  readonly onFatal: (error: unknown) => void;
+};
+
+export class ReplicaLifecycle {
+  readonly #deps: ReplicaLifecycleDeps;
+  #phase: 'catchingUp' | 'serving' | 'behind' | 'stopping' = 'catchingUp';
+  #hasCaughtUp = false;
+  #isRemoved = false;
+  /** The state has every write that was acknowledged before this time. It begins as the time of the start. */
+  #freshAsOf: number;
+  #askAt = 0;
+  #askCount = 0;
+  #timer: Timer;
+
+  constructor(deps: ReplicaLifecycleDeps) {
+    this.#deps = deps;
+    this.#freshAsOf = deps.clock.monotonic();
+    this.#timer = deps.clock.after(checkMs, () => this.#check());
+  }
+
+  /** Until then, the replica must serve nothing from its state without asking the leader. */
+  get hasCaughtUp(): boolean {
+    return this.#hasCaughtUp;
+  }
+
+  /** Why the replica should get no clients; undefined if it is ready. */
+  get unready(): string | undefined {
+    return {
+      catchingUp: 'this replica has not caught up yet',
+      serving: undefined,
+      behind: 'this replica has fallen behind the leader',
+      stopping: 'this replica is stopping',
+    }[this.#phase];
+  }
+
+  /** Makes the replica unready for good. Idempotent. */
+  stop(): void {
+    this.#timer.cancel();
+    this.#enter('stopping');
+  }
+
+  /** Asks the leader to remove this replica. If that takes too long, the leader removes it later, as a dead one. */
+  async leave(): Promise<void> {
+    const { clock, logger } = this.#deps;
+    this.stop();
+    if (this.#isRemoved) return;
+    const deadline = clock.monotonic() + leaveMsMax;
+    while (clock.monotonic() < deadline) {
+      if (await this.#findRemoved({ isLeaving: true, deadline })) {
+        logger.info({}, 'left the cluster');
+        return;
+      }
+      await pause(clock, leaveRetryMs);
+    }
+    logger.warn({}, 'could not leave the cluster in time; the leader will remove this replica');
+  }
+
+  #check(): void {
+    const { self, node, clock, onCurrent, onFatal } = this.#deps;
+    if (node.isFenced) {
+      this.#end("this replica's state has diverged from the cluster");
+      return;
+    }
+    this.#timer = clock.after(checkMs, () => this.#check());
+    const ageMs = node.ageMs() ?? Infinity;
+    const now = clock.monotonic();
+    this.#freshAsOf = Math.max(this.#freshAsOf, now - ageMs);
+    const timeouts = (now - this.#freshAsOf) / self.electionTimeoutMs;
+    if (ageMs <= ages.ready * self.electionTimeoutMs) {
+      this.#hasCaughtUp = true;
+      this.#enter('serving');
+      onCurrent();
+    } else if (this.#phase === 'serving' && timeouts > ages.unready) {
+      this.#enter('behind');
+    }
+    if (timeouts > ages.doubted && now >= this.#askAt) this.#askLeader().catch(onFatal);
+  }
+
+  async #askLeader(): Promise<void> {
+    const { self, node, clock, logger } = this.#deps;
+    this.#askAt = Infinity;
+    const deadline = clock.monotonic() + 2 * askMs;
+    this.#isRemoved = await this.#findRemoved({ isLeaving: false, deadline });
+    this.#askAt = clock.monotonic() + askMs;
+    if (this.#isRemoved) this.#end('this replica is no longer a member of the cluster');
+    else if (this.#phase === 'catchingUp' && node.status().leader === undefined) {
+      logger.warn(
+        { peerAddress: self.peerAddress },
+        'no leader has contacted this replica; check that the members can reach its advertised address',
+      );
+    }
+  }
+
+  /** Asks the next member in turn, and follows its redirect. Returns false if the outcome is unknown. */
+  async #findRemoved(call: { readonly isLeaving: boolean; readonly deadline: number }): Promise<boolean> {
+    const { self, joinAddresses, clock, report } = this.#deps;
+    const { clusterId, nodeId } = self;
+    const ask = async (address: string): Promise<ReplicaStanding> => {
+      const timeoutMs = Math.max(0, Math.min(askMs, call.deadline - clock.monotonic()));
+      const { isLeaving } = call;
+      return await report({ address, report: { clusterId, nodeId, isLeaving }, timeoutMs });
+    };
+    const address = this.#nextAddress();
+    try {
+      const standing = await ask(address);
+      const final = standing.kind === 'redirect' ? await ask(standing.leader) : standing;
+      return final.kind === 'removed';
+    } catch (error) {
+      if (!(error instanceof KvorumError)) throw error;
+      // Another cluster has taken the place of ours, and a new replica would join that one.
+      return error instanceof PeerRefusedError && joinAddresses.includes(address);
+    }
+  }
+
+  #nextAddress(): string {
+    const { node, joinAddresses } = this.#deps;
+    const { leader, membership } = node.status();
+    const known = [leader, ...membership.voters].flatMap((id) =>
+      id === undefined ? [] : (membership.members.get(id)?.peerAddress ?? []),
+    );
+    const addresses = [...new Set([...known, ...joinAddresses])];
+    const address = addresses[this.#askCount % addresses.length] ?? '';
+    this.#askCount += 1;
+    return address;
+  }
+
+  #enter(phase: 'serving' | 'behind' | 'stopping'): void {
+    if (phase === this.#phase || this.#phase === 'stopping') return;
+    const { logger, onChange } = this.#deps;
+    this.#phase = phase;
+    this.#askCount = 0;
+    if (phase === 'serving') logger.info({}, 'the replica has caught up');
+    if (phase === 'behind') logger.warn({}, 'the replica has fallen behind, and is not ready');
+    onChange();
+  }
+
+  #end(reason: string): void {
+    if (this.#phase === 'stopping') return;
+    this.stop();
+    this.#deps.onEnded(reason);
+  }
+}

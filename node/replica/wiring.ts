@@ -1,0 +1,92 @@
+/** The parts of `startNode` that concern read replicas: being one, and sending snapshots to them. */
+import { asMonotonicMs } from '../../base/brand.ts';
+import { KvorumError } from '../../base/errors.ts';
+import type { RaftNode } from '../../raft/index.ts';
+import { fetchSnapshot, reportReplica, SnapshotSharing } from '../../rpc/index.ts';
+import type { GrpcBootstrapPeers, LocalCluster, PeerIdentity } from '../../rpc/index.ts';
+import type { RequestGateway } from '../../service/index.ts';
+import { membershipCodec } from '../bootstrap.ts';
+import type { NodePorts, NodeSettings } from '../ports.ts';
+import { ReplicaLifecycle } from './lifecycle.ts';
+import { SnapshotSources } from './snapshot-sources.ts';
+
+/** How long a member waits for the entries that a replica's snapshot must include. */
+const applyWaitMs = 1000;
+
+export type Replica = {
+  readonly lifecycle: ReplicaLifecycle;
+  readonly offerSnapshot: LocalCluster['offerSnapshot'];
+};
+
+/**
+ * Returns undefined unless the node is a replica. Call it after the Raft node has started and before the client ports
+ * open: the replica then leaves after its clients' calls have ended, which need the leader's entries, and before Raft
+ * stops.
+ */
+export function startReplica(
+  { admission, region, zone }: NodeSettings,
+  ports: NodePorts,
+  parts: {
+    readonly self: PeerIdentity;
+    readonly node: RaftNode<unknown>;
+    readonly hello: GrpcBootstrapPeers['hello'];
+  },
+): Replica | undefined {
+  if (admission.kind !== 'replica') return undefined;
+  const { clock, random, logger, opened, onFatal } = ports;
+  const { dialPeer, callPeer } = ports.dialer;
+  const { self, node, hello } = parts;
+  const offerSnapshot: Replica['offerSnapshot'] = async (offer) =>
+    await node.offerFetchedSnapshot(offer);
+  const sources = new SnapshotSources({
+    self: { nodeId: self.nodeId, region, zone },
+    node,
+    hello,
+    fetch: async (request) =>
+      await fetchSnapshot(request, { self, clock, dialPeer, membershipCodec, offerSnapshot }),
+    clock,
+    random,
+    logger,
+    onFatal,
+  });
+  const lifecycle = new ReplicaLifecycle({
+    self,
+    joinAddresses: admission.members,
+    node,
+    report: async (call) => await reportReplica(call, { clock, callPeer }),
+    clock,
+    logger,
+    onChange: () => ports.onHealthChange?.(),
+    onCurrent: () => sources.onCaughtUp(),
+    onEnded: (reason) => ports.onReplicaEnded?.(reason),
+    onFatal,
+  });
+  opened.add(async () => {
+    sources.stop();
+    await lifecycle.leave();
+  });
+  return { lifecycle, offerSnapshot: async (offer) => await sources.onOffer(offer) };
+}
+
+export function startSnapshotSharing(
+  { dataDir, clock, logger, opened, onFatal }: NodePorts,
+  { node, gateway }: { readonly node: RaftNode<unknown>; readonly gateway: RequestGateway },
+): SnapshotSharing {
+  const sharing = new SnapshotSharing({
+    clock,
+    logger,
+    membershipCodec,
+    awaitApplied: async (index) => {
+      if (node.lacksState) return;
+      const deadline = asMonotonicMs(clock.monotonic() + applyWaitMs);
+      await gateway.whenApplied(index, { deadline }).catch((error: unknown) => {
+        if (!(error instanceof KvorumError)) throw error;
+      });
+    },
+    // A salvaged state may have lost records.
+    open: (minIndex) => (dataDir.isSalvaged ? undefined : node.shareSnapshot(minIndex)),
+    onFatal,
+  });
+  opened.add(() => sharing.stop());
+  return sharing;
+}

@@ -1,0 +1,33 @@
+/** A snapshot that any member may send to a replica (S-13). */
+import type { Term } from '../../base/brand.ts';
+import { KvorumError } from '../../base/errors.ts';
+import type { SnapshotSource } from '../ports.ts';
+
+/** `term` is the member's current one, so every entry of the snapshot was committed in it or before. */
+export type SharedState = { readonly term: Term; readonly source: SnapshotSource };
+
+class SenderFencedError extends KvorumError {
+  override readonly name = 'SenderFencedError';
+  readonly code = 'DIVERGED';
+  readonly retryable = true;
+  readonly outcome = 'not-applied';
+}
+
+/** Fails every read once the node is fenced, because its state may have diverged before the view was opened (H-2). */
+export function untilFenced(
+  source: SnapshotSource,
+  node: { readonly isFenced: boolean },
+): SnapshotSource {
+  return {
+    meta: source.meta,
+    read: async (number) => {
+      const chunk = await source.read(number);
+      if (node.isFenced) throw new SenderFencedError("the sender's state has diverged");
+      return chunk;
+    },
+    get hasEnded() {
+      return source.hasEnded;
+    },
+    close: () => source.close(),
+  };
+}

@@ -1,0 +1,96 @@
+/**
+ * Sends this node's state to replicas that fetch it (S-13). Each transfer has a view of its own, and none is queued: a
+ * replica that finds this node busy asks another, which may be one that has caught up meanwhile.
+ */
+import type { LogIndex, NodeId } from '../../base/brand.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { PeerProtocolError, PeerUnreachableError } from '../../api/index.ts';
+import type { SharedState } from '../../raft/index.ts';
+import type { Dial, StreamHandlers } from './channel.ts';
+import { encodeFetchDeclined } from './codec/snapshot-codec.ts';
+import type { MembershipCodec, SharedSnapshot, StreamSink } from './service.ts';
+import { SnapshotTransfer } from './snapshot-client.ts';
+
+const sharingMax = 2;
+
+export type SnapshotSharingDeps = {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly membershipCodec: MembershipCodec;
+  /** Resolves once `index` is applied, or after a short wait. Never rejects. */
+  readonly awaitApplied: (index: LogIndex) => Promise<void>;
+  /** See `RaftNode.shareSnapshot`. */
+  readonly open: (minIndex: LogIndex) => SharedState | undefined;
+  readonly onFatal: (error: unknown) => void;
+};
+
+type Request = {
+  readonly peer: NodeId;
+  readonly minIndex: LogIndex;
+  readonly dial: Dial;
+  readonly decline: () => void;
+  readonly signal: AbortSignal;
+};
+
+export class SnapshotSharing {
+  readonly #deps: SnapshotSharingDeps;
+  readonly #running = new Set<AbortController>();
+
+  constructor(deps: SnapshotSharingDeps) {
+    this.#deps = deps;
+  }
+
+  /** Serves one accepted FetchSnapshot stream. */
+  share(peer: NodeId, minIndex: LogIndex, sink: StreamSink): SharedSnapshot {
+    const controller = new AbortController();
+    let handlers: StreamHandlers | undefined;
+    const dial: Dial = (given) => {
+      handlers = given;
+      return {
+        write: (bytes, onWritten) => {
+          sink.write(bytes);
+          onWritten();
+        },
+        close: () => sink.end(new PeerUnreachableError('the member has ended the transfer')),
+      };
+    };
+    if (this.#running.size >= sharingMax) sink.write(encodeFetchDeclined(true));
+    else {
+      this.#running.add(controller);
+      const decline = (): void => sink.write(encodeFetchDeclined(false));
+      this.#send({ peer, minIndex, dial, decline, signal: controller.signal }).then(
+        () => this.#running.delete(controller),
+        this.#deps.onFatal,
+      );
+    }
+    return {
+      receive: (bytes) => {
+        if (handlers === undefined) throw new PeerProtocolError('no snapshot was offered');
+        handlers.onMessage(bytes);
+      },
+      close: () => controller.abort(),
+    };
+  }
+
+  /** Cancels the running transfers. */
+  stop(): void {
+    for (const controller of this.#running) controller.abort();
+  }
+
+  async #send({ peer, minIndex, dial, decline, signal }: Request): Promise<void> {
+    const { clock, logger, membershipCodec, awaitApplied, open, onFatal } = this.#deps;
+    await awaitApplied(minIndex);
+    const shared = signal.aborted ? undefined : open(minIndex);
+    if (shared === undefined) {
+      decline();
+      return;
+    }
+    const { id, last } = shared.source.meta;
+    logger.info({ peer, snapshot: id, index: last.index }, 'sending a snapshot');
+    const deps = { clock, membershipCodec, dial, onDamage: onFatal };
+    // The replica closes the stream whatever the outcome, and logs it.
+    await new SnapshotTransfer(shared, deps).run(signal);
+    shared.source.close();
+  }
+}

@@ -1,0 +1,112 @@
+import { expect, test } from 'vitest';
+import { PeerRefusedError, PeerUnreachableError } from '../../../api/index.ts';
+import type { ReplicaStanding } from '../../../api/index.ts';
+import { ReplicaLifecycle } from '../../../node/replica/lifecycle.ts';
+import { FakeAdminNode, membership } from '../../service/admin/fake-admin-node.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
+import { clusterA, LineLogger, nodeId } from '../../support/rpc/peer-nodes.ts';
+
+/** Only the addresses in `world.responses` are reachable. The leader is h1. */
+function startReplica() {
+  const clock = new ManualClock();
+  const logger = new LineLogger();
+  const status = new FakeAdminNode(membership({ voters: [1, 2] })).status();
+  const world = {
+    ageMs: undefined as number | undefined,
+    isFenced: false,
+    responses: new Map<string, ReplicaStanding | Error>(),
+    calls: [] as string[],
+    ended: [] as string[],
+    changes: 0,
+  };
+  const replica = new ReplicaLifecycle({
+    self: { clusterId: clusterA, nodeId: nodeId(9), peerAddress: 'r:1', electionTimeoutMs: 500 },
+    joinAddresses: ['join:1'],
+    node: {
+      ageMs: () => world.ageMs,
+      get isFenced() {
+        return world.isFenced;
+      },
+      status: () => status,
+    },
+    report: async ({ address, report }) => {
+      world.calls.push(`${report.isLeaving ? 'leave' : 'ask'} ${address}`);
+      const response = await Promise.resolve(world.responses.get(address));
+      if (response === undefined) throw new PeerUnreachableError('no response');
+      if (response instanceof Error) throw response;
+      return response;
+    },
+    clock,
+    logger,
+    onChange: () => void (world.changes += 1),
+    onCurrent: () => undefined,
+    onEnded: (reason) => world.ended.push(reason),
+    onFatal: (error) => expect.unreachable(String(error)),
+  });
+  return { clock, logger, world, replica };
+}
+
+test('is ready from when its state is current until it is far behind', async () => {
+  const { clock, world, replica } = startReplica();
+  const after = async (ageMs: number | undefined, waitMs: number) => {
+    world.ageMs = ageMs;
+    await clock.advance(waitMs);
+    return [replica.hasCaughtUp, replica.unready];
+  };
+  expect(await after(undefined, 200)).toEqual([false, 'this replica has not caught up yet']);
+  expect(await after(5000, 200)).toEqual([false, 'this replica has not caught up yet']);
+  expect(await after(100, 200)).toEqual([true, undefined]);
+  expect(await after(undefined, 9000)).toEqual([true, undefined]);
+  expect(await after(undefined, 2000)).toEqual([true, 'this replica has fallen behind the leader']);
+  expect(await after(100, 200)).toEqual([true, undefined]);
+  replica.stop();
+  expect(await after(100, 200)).toEqual([true, 'this replica is stopping']);
+  expect(world.changes).toBe(4);
+});
+
+test('asks nobody while it is current', async () => {
+  const { clock, world } = startReplica();
+  world.ageMs = 100;
+  await clock.advance(10_000);
+  expect(world.calls).toEqual([]);
+});
+
+test('outlasts a partition, and ends once the leader says that it was removed', async () => {
+  const { clock, world, replica } = startReplica();
+  world.responses.set('h1:4514', new PeerRefusedError('another cluster has this address now'));
+  await clock.advance(20_000);
+  expect(world.ended).toEqual([]);
+  world.responses.set('join:1', { kind: 'redirect', leader: 'h7:4514' });
+  world.responses.set('h7:4514', { kind: 'removed' });
+  await clock.advance(10_000);
+  expect(world.ended).toEqual(['this replica is no longer a member of the cluster']);
+  await replica.leave();
+  expect(world.calls.at(-1)).toBe('ask h7:4514');
+});
+
+test('ends if the address that it joined through belongs to another cluster', async () => {
+  const { clock, world } = startReplica();
+  world.responses.set('join:1', new PeerRefusedError('another cluster'));
+  await clock.advance(10_000);
+  expect(world.ended).toHaveLength(1);
+});
+
+test('ends when it is fenced', async () => {
+  const { clock, world } = startReplica();
+  world.isFenced = true;
+  await clock.advance(1000);
+  expect(world.ended).toEqual(["this replica's state has diverged from the cluster"]);
+});
+
+test('leaves through the next member if the leader does not respond', async () => {
+  const { clock, world, replica } = startReplica();
+  world.responses.set('h2:4514', { kind: 'removed' });
+  await Promise.all([replica.leave(), clock.advance(100)]);
+  expect(world.calls).toEqual(['leave h1:4514', 'leave h2:4514']);
+});
+
+test('gives up leaving after 3 s', async () => {
+  const { clock, logger, replica } = startReplica();
+  await Promise.all([replica.leave(), clock.advance(3000)]);
+  expect(logger.lines.at(-1)).toContain('could not leave');
+});

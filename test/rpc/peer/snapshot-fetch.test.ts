@@ -1,0 +1,107 @@
+/** Both ends of FetchSnapshot, over a real connection. */
+import fc from 'fast-check';
+import { expect, onTestFinished, test } from 'vitest';
+import { asLogIndex, asTerm } from '../../../base/brand.ts';
+import { silentLogger } from '../../../base/logger.ts';
+import { PeerProtocolError } from '../../../api/index.ts';
+import type { SnapshotSource } from '../../../raft/index.ts';
+import { untilFenced } from '../../../raft/snapshot/shared-state.ts';
+import { fetchSnapshot, SnapshotSharing } from '../../../rpc/index.ts';
+import {
+  decodeReplicaReport,
+  decodeReplicaStanding,
+  encodeReplicaStanding,
+} from '../../../rpc/peer/codec/join-codec.ts';
+import { decodeFetchRequest } from '../../../rpc/peer/codec/snapshot-codec.ts';
+import { KeepingReceiver, sourceOf } from '../../support/raft/snapshot-fixtures.ts';
+import {
+  Arrivals,
+  dialPeer,
+  identity,
+  membershipCodec,
+  nodeId,
+  startPeer,
+  systemClock as clock,
+} from '../../support/rpc/peer-nodes.ts';
+
+const texts = Array.from({ length: 200 }, (_, number) => `chunk ${number}`);
+
+/** A member whose state ends at entry 70. */
+async function startMember(source: SnapshotSource) {
+  const closed = new Arrivals<true>();
+  const opened = new Arrivals<true>();
+  const sharing = new SnapshotSharing({
+    clock,
+    logger: silentLogger,
+    membershipCodec,
+    awaitApplied: async () => await Promise.resolve(),
+    open: (minIndex) => {
+      if (minIndex > 70) return undefined;
+      opened.push(true);
+      return { term: asTerm(3), source: { ...source, close: () => closed.push(true) } };
+    },
+    onFatal: (error) => expect.unreachable(String(error)),
+  });
+  const server = await startPeer({
+    id: nodeId(1),
+    cluster: { shareSnapshot: (...args) => sharing.share(...args) },
+  });
+  onTestFinished(() => server.close());
+  const fetch = async (minIndex: number, signal = new AbortController().signal) => {
+    const snapshot = new KeepingReceiver();
+    const address = `127.0.0.1:${server.port}`;
+    const outcome = await fetchSnapshot(
+      { from: nodeId(1), address, minIndex: asLogIndex(minIndex), signal },
+      {
+        self: identity(nodeId(2)),
+        clock,
+        dialPeer,
+        membershipCodec,
+        offerSnapshot: async () => await Promise.resolve({ kind: 'wanted', snapshot }),
+      },
+    );
+    return { ...outcome, snapshot };
+  };
+  return { fetch, opened, closed };
+}
+
+test('a replica gets every chunk, and the member then closes its view', async () => {
+  const { fetch, closed } = await startMember(sourceOf(texts));
+  expect(await fetch(70)).toMatchObject({ kind: 'installed', snapshot: { texts, isWhole: true } });
+  await closed.atLeast(1);
+});
+
+test('a member that lags declines', async () => {
+  const { fetch } = await startMember(sourceOf(texts));
+  expect(await fetch(71)).toMatchObject({ kind: 'unable', snapshot: { texts: [] } });
+});
+
+test('a transfer that the member cannot continue fails', async () => {
+  const { fetch } = await startMember(untilFenced(sourceOf(texts), { isFenced: true }));
+  expect(await fetch(70)).toMatchObject({ kind: 'failed', snapshot: { isWhole: false } });
+});
+
+test('a member is busy while it sends to two, and frees the views of replicas that hang up', async () => {
+  const read = async () => await new Promise<undefined>(() => undefined);
+  const { fetch, opened, closed } = await startMember({ ...sourceOf(texts), read });
+  const abort = new AbortController();
+  const stuck = [fetch(70, abort.signal), fetch(70, abort.signal)];
+  await opened.atLeast(2);
+  expect(await fetch(70)).toMatchObject({ kind: 'busy' });
+  abort.abort();
+  expect(await Promise.all(stuck)).toMatchObject([{ kind: 'failed' }, { kind: 'failed' }]);
+  await closed.atLeast(2);
+  expect(await fetch(71)).toMatchObject({ kind: 'unable' });
+});
+
+test("a replica's standing survives the wire", () => {
+  const all = [{ kind: 'member' }, { kind: 'removed' }, { kind: 'redirect', leader: 'h:1' }] as const;
+  expect(all.map((standing) => decodeReplicaStanding(encodeReplicaStanding(standing)))).toEqual(all);
+});
+
+test.each([decodeFetchRequest, decodeReplicaReport])('%o rejects random bytes', (decode) => {
+  const property = fc.property(fc.uint8Array(), (bytes) => {
+    expect(() => decode(bytes)).toThrow(PeerProtocolError);
+  });
+  fc.assert(property, { seed: 7 });
+});
