@@ -11,6 +11,8 @@ import { checkClient } from './checks/client.ts';
 import { checkFaults } from './checks/faults.ts';
 import { checkHashes } from './checks/hashes.ts';
 import { checkHealth } from './checks/health.ts';
+import { checkReadLeases } from './checks/read-leases.ts';
+import type { LeaseSamples } from './checks/read-leases.ts';
 import { checkRecovery, recoveryMsMax } from './checks/recovery.ts';
 import type { ChaosNode } from './cluster/chaos-node.ts';
 import { ChaosCluster, WaitTimeoutError } from './cluster/cluster.ts';
@@ -47,6 +49,8 @@ export type ChaosOptions = {
   readonly bulkMiB: number;
   /** Runs continuous backup, and checks restores from it. */
   readonly hasBackup?: boolean;
+  /** Spreads the nodes over three distant regions with read leases, and adds a read replica. */
+  readonly hasRegions?: boolean;
   /** The first node's port. Nodes are ten ports apart. */
   readonly basePort: number;
   /** Holds the nodes' data and logs. */
@@ -84,6 +88,7 @@ class ChaosRun {
   readonly #health: HealthSample[] = [];
   /** The intervals without a quorum. */
   readonly #noQuorum: Interval[] = [];
+  readonly #leases: LeaseSamples = { asked: 0, held: 0 };
   readonly #bugs: string[] = [];
   /** Nodes that detected corruption. The first one stops the faults. */
   readonly #damaged: string[] = [];
@@ -97,10 +102,11 @@ class ChaosRun {
 
   async run(): Promise<ChaosResult> {
     const { nodes, basePort, seed, directory, clients, bulkMiB, durationMs, kinds } = this.#options;
+    const { hasRegions = false } = this.#options;
     const { clock, report } = this.#deps;
     const beganAt = new Date(clock.wall()).toISOString();
     const cluster = await ChaosCluster.start(
-      { nodes, basePort, seed, directory, token },
+      { nodes, basePort, seed, directory, token, hasRegions },
       {
         clock,
         onHealth: (sample) => this.#health.push({ at: this.#now(), ...sample }),
@@ -116,13 +122,13 @@ class ChaosRun {
     const watching = new AbortController();
     try {
       report(`${nodes} nodes are up`);
-      const { endpoints, httpUrls } = cluster;
+      const { endpoints, httpUrls, replicaEndpoint } = cluster;
       const backup =
         this.#options.hasBackup === true
           ? await ChaosBackup.start(cluster, { directory, clock })
           : undefined;
       const workload = new Workload({
-        target: { endpoints, httpUrls, token },
+        target: { endpoints, httpUrls, token, replicaEndpoint },
         seed,
         clients,
         bulkMiB,
@@ -162,8 +168,9 @@ class ChaosRun {
         }),
         checkHealth(this.#health, this.#faults),
         checkAvailability(this.#calls, { load, noQuorum: this.#noQuorum }),
-        checkClient(this.#calls, { faults: this.#faults, noQuorum: this.#noQuorum }),
+        checkClient(this.#calls, { faults: this.#faults, noQuorum: this.#noQuorum, hasRegions }),
         checkFaults(kinds, this.#faults, cluster.countInstalls()),
+        ...(hasRegions ? [checkReadLeases(this.#leases)] : []),
       ];
       return {
         record: {
@@ -172,7 +179,7 @@ class ChaosRun {
           command: this.#options.command,
           beganAt,
           durationMs: this.#now(),
-          nodes: cluster.nodes.map(({ name }) => name),
+          nodes: cluster.machines.map(({ name }) => name),
           calls: this.#calls,
           faults: this.#faults.toSorted((a, b) => a.from - b.from),
           leaders: this.#leaders,
@@ -235,6 +242,8 @@ class ChaosRun {
       if (status?.role === 'leader' && status.term > (this.#leaders.at(-1)?.term ?? 0)) {
         this.#leaders.push({ at: this.#now(), node: node.name, term: status.term });
       }
+      if (status?.role === 'follower') this.#leases.asked += 1;
+      if (status?.holdsReadLease === true) this.#leases.held += 1;
       await pause(this.#deps.clock, leaderPollMs);
     }
   }

@@ -8,7 +8,9 @@ import { formatCount, seconds } from './format.ts';
 /** Applies to calls made while the cluster has a quorum. */
 const failedShareMax = 0.001;
 /** The longest that the `kill` fault, which runs alone, may delay a call. */
-const failoverMsMax = 3000;
+const localFailoverMsMax = 3000;
+/** With regions, the election timeout is twice as long, and each step crosses the world. */
+const regionalFailoverMsMax = 6000;
 /** A call that starts up to this long after a kill counts as delayed by it. */
 const afterKillMs = 500;
 
@@ -16,9 +18,12 @@ type RunEvents = {
   readonly faults: readonly FaultSpan[];
   /** The intervals without a quorum, in order. */
   readonly noQuorum: readonly Interval[];
+  readonly hasRegions?: boolean;
 };
 
-export function checkClient(calls: Calls, { faults, noQuorum }: RunEvents): CheckResult {
+export function checkClient(calls: Calls, events: RunEvents): CheckResult {
+  const { faults, noQuorum, hasRegions = false } = events;
+  const failoverMsMax = hasRegions ? regionalFailoverMsMax : localFailoverMsMax;
   const kills = faults.filter(({ kind, endedEarly }) => kind === 'kill' && endedEarly !== true);
   const killTimes = Float64Array.from(kills, ({ from }) => from).toSorted();
   let [count, failed, longestMs, failoverMs] = [0, 0, 0, 0];

@@ -2,18 +2,20 @@
  * The real processes of a chaos run, with a proxy link between each pair. A machine keeps its name and ports when its
  * node is replaced.
  */
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { asLogIndex } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { AdminClient, KvorumCallError, KvorumClient } from '../../client/core/index.ts';
 import type { AdminChange, NodeStatus } from '../../api/index.ts';
 import {
+  electionTimeoutFor,
   planJoiningNode,
   planNodes,
   poll,
   portsOf,
   redirectConnections,
+  roundTripBetween,
 } from '../../launcher/index.ts';
 import type { ClusterShape, NodePlan } from '../../launcher/index.ts';
 import type { HealthSample } from '../record.ts';
@@ -21,12 +23,16 @@ import { ChaosNode, installedMessage } from './chaos-node.ts';
 import type { ChaosNodeOptions } from './chaos-node.ts';
 import { noFaults } from './conditions.ts';
 import { Network, clientsParty } from './network.ts';
+import { placeMachines, planReplica, regions } from './regions.ts';
+import type { ReplicaPlan } from './regions.ts';
 
 const statusMs = 1000;
 const pollMs = 100;
 const changeMsMax = 60_000;
 
-export type ChaosClusterOptions = ClusterShape & {
+type RunShape = ClusterShape & { readonly hasRegions?: boolean };
+
+export type ChaosClusterOptions = RunShape & {
   readonly seed: number;
   readonly directory: string;
   readonly token: string;
@@ -51,7 +57,11 @@ export class ChaosCluster {
   readonly #deps: ChaosClusterDeps;
   /** The plan of each machine's first node. */
   readonly #plans: readonly NodePlan[];
-  readonly #nodes: ChaosNode[] = [];
+  readonly #replicaPlan: ReplicaPlan | undefined;
+  /** By machine name. Empty in a run without regions. */
+  readonly #regions: ReadonlyMap<string, string>;
+  /** The voters, then the replica. */
+  readonly #machines: ChaosNode[] = [];
   /** Fault-free routes to the nodes, for status and admin requests. */
   readonly #statusEndpoints: string[] = [];
   #statusClient: KvorumClient | undefined;
@@ -74,11 +84,31 @@ export class ChaosCluster {
     this.#options = options;
     this.#deps = deps;
     this.network = new Network(options.seed);
-    this.#plans = planNodes(options, options.directory, this.#flags);
+    const { directory, hasRegions = false } = options;
+    this.#plans = planNodes(options, directory);
+    this.#replicaPlan = hasRegions ? planReplica(options, directory, this.#plans) : undefined;
+    this.#regions = hasRegions ? placeMachines(this.#plans) : new Map();
   }
 
+  /** The machines of the voters. */
   get nodes(): readonly ChaosNode[] {
-    return this.#nodes;
+    return this.#machines.slice(0, this.#plans.length);
+  }
+
+  get replica(): ChaosNode | undefined {
+    return this.#machines[this.#plans.length];
+  }
+
+  get machines(): readonly ChaosNode[] {
+    return this.#machines;
+  }
+
+  regionOf({ name }: ChaosNode): string | undefined {
+    return this.#regions.get(name);
+  }
+
+  get replicaEndpoint(): string | undefined {
+    return this.#replicaPlan?.grpcAddress;
   }
 
   /** The gRPC addresses for clients. */
@@ -95,14 +125,14 @@ export class ChaosCluster {
   }
 
   /** Returns the status of each node that responds. */
-  async statuses(): Promise<readonly RespondingNode[]> {
-    const responses = await Promise.all(this.#nodes.map(async (node) => await this.statusOf(node)));
+  async statuses(nodes = this.nodes): Promise<readonly RespondingNode[]> {
+    const responses = await Promise.all(nodes.map(async (node) => await this.statusOf(node)));
     return responses.filter((response) => response !== undefined);
   }
 
   /** Returns undefined if `node` does not respond within a second. */
   async statusOf(node: ChaosNode): Promise<RespondingNode | undefined> {
-    const endpoint = this.#statusEndpoints[this.#nodes.indexOf(node)] ?? '';
+    const endpoint = this.#statusEndpoints[this.#machines.indexOf(node)] ?? '';
     const status = await this.#statusClient
       ?.status(endpoint, { timeoutMs: statusMs })
       .catch(() => undefined);
@@ -123,12 +153,12 @@ export class ChaosCluster {
 
   /** Whether some active node is connected to a majority of active nodes. The cluster must then be available. */
   get hasMajority(): boolean {
-    const active = this.#nodes.filter((node) => node.isActive);
+    const active = this.nodes.filter((node) => node.isActive);
     return active.some(({ name }) => {
       const reachable = active.filter(
         (other) => other.name === name || this.network.isOpen(name, other.name),
       );
-      return reachable.length * 2 > this.#nodes.length;
+      return reachable.length * 2 > this.nodes.length;
     });
   }
 
@@ -145,13 +175,13 @@ export class ChaosCluster {
     const { status: leading } = await this.leader(timeoutMs);
     await this.until('all nodes to catch up', timeoutMs, async () => {
       const statuses = await this.statuses();
-      const areAll = statuses.length === this.#nodes.length;
+      const areAll = statuses.length === this.nodes.length;
       const haveCaughtUp = statuses.every(
         ({ status }) => status.appliedIndex >= leading.commitIndex && status.leaderId !== undefined,
       );
       return (areAll && haveCaughtUp) || undefined;
     });
-    for (const node of this.#nodes) node.onCaughtUp();
+    for (const node of this.nodes) node.onCaughtUp();
   }
 
   /** Polls until `probe` returns a value. Rejects with `WaitTimeoutError`. */
@@ -186,6 +216,18 @@ export class ChaosCluster {
     });
   }
 
+  async setReadLeases(readLeaseRegions: readonly string[]): Promise<void> {
+    await this.#retry('a change of placement', async (admin) => {
+      await admin.setPlacement({ leaderRegions: regions, readLeaseRegions });
+    });
+  }
+
+  /** The replica must have exited. */
+  wipeReplica(): void {
+    const directory = this.#replicaPlan?.directory;
+    if (directory !== undefined) rmSync(directory, { recursive: true, force: true });
+  }
+
   async transferLeadership(): Promise<void> {
     await this.#retry('a leadership transfer', async (admin) => {
       await admin.transferLeadership(undefined);
@@ -216,9 +258,10 @@ export class ChaosCluster {
     this.#generations.set(node.name, generation);
     const name = `${node.name}-${generation}`;
     const { basePort, directory } = this.#options;
-    const ports = portsOf(basePort, this.#nodes.indexOf(node));
+    const ports = portsOf(basePort, this.nodes.indexOf(node));
     const members = this.#plans.filter((plan) => plan.name !== node.name);
-    node.begin(name, planJoiningNode({ name, ports, members }, directory, this.#flags).args);
+    const flags = this.#flagsOf(node.name);
+    node.begin(name, planJoiningNode({ name, ports, members }, directory, flags).args);
   }
 
   /**
@@ -226,7 +269,7 @@ export class ChaosCluster {
    * cluster accepts none.
    */
   async restoreVoters(): Promise<void> {
-    for (const node of this.#nodes) {
+    for (const node of this.nodes) {
       // Promoting a voter changes nothing.
       const isMember = await this.change({ kind: 'promote', member: node.nodeName });
       if (!isMember) await this.replace(node);
@@ -236,7 +279,7 @@ export class ChaosCluster {
   /** Removes all node and link faults. */
   heal(): void {
     this.network.heal();
-    for (const node of this.#nodes) {
+    for (const node of this.#machines) {
       node.conditions = noFaults;
       node.resume();
       node.start();
@@ -245,7 +288,7 @@ export class ChaosCluster {
 
   async close(): Promise<void> {
     this.#statusClient?.close();
-    await Promise.all(this.#nodes.map(async (node) => await node.kill()));
+    await Promise.all(this.#machines.map(async (node) => await node.kill()));
     await this.network.close();
   }
 
@@ -253,32 +296,46 @@ export class ChaosCluster {
     const { directory, token } = this.#options;
     mkdirSync(directory, { recursive: true });
     writeFileSync(this.#tokenPath, `${token}\n`, { mode: 0o600 });
+    const plans = [...this.#plans, ...(this.#replicaPlan === undefined ? [] : [this.#replicaPlan])];
     const clients = new Map<number, number>();
-    for (const { name, ports } of this.#plans) {
+    for (const { name, ports } of plans) {
       const [http, grpc] = ports;
       for (const port of [http, grpc]) {
         clients.set(port, await this.network.open(clientsParty, name, port));
       }
       this.#statusEndpoints.push(`127.0.0.1:${await this.network.open('watcher', name, grpc)}`);
     }
-    for (const { name } of this.#plans) {
-      const redirects: Record<number, number> = {};
-      for (const { name: other, ports } of this.#plans) {
-        if (other !== name) redirects[ports[2]] = await this.network.open(name, other, ports[2]);
-      }
-      this.#nodes.push(this.#makeNode(name, redirects));
+    for (const { name } of plans) {
+      this.#machines.push(this.#makeNode(name, await this.#linkToPeers(name, plans)));
     }
     const { clock } = this.#deps;
     this.#statusClient = new KvorumClient(
       { endpoints: this.#statusEndpoints, timeoutMs: statusMs },
       { clock },
     );
-    for (const [position, { name, args }] of this.#plans.entries()) {
-      this.#nodes[position]?.begin(name, args);
+    for (const [position, { name, args }] of plans.entries()) {
+      this.#machines[position]?.begin(name, [...args, ...this.#flagsOf(name)]);
     }
     // Redirects in this process, so that clients also use the links when they follow a leader hint.
     redirectConnections((port) => clients.get(port));
     await this.leader();
+    if (this.#regions.size > 0) await this.setReadLeases(regions);
+  }
+
+  /** Returns the port of the link in front of each peer port. */
+  async #linkToPeers(
+    name: string,
+    plans: readonly Pick<NodePlan, 'name' | 'ports'>[],
+  ): Promise<Record<number, number>> {
+    const redirects: Record<number, number> = {};
+    for (const { name: other, ports } of plans) {
+      if (other === name) continue;
+      redirects[ports[2]] = await this.network.open(name, other, ports[2]);
+      const [from, to] = [this.#regions.get(name), this.#regions.get(other)];
+      if (from === undefined || to === undefined) continue;
+      this.network.setDistance(name, other, roundTripBetween(from, to) / 2);
+    }
+    return redirects;
   }
 
   #makeNode(name: string, redirects: Readonly<Record<number, number>>): ChaosNode {
@@ -292,9 +349,12 @@ export class ChaosCluster {
     });
   }
 
-  get #flags(): readonly string[] {
+  #flagsOf(machine: string): readonly string[] {
     // Logs are compacted every second or two, so a lagging node soon needs a snapshot.
-    return [`--token-file=${this.#tokenPath}`, '--compact-after=300'];
+    const flags = [`--token-file=${this.#tokenPath}`, '--compact-after=300'];
+    const region = this.#regions.get(machine);
+    if (region === undefined) return flags;
+    return [...flags, `--region=${region}`, `--election-timeout=${electionTimeoutFor(regions)}ms`];
   }
 
   get #tokenPath(): string {
@@ -303,6 +363,6 @@ export class ChaosCluster {
 }
 
 /** Returns all ports of a run. They must be free, or the run would mistake another cluster for its own. */
-export function portsOfRun(shape: ClusterShape): readonly number[] {
-  return planNodes(shape, '').flatMap(({ ports }) => ports);
+export function portsOfRun({ nodes, basePort, hasRegions = false }: RunShape): readonly number[] {
+  return planNodes({ nodes: hasRegions ? nodes + 1 : nodes, basePort }, '').flatMap(({ ports }) => ports);
 }

@@ -2,9 +2,9 @@
  * The links of a run: one proxy per pair of nodes, and from the clients to each node, so that every direction can have
  * its own faults.
  */
+import { Link, LinkState, noLinkFaults } from '../../launcher/index.ts';
+import type { LinkFaults } from '../../launcher/index.ts';
 import { streamOf } from '../../sim/index.ts';
-import { noLinkFaults, Link, LinkState } from './link.ts';
-import type { LinkFaults } from './link.ts';
 
 /** The name that all clients share as a party. */
 export const clientsParty = 'clients';
@@ -12,6 +12,8 @@ export const clientsParty = 'clients';
 export class Network {
   readonly #seed: number;
   readonly #states = new Map<string, LinkState>();
+  /** The delay of a direction without faults. */
+  readonly #distancesMs = new Map<LinkState, number>();
   readonly #links: { readonly parties: readonly [string, string]; readonly link: Link }[] = [];
 
   constructor(seed: number) {
@@ -30,10 +32,15 @@ export class Network {
     return link.port;
   }
 
+  /** Gives the direction from `from` to `to` a lasting delay, to which faults add. */
+  setDistance(from: string, to: string, delayMs: number): void {
+    this.#distancesMs.set(this.#state(from, to), delayMs);
+    this.setFaults(from, to, { delayMs: 0 });
+  }
+
   /** Sets the faults of the direction from `from` to `to`, on all their links. */
   setFaults(from: string, to: string, faults: Partial<LinkFaults>): void {
-    const state = this.#state(from, to);
-    state.faults = { ...state.faults, ...faults };
+    this.#apply(this.#state(from, to), faults);
   }
 
   /** Whether neither direction is blocked. */
@@ -43,7 +50,7 @@ export class Network {
 
   /** Removes all faults. Blocked bytes are delivered. */
   heal(): void {
-    for (const state of this.#states.values()) state.faults = noLinkFaults;
+    for (const state of this.#states.values()) this.#apply(state, noLinkFaults);
   }
 
   /** Resets every connection between two parties. */
@@ -55,6 +62,12 @@ export class Network {
 
   async close(): Promise<void> {
     await Promise.all(this.#links.map(async ({ link }) => await link.close()));
+  }
+
+  #apply(state: LinkState, faults: Partial<LinkFaults>): void {
+    const distanceMs = this.#distancesMs.get(state) ?? 0;
+    const delayMs = faults.delayMs === undefined ? state.faults.delayMs : distanceMs + faults.delayMs;
+    state.faults = { ...state.faults, ...faults, delayMs };
   }
 
   #state(from: string, to: string): LinkState {

@@ -2,6 +2,14 @@
 import { chooseFaults } from '../../sim/index.ts';
 import type { Fault } from './fault.ts';
 import {
+  changeVotersPastHolder,
+  driftHolder,
+  partitionHolder,
+  pauseHolder,
+  slowHolder,
+  transferPastHolder,
+} from './holder-faults.ts';
+import {
   clockDrift,
   clockJump,
   failingSync,
@@ -29,6 +37,7 @@ import {
   restart,
   rollingRestart,
 } from './process-faults.ts';
+import { isolateRegion, loseRegion, replaceReplica, toggleReadLeases } from './region-faults.ts';
 import { crashInSnapshot } from './snapshot-fault.ts';
 
 type CatalogEntry = {
@@ -50,6 +59,20 @@ const networkCatalog = {
   loss: { fault: loss, isBackground: true },
 } satisfies Record<string, CatalogEntry>;
 
+/** These need a run with regions. */
+const regionCatalog = {
+  'region-loss': { fault: loseRegion },
+  'region-partition': { fault: isolateRegion },
+  'read-leases': { fault: toggleReadLeases },
+  replica: { fault: replaceReplica },
+  'holder-pause': { fault: pauseHolder },
+  'holder-partition': { fault: partitionHolder },
+  'holder-slow': { fault: slowHolder },
+  'holder-drift': { fault: driftHolder },
+  'holder-transfer': { fault: transferPastHolder },
+  'holder-voters': { fault: changeVotersPastHolder },
+} satisfies Record<string, CatalogEntry>;
+
 export const catalog = {
   ...networkCatalog,
   kill: { fault: killLeader, isExclusive: true },
@@ -69,17 +92,25 @@ export const catalog = {
   voters: { fault: changeVoters },
   'lost-disk': { fault: replaceNode },
   snapshot: { fault: crashInSnapshot, isExclusive: true },
+  ...regionCatalog,
 } satisfies Record<string, CatalogEntry>;
 
 export type FaultKind = keyof typeof catalog;
 
-export const faultKinds = Object.keys(catalog).filter(isFaultKind);
+const allKinds = Object.keys(catalog).filter(isFaultKind);
+
+/** The kinds that every run can have. */
+export const faultKinds = allKinds.filter((kind) => !Object.hasOwn(regionCatalog, kind));
 
 const networkFaults = Object.keys(networkCatalog).filter(isFaultKind);
 
 /** Parses `--faults`: the syntax of `chooseFaults`, or `network` for all network faults. Throws RangeError. */
-export function parseFaultKinds(text: string): readonly FaultKind[] {
-  return text === 'network' ? networkFaults : chooseFaults(text, faultKinds);
+export function parseFaultKinds(text: string, { hasRegions = false } = {}): readonly FaultKind[] {
+  if (text === 'network') return networkFaults;
+  if (hasRegions) return chooseFaults(text, allKinds);
+  const regional = text.split(',').find((word) => Object.hasOwn(regionCatalog, word));
+  if (regional !== undefined) throw new RangeError(`${regional} needs --regions`);
+  return chooseFaults(text, faultKinds);
 }
 
 function isFaultKind(name: string): name is FaultKind {

@@ -1,8 +1,8 @@
 /** Network faults: partitions, delay and packet loss. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { LinkFaults } from '../../launcher/index.ts';
 import { between, pick } from '../../sim/index.ts';
 import type { ChaosCluster } from '../cluster/cluster.ts';
-import type { LinkFaults } from '../cluster/link.ts';
 import { clientsParty } from '../cluster/network.ts';
 import { namesOf, pickTarget } from './fault.ts';
 import type { Fault, FaultContext } from './fault.ts';
@@ -13,7 +13,7 @@ const flapMs = [100, 1200] as const;
 type Names = readonly string[];
 
 /** Applies `faults` to the links from each of `from` to each of `to`, in that direction only. */
-function setLinks(
+export function setLinks(
   cluster: ChaosCluster,
   from: Names,
   to: Names,
@@ -30,7 +30,7 @@ function setBlocked(cluster: ChaosCluster, some: Names, others: Names, isBlocked
 }
 
 /** Blocks both directions between two groups for the duration of the fault. */
-async function separate(
+export async function separate(
   { cluster, hold }: FaultContext,
   some: Names,
   others: Names,

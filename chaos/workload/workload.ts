@@ -10,6 +10,7 @@ import { ChangesWorkload } from './changes.ts';
 import { ClientStore } from './client-store.ts';
 import { ConnectStore } from './connect-store.ts';
 import { CounterWorkload } from './counter.ts';
+import { FreshReadsWorkload } from './fresh-reads.ts';
 import { NodeStore } from './node-store.ts';
 import { retryPauseMs } from './pacing.ts';
 import { QueueWorkload } from './queue.ts';
@@ -27,6 +28,8 @@ type Target = {
   /** Each node's KV Connect URL, as `http://host:port`. */
   readonly httpUrls: readonly string[];
   readonly token: string;
+  /** The gRPC address of the read replica, in a run with regions. */
+  readonly replicaEndpoint?: string | undefined;
 };
 
 type WorkloadOptions = CallObserver & {
@@ -44,15 +47,17 @@ export class Workload {
   readonly #nodes: readonly NodeStore[];
   /** Separate connections, so that large values do not delay other calls. */
   readonly #bulkNodes: readonly NodeStore[];
+  readonly #replicas: readonly NodeStore[];
   readonly #parts: Promise<Parts>;
   #registers: RegisterWorkload | undefined;
 
   /** Starts the clients as soon as the cluster responds. */
   constructor(options: WorkloadOptions) {
     this.#options = options;
-    const { endpoints, token } = options.target;
+    const { endpoints, token, replicaEndpoint } = options.target;
     this.#nodes = endpoints.map((endpoint) => new NodeStore(endpoint, token));
     this.#bulkNodes = endpoints.map((endpoint) => new NodeStore(endpoint, token));
+    this.#replicas = replicaEndpoint === undefined ? [] : [new NodeStore(replicaEndpoint, token)];
     this.#parts = this.#begin();
     // `stop` reports the failure.
     this.#parts.catch(() => undefined);
@@ -65,9 +70,9 @@ export class Workload {
 
   /** Resolves when every client has finished its last call. Rejects if the cluster never accepted a call. */
   async stop(): Promise<void> {
-    const { registers, bank, counter, queue, changes, bulk } = await this.#parts;
+    const { registers, bank, counter, queue, changes, bulk, fresh } = await this.#parts;
     await Promise.all(
-      [registers, bank, counter, queue, changes, bulk].map(async (part) => await part.stop()),
+      [registers, bank, counter, queue, changes, bulk, fresh].map(async (part) => await part?.stop()),
     );
   }
 
@@ -76,7 +81,7 @@ export class Workload {
    * not respond for 30 s fails its checks.
    */
   async check(): Promise<readonly CheckResult[]> {
-    const { registers, bank, counter, queue, changes, watches, bulk, kvs } = await this.#parts;
+    const { registers, bank, counter, queue, changes, watches, bulk, fresh, kvs } = await this.#parts;
     const nodes = this.#nodes.map((store, at) => ({ name: `node ${at + 1}`, store }));
     const results: CheckResult[] = [];
     try {
@@ -89,8 +94,9 @@ export class Workload {
       results.push(await runCheck('watch', async () => await watches.check()));
       results.push(await runCheck('agreement', async () => await compareNodes(nodes)));
       results.push(await runCheck('bulk data', async () => await bulk.check()));
+      if (fresh !== undefined) results.push(fresh.check());
     } finally {
-      for (const node of [...this.#nodes, ...this.#bulkNodes]) node.close();
+      for (const node of [...this.#nodes, ...this.#bulkNodes, ...this.#replicas]) node.close();
       await Promise.all(kvs.map(async (kv) => await kv[Symbol.asyncDispose]()));
     }
     return [await runCheck('linearizability', async () => await registers.check()), ...results];
@@ -112,7 +118,8 @@ export class Workload {
     ];
     const began = await kvs[0]?.set(['began'], true);
     const since = began?.versionstamp ?? '';
-    this.#registers = new RegisterWorkload({ clients, stores, nodes: this.#nodes, seed, now });
+    const nodes = [...this.#nodes, ...this.#replicas];
+    this.#registers = new RegisterWorkload({ clients, stores, nodes, seed, now });
     return {
       registers: this.#registers,
       bank: new BankWorkload({ stores, seed }),
@@ -121,6 +128,7 @@ export class Workload {
       changes: new ChangesWorkload({ kvs, since }, observer),
       watches: new WatchWorkload(kvs, observer),
       bulk: new BulkWorkload(this.#bulkNodes, bulkMiB),
+      fresh: this.#replicas.length === 0 ? undefined : new FreshReadsWorkload(nodes, seed),
       kvs,
     };
   }
@@ -134,6 +142,8 @@ type Parts = {
   readonly changes: ChangesWorkload;
   readonly watches: WatchWorkload;
   readonly bulk: BulkWorkload;
+  /** Only in a run with regions. */
+  readonly fresh: FreshReadsWorkload | undefined;
   /** One client per node, which it tries first. */
   readonly kvs: readonly Kv[];
 };

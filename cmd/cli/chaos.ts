@@ -62,7 +62,7 @@ export async function runChaosCommand(
   const nodesPath = join(directory, 'nodes');
   try {
     report(`seed ${seed}; writing results to ${directory}`);
-    const command = commandOf(raw, seed);
+    const command = commandOf(raw, options);
     const result = await runChaos(
       { ...options, directory: nodesPath, version, command, signal: interrupt.signal },
       { clock, report },
@@ -90,12 +90,13 @@ function removeData(nodesPath: string): void {
 }
 
 /** Returns the command that repeats the run, except for its timing. */
-function commandOf(raw: RawChaosOptions, seed: number): string {
-  const { minutes, nodes, faults, clients, bulkMib } = raw;
+function commandOf(raw: RawChaosOptions, { seed, nodes }: { readonly seed: number; readonly nodes: number }): string {
+  const { minutes, faults, clients, bulkMib } = raw;
   const bulk = bulkMib === undefined ? '' : ` --bulk-mib ${bulkMib}`;
   const backup = raw.backup === true ? ' --backup' : '';
+  const regions = raw.regions === true ? ' --regions' : '';
   const length = minutes === undefined ? '' : ` --minutes ${minutes}`;
-  return `kvorum chaos --seed ${seed}${length} --nodes ${nodes} --clients ${clients} --faults ${tidyList(faults)}${bulk}${backup}`;
+  return `kvorum chaos --seed ${seed}${length} --nodes ${nodes} --clients ${clients} --faults ${tidyList(faults)}${bulk}${backup}${regions}`;
 }
 
 /** Throws one `UsageError` that lists every invalid option. */
@@ -104,17 +105,18 @@ function readOptions(raw: RawChaosOptions, randomSeed: number) {
   const directory = resolve(
     expandHome(raw.dir ?? `kvorum-chaos-${'value' in seed ? seed.value : randomSeed}`),
   );
+  const hasRegions = raw.regions === true;
   const flags = valuesOf({
     minutes: parseDecimal(raw.minutes ?? minutesDefault, { min: minutesMin, max: minutesMax }),
     seed,
     dir: existsSync(directory)
       ? { problem: `${directory} already exists; choose a new directory` }
       : { value: directory },
-    nodes: parseInteger(raw.nodes, { min: nodesMin, max: nodesMax }),
+    nodes: parseInteger(raw.nodes ?? (hasRegions ? '5' : '3'), { min: nodesMin, max: nodesMax }),
     clients: parseInteger(raw.clients, { min: 1, max: clientsMax }),
     'bulk-mib': parseInteger(raw.bulkMib ?? bulkMiBDefault, { min: 1, max: bulkMiBMax }),
     'base-port': parseInteger(raw.basePort, { min: 1024, max: basePortMax }),
-    faults: attempt(() => parseFaultKinds(tidyList(raw.faults))),
+    faults: attempt(() => parseFaultKinds(tidyList(raw.faults), { hasRegions })),
   });
   return {
     durationMs: flags.minutes * 60_000,
@@ -125,6 +127,7 @@ function readOptions(raw: RawChaosOptions, randomSeed: number) {
     clients: flags.clients,
     bulkMiB: flags['bulk-mib'],
     hasBackup: raw.backup === true,
+    hasRegions,
     basePort: flags['base-port'],
     kinds: flags.faults,
   };

@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { faultKinds, parseFaultKinds, catalog } from '../../../chaos/faults/catalog.ts';
 import type { FaultContext } from '../../../chaos/faults/fault.ts';
 import type { ChaosCluster } from '../../../chaos/cluster/cluster.ts';
-import { noLinkFaults } from '../../../chaos/cluster/link.ts';
-import type { LinkFaults } from '../../../chaos/cluster/link.ts';
+import { noLinkFaults } from '../../../launcher/index.ts';
+import type { LinkFaults } from '../../../launcher/index.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
 
 class Links {
@@ -78,6 +78,13 @@ test('selects kinds by name, by group or by exclusion', () => {
   expect(parseFaultKinds('kill,delay')).toEqual(['delay', 'kill']);
   expect(parseFaultKinds('-kill')).not.toContain('kill');
   expect(() => parseFaultKinds('earthquake')).toThrow('no kind of fault is called "earthquake"');
+});
+
+test('the faults of regions are chosen only in a run that has regions', () => {
+  expect(parseFaultKinds('all')).not.toContain('region-loss');
+  expect(parseFaultKinds('-kill')).not.toContain('region-loss');
+  expect(parseFaultKinds('all', { hasRegions: true })).toContain('region-loss');
+  expect(() => parseFaultKinds('kill,region-loss')).toThrow('region-loss needs --regions');
 });
 
 test('promotes the voter and restarts the node even if the membership change fails', async () => {
