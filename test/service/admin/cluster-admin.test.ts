@@ -85,7 +85,8 @@ function caughtUp(number: number) {
   const learner = { lagEntries: 0, unappliedEntries: 0, obstacle: undefined };
   const [matchIndex, nextIndex] = [asLogIndex(100), asLogIndex(101)];
   const state = 'replicate' as const;
-  return { peer: nodeId(number), matchIndex, nextIndex, state, silentMs: 7, learner };
+  const contact = { silentMs: 7, holdsReadLease: false };
+  return { peer: nodeId(number), matchIndex, nextIndex, state, ...contact, learner };
 }
 
 describe('a new node that asks to join', () => {
