@@ -170,7 +170,15 @@ export {
   undeliveredKeysMax,
 } from './queue-limits.ts';
 export type { Receiver, Source, WatchPort, WatchParams, WatchedState } from './watch.ts';
-export type { ForwardOutcome, PeerInfo, JoinResult, JoinedCluster, JoinRequest, ReplicaReport, ReplicaStanding } from './peer.ts';
+export type {
+  ForwardOutcome,
+  PeerInfo,
+  JoinResult,
+  JoinedCluster,
+  JoinRequest,
+  ReplicaReport,
+  ReplicaStanding,
+} from './peer.ts';
 export { addressPattern, findVersionMismatch } from './peer.ts';
 export * as limits from './limits.ts';
 export * as queueLimits from './queue-limits.ts';

@@ -153,7 +153,10 @@ export class KvService {
         isKeyed: true,
         read: (state) => {
           const { start, end, reverse, limit } = call;
-          return findList(state, database, call) ?? state.viewFor([{ database, start, end, reverse, limit }]);
+          return (
+            findList(state, database, call) ??
+            state.viewFor([{ database, start, end, reverse, limit }])
+          );
         },
         discard: (unusable) => {
           if ('close' in unusable) unusable.close();
@@ -252,21 +255,21 @@ function encodeFound(
   return encode(keys, entries, { appliedIndex, stalenessMs });
 }
 
-  /** Returns the whole list if it is in memory and fits one message. */
-  function findList(
- state: KeyReads,
-    database: number,
-    { start, end, reverse, limit, keysOnly, withExpiry }: ListCall,
-  ): { readonly list: EncodedList; readonly appliedIndex: LogIndex } | undefined {
-    if (keysOnly || withExpiry) return undefined;
-    const countMax = Math.min(limit, limits.listChunkEntriesMax);
-    const list = state.findList(
-      { database, start, end, reverse, encoding: listEncoding },
-      { countMax, bytesMax: limits.instantListBytesMax },
-    );
-    if (list === undefined || (list.count === countMax && countMax < limit)) return undefined;
-    return { list, appliedIndex: state.appliedIndex };
-  }
+/** Returns the whole list if it is in memory and fits one message. */
+function findList(
+  state: KeyReads,
+  database: number,
+  { start, end, reverse, limit, keysOnly, withExpiry }: ListCall,
+): { readonly list: EncodedList; readonly appliedIndex: LogIndex } | undefined {
+  if (keysOnly || withExpiry) return undefined;
+  const countMax = Math.min(limit, limits.listChunkEntriesMax);
+  const list = state.findList(
+    { database, start, end, reverse, encoding: listEncoding },
+    { countMax, bytesMax: limits.instantListBytesMax },
+  );
+  if (list === undefined || (list.count === countMax && countMax < limit)) return undefined;
+  return { list, appliedIndex: state.appliedIndex };
+}
 
 async function* listChunks(
   view: ReadView,

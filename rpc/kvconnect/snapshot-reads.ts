@@ -128,7 +128,9 @@ export class SnapshotReads {
     if (this.#openViews >= limits.openViewsMax) {
       throw new OverloadedError('too many lists are open on this node');
     }
-    const view = state.viewFor(ranges.map(({ start, end, reverse, limit }) => ({ database, start, end, reverse, limit })));
+    const view = state.viewFor(
+      ranges.map(({ start, end, reverse, limit }) => ({ database, start, end, reverse, limit })),
+    );
     this.#openViews += 1;
     return { kind: 'view', view };
   }

@@ -13,7 +13,11 @@ export type FoundKeys = {
 };
 
 /** Synchronous, so all keys come from one state. Throws `AnswerTooLargeError` as soon as it passes the limit. */
-export function readKeys(state: KeyReads, database: number, keys: readonly Uint8Array[]): FoundKeys {
+export function readKeys(
+  state: KeyReads,
+  database: number,
+  keys: readonly Uint8Array[],
+): FoundKeys {
   let bytes = 0;
   const entries = keys.map((key) => {
     const entry = state.get(database, key);

@@ -76,7 +76,13 @@ export class ListCache {
   ): EncodedList | undefined {
     const { reverse } = span;
     let { start, end } = span;
-    const list: ListBuilder = { slices: [], bytes: 0, count: 0, lastKey: undefined, expiresAt: Infinity };
+    const list: ListBuilder = {
+      slices: [],
+      bytes: 0,
+      count: 0,
+      lastKey: undefined,
+      expiresAt: Infinity,
+    };
     const first = reverse ? this.#firstFrom(end) - 1 : this.#firstEndingAfter(start);
     const used: Slot[] = [];
     for (let step = 0; start < end && list.count < countMax; step += 1) {

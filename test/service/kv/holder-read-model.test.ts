@@ -95,7 +95,9 @@ async function commandsOf(leader: DrivenMachine, given: Step): Promise<readonly 
     case 'enqueue': {
       const message = { payload: Buffer.of(1), deadlineMs: 0, delayMs: 0 };
       const backoffMs = given.laterMs === 5 ? [1] : [];
-      return [{ ...commit([]), enqueues: [{ ...message, backoffMs, keysIfUndelivered: [target] }] }];
+      return [
+        { ...commit([]), enqueues: [{ ...message, backoffMs, keysIfUndelivered: [target] }] },
+      ];
     }
     case 'reject': {
       const view = leader.machine.openView();

@@ -203,7 +203,9 @@ test('a blob is read without waiting for other keys, and waits for its own', asy
 describe('entries other than writes (G-7)', () => {
   async function enqueue(keysIfUndelivered: readonly Uint8Array[]) {
     const message = { payload: Buffer.of(9), deadlineMs: 0, delayMs: 0, backoffMs: [] };
-    holder.applyUpTo(holder.append({ ...atomic({}), enqueues: [{ ...message, keysIfUndelivered }] }));
+    holder.applyUpTo(
+      holder.append({ ...atomic({}), enqueues: [{ ...message, keysIfUndelivered }] }),
+    );
     const view = holder.machine.openView();
     const page = { countMax: 1, bytesMax: Infinity };
     const [stored] = (await readMessages(view, { database: 0, topic: '' }, page)).items;
