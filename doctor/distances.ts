@@ -38,7 +38,8 @@ export function writeCostOf(geography: Geography): WriteCost | undefined {
 }
 
 export function roundTripMsOf({ roundTrips }: Geography, a: string, b: string): number | undefined {
-  return roundTrips.find(({ from, to }) => (from === a && to === b) || (from === b && to === a))?.ms;
+  return roundTrips.find(({ from, to }) => (from === a && to === b) || (from === b && to === a))
+    ?.ms;
 }
 
 /** Returns undefined if the election timeout works, or is unknown. Any voter may come to lead. */

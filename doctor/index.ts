@@ -7,7 +7,13 @@
  *   distances      what those round trips mean for writes and the election timeout
  *   diagnose       runs the checks in checks/, and orders their findings
  */
-export { explainMissingLeader, isCutOff, isVoter, silentMsMax, viewCluster } from './cluster-view.ts';
+export {
+  explainMissingLeader,
+  isCutOff,
+  isVoter,
+  silentMsMax,
+  viewCluster,
+} from './cluster-view.ts';
 export type { ClusterView, MemberView } from './cluster-view.ts';
 export { diagnose } from './diagnose.ts';
 export { findUnworkableTimeout, roundTripMsOf, writeCostOf } from './distances.ts';

@@ -222,7 +222,11 @@ const faults: readonly (readonly [string, SampleCluster, ...string[]])[] = [
   ],
   ['two zones', cluster().place('us/a us/b us/b'), 'warning ZONE_HOLDS_QUORUM n2,n3'],
   ['zones of one name in three regions', cluster().place('us/a eu/a asia/a')],
-  ['a home region', cluster(5).place('us/a us/b us/c eu* eu*'), 'note REGION_HOLDS_QUORUM n1,n2,n3'],
+  [
+    'a home region',
+    cluster(5).place('us/a us/b us/c eu* eu*'),
+    'note REGION_HOLDS_QUORUM n1,n2,n3',
+  ],
   ['one voter with replicas', cluster().place('us eu* asia*'), 'warning TOO_FEW_VOTERS'],
   ['a dead replica', withReplica().kill('n4'), 'note REPLICA_DOWN n4'],
   ['a hidden replica', withReplica().hide('n4'), 'note NODE_UNREACHABLE n4'],
@@ -242,7 +246,11 @@ const faults: readonly (readonly [string, SampleCluster, ...string[]])[] = [
     'note REGION_HOLDS_QUORUM n1,n2,n3',
   ],
   ['a leader elsewhere', world({ leaderRegions: ['eu', 'us'] }), 'warning LEADER_NOT_PREFERRED n1'],
-  ['a leader in no listed region', world({ leaderRegions: ['eu'] }), 'warning LEADER_NOT_PREFERRED n1'],
+  [
+    'a leader in no listed region',
+    world({ leaderRegions: ['eu'] }),
+    'warning LEADER_NOT_PREFERRED n1',
+  ],
   [
     'a preferred region that is down',
     world({ leaderRegions: ['asia', 'us'] }).kill('n5'),

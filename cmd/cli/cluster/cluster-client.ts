@@ -11,7 +11,12 @@ import {
   streamBackup,
 } from '../../../client/core/index.ts';
 import type { DatabaseEntry } from '../../../client/core/index.ts';
-import type { ChangeRequest, NodeStatus, PlacementRequest, TokenRequest } from '../../../api/index.ts';
+import type {
+  ChangeRequest,
+  NodeStatus,
+  PlacementRequest,
+  TokenRequest,
+} from '../../../api/index.ts';
 import type {
   AdminCalls,
   CatalogCalls,

@@ -110,7 +110,12 @@ async function setPlacement(
   { dryRun, force }: PlacementOptions,
 ): Promise<ExitCode> {
   if (dryRun) {
-    const placement = { leaderRegions: [], readLeaseRegions: [], ...membership.placement, ...change };
+    const placement = {
+      leaderRegions: [],
+      readLeaseRegions: [],
+      ...membership.placement,
+      ...change,
+    };
     await output.printResult(lines.join('\n'), { dryRun, ...placement, ...json });
     return exitCodes.done;
   }
@@ -127,7 +132,9 @@ function requireRegions(
   members: readonly MemberStatus[],
   kind: 'voter' | 'member',
 ): void {
-  const known = [...new Set(members.filter(({ voter }) => voter || kind === 'member').map(regionOf))];
+  const known = [
+    ...new Set(members.filter(({ voter }) => voter || kind === 'member').map(regionOf)),
+  ];
   const missing = regions.find((region) => !known.includes(region));
   if (missing === undefined) return;
   const hint = suggest(missing, known) || '.';

@@ -1,10 +1,10 @@
 /** Declares `cluster regions`, `cluster prefer-leader` and `cluster read-leases`. */
 import { Command, Option } from 'commander';
-import { parseRegionName, regionNameRule, regionsMax } from '../../../api/index.ts';
+import { regionsMax } from '../../../api/index.ts';
+import { parseRegion } from '../../config/cluster-settings.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import { parseBoolean } from '../../input/choice.ts';
 import { parseList, valueOf } from '../../input/parsed.ts';
-import type { Parsed } from '../../input/parsed.ts';
 import { UsageError } from '../errors.ts';
 import type { RunWithCluster } from './cluster-changes.ts';
 import { preferLeader, switchReadLeases } from './placement.ts';
@@ -113,9 +113,4 @@ function readRegions(words: readonly string[]): readonly string[] {
   const regions = [...new Set(valueOf('regions', parseList(words.join(' '), parseRegion)))];
   if (regions.length > regionsMax) throw new UsageError(`regions: give at most ${regionsMax}`);
   return regions;
-}
-
-function parseRegion(text: string): Parsed<string> {
-  const value = parseRegionName(text);
-  return value === undefined ? { problem: `"${text}" must be ${regionNameRule}` } : { value };
 }

@@ -48,7 +48,11 @@ export type GeographyView = {
   /** Those with a member. The preferred leader regions come first, in their order. */
   readonly regions: readonly RegionView[];
   /** Each pair of regions once, if it was measured. */
-  readonly roundTrips: readonly { readonly from: string; readonly to: string; readonly ms: number }[];
+  readonly roundTrips: readonly {
+    readonly from: string;
+    readonly to: string;
+    readonly ms: number;
+  }[];
   /** Phrases that say which region's and zone's loss the cluster survives. Empty without a leader. */
   readonly survival: readonly string[];
 };

@@ -37,7 +37,9 @@ type ClusterControlsProps = { controls: ControlsState; leader: string | null };
 /** The highlighted button is the next step towards seeing a failover: load, kill, heal. */
 export function ClusterControls({ controls, leader }: ClusterControlsProps): ReactNode {
   const { isLoadOn, nodes, isolatedRegions = [] } = controls;
-  const hasFault = isolatedRegions.length > 0 || nodes.some((node) => node.process !== 'running' || node.isPartitioned);
+  const hasFault =
+    isolatedRegions.length > 0 ||
+    nodes.some((node) => node.process !== 'running' || node.isPartitioned);
   const isLeaderUp = nodes.some(({ name, process }) => name === leader && process === 'running');
   return (
     <>

@@ -29,7 +29,11 @@ export function NodeBox({ node, center, snapshot, selection, showsLag }: NodeBox
       transform={`translate(${center.x - nodeWidth / 2} ${center.y - nodeHeight / 2})`}
       onClick={() => selection?.choose(name)}
     >
-      <title>{[name, node.zone && `zone ${node.zone}`, node.address, node.problem].filter(Boolean).join('\n')}</title>
+      <title>
+        {[name, node.zone && `zone ${node.zone}`, node.address, node.problem]
+          .filter(Boolean)
+          .join('\n')}
+      </title>
       {selection?.name === name && (
         <rect
           className="node-ring"

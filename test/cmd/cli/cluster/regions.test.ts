@@ -55,19 +55,26 @@ test('status and members show where each node is, and status the regions too', a
   );
 });
 
-test.each(['cluster regions --json', 'status --output json'])('%s has the regions', async (line) => {
-  expect(JSON.parse((await run(world(placed), line)).stdout)).toMatchObject({
-    ...placed,
-    leaderRegion: 'us',
-    electionTimeoutMs: 2000,
-    regions: [
-      { name: 'us', voters: ['n1', 'n2'], zones: [{ name: 'a', survivesLoss: true }, { name: 'b' }] },
-      { name: 'eu', leaseHolders: [], survivesLoss: true },
-      { name: 'asia', replicas: ['n6'], leaseHolders: ['n5', 'n6'] },
-    ],
-    roundTrips: expect.arrayContaining([{ from: 'us', to: 'asia', ms: 190 }]) as unknown,
-  });
-});
+test.each(['cluster regions --json', 'status --output json'])(
+  '%s has the regions',
+  async (line) => {
+    expect(JSON.parse((await run(world(placed), line)).stdout)).toMatchObject({
+      ...placed,
+      leaderRegion: 'us',
+      electionTimeoutMs: 2000,
+      regions: [
+        {
+          name: 'us',
+          voters: ['n1', 'n2'],
+          zones: [{ name: 'a', survivesLoss: true }, { name: 'b' }],
+        },
+        { name: 'eu', leaseHolders: [], survivesLoss: true },
+        { name: 'asia', replicas: ['n6'], leaseHolders: ['n5', 'n6'] },
+      ],
+      roundTrips: expect.arrayContaining([{ from: 'us', to: 'asia', ms: 190 }]) as unknown,
+    });
+  },
+);
 
 test('a dead voter narrows the losses that are survived, and a dead replica changes nothing', async () => {
   expect((await run(world().kill('n3'), 'cluster regions')).stdout).toContain(
@@ -133,11 +140,13 @@ test('turning leases on states the cost, also in a dry run and as JSON', async (
     stdout: `read leases would be on in asia\n${cost}`,
     sent: [],
   });
-  expect(JSON.parse((await run(world(), 'cluster read-leases on eu --json')).stdout)).toMatchObject({
-    ok: true,
-    readLeaseRegions: ['eu'],
-    cost: { quorumMs: 90, farthestHolder: { from: 'us', to: 'eu', ms: 90 } },
-  });
+  expect(JSON.parse((await run(world(), 'cluster read-leases on eu --json')).stdout)).toMatchObject(
+    {
+      ok: true,
+      readLeaseRegions: ['eu'],
+      cost: { quorumMs: 90, farthestHolder: { from: 'us', to: 'eu', ms: 90 } },
+    },
+  );
   expect((await run(world(), 'cluster read-leases on mars --force')).stdout).toContain(
     'the round trip to mars is not measured yet',
   );
@@ -160,7 +169,7 @@ test.each([
   ['prefer-leader usa', 3, 'did you mean us?'],
   ['prefer-leader us,none', 2, 'either regions or "none"'],
   ['prefer-leader ,', 2, 'must not be empty'],
-  ['prefer-leader us_east', 2, '"us_east" must be 1 to 63'],
+  ['prefer-leader us_east', 2, '"us_east" is not 1 to 63'],
   ['read-leases on', 2, 'name the regions'],
   ['read-leases asia on', 2, '"asia" is not on or off'],
   ['read-leases off aisa', 3, 'did you mean asia?'],
