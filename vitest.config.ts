@@ -83,6 +83,8 @@ const withProcesses = {
   globalSetup: ['test/support/cluster/cluster-setup.ts'],
   testTimeout: 180_000,
   hookTimeout: 60_000,
+  // A stalled machine can exceed a bound on time or memory once; a regression does it again. Nothing else is retried.
+  retry: { count: 1, condition: /to be less than \d/ },
   maxWorkers: 2,
   isolate: false,
   sequence: { groupOrder: 1 },

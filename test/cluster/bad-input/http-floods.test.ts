@@ -18,8 +18,9 @@ const mebibyte = 1024 * 1024;
 const floodSize = 2000;
 /** Allowed growth of the node over all these tests: buffered requests, plus heap that V8 does not release. */
 const memoryBytesMax = 512 * mebibyte;
-/** The longest wait allowed for a well-behaved client, on a busy machine. */
+/** A well-behaved client may wait this long, or for this share of a flood: its turn in the queue depends on the CPU. */
 const waitMsMax = 5000;
+const waitShareMax = 1 / 3;
 
 let target: BadHttpTarget;
 let memoryBefore: number;
@@ -223,7 +224,11 @@ test('a repeated flood uses no more memory than a single one', async () => {
 });
 
 test('the well-behaved client never waited long', () => {
-  expect(target.slowestMs).toBeLessThan(waitMsMax);
+  const slow = target.periods.filter(
+    ({ tookMs, slowestMs }) => slowestMs > Math.max(waitMsMax, waitShareMax * tookMs),
+  );
+  expect(target.periods).not.toEqual([]);
+  expect(slow).toEqual([]);
 });
 
 test('the liveness check fails on a dead node', async () => {

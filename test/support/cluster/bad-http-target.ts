@@ -31,8 +31,9 @@ export class BadHttpTarget {
   readonly port: number;
   /** The headers of a valid data path request. */
   readonly headers: Readonly<Record<string, string>>;
-  /** The highest latency of a well-behaved client since the test last reset this. */
-  slowestMs = 0;
+  /** For each `whileServing`: how long it took, and the highest latency of a well-behaved client meanwhile. */
+  readonly periods: { readonly tookMs: number; readonly slowestMs: number }[] = [];
+  #slowestMs = 0;
   readonly #agent = new Agent({ keepAlive: true, maxSockets: 1 });
   #session: ClientHttp2Session | undefined;
   #count = 0;
@@ -107,6 +108,8 @@ export class BadHttpTarget {
   /** Runs `work` while a well-behaved client keeps calling. Rejects if any of its calls fails. */
   async whileServing<T>(work: () => Promise<T>): Promise<T> {
     const isDone = { now: false };
+    const since = performance.now();
+    this.#slowestMs = 0;
     const serving = (async () => {
       while (!isDone.now) await this.requireServing('meanwhile');
     })();
@@ -117,6 +120,7 @@ export class BadHttpTarget {
     } finally {
       isDone.now = true;
       await serving;
+      this.periods.push({ tookMs: performance.now() - since, slowestMs: this.#slowestMs });
     }
   }
 
@@ -166,7 +170,7 @@ export class BadHttpTarget {
   async #timed(send: Send, method: string, body: Uint8Array): Promise<HttpResult> {
     const since = performance.now();
     const got = await send(`/v2/${method}`, body);
-    this.slowestMs = Math.max(this.slowestMs, performance.now() - since);
+    this.#slowestMs = Math.max(this.#slowestMs, performance.now() - since);
     return got;
   }
 
