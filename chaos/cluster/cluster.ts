@@ -364,5 +364,7 @@ export class ChaosCluster {
 
 /** Returns all ports of a run. They must be free, or the run would mistake another cluster for its own. */
 export function portsOfRun({ nodes, basePort, hasRegions = false }: RunShape): readonly number[] {
-  return planNodes({ nodes: hasRegions ? nodes + 1 : nodes, basePort }, '').flatMap(({ ports }) => ports);
+  return planNodes({ nodes: hasRegions ? nodes + 1 : nodes, basePort }, '').flatMap(
+    ({ ports }) => ports,
+  );
 }

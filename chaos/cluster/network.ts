@@ -66,7 +66,8 @@ export class Network {
 
   #apply(state: LinkState, faults: Partial<LinkFaults>): void {
     const distanceMs = this.#distancesMs.get(state) ?? 0;
-    const delayMs = faults.delayMs === undefined ? state.faults.delayMs : distanceMs + faults.delayMs;
+    const delayMs =
+      faults.delayMs === undefined ? state.faults.delayMs : distanceMs + faults.delayMs;
     state.faults = { ...state.faults, ...faults, delayMs };
   }
 

@@ -12,7 +12,10 @@ const leaseWaitMsMax = 30_000;
 const driftLeadMs = 1000;
 
 /** Something that happens to a holder. `begin` returns the function that ends it. */
-type Affliction = { readonly text: string; readonly begin: () => Promise<() => void> | (() => void) };
+type Affliction = {
+  readonly text: string;
+  readonly begin: () => Promise<() => void> | (() => void);
+};
 type Afflict = (context: FaultContext, nodes: LeaseParties) => Affliction;
 type LeaseParties = { readonly holder: ChaosNode; readonly leader: ChaosNode };
 

@@ -72,7 +72,9 @@ export class Workload {
   async stop(): Promise<void> {
     const { registers, bank, counter, queue, changes, bulk, fresh } = await this.#parts;
     await Promise.all(
-      [registers, bank, counter, queue, changes, bulk, fresh].map(async (part) => await part?.stop()),
+      [registers, bank, counter, queue, changes, bulk, fresh].map(
+        async (part) => await part?.stop(),
+      ),
     );
   }
 
@@ -81,7 +83,8 @@ export class Workload {
    * not respond for 30 s fails its checks.
    */
   async check(): Promise<readonly CheckResult[]> {
-    const { registers, bank, counter, queue, changes, watches, bulk, fresh, kvs } = await this.#parts;
+    const { registers, bank, counter, queue, changes, watches, bulk, fresh, kvs } =
+      await this.#parts;
     const nodes = this.#nodes.map((store, at) => ({ name: `node ${at + 1}`, store }));
     const results: CheckResult[] = [];
     try {

@@ -22,7 +22,10 @@ export function declareChaos(command: Command): Command {
       'how long to run, such as 0.5 or 60 (default: 3, plus up to 4 until every kind of fault was injected)',
     )
     .option('--nodes <n>', 'number of voters, 3 to 7 (default: 3, or 5 with --regions)')
-    .option('--regions', 'spread the nodes over three distant regions with read leases, and add a read replica')
+    .option(
+      '--regions',
+      'spread the nodes over three distant regions with read leases, and add a read replica',
+    )
     .option('--seed <n>', 'seed for the order of faults (default: random)')
     .option(
       '--faults <kinds>',

@@ -90,7 +90,10 @@ function removeData(nodesPath: string): void {
 }
 
 /** Returns the command that repeats the run, except for its timing. */
-function commandOf(raw: RawChaosOptions, { seed, nodes }: { readonly seed: number; readonly nodes: number }): string {
+function commandOf(
+  raw: RawChaosOptions,
+  { seed, nodes }: { readonly seed: number; readonly nodes: number },
+): string {
   const { minutes, faults, clients, bulkMib } = raw;
   const bulk = bulkMib === undefined ? '' : ` --bulk-mib ${bulkMib}`;
   const backup = raw.backup === true ? ' --backup' : '';
