@@ -5,6 +5,7 @@ import type { RaftNode } from '../../raft/index.ts';
 import { fetchSnapshot, reportReplica, SnapshotSharing } from '../../rpc/index.ts';
 import type { GrpcBootstrapPeers, LocalCluster, PeerIdentity } from '../../rpc/index.ts';
 import type { RequestGateway } from '../../service/index.ts';
+import type { Applied } from '../../storage/index.ts';
 import { membershipCodec } from '../bootstrap.ts';
 import type { NodePorts, NodeSettings } from '../ports.ts';
 import { ReplicaLifecycle } from './lifecycle.ts';
@@ -28,7 +29,7 @@ export function startReplica(
   ports: NodePorts,
   parts: {
     readonly self: PeerIdentity;
-    readonly node: RaftNode<unknown>;
+    readonly node: RaftNode<Applied>;
     readonly hello: GrpcBootstrapPeers['hello'];
   },
 ): Replica | undefined {
@@ -70,7 +71,7 @@ export function startReplica(
 
 export function startSnapshotSharing(
   { dataDir, clock, logger, opened, onFatal }: NodePorts,
-  { node, gateway }: { readonly node: RaftNode<unknown>; readonly gateway: RequestGateway },
+  { node, gateway }: { readonly node: RaftNode<Applied>; readonly gateway: RequestGateway },
 ): SnapshotSharing {
   const sharing = new SnapshotSharing({
     clock,

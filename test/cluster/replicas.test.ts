@@ -90,7 +90,7 @@ test('replicas join, take a nearby snapshot, replace a dead one, leave, and exit
   expect(after).toHaveLength(2);
   expect(new Set([...before, ...after].map(({ name }) => name)).size).toBe(3);
 
-  const { name } = await first.status(timeoutMs);
+  const { name } = await first.client.status(timeoutMs);
   const request = { basedOn: asLogIndex(0), force: false };
   await expect(admin.changeMembership({ ...request, change: { kind: 'promote', member: name } })).rejects.toThrow(
     'read replica',

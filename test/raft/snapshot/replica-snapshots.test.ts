@@ -92,7 +92,7 @@ it.each([
 
 it('a removed replica is not listed as removed (M-12)', () => {
   const { membership } = startNode([alone]);
-  const members = new Map([...membership.members, [other, replica]]);
+  const members = new Map(membership.members).set(other, replica);
   const removed = new Map([[third, 'n3']]);
   const before = { ...membership, learners: [other], members, removed };
   const plan = planChange(before, { kind: 'remove', nodes: [other] });
