@@ -81,7 +81,10 @@ export async function runBench(raw: RawBenchOptions, context: BenchContext): Pro
       deps,
     );
     const connect = async (endpoint: string): Promise<LoadClient> =>
-      await LoadClient.open({ endpoints: [endpoint], connectionsPerEndpoint: 1, fields, tls }, deps);
+      await LoadClient.open(
+        { endpoints: [endpoint], connectionsPerEndpoint: 1, fields, tls },
+        deps,
+      );
     try {
       await measure(options, { ...context, client, monitor, connect, signal: interrupt.signal });
     } finally {
@@ -208,7 +211,10 @@ async function measureByRegion(
   const shape = { keys: Math.min(options.keys, regionKeysMax), valueBytes: options.valueBytes };
   if (!readsKeys(options)) await fill(shape, context);
   const { regions } = context.monitor;
-  return await measureRegions({ ...shape, durationMs: options.durationMs, regions, nodes }, context);
+  return await measureRegions(
+    { ...shape, durationMs: options.durationMs, regions, nodes },
+    context,
+  );
 }
 
 function formatTable(

@@ -110,7 +110,9 @@ export function decidePlacement(
   const parsed = parseRegions(flags.regions);
   if ('problem' in parsed) return parsed;
   const { value: regions } = parsed;
-  return { value: { leaderRegions: regions, readLeaseRegions: flags.hasReadLeases ? regions : [] } };
+  return {
+    value: { leaderRegions: regions, readLeaseRegions: flags.hasReadLeases ? regions : [] },
+  };
 }
 
 /** The default is the last port before the second node's, so that a cluster needs no wider range of ports. */

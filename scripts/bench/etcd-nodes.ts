@@ -43,7 +43,9 @@ export function planEtcdNodes(
     peerPort: basePort + at * 10 + 1,
     advertisedPort: basePort + at * 10 + (isProxied ? 2 : 1),
   }));
-  const initial = nodes.map(({ name, advertisedPort }) => `${name}=http://127.0.0.1:${advertisedPort}`).join(',');
+  const initial = nodes
+    .map(({ name, advertisedPort }) => `${name}=http://127.0.0.1:${advertisedPort}`)
+    .join(',');
   return nodes.map(({ name, client, peerPort, advertisedPort }) => ({
     name,
     client,

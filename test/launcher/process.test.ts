@@ -28,7 +28,10 @@ test('an attached process reports whole lines of stderr, the last one too', asyn
   const lines: string[] = [];
   const script = 'console.log("out"); process.stderr.write("x".repeat(100_000) + "\\nlast");';
   const onErrorLine = (line: string): void => void lines.push(line);
-  const child = new LocalProcess([process.execPath, '-e', script], { kind: 'attached', onErrorLine });
+  const child = new LocalProcess([process.execPath, '-e', script], {
+    kind: 'attached',
+    onErrorLine,
+  });
   await child.exited;
   await poll(() => lines[1], { timeoutMs: 20_000, intervalMs: 10 });
   expect(lines).toEqual(['x'.repeat(100_000), 'last']);

@@ -25,7 +25,9 @@ test.each([
 
 test('all known places are far from each other', () => {
   const places = ['us', 'us-west', 'eu', 'asia', 'au', 'sa'];
-  const all = places.flatMap((one, at) => places.slice(0, at).map((to) => roundTripBetween(one, to)));
+  const all = places.flatMap((one, at) =>
+    places.slice(0, at).map((to) => roundTripBetween(one, to)),
+  );
   expect(Math.min(...all)).toBe(70);
 });
 
@@ -34,7 +36,9 @@ test('the election timeout grows with the longest round trip', () => {
   expect(timeouts).toEqual([500, 1000, 2000]);
   for (const other of ['us', 'us-west', 'eu', 'au', 'sa', 'mars']) {
     const cluster = { roundTripMs: roundTripBetween('asia', other), hasReadLeases: true };
-    expect(electionTimeoutFor(['asia', other])).toBeGreaterThanOrEqual(electionTimeoutMsMin(cluster));
+    expect(electionTimeoutFor(['asia', other])).toBeGreaterThanOrEqual(
+      electionTimeoutMsMin(cluster),
+    );
   }
 });
 

@@ -41,7 +41,11 @@ export class KvorumWorld {
   static async start(processes: Processes, basePort: number): Promise<KvorumWorld> {
     const tokenPath = processes.folder('token');
     writeFileSync(tokenPath, token, { mode: 0o600 });
-    const flags = ['--log-level=error', `--token-file=${tokenPath}`, `--metrics-token-file=${tokenPath}`];
+    const flags = [
+      '--log-level=error',
+      `--token-file=${tokenPath}`,
+      `--metrics-token-file=${tokenPath}`,
+    ];
     const shape = { nodes: voterRegions.length, basePort };
     const plans = placeInRegions(planNodes(shape, processes.folder('kvorum'), flags), regions);
     return new KvorumWorld(plans, await RegionLinks.open(plans), processes);

@@ -68,7 +68,14 @@ function writeRatioOf({ writeMs, region, hasLeases }: Run): number {
 /** Formats the measurements as Markdown tables. */
 export function formatResults({ runs, regionLosses, holderLosses }: Results): string {
   const reads = table(
-    [`strong reads in ${farRegion}`, 'read leases', 'reads', 'median ms', 'p99 ms', `within ${localMsMax} ms`],
+    [
+      `strong reads in ${farRegion}`,
+      'read leases',
+      'reads',
+      'median ms',
+      'p99 ms',
+      `within ${localMsMax} ms`,
+    ],
     runs
       .filter(({ region }) => region === farRegion)
       .map((run) => [

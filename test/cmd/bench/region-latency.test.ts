@@ -21,7 +21,9 @@ test('a region that is down and calls that fail are shown as such', async () => 
   const call: LoadClient['call'] = (path, _message, handler) => {
     const isWrite = path.endsWith('/Atomic');
     if (!isWrite) handler.onMessage(new Uint8Array(100));
-    handler.onEnd(isWrite ? { kind: 'unsent', message: '' } : { kind: 'responded', code: 0, message: '' });
+    handler.onEnd(
+      isWrite ? { kind: 'unsent', message: '' } : { kind: 'responded', code: 0, message: '' },
+    );
   };
   const connect = async (endpoint: string) => {
     if (endpoint === 'n3') throw new ConnectError('refused');
@@ -30,7 +32,12 @@ test('a region that is down and calls that fail are shown as such', async () => 
   const nodes = [node('n1', 'us', false), node('n2', 'us', true), node('n3', 'eu', true)];
   const results = await measureRegions(
     { keys: 100, valueBytes: 1, durationMs: 1, regions: ['us', 'eu', 'asia'], nodes },
-    { connect, clock: new SystemClock(), random: seededRandom(1), signal: new AbortController().signal },
+    {
+      connect,
+      clock: new SystemClock(),
+      random: seededRandom(1),
+      signal: new AbortController().signal,
+    },
   );
   const [, , asia, eu, us] = formatRegions(results).split('\n');
   expect(asia).toMatch(/^asia +no node responds(?: +–){5}$/);

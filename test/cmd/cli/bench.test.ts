@@ -63,7 +63,9 @@ test('with regions, bench also prints the latency of each kind of operation', as
   await using single = await SingleNode.start({ region: 'eu' });
   await waitFor('the region', () => single.node.status().members[0]?.region);
   const table = await run(single.endpoint, 'table', short);
-  expect(table.io.stdout).toMatch(/^REGION +THROUGH +STRONG GET +EVENTUAL GET +LIST +PUT +ATOMIC$/m);
+  expect(table.io.stdout).toMatch(
+    /^REGION +THROUGH +STRONG GET +EVENTUAL GET +LIST +PUT +ATOMIC$/m,
+  );
   expect(table.io.stdout).toMatch(/^eu +n1 \(leader\)(?: +[\d.]+ \/ [\d.]+){5}$/m);
   const json = await run(single.endpoint, 'json', short);
   const measured = { operations: 3, errors: {} };
@@ -73,7 +75,13 @@ test('with regions, bench also prints the latency of each kind of operation', as
       {
         region: 'eu',
         node: { name: 'n1', isLeader: true },
-        workloads: { get: measured, 'get-eventual': measured, list: measured, put: measured, atomic: measured },
+        workloads: {
+          get: measured,
+          'get-eventual': measured,
+          list: measured,
+          put: measured,
+          atomic: measured,
+        },
       },
     ],
   });

@@ -21,12 +21,19 @@ async function viewOf(placement = everywhere, asia: Partial<NodeStatus> | 'down'
     ...(asia === 'down' ? [] : [sampleStatus('n3', { region: 'asia', holdsReadLease, ...asia })]),
   ];
   const status = async (endpoint: string) =>
-    await (statuses.find(({ name }) => addressOf(name) === endpoint) ?? Promise.reject(new Error('down')));
+    await (statuses.find(({ name }) => addressOf(name) === endpoint) ??
+      Promise.reject(new Error('down')));
   return await viewCluster({ status }, [addressOf('n1')]);
 }
 
 function errorOf(code: string): KvorumCallError {
-  const fields = { code, retryable: false, outcome: 'not-applied', grpcCode: 9, endpoint: '' } as const;
+  const fields = {
+    code,
+    retryable: false,
+    outcome: 'not-applied',
+    grpcCode: 9,
+    endpoint: '',
+  } as const;
   return new KvorumCallError(code, fields);
 }
 
@@ -54,7 +61,9 @@ test('a placement is in effect when the leader and the leases are where it says'
 });
 
 test('the placement is retried until the new cluster accepts it', async () => {
-  const set = vi.fn<AdminCalls['setPlacement']>().mockRejectedValueOnce(errorOf('UPGRADE_REQUIRED'));
+  const set = vi
+    .fn<AdminCalls['setPlacement']>()
+    .mockRejectedValueOnce(errorOf('UPGRADE_REQUIRED'));
   expect(await settle(set)).toBeUndefined();
   expect(set).toHaveBeenCalledTimes(2);
 });

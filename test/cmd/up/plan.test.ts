@@ -84,7 +84,7 @@ test.each([
 test.each([
   ['', 'must not be empty'],
   ['us,US', 'us is listed twice; for more nodes in each region, use --nodes'],
-  ['us,são', '"são" is not 1 to 63 lower-case letters, digits and hyphens'],
+  ['us,são', '"são" is not 1 to 63 letters, digits and hyphens'],
   ['a,b,c,d,e,f,g,h', 'a local cluster has at most 7 regions'],
 ])('--regions "%s" is refused', (regions, problem) => {
   expect(decideShape({ ...nothing, regions }, undefined)).toEqual({
@@ -110,8 +110,12 @@ test('only what the flags name of the placement is set', () => {
   const order = ['asia', 'us', 'eu'];
   const decide = (regions: string | undefined, hasReadLeases: boolean) =>
     decidePlacement({ regions, hasReadLeases }, world);
-  expect(decide('asia,us,eu', true)).toEqual({ value: { leaderRegions: order, readLeaseRegions: order } });
-  expect(decide('asia,us,eu', false)).toEqual({ value: { leaderRegions: order, readLeaseRegions: [] } });
+  expect(decide('asia,us,eu', true)).toEqual({
+    value: { leaderRegions: order, readLeaseRegions: order },
+  });
+  expect(decide('asia,us,eu', false)).toEqual({
+    value: { leaderRegions: order, readLeaseRegions: [] },
+  });
   expect(decide(undefined, false)).toEqual({ value: { readLeaseRegions: [] } });
   expect(decide(undefined, true)).toEqual({ value: undefined });
 });

@@ -94,7 +94,13 @@ class Run {
 
   async start(options: Partial<UpOptions> = {}): Promise<number> {
     const flags = { nodes: undefined, basePort, directory: join(directory, 'data') };
-    const switches = { quiet: false, color: false, verbose: false, chaos: false, hasReadLeases: true };
+    const switches = {
+      quiet: false,
+      color: false,
+      verbose: false,
+      chaos: false,
+      hasReadLeases: true,
+    };
     const tokens = { token: undefined, callerToken: undefined };
     return await up(
       { ...flags, ...switches, ...tokens, hasConsole: false, consolePort: undefined, ...options },
@@ -268,7 +274,9 @@ test('the console is announced with a link, and its buttons act on any node', as
   expect(await act('kill', 'n9')).toMatchObject({
     error: { message: 'there is no such node; use n1, n2, n3' },
   });
-  expect(await call('/api/cluster/controls', { action: 'isolate-region', region: 'us' })).toMatchObject({
+  expect(
+    await call('/api/cluster/controls', { action: 'isolate-region', region: 'us' }),
+  ).toMatchObject({
     error: { message: 'only a cluster with several regions can lose one; see --regions' },
   });
   expect(await act('load-on')).toMatchObject({
