@@ -91,6 +91,186 @@ export namespace kvorum {
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.kv.v1.IdentifyResponse;
             }
 
+            /** Properties of a ProbeRequest. */
+            interface IProbeRequest {
+
+                /** ProbeRequest membershipIndex */
+                membershipIndex?: (number|null);
+            }
+
+            /** Represents a ProbeRequest. */
+            class ProbeRequest implements IProbeRequest {
+
+                /**
+                 * Constructs a new ProbeRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.kv.v1.IProbeRequest);
+
+                /** ProbeRequest membershipIndex. */
+                public membershipIndex: number;
+
+                /**
+                 * Encodes the specified ProbeRequest message. Does not implicitly {@link kvorum.kv.v1.ProbeRequest.verify|verify} messages.
+                 * @param message ProbeRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.kv.v1.IProbeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ProbeRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ProbeRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.kv.v1.ProbeRequest;
+            }
+
+            /** Properties of a ProbeResponse. */
+            interface IProbeResponse {
+
+                /** ProbeResponse nodeId */
+                nodeId?: (string|null);
+
+                /** ProbeResponse region */
+                region?: (string|null);
+
+                /** ProbeResponse isServing */
+                isServing?: (boolean|null);
+
+                /** ProbeResponse isLeader */
+                isLeader?: (boolean|null);
+
+                /** ProbeResponse holdsReadLease */
+                holdsReadLease?: (boolean|null);
+
+                /** ProbeResponse appliedIndex */
+                appliedIndex?: (number|null);
+
+                /** ProbeResponse stalenessMs */
+                stalenessMs?: (number|null);
+
+                /** ProbeResponse leaderRoundTripMs */
+                leaderRoundTripMs?: (number|null);
+
+                /** ProbeResponse membershipIndex */
+                membershipIndex?: (number|null);
+
+                /** ProbeResponse members */
+                members?: (kvorum.kv.v1.IProbedMember[]|null);
+            }
+
+            /** Represents a ProbeResponse. */
+            class ProbeResponse implements IProbeResponse {
+
+                /**
+                 * Constructs a new ProbeResponse.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.kv.v1.IProbeResponse);
+
+                /** ProbeResponse nodeId. */
+                public nodeId: string;
+
+                /** ProbeResponse region. */
+                public region: string;
+
+                /** ProbeResponse isServing. */
+                public isServing: boolean;
+
+                /** ProbeResponse isLeader. */
+                public isLeader: boolean;
+
+                /** ProbeResponse holdsReadLease. */
+                public holdsReadLease: boolean;
+
+                /** ProbeResponse appliedIndex. */
+                public appliedIndex: number;
+
+                /** ProbeResponse stalenessMs. */
+                public stalenessMs?: (number|null);
+
+                /** ProbeResponse leaderRoundTripMs. */
+                public leaderRoundTripMs?: (number|null);
+
+                /** ProbeResponse membershipIndex. */
+                public membershipIndex: number;
+
+                /** ProbeResponse members. */
+                public members: kvorum.kv.v1.IProbedMember[];
+
+                /**
+                 * Encodes the specified ProbeResponse message. Does not implicitly {@link kvorum.kv.v1.ProbeResponse.verify|verify} messages.
+                 * @param message ProbeResponse message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.kv.v1.IProbeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ProbeResponse message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ProbeResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.kv.v1.ProbeResponse;
+            }
+
+            /** Properties of a ProbedMember. */
+            interface IProbedMember {
+
+                /** ProbedMember address */
+                address?: (string|null);
+
+                /** ProbedMember region */
+                region?: (string|null);
+
+                /** ProbedMember isReplica */
+                isReplica?: (boolean|null);
+            }
+
+            /** Represents a ProbedMember. */
+            class ProbedMember implements IProbedMember {
+
+                /**
+                 * Constructs a new ProbedMember.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.kv.v1.IProbedMember);
+
+                /** ProbedMember address. */
+                public address: string;
+
+                /** ProbedMember region. */
+                public region: string;
+
+                /** ProbedMember isReplica. */
+                public isReplica: boolean;
+
+                /**
+                 * Encodes the specified ProbedMember message. Does not implicitly {@link kvorum.kv.v1.ProbedMember.verify|verify} messages.
+                 * @param message ProbedMember message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.kv.v1.IProbedMember, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ProbedMember message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ProbedMember
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.kv.v1.ProbedMember;
+            }
+
             /** Consistency enum. */
             enum Consistency {
                 CONSISTENCY_UNSPECIFIED = 0,
@@ -2088,6 +2268,9 @@ export namespace kvorum {
 
                 /** ReadBlobResponse cursor */
                 cursor?: (kvorum.kv.v1.IBlobCursor|null);
+
+                /** ReadBlobResponse readVersionstamp */
+                readVersionstamp?: (Uint8Array|null);
             }
 
             /** Represents a ReadBlobResponse. */
@@ -2107,6 +2290,9 @@ export namespace kvorum {
 
                 /** ReadBlobResponse cursor. */
                 public cursor?: (kvorum.kv.v1.IBlobCursor|null);
+
+                /** ReadBlobResponse readVersionstamp. */
+                public readVersionstamp: Uint8Array;
 
                 /**
                  * Encodes the specified ReadBlobResponse message. Does not implicitly {@link kvorum.kv.v1.ReadBlobResponse.verify|verify} messages.

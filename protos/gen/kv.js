@@ -267,6 +267,511 @@ export const kvorum = $root.kvorum = (() => {
                 return IdentifyResponse;
             })();
 
+            v1.ProbeRequest = (function() {
+
+                /**
+                 * Properties of a ProbeRequest.
+                 * @memberof kvorum.kv.v1
+                 * @interface IProbeRequest
+                 * @property {number|null} [membershipIndex] ProbeRequest membershipIndex
+                 */
+
+                /**
+                 * Constructs a new ProbeRequest.
+                 * @memberof kvorum.kv.v1
+                 * @classdesc Represents a ProbeRequest.
+                 * @implements IProbeRequest
+                 * @constructor
+                 * @param {kvorum.kv.v1.IProbeRequest=} [properties] Properties to set
+                 */
+                function ProbeRequest(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ProbeRequest membershipIndex.
+                 * @member {number} membershipIndex
+                 * @memberof kvorum.kv.v1.ProbeRequest
+                 * @instance
+                 */
+                ProbeRequest.prototype.membershipIndex = 0;
+
+                /**
+                 * Encodes the specified ProbeRequest message. Does not implicitly {@link kvorum.kv.v1.ProbeRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.kv.v1.ProbeRequest
+                 * @static
+                 * @param {kvorum.kv.v1.IProbeRequest} message ProbeRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ProbeRequest.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.membershipIndex != null && Object.hasOwnProperty.call(message, "membershipIndex"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.membershipIndex);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ProbeRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.kv.v1.ProbeRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.kv.v1.ProbeRequest} ProbeRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ProbeRequest.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.kv.v1.ProbeRequest();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.membershipIndex = $number(reader.uint64());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ProbeRequest;
+            })();
+
+            v1.ProbeResponse = (function() {
+
+                /**
+                 * Properties of a ProbeResponse.
+                 * @memberof kvorum.kv.v1
+                 * @interface IProbeResponse
+                 * @property {string|null} [nodeId] ProbeResponse nodeId
+                 * @property {string|null} [region] ProbeResponse region
+                 * @property {boolean|null} [isServing] ProbeResponse isServing
+                 * @property {boolean|null} [isLeader] ProbeResponse isLeader
+                 * @property {boolean|null} [holdsReadLease] ProbeResponse holdsReadLease
+                 * @property {number|null} [appliedIndex] ProbeResponse appliedIndex
+                 * @property {number|null} [stalenessMs] ProbeResponse stalenessMs
+                 * @property {number|null} [leaderRoundTripMs] ProbeResponse leaderRoundTripMs
+                 * @property {number|null} [membershipIndex] ProbeResponse membershipIndex
+                 * @property {Array.<kvorum.kv.v1.IProbedMember>|null} [members] ProbeResponse members
+                 */
+
+                /**
+                 * Constructs a new ProbeResponse.
+                 * @memberof kvorum.kv.v1
+                 * @classdesc Represents a ProbeResponse.
+                 * @implements IProbeResponse
+                 * @constructor
+                 * @param {kvorum.kv.v1.IProbeResponse=} [properties] Properties to set
+                 */
+                function ProbeResponse(properties) {
+                    this.members = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ProbeResponse nodeId.
+                 * @member {string} nodeId
+                 * @memberof kvorum.kv.v1.ProbeResponse
+                 * @instance
+                 */
+                ProbeResponse.prototype.nodeId = "";
+
+                /**
+                 * ProbeResponse region.
+                 * @member {string} region
+                 * @memberof kvorum.kv.v1.ProbeResponse
+                 * @instance
+                 */
+                ProbeResponse.prototype.region = "";
+
+                /**
+                 * ProbeResponse isServing.
+                 * @member {boolean} isServing
+                 * @memberof kvorum.kv.v1.ProbeResponse
+                 * @instance
+                 */
+                ProbeResponse.prototype.isServing = false;
+
+                /**
+                 * ProbeResponse isLeader.
+                 * @member {boolean} isLeader
+                 * @memberof kvorum.kv.v1.ProbeResponse
+                 * @instance
+                 */
+                ProbeResponse.prototype.isLeader = false;
+
+                /**
+                 * ProbeResponse holdsReadLease.
+                 * @member {boolean} holdsReadLease
+                 * @memberof kvorum.kv.v1.ProbeResponse
+                 * @instance
+                 */
+                ProbeResponse.prototype.holdsReadLease = false;
+
+                /**
+                 * ProbeResponse appliedIndex.
+                 * @member {number} appliedIndex
+                 * @memberof kvorum.kv.v1.ProbeResponse
+                 * @instance
+                 */
+                ProbeResponse.prototype.appliedIndex = 0;
+
+                /**
+                 * ProbeResponse stalenessMs.
+                 * @member {number|null|undefined} stalenessMs
+                 * @memberof kvorum.kv.v1.ProbeResponse
+                 * @instance
+                 */
+                ProbeResponse.prototype.stalenessMs = null;
+
+                /**
+                 * ProbeResponse leaderRoundTripMs.
+                 * @member {number|null|undefined} leaderRoundTripMs
+                 * @memberof kvorum.kv.v1.ProbeResponse
+                 * @instance
+                 */
+                ProbeResponse.prototype.leaderRoundTripMs = null;
+
+                /**
+                 * ProbeResponse membershipIndex.
+                 * @member {number} membershipIndex
+                 * @memberof kvorum.kv.v1.ProbeResponse
+                 * @instance
+                 */
+                ProbeResponse.prototype.membershipIndex = 0;
+
+                /**
+                 * ProbeResponse members.
+                 * @member {Array.<kvorum.kv.v1.IProbedMember>} members
+                 * @memberof kvorum.kv.v1.ProbeResponse
+                 * @instance
+                 */
+                ProbeResponse.prototype.members = $util.emptyArray;
+
+                // OneOf field names bound to virtual getters and setters
+                let $oneOfFields;
+
+                // Virtual OneOf for proto3 optional field
+                Object.defineProperty(ProbeResponse.prototype, "_stalenessMs", {
+                    get: $util.oneOfGetter($oneOfFields = ["stalenessMs"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                // Virtual OneOf for proto3 optional field
+                Object.defineProperty(ProbeResponse.prototype, "_leaderRoundTripMs", {
+                    get: $util.oneOfGetter($oneOfFields = ["leaderRoundTripMs"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                /**
+                 * Encodes the specified ProbeResponse message. Does not implicitly {@link kvorum.kv.v1.ProbeResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.kv.v1.ProbeResponse
+                 * @static
+                 * @param {kvorum.kv.v1.IProbeResponse} message ProbeResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ProbeResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.nodeId != null && Object.hasOwnProperty.call(message, "nodeId"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
+                    if (message.region != null && Object.hasOwnProperty.call(message, "region"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.region);
+                    if (message.isServing != null && Object.hasOwnProperty.call(message, "isServing"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).bool(message.isServing);
+                    if (message.isLeader != null && Object.hasOwnProperty.call(message, "isLeader"))
+                        writer.uint32(/* id 4, wireType 0 =*/32).bool(message.isLeader);
+                    if (message.holdsReadLease != null && Object.hasOwnProperty.call(message, "holdsReadLease"))
+                        writer.uint32(/* id 5, wireType 0 =*/40).bool(message.holdsReadLease);
+                    if (message.appliedIndex != null && Object.hasOwnProperty.call(message, "appliedIndex"))
+                        writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.appliedIndex);
+                    if (message.stalenessMs != null && Object.hasOwnProperty.call(message, "stalenessMs"))
+                        writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.stalenessMs);
+                    if (message.leaderRoundTripMs != null && Object.hasOwnProperty.call(message, "leaderRoundTripMs"))
+                        writer.uint32(/* id 8, wireType 0 =*/64).uint32(message.leaderRoundTripMs);
+                    if (message.membershipIndex != null && Object.hasOwnProperty.call(message, "membershipIndex"))
+                        writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.membershipIndex);
+                    if (message.members != null && message.members.length)
+                        for (let i = 0; i < message.members.length; ++i)
+                            $root.kvorum.kv.v1.ProbedMember.encode(message.members[i], writer.uint32(/* id 10, wireType 2 =*/82).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ProbeResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.kv.v1.ProbeResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.kv.v1.ProbeResponse} ProbeResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ProbeResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.kv.v1.ProbeResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.nodeId = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.region = reader.string();
+                                break;
+                            }
+                        case 3: {
+                                message.isServing = reader.bool();
+                                break;
+                            }
+                        case 4: {
+                                message.isLeader = reader.bool();
+                                break;
+                            }
+                        case 5: {
+                                message.holdsReadLease = reader.bool();
+                                break;
+                            }
+                        case 6: {
+                                message.appliedIndex = $number(reader.uint64());
+                                break;
+                            }
+                        case 7: {
+                                message.stalenessMs = reader.uint32();
+                                break;
+                            }
+                        case 8: {
+                                message.leaderRoundTripMs = reader.uint32();
+                                break;
+                            }
+                        case 9: {
+                                message.membershipIndex = $number(reader.uint64());
+                                break;
+                            }
+                        case 10: {
+                                if (!(message.members && message.members.length))
+                                    message.members = [];
+                                message.members.push($root.kvorum.kv.v1.ProbedMember.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ProbeResponse;
+            })();
+
+            v1.ProbedMember = (function() {
+
+                /**
+                 * Properties of a ProbedMember.
+                 * @memberof kvorum.kv.v1
+                 * @interface IProbedMember
+                 * @property {string|null} [address] ProbedMember address
+                 * @property {string|null} [region] ProbedMember region
+                 * @property {boolean|null} [isReplica] ProbedMember isReplica
+                 */
+
+                /**
+                 * Constructs a new ProbedMember.
+                 * @memberof kvorum.kv.v1
+                 * @classdesc Represents a ProbedMember.
+                 * @implements IProbedMember
+                 * @constructor
+                 * @param {kvorum.kv.v1.IProbedMember=} [properties] Properties to set
+                 */
+                function ProbedMember(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ProbedMember address.
+                 * @member {string} address
+                 * @memberof kvorum.kv.v1.ProbedMember
+                 * @instance
+                 */
+                ProbedMember.prototype.address = "";
+
+                /**
+                 * ProbedMember region.
+                 * @member {string} region
+                 * @memberof kvorum.kv.v1.ProbedMember
+                 * @instance
+                 */
+                ProbedMember.prototype.region = "";
+
+                /**
+                 * ProbedMember isReplica.
+                 * @member {boolean} isReplica
+                 * @memberof kvorum.kv.v1.ProbedMember
+                 * @instance
+                 */
+                ProbedMember.prototype.isReplica = false;
+
+                /**
+                 * Encodes the specified ProbedMember message. Does not implicitly {@link kvorum.kv.v1.ProbedMember.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.kv.v1.ProbedMember
+                 * @static
+                 * @param {kvorum.kv.v1.IProbedMember} message ProbedMember message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ProbedMember.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.address != null && Object.hasOwnProperty.call(message, "address"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.address);
+                    if (message.region != null && Object.hasOwnProperty.call(message, "region"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.region);
+                    if (message.isReplica != null && Object.hasOwnProperty.call(message, "isReplica"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).bool(message.isReplica);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ProbedMember message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.kv.v1.ProbedMember
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.kv.v1.ProbedMember} ProbedMember
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ProbedMember.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.kv.v1.ProbedMember();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.address = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.region = reader.string();
+                                break;
+                            }
+                        case 3: {
+                                message.isReplica = reader.bool();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ProbedMember;
+            })();
+
             /**
              * Consistency enum.
              * @name kvorum.kv.v1.Consistency
@@ -5979,6 +6484,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {kvorum.kv.v1.IBlobHead|null} [head] ReadBlobResponse head
                  * @property {Uint8Array|null} [data] ReadBlobResponse data
                  * @property {kvorum.kv.v1.IBlobCursor|null} [cursor] ReadBlobResponse cursor
+                 * @property {Uint8Array|null} [readVersionstamp] ReadBlobResponse readVersionstamp
                  */
 
                 /**
@@ -6021,6 +6527,14 @@ export const kvorum = $root.kvorum = (() => {
                 ReadBlobResponse.prototype.cursor = null;
 
                 /**
+                 * ReadBlobResponse readVersionstamp.
+                 * @member {Uint8Array} readVersionstamp
+                 * @memberof kvorum.kv.v1.ReadBlobResponse
+                 * @instance
+                 */
+                ReadBlobResponse.prototype.readVersionstamp = $util.newBuffer([]);
+
+                /**
                  * Encodes the specified ReadBlobResponse message. Does not implicitly {@link kvorum.kv.v1.ReadBlobResponse.verify|verify} messages.
                  * @function encode
                  * @memberof kvorum.kv.v1.ReadBlobResponse
@@ -6042,6 +6556,8 @@ export const kvorum = $root.kvorum = (() => {
                         writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.data);
                     if (message.cursor != null && Object.hasOwnProperty.call(message, "cursor"))
                         $root.kvorum.kv.v1.BlobCursor.encode(message.cursor, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                    if (message.readVersionstamp != null && Object.hasOwnProperty.call(message, "readVersionstamp"))
+                        writer.uint32(/* id 20, wireType 2 =*/162).bytes(message.readVersionstamp);
                     return writer;
                 };
 
@@ -6089,6 +6605,10 @@ export const kvorum = $root.kvorum = (() => {
                             }
                         case 3: {
                                 message.cursor = $root.kvorum.kv.v1.BlobCursor.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 20: {
+                                message.readVersionstamp = reader.bytes();
                                 break;
                             }
                         default:

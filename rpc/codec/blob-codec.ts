@@ -1,5 +1,7 @@
 /** The messages of the blob calls. The decoders throw `InvalidRequestError`. */
+import type { LogIndex } from '../../base/brand.ts';
 import { kvorum } from '../../protos/gen/kv.js';
+import { versionstampAt } from '../../storage/index.ts';
 import type { BlobCommand } from '../../storage/index.ts';
 import { limits } from '../../api/index.ts';
 import type { ReadConsistency } from '../../api/index.ts';
@@ -79,8 +81,11 @@ export function decodeReadBlob(bytes: Uint8Array): ReadBlobCall {
 }
 
 /** Encodes the first message of a read; `opened` is undefined for an absent key. */
-export function encodeOpenedBlob(opened: OpenedBlob | undefined): Uint8Array {
-  if (opened === undefined) return ReadBlobResponse.encode({}).finish();
+export function encodeOpenedBlob(opened: OpenedBlob | undefined, applied: LogIndex): Uint8Array {
+  if (opened === undefined) {
+    const readVersionstamp = applied > 0 ? versionstampAt(applied) : null;
+    return ReadBlobResponse.encode({ readVersionstamp }).finish();
+  }
   const { versionstamp, expiresAt = 0 } = opened.entry;
   const head = { versionstamp, bytes: opened.bytes, expireAtMs: expiresAt };
   return ReadBlobResponse.encode({ head, ...fieldsOf(opened, versionstamp) }).finish();

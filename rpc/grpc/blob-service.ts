@@ -76,7 +76,7 @@ export class BlobService {
       read: (state) => tryOpenBlob(state, database, call.key),
     });
     if (opened instanceof NotABlobError) throw opened;
-    yield encodeOpenedBlob(opened);
+    yield encodeOpenedBlob(opened, this.#gateway.state.appliedIndex);
     if (opened?.next === undefined) return;
     const cursor = { ...opened.next, versionstamp: opened.entry.versionstamp };
     yield* this.#readFrom(cursor, database, this.#nextDeadline());

@@ -33,6 +33,7 @@ import type {
 } from '../../net/index.ts';
 import { KvService, type UnaryResponse } from './kv-service.ts';
 import { PipelineService } from './pipeline-service.ts';
+import { respondToProbe } from './probe-service.ts';
 import type { ListenSession } from './queue-listen.ts';
 import type { QueueService } from './queue-service.ts';
 import { SharedBarrier } from '../../service/index.ts';
@@ -183,6 +184,9 @@ export class ClientServices {
         ),
       }),
       Get: this.#responding(get, (call, request) => this.#admitRead(call, request, read)),
+      Probe: this.#unary(this.#meters.status, (request) =>
+        respondToProbe(request, this.#deps.gateway),
+      ),
       List: this.#streaming(list, (...call) => kv.list(...call)),
       Atomic: this.#responding(atomic, (call, request) =>
         this.#admit(call, request, (...args) => kv.atomic(...args, call)),

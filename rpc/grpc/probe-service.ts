@@ -1,0 +1,37 @@
+/** `KV.Probe`: what a client needs in order to choose the node for its reads. */
+import { regionOf } from '../../base/region.ts';
+import { kvorum } from '../../protos/gen/kv.js';
+import type { Gateway } from '../../api/index.ts';
+import { decodeMessage } from '../codec/wire.ts';
+
+const { ProbeRequest, ProbeResponse } = kvorum.kv.v1;
+
+const uint32Max = 2 ** 32 - 1;
+
+/** Throws `InvalidRequestError`. */
+export function respondToProbe(request: Uint8Array, gateway: Gateway): Uint8Array {
+  const known = decodeMessage(request, (bytes) => ProbeRequest.decode(bytes));
+  const { nodeId, leaderId, role, members, membership, holdsReadLease = false } = gateway.status();
+  const membershipIndex = membership?.index ?? 0;
+  const listed = known.membershipIndex === membershipIndex ? [] : members;
+  return ProbeResponse.encode({
+    nodeId,
+    region: regionOf(members.find(({ id }) => id === nodeId)),
+    isServing: !gateway.isFenced && !gateway.lacksState,
+    isLeader: role === 'leader',
+    holdsReadLease,
+    appliedIndex: gateway.state.appliedIndex,
+    stalenessMs: wholeMs(gateway.ageMs()),
+    leaderRoundTripMs: wholeMs(members.find(({ id }) => id === leaderId)?.roundTripMs),
+    membershipIndex,
+    members: listed.map((member) => ({
+      address: member.grpcAddress,
+      region: regionOf(member),
+      isReplica: member.isReplica === true,
+    })),
+  }).finish();
+}
+
+function wholeMs(ms: number | undefined): number | null {
+  return ms === undefined ? null : Math.min(Math.ceil(ms), uint32Max);
+}
