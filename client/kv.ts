@@ -1,3 +1,4 @@
+import { formatVersionstamp } from '../storage/kv/model/index.ts';
 import type { AtomicWrite, QueueClient } from './core/index.ts';
 import { AtomicOperation, planSet } from './atomic-operation.ts';
 import type { Commit } from './atomic-operation.ts';
@@ -282,6 +283,14 @@ export class Kv {
   /** Returns a placeholder for the last part of a key passed to `set`. The commit replaces it with its versionstamp. */
   commitVersionstamp(): symbol {
     return commitVersionstampPart;
+  }
+
+  /**
+   * Returns a versionstamp at or after every commit that this `Kv` has made or seen. Another process that reads with it
+   * as `atLeastVersionstamp` sees them too.
+   */
+  seenVersionstamp(): string {
+    return formatVersionstamp(this.#calls.transport.seenVersionstamp);
   }
 
   /** Closes the database: pending calls reject and watches end. Throws `BadResource` if it is already closed. */

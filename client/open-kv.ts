@@ -100,7 +100,8 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
   };
   const route = await hold.until(findRoute(wanted, new SystemClock({ isBackground: true })));
   if (route.kind !== 'route') return undefined;
-  const claims = { timeoutMs, ...(token !== undefined && { token }) };
+  const monotonic = !/^\s*(?:false|0)\s*$/i.test(env('KVORUM_MONOTONIC') ?? '');
+  const claims = { timeoutMs, monotonic, ...(token !== undefined && { token }) };
   try {
     return await hold.until(followRoute(route, claims, { hold, openMs: timeoutMsDefault }));
   } catch (error) {
@@ -198,8 +199,8 @@ function isNotGrpcListener(error: KvorumCallError): boolean {
 }
 
 async function connect(target: OpenKvOptions, deps: ConnectDeps): Promise<Kv> {
-  const { endpoints, timeoutMs = timeoutMsDefault } = target;
-  const options = { ...target, timeoutMs, isBackground: true };
+  const { endpoints, timeoutMs = timeoutMsDefault, monotonic = true } = target;
+  const options = { ...target, timeoutMs, monotonic, isBackground: true };
   const clock = new SystemClock({ isBackground: true });
   // Through a proxy that buffers requests, the check below would only time out.
   const opening = { isOver: false, isWebServer: false };
@@ -219,6 +220,8 @@ async function connect(target: OpenKvOptions, deps: ConnectDeps): Promise<Kv> {
     throw isNotGrpc ? new NotGrpcError(endpoints, error) : error;
   }
   opening.isOver = true;
+  const isEmbedded = deps.closeNode !== undefined;
+  if (!isEmbedded) transport.useNearestNodes();
   const calls = new Calls({ timeoutMs }, { transport, clock, ...deps });
   const queues = { ...options, timeoutMs: listenMsMax };
   const admin = new AdminClient(queues, { clock, pin });

@@ -7,6 +7,8 @@ const grpcForm = /^(https?:\/\/)?([^/:[\]]+|\[[^\]]+\]):(\d+)\/?$/;
 type CommonOptions = {
   /** The default time limit of a call in milliseconds, retries included. Default: 10,000. */
   readonly timeoutMs?: number;
+  /** Whether eventual reads see this client's own writes and never go back in time. Default: true. */
+  readonly monotonic?: boolean;
 };
 
 /** Options for connecting to a cluster. */
@@ -49,6 +51,10 @@ export function resolveTarget(target: KvTarget): OpenKvOptions | OpenPathOptions
   }
   const given: unknown = target;
   if (typeof given !== 'object' || given === null) throw noTarget();
+  const monotonic: unknown = Reflect.get(given, 'monotonic');
+  if (monotonic !== undefined && typeof monotonic !== 'boolean') {
+    throw new TypeError('monotonic must be true or false');
+  }
   if ('path' in target) {
     if (typeof target.path === 'string' && target.path !== '') return target;
     throw new TypeError(

@@ -48,6 +48,11 @@ export type KvReadOptions = KvCallOptions & {
   maxStalenessMs?: number;
   /** For eventual reads: sees at least the commit with this versionstamp and all earlier ones. */
   atLeastVersionstamp?: string;
+  /**
+   * For eventual reads: sees at least what this `Kv` has written or seen, or fails with `TOO_STALE`. Default: the
+   * `monotonic` given to `openKv`, or true.
+   */
+  monotonic?: boolean;
   /** Adds `expireAt` to each entry that exists. */
   withExpiry?: boolean;
 };

@@ -7,6 +7,7 @@ import { encodeConsistency, type ReadConsistency } from './codec/kv-codec.ts';
 import { KvorumCallError } from './errors.ts';
 import { explainOlderNode } from './older-nodes.ts';
 import { resumableStream, type ResumableDeps } from './resumable-stream.ts';
+import type { SeenCommits } from './seen-commits.ts';
 import type { Clock } from '../../base/clock.ts';
 
 const { AbortBlobRequest, BeginBlobRequest, BeginBlobResponse, WriteBlobRequest } = kvorum.kv.v1;
@@ -31,6 +32,7 @@ export type BlobClientDeps = {
   /** Calls the leader, and retries even after an unknown outcome. */
   readonly call: (path: string, request: Uint8Array, options: BlobOptions) => Promise<Uint8Array>;
   readonly streamDeps: () => ResumableDeps;
+  readonly seen?: SeenCommits;
   readonly clock: Clock;
   readonly timeoutMs: number;
 };
@@ -77,7 +79,8 @@ export class BlobClient {
     options: BlobOptions & ReadConsistency = {},
   ): AsyncGenerator<BlobPart, void, undefined> {
     const { timeoutMs = this.#deps.timeoutMs, signal } = options;
-    const start = { key, ...encodeConsistency(options) };
+    const { seen } = this.#deps;
+    const start = { key, ...encodeConsistency(options, seen?.boundOf(options)) };
     let cursor: kvorum.kv.v1.IBlobCursor | undefined;
     const responses = resumableStream(
       {
@@ -90,7 +93,8 @@ export class BlobClient {
       this.#deps.streamDeps(),
     );
     try {
-      for await (const { head, data, cursor: next } of responses) {
+      for await (const { head, data, cursor: next, readVersionstamp } of responses) {
+        seen?.add(head?.versionstamp ?? readVersionstamp);
         if (!head && cursor === undefined) return;
         // A missing field decodes as an empty array, not as bytes.
         const bytes = data.length > 0 ? data : noBytes;

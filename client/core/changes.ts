@@ -7,6 +7,7 @@ import type { Value } from '../../storage/index.ts';
 import { decodeEntry } from './codec/kv-codec.ts';
 import { requireFresh, failureAt, resumableStream } from './resumable-stream.ts';
 import type { ResumableCall, ResumableDeps } from './resumable-stream.ts';
+import type { SeenCommits } from './seen-commits.ts';
 
 const { ChangeKind, ChangesRequest, ChangesResponse, ResyncReason } = kvorum.kv.v1;
 
@@ -63,11 +64,12 @@ export type ChangesOptions = Pick<ResumableCall<unknown>, 'timeoutMs' | 'signal'
   readonly since: Uint8Array | undefined;
   /** Reports range deletions in commits, instead of as a resync. */
   readonly rangeDeletes?: boolean | undefined;
+  readonly seen?: SeenCommits;
 };
 
 /** See `KvorumClient.changes`. */
 export function followChanges(
-  { range, since, rangeDeletes, timeoutMs, signal }: ChangesOptions,
+  { range, since, rangeDeletes, timeoutMs, signal, seen }: ChangesOptions,
   deps: ResumableDeps,
 ): AsyncGenerator<ChangesEvent, void, undefined> {
   let position = since;
@@ -92,6 +94,7 @@ export function followChanges(
           throw failureAt(node.channel, 'no longer has the requested changes');
         }
         position = event.versionstamp ?? position;
+        seen?.add(event.versionstamp);
         // A node's first message is a progress event, so replacing it loses no commit.
         const needsResync = hasDiverged && event.kind === 'progress';
         hasDiverged = false;

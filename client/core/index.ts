@@ -2,6 +2,7 @@
  * The gRPC client beneath `openKv`, the command line and the simulator. It works on encoded keys and values.
  * `KvorumClient`, `AdminClient`, `CatalogClient` and `QueueClient` choose endpoints and retry. Beneath them, each
  * endpoint has a `Channel` (calls), a `Pipeline` (batching) and a `Link` (connections). `codec/` converts messages.
+ * A `KvorumClient` chooses through its `Router`, which knows the leader and, from `nearest/`, the nodes' distances.
  *
  * A write fails as "not-applied" only if it was never sent, or the node or gRPC rejected it. A request that was sent
  * and got no response has an unknown outcome, and is resent only if it is idempotent: a read, or a write in a session.
@@ -20,7 +21,6 @@ export type { ChangesEvent } from './changes.ts';
 export { Channel } from './channel.ts';
 export type { ChannelOptions, ClientChannel, BidiChannel } from './channel.ts';
 export { KvorumClient } from './client.ts';
-export type { CallOptions, ReadOptions } from './client.ts';
 export { ClusterPin } from './cluster-pin.ts';
 export {
   decodeAtomicResponse,
@@ -41,7 +41,9 @@ export { KvorumCallError } from './errors.ts';
 export { QueueClient } from './queue-client.ts';
 export type { MessageOutcome } from './queue-handlers.ts';
 export type { QueueMessage } from './listen-call.ts';
+export type { ReadOptions } from './reads.ts';
 export { mayResume } from './resumable-stream.ts';
+export type { CallOptions } from './router.ts';
 export type { ClientSession } from './session.ts';
 export { findRoute } from './url-route.ts';
 export type { NoRoute, Route } from './url-route.ts';

@@ -42,6 +42,8 @@ export type ResumableDeps = {
     readonly count: number;
     readonly current: () => ClientChannel;
     readonly moveOn: () => void;
+    /** True if `current` would now return a much nearer node. */
+    readonly hasNearer?: () => boolean;
   };
 };
 
@@ -59,6 +61,7 @@ export async function* resumableStream<Value>(
     const channel = endpoints.current();
     const beganAt = clock.monotonic();
     let failure = failureAt(channel, 'ended the stream');
+    let hasNearer = false;
     try {
       for await (const message of messagesOf(call, { channel, clock })) {
         const value = call.read(message, {
@@ -68,9 +71,12 @@ export async function* resumableStream<Value>(
         });
         servedAt = clock.monotonic();
         failoverCount = 0;
-        if (value === undefined) continue;
-        yield value;
-        servedAt = clock.monotonic();
+        if (value !== undefined) {
+          yield value;
+          servedAt = clock.monotonic();
+        }
+        hasNearer = endpoints.hasNearer?.() === true;
+        if (hasNearer) break;
       }
     } catch (error) {
       if (isAborted()) return;
@@ -78,6 +84,7 @@ export async function* resumableStream<Value>(
       failure = error;
       call.onFailure?.(error);
     }
+    if (hasNearer) continue;
     // The time spent detecting a silent node does not count, because the others have not been tried yet.
     if (servedAt >= beganAt) servedAt = clock.monotonic();
     if (clock.monotonic() - servedAt + backoffMs >= timeoutMs) throw failure;

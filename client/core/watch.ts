@@ -7,14 +7,16 @@ import {
 } from './codec/kv-codec.ts';
 import { requireFresh, failureAt, resumableStream } from './resumable-stream.ts';
 import type { ResumableCall, ResumableDeps } from './resumable-stream.ts';
+import type { SeenCommits } from './seen-commits.ts';
 
 export type WatchOptions = Pick<ResumableCall<unknown>, 'timeoutMs' | 'signal'> & {
   readonly keys: readonly Uint8Array[];
+  readonly seen?: SeenCommits;
 };
 
 /** See `KvorumClient.watch`. */
 export function watchKeys(
-  { keys, timeoutMs, signal }: WatchOptions,
+  { keys, timeoutMs, signal, seen }: WatchOptions,
   deps: ResumableDeps,
 ): AsyncGenerator<WatchState, void, undefined> {
   const request = encodeWatchRequest(keys);
@@ -29,7 +31,10 @@ export function watchKeys(
       isNewest: isStateMessage,
       read: (message, node) => {
         const decoded = decodeWatchResponse(message);
-        if (decoded.kind === 'state') return tracker.compare(decoded);
+        if (decoded.kind === 'state') {
+          seen?.addEntries(decoded.entries, decoded.versionstamp);
+          return tracker.compare(decoded);
+        }
         requireFresh(decoded.stalenessMs, node);
         if (tracker.isAheadOfNode)
           throw failureAt(node.channel, 'is behind the state that the watch last emitted');

@@ -25,7 +25,7 @@ import { Writer } from './writer.ts';
 
 export type Transport = Pick<
   KvorumClient,
-  'get' | 'list' | 'watch' | 'changes' | 'blobs' | 'openSession' | 'close'
+  'get' | 'list' | 'watch' | 'changes' | 'blobs' | 'openSession' | 'seenVersionstamp' | 'close'
 >;
 
 /** The server's limit. */
@@ -305,13 +305,14 @@ export class Calls {
   }
 
   readOptionsOf(options: KvReadOptions): ReadOptions & { readonly timeoutMs: number } {
-    const { consistency, maxStalenessMs, atLeastVersionstamp, signal } = options;
+    const { consistency, maxStalenessMs, atLeastVersionstamp, monotonic, signal } = options;
     const timeoutMs = this.#timeoutOf(options);
     return {
       consistency: checkConsistency(consistency),
       timeoutMs,
       ...(signal !== undefined && { signal }),
       ...(options.withExpiry === true && { withExpiry: true }),
+      ...(typeof monotonic === 'boolean' && { monotonic }),
       ...(maxStalenessMs !== undefined && { maxStalenessMs }),
       ...(atLeastVersionstamp !== undefined && {
         atLeastVersionstamp: stampBytes(atLeastVersionstamp),

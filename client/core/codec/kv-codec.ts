@@ -50,12 +50,14 @@ export type ClientEntry = {
 
 type ClientConsistency = 'strong' | 'eventual';
 
-/** The two bounds apply only to eventual reads; see GetRequest. */
+/** The bounds apply only to eventual reads; see GetRequest. */
 export type ReadConsistency = {
   /** Default: strong. */
   readonly consistency?: ClientConsistency;
   readonly maxStalenessMs?: number;
   readonly atLeastVersionstamp?: Uint8Array;
+  /** Raises `atLeastVersionstamp` to what the client has seen. Default: the client's option. */
+  readonly monotonic?: boolean;
   /** Requests each entry's `expireAtMs`. */
   readonly withExpiry?: boolean;
 };
@@ -142,10 +144,11 @@ export type AtomicOutcome = Exclude<AtomicResult, { readonly kind: 'rejected' }>
 export function encodeGetRequest(
   keys: readonly Uint8Array[],
   options: ReadConsistency,
+  atLeast?: Uint8Array,
 ): Uint8Array {
   return GetRequest.encode({
     keys: [...keys],
-    ...encodeConsistency(options),
+    ...encodeConsistency(options, atLeast),
     ...(options.withExpiry === true && { withExpiry: true }),
   }).finish();
 }
@@ -155,8 +158,8 @@ export function decodeGetResponse(bytes: Uint8Array): GetResult {
   return { entries: response.entries.map(decodeEntry), readAt: decodeReadAt(response) };
 }
 
-export function encodeListRequest(selector: ListSelector): Uint8Array {
-  return ListRequest.encode({ ...selector, ...encodeConsistency(selector) }).finish();
+export function encodeListRequest(selector: ListSelector, atLeast?: Uint8Array): Uint8Array {
+  return ListRequest.encode({ ...selector, ...encodeConsistency(selector, atLeast) }).finish();
 }
 
 export function decodeListResponse(bytes: Uint8Array): ListPage {
@@ -286,12 +289,15 @@ function addExpiry(
   return wire;
 }
 
-export function encodeConsistency(options: ReadConsistency): {
+export function encodeConsistency(
+  options: ReadConsistency,
+  atLeastVersionstamp = options.atLeastVersionstamp,
+): {
   readonly consistency: kvorum.kv.v1.Consistency;
   readonly maxStalenessMs?: number;
   readonly atLeastVersionstamp?: Uint8Array;
 } {
-  const { consistency, maxStalenessMs, atLeastVersionstamp } = options;
+  const { consistency, maxStalenessMs } = options;
   return {
     consistency:
       consistency === 'eventual'

@@ -5,7 +5,7 @@ import { OutcomeUnknownError } from '../../../client/errors.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import type { AtomicOutcome, ClientEntry } from '../../../client/core/codec/kv-codec.ts';
 import { ClientSession } from '../../../client/core/session.ts';
-import type { CallOptions } from '../../../client/core/client.ts';
+import type { CallOptions } from '../../../client/core/router.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
 const never = new Promise<never>(() => undefined);

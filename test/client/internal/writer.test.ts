@@ -3,7 +3,7 @@ import { Writer } from '../../../client/internal/writer.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import { ClientSession } from '../../../client/core/session.ts';
 import type { AtomicOutcome } from '../../../client/core/codec/kv-codec.ts';
-import type { CallOptions } from '../../../client/core/client.ts';
+import type { CallOptions } from '../../../client/core/router.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
 const write = { checks: [], mutations: [] };

@@ -1,0 +1,281 @@
+/**
+ * The nodes that a client has learned of, with their distance and health. Calls start the probes that are due and never
+ * wait for them, so there is no timer, and an idle client sends nothing.
+ *
+ * In a cluster without regions or replicas, only eventual reads and streams are routed, and they stay with the client's
+ * endpoint while it is healthy and about as near as any node.
+ */
+import type { Clock } from '../../../base/clock.ts';
+import { defaultRegion } from '../../../base/region.ts';
+import { locateMember } from '../../../net/index.ts';
+import type { ClientChannel } from '../channel.ts';
+import type { SeenCommits } from '../seen-commits.ts';
+import { isWebEndpoint } from '../web-connection.ts';
+import { probe, type NodeReport, type ProbeResult } from './probe.ts';
+import { freshMsMax, rankNodes, type Ranking } from './ranking.ts';
+
+/** Between probes of one node. In a large cluster, `perNode` bounds the rate of all probes together. */
+const intervalMs = { near: 2000, far: 10_000, perNode: 250 };
+/** How long a node that failed is avoided. It doubles while probes fail. An address may never work from here. */
+const avoidMs = { first: 1000, max: 5000, unknownMax: 30_000 };
+const sweepMs = 250;
+const probesAtOnceMax = 8;
+/** A cluster's members and replicas. */
+const membersMax = 64;
+/** A node's round trip is the shortest of its last samples, because load only ever adds to one. */
+const samples = { first: 3, max: 5 };
+/** How long a read waits, besides twice the round trips that it may need, before it tries another node. */
+const patienceMs = 500;
+
+type KnownNode = {
+  channel: ClientChannel;
+  /** A configured endpoint. The router owns its channel. */
+  readonly isEndpoint: boolean;
+  report: NodeReport | undefined;
+  roundTripsMs: readonly number[];
+  /** 0 unless its last probe or call failed. */
+  avoidMs: number;
+  probedAt: number;
+  probeAt: number;
+  isProbing: boolean;
+};
+
+type NearestNodesDeps = {
+  readonly clock: Clock;
+  readonly endpoints: readonly ClientChannel[];
+  /** The endpoint that the client uses now. */
+  readonly current: () => ClientChannel;
+  readonly openChannel: (endpoint: string) => ClientChannel;
+  readonly seen: SeenCommits;
+};
+
+export class NearestNodes {
+  readonly #deps: NearestNodesDeps;
+  /** By address, the endpoints first. */
+  readonly #nodes = new Map<string, KnownNode>();
+  #ranking: Ranking = rankNodes([], { home: undefined, seenIndex: 0 });
+  #membershipIndex = 0;
+  #hasRegionsOrReplicas = false;
+  /** Until then only the current endpoint is probed, to learn of regions and replicas. */
+  #measuresAll = false;
+  #sweepAt = -Infinity;
+  #probeCount = 0;
+  #turn: number;
+  #isClosed = false;
+
+  constructor(deps: NearestNodesDeps) {
+    this.#deps = deps;
+    for (const channel of deps.endpoints) this.#add(channel, true);
+    // Random enough across clients, so that their first reads and watches are spread too.
+    this.#turn = Math.floor((deps.clock.monotonic() % 1) * 1000);
+    this.#sweep();
+  }
+
+  /** The nodes that are healthy and in touch with the leader, nearest first. */
+  get fresh(): readonly ClientChannel[] {
+    return this.#ranking.fresh;
+  }
+
+  /** The node that should forward a call if the leader cannot be reached. Undefined: the current endpoint. */
+  get forwarder(): ClientChannel | undefined {
+    const { eventual, fresh } = this.#ranking;
+    return this.#hasRegionsOrReplicas && fresh.length > 0 ? eventual[0] : undefined;
+  }
+
+  /** Starts the probes that are due. Call it before choosing a node. */
+  refresh(isEventual: boolean): void {
+    const isFirstEventual = isEventual && !this.#measuresAll;
+    this.#measuresAll ||= isEventual;
+    if (isFirstEventual || this.#deps.clock.monotonic() >= this.#sweepAt) this.#sweep();
+  }
+
+  /** Returns the node whose turn it is. Undefined if none is known to be better than the leader or the endpoint. */
+  pick(consistency: 'strong' | 'eventual'): ClientChannel | undefined {
+    if (!this.#hasRegionsOrReplicas && (consistency === 'strong' || this.#isEndpointGood())) {
+      return undefined;
+    }
+    const sharing = this.#ranking[consistency];
+    if (sharing.length === 0) return undefined;
+    const channel = sharing[this.#turn++ % sharing.length];
+    if (channel?.isConnected !== false) return channel;
+    this.avoid(channel);
+    return this.pick(consistency);
+  }
+
+  isFar(channel: ClientChannel): boolean {
+    return this.#ranking.far.has(channel);
+  }
+
+  isAvoided({ endpoint }: ClientChannel): boolean {
+    return (this.#nodes.get(endpoint)?.avoidMs ?? 0) > 0;
+  }
+
+  /** Returns how long a read should wait for this node, if it is measured and another one could take over. */
+  patienceMs(channel: ClientChannel, isEventual: boolean): number | undefined {
+    if (this.fresh.length < 2 || !(isEventual || this.#hasRegionsOrReplicas)) return undefined;
+    const node = this.#nodes.get(channel.endpoint);
+    if (node?.report === undefined) return undefined;
+    const { leaderRoundTripMs } = node.report;
+    const toLeaderMs = leaderRoundTripMs === Infinity ? 0 : leaderRoundTripMs;
+    return patienceMs + 2 * (Math.min(...node.roundTripsMs) + toLeaderMs);
+  }
+
+  /** Call this when a node has failed a call. It gets no reads until it responds to a later probe. */
+  avoid({ endpoint }: ClientChannel): void {
+    const node = this.#nodes.get(endpoint);
+    if (node === undefined || node.avoidMs > 0) return;
+    this.#backOff(node);
+    this.#rank();
+    this.recheck();
+  }
+
+  /** Call this with the staleness of each eventual read, which shows a lagging node sooner than its next probe. */
+  noteStaleness(channel: ClientChannel, stalenessMs = Infinity): void {
+    if (stalenessMs > freshMsMax && this.fresh.includes(channel)) this.avoid(channel);
+  }
+
+  /** Probes the nodes early, because what made one fail may have hit others. */
+  recheck(): void {
+    for (const node of this.#nodes.values()) {
+      if (node.avoidMs === 0) node.probeAt = Math.min(node.probeAt, node.probedAt + avoidMs.first);
+    }
+    this.#sweep();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const { channel, isEndpoint } of this.#nodes.values()) if (!isEndpoint) channel.close();
+  }
+
+  #isEndpointGood(): boolean {
+    const current = this.#deps.current();
+    if (this.#ranking.near.has(current)) return true;
+    const node = this.#nodes.get(current.endpoint);
+    return node?.report === undefined && node?.avoidMs === 0;
+  }
+
+  #sweep(): void {
+    if (this.#isClosed) return;
+    const now = this.#deps.clock.monotonic();
+    const current = this.#deps.current();
+    this.#sweepAt = now + sweepMs;
+    const due = [...this.#nodes.values()].filter(
+      ({ channel, isProbing, probeAt }) =>
+        !isProbing &&
+        probeAt <= now &&
+        (channel === current || (this.#measuresAll && !isWebEndpoint(channel.endpoint))),
+    );
+    const oldestFirst = due.toSorted((a, b) => a.probeAt - b.probeAt);
+    for (const node of oldestFirst.slice(0, probesAtOnceMax - this.#probeCount)) {
+      void this.#measure(node);
+    }
+  }
+
+  async #measure(node: KnownNode): Promise<void> {
+    const { clock } = this.#deps;
+    node.isProbing = true;
+    this.#probeCount += 1;
+    let result: ProbeResult;
+    do {
+      result = await probe(node.channel, this.#membershipIndex, clock);
+      if (this.#isClosed || this.#nodes.get(node.channel.endpoint) !== node) break;
+      this.#record(node, result);
+    } while (result.kind === 'report' && node.roundTripsMs.length < samples.first);
+    node.isProbing = false;
+    this.#probeCount -= 1;
+    this.#sweep();
+  }
+
+  #record(node: KnownNode, result: ProbeResult): void {
+    node.probedAt = this.#deps.clock.monotonic();
+    if (result.kind === 'report') {
+      const { report, sentAt, roundTripMs } = result;
+      this.#deps.seen.rewindIfLost(report, sentAt);
+      node.roundTripsMs = [roundTripMs, ...node.roundTripsMs].slice(0, samples.max);
+      // A URL is slower than gRPC, and may lead to another node each time. Its client dials no other address.
+      if (!isWebEndpoint(node.channel.endpoint)) this.#learn(node, report);
+    }
+    if (result.kind === 'failed') this.#onUnreachable(node);
+    else node.avoidMs = 0;
+    if (result.kind === 'unsupported') node.report = undefined;
+    this.#rank();
+    if (result.kind !== 'failed') node.probeAt = node.probedAt + this.#intervalOf(node);
+  }
+
+  #intervalOf({ channel, report }: KnownNode): number {
+    // A node that is catching up, or was cut off, should get its reads back soon.
+    const isUrgent = this.#hasRegionsOrReplicas || (report?.stalenessMs ?? 0) > freshMsMax;
+    const ms = isUrgent && !this.isFar(channel) ? intervalMs.near : intervalMs.far;
+    return Math.max(ms, intervalMs.perNode * this.#nodes.size);
+  }
+
+  #onUnreachable(node: KnownNode): void {
+    this.#backOff(node);
+    if (node.isEndpoint || node.channel.isConnected === true) return;
+    // A pending dial would keep the process alive.
+    node.channel.close();
+    node.channel = this.#deps.openChannel(node.channel.endpoint);
+  }
+
+  #backOff(node: KnownNode): void {
+    const msMax = node.report === undefined ? avoidMs.unknownMax : avoidMs.max;
+    node.avoidMs = Math.min(Math.max(avoidMs.first, 2 * node.avoidMs), msMax);
+    node.probeAt = this.#deps.clock.monotonic() + node.avoidMs;
+  }
+
+  #learn(node: KnownNode, report: NodeReport): void {
+    node.report = report;
+    const { members, membershipIndex, isLeader } = report;
+    // The leader's membership may be the older one, if a later change was never committed.
+    const isCurrent =
+      membershipIndex > this.#membershipIndex || (isLeader && report.stalenessMs <= freshMsMax);
+    if (members.length === 0 || !isCurrent) return;
+    this.#membershipIndex = membershipIndex;
+    this.#hasRegionsOrReplicas = members.some(
+      ({ region, isReplica }) => region !== defaultRegion || isReplica === true,
+    );
+    this.#measuresAll ||= this.#hasRegionsOrReplicas;
+    const endpoints = this.#deps.endpoints.map(({ endpoint }) => endpoint);
+    const namedBy = node.channel.endpoint;
+    const addresses = members
+      .slice(0, membersMax)
+      .map(({ address }) => locateMember(address ?? '', { namedBy, endpoints }));
+    this.#keepOnly(addresses);
+  }
+
+  #keepOnly(addresses: readonly string[]): void {
+    for (const [address, { channel, isEndpoint }] of this.#nodes) {
+      if (isEndpoint || addresses.includes(address)) continue;
+      this.#nodes.delete(address);
+      channel.close();
+    }
+    for (const address of addresses) {
+      if (!this.#nodes.has(address)) this.#add(this.#deps.openChannel(address), false);
+    }
+  }
+
+  #add(channel: ClientChannel, isEndpoint: boolean): void {
+    const now = this.#deps.clock.monotonic();
+    this.#nodes.set(channel.endpoint, {
+      channel,
+      isEndpoint,
+      report: undefined,
+      roundTripsMs: [],
+      avoidMs: 0,
+      probedAt: now,
+      probeAt: now,
+      isProbing: false,
+    });
+  }
+
+  #rank(): void {
+    const nodes = [...this.#nodes.values()];
+    const home = nodes.find(({ isEndpoint, report }) => isEndpoint && report)?.report?.region;
+    const measured = nodes.flatMap(({ channel, report, roundTripsMs, avoidMs: avoided }) =>
+      report === undefined || avoided > 0
+        ? []
+        : { channel, report, roundTripMs: Math.min(...roundTripsMs) },
+    );
+    this.#ranking = rankNodes(measured, { home, seenIndex: this.#deps.seen.index });
+  }
+}

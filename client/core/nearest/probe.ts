@@ -1,0 +1,81 @@
+/** Asks one node how well it can serve reads, and times the call. */
+import type { Clock } from '../../../base/clock.ts';
+import { kvorum } from '../../../protos/gen/kv.js';
+import { grpcCodes } from '../../../rpc/codec/index.ts';
+import type { ClientChannel } from '../channel.ts';
+import { KvorumCallError } from '../errors.ts';
+
+const { ProbeRequest, ProbeResponse } = kvorum.kv.v1;
+
+/** Four round trips to the other side of the world, with a margin. */
+const connectMsMax = 2000;
+const responseMsMax = 1000;
+
+/** See ProbeResponse in protos/kv.proto. A time that the node does not know is infinite. */
+export type NodeReport = {
+  readonly id: string;
+  readonly region: string;
+  readonly isServing: boolean;
+  readonly isLeader: boolean;
+  readonly holdsReadLease: boolean;
+  readonly appliedIndex: number;
+  readonly stalenessMs: number;
+  readonly leaderRoundTripMs: number;
+  readonly membershipIndex: number;
+  /** Empty if the client has this membership already. */
+  readonly members: readonly kvorum.kv.v1.IProbedMember[];
+};
+
+export type ProbeResult =
+  | {
+      readonly kind: 'report';
+      readonly report: NodeReport;
+      readonly sentAt: number;
+      readonly roundTripMs: number;
+    }
+  /** A node of release 0.1.0, or a proxy that does not pass the call. */
+  | { readonly kind: 'unsupported' }
+  | { readonly kind: 'failed' };
+
+/** Never rejects: nobody awaits a probe, and an address or a response may be malformed. */
+export async function probe(
+  channel: ClientChannel,
+  membershipIndex: number,
+  clock: Clock,
+): Promise<ProbeResult> {
+  try {
+    if (!(await channel.connect(clock.wall() + connectMsMax))) return { kind: 'failed' };
+    const request = ProbeRequest.encode({ membershipIndex }).finish();
+    const timing = { deadline: clock.wall() + responseMsMax };
+    const sentAt = clock.monotonic();
+    const response = await channel.unary('/kvorum.kv.v1.KV/Probe', request, timing);
+    const roundTripMs = clock.monotonic() - sentAt;
+    return { kind: 'report', report: decodeReport(response), sentAt, roundTripMs };
+  } catch (error) {
+    return { kind: isRefusal(error) ? 'unsupported' : 'failed' };
+  }
+}
+
+function isRefusal(error: unknown): boolean {
+  return (
+    error instanceof KvorumCallError &&
+    (error.grpcCode === grpcCodes.UNIMPLEMENTED || error.httpStatus === 404)
+  );
+}
+
+function decodeReport(bytes: Uint8Array): NodeReport {
+  const response = ProbeResponse.decode(bytes);
+  const { region, isServing, isLeader, holdsReadLease, appliedIndex } = response;
+  return {
+    id: response.nodeId,
+    region,
+    isServing,
+    isLeader,
+    holdsReadLease,
+    appliedIndex,
+    stalenessMs: response.stalenessMs ?? Infinity,
+    leaderRoundTripMs: response.leaderRoundTripMs ?? Infinity,
+    membershipIndex: response.membershipIndex,
+    members: response.members,
+  };
+}

@@ -1,0 +1,194 @@
+/** Gets and lists. Each attempt has a timeout of its own, so that a node that hangs or lags does not use up the call's. */
+import type { Clock, Timer } from '../../base/clock.ts';
+import type { CallTiming, ClientChannel } from './channel.ts';
+import {
+  decodeGetResponse,
+  decodeListResponse,
+  encodeGetRequest,
+  encodeListRequest,
+  type GetResult,
+  type ListPage,
+  type ListSelector,
+  type ReadConsistency,
+} from './codec/kv-codec.ts';
+import { KvorumCallError } from './errors.ts';
+import { requireExpiries } from './older-nodes.ts';
+import { failureAt } from './resumable-stream.ts';
+import type { CallOptions, RetryPolicy, Router } from './router.ts';
+import type { SeenCommits } from './seen-commits.ts';
+
+export type ReadOptions = CallOptions & ReadConsistency;
+
+export type ListOptions = CallOptions & {
+  /** Whether `timeoutMs` bounds the whole list (the default) or only the wait for each page. */
+  readonly timeoutOf?: 'list' | 'page';
+};
+
+type ReadsDeps = {
+  readonly clock: Clock;
+  readonly router: Router;
+  readonly seen: SeenCommits;
+  readonly timeoutMs: number;
+};
+
+export class Reads {
+  readonly #deps: ReadsDeps;
+
+  constructor(deps: ReadsDeps) {
+    this.#deps = deps;
+  }
+
+  /** See `KvorumClient.read`. */
+  async get(keys: readonly Uint8Array[], options: ReadOptions): Promise<GetResult> {
+    const { clock, router, seen } = this.#deps;
+    const attempts = new ReadAttempts(options, this.#deps);
+    let response: Uint8Array;
+    try {
+      response = await router.call(options, attempts, (channel, { deadline, signal }) => {
+        const request = encodeGetRequest(keys, options, seen.boundOf(options));
+        const timing = {
+          deadline: Math.min(deadline, clock.wall() + attempts.begin(channel)),
+          signal,
+        };
+        return channel.unary('/kvorum.kv.v1.KV/Get', request, timing);
+      });
+    } catch (error) {
+      throw attempts.explain(error);
+    }
+    const result = decodeGetResponse(response);
+    attempts.succeed(result.readAt.stalenessMs);
+    seen.addEntries(result.entries, result.readAt.versionstamp);
+    return requireExpiries(result, options);
+  }
+
+  /** See `KvorumClient.list`. */
+  async *list(
+    selector: ListSelector,
+    options: ListOptions,
+  ): AsyncGenerator<ListPage, void, undefined> {
+    const { clock, router, seen } = this.#deps;
+    const { timeoutMs = this.#deps.timeoutMs, timeoutOf = 'list' } = options;
+    const pageMs = timeoutOf === 'page' ? timeoutMs : Infinity;
+    const attempts = new ReadAttempts(selector, this.#deps);
+    const { first, rest } = await router
+      .call(options, attempts, async (channel, { deadline, signal }) => {
+        const request = encodeListRequest(selector, seen.boundOf(selector));
+        const timing = { deadline, signal, firstPageMs: attempts.begin(channel), pageMs };
+        const messages = listOn(channel, request, timing, clock);
+        return { first: await messages.next(), rest: messages };
+      })
+      .catch((error: unknown) => {
+        throw attempts.explain(error);
+      });
+    try {
+      if (first.done === true) return;
+      const page = decodeListResponse(first.value);
+      attempts.succeed(page.readAt.stalenessMs);
+      // A list also shows which keys are absent.
+      seen.add(page.readAt.versionstamp);
+      yield requireExpiries(page, selector);
+      for await (const message of rest)
+        yield requireExpiries(decodeListResponse(message), selector);
+    } finally {
+      await rest.return();
+    }
+  }
+}
+
+/** The attempts of one read. */
+class ReadAttempts implements RetryPolicy {
+  readonly purpose: 'strong' | 'eventual';
+  readonly mayBeImpossible: boolean;
+  readonly #read: ReadConsistency;
+  readonly #deps: ReadsDeps;
+  #channel: ClientChannel | undefined;
+  #scale = 1;
+  #tooStale: KvorumCallError | undefined;
+
+  constructor(read: ReadConsistency, deps: ReadsDeps) {
+    this.purpose = read.consistency ?? 'strong';
+    this.mayBeImpossible = !deps.seen.includes(read.atLeastVersionstamp);
+    this.#read = read;
+    this.#deps = deps;
+  }
+
+  /** Returns the attempt's timeout. It grows, because a large response may need longer. */
+  begin(channel: ClientChannel): number {
+    const isEventual = this.purpose === 'eventual';
+    const timeoutMs = this.#scale * this.#deps.router.patienceMs(channel, isEventual);
+    this.#scale *= isEventual ? 4 : 2;
+    this.#channel = channel;
+    return timeoutMs;
+  }
+
+  mayRetry(error: KvorumCallError): boolean {
+    if (error.code === 'TOO_STALE') this.#tooStale = error;
+    return error.retryable || error.code === 'DEADLINE_EXCEEDED';
+  }
+
+  succeed(stalenessMs: number | undefined): void {
+    if (this.purpose === 'strong' || this.#channel === undefined) return;
+    this.#deps.router.noteStaleness(this.#channel, stalenessMs);
+    // Only now is the program's versionstamp known to belong to this cluster.
+    this.#deps.seen.add(this.#read.atLeastVersionstamp);
+  }
+
+  /** Reports a read that timed out on nodes that are behind as such, and names the bound that the client added. */
+  explain(error: unknown): unknown {
+    const cause = this.#tooStale;
+    if (cause === undefined || !(error instanceof KvorumCallError)) return error;
+    if (error !== cause && error.code !== 'DEADLINE_EXCEEDED') return error;
+    if (this.#deps.seen.boundOf(this.#read) === this.#read.atLeastVersionstamp) return cause;
+    const { code, retryable, outcome, grpcCode, endpoint, leader } = cause;
+    return new KvorumCallError(
+      `${cause.message}; to accept a state older than this client has seen, read with monotonic: false`,
+      { code, retryable, outcome, grpcCode, endpoint, leader, cause },
+    );
+  }
+}
+
+/**
+ * Streams a list from one node. Fails if the first page takes longer than `firstPageMs` or a later one than `pageMs`.
+ * `deadline` applies to the whole list if `pageMs` is infinite, and otherwise to the first page.
+ */
+async function* listOn(
+  channel: ClientChannel,
+  request: Uint8Array,
+  {
+    deadline,
+    signal,
+    firstPageMs,
+    pageMs,
+  }: CallTiming & { readonly firstPageMs: number; readonly pageMs: number },
+  clock: Clock,
+): AsyncGenerator<Uint8Array, void, undefined> {
+  const end = new AbortController();
+  const onAbort = (): void => end.abort();
+  signal?.addEventListener('abort', onAbort);
+  if (signal?.aborted === true) onAbort();
+  const abortAfter = (ms: number): Timer | undefined =>
+    ms === Infinity
+      ? undefined
+      : clock.after(ms, () => {
+          end.abort(failureAt(channel, `sent no entries for ${Math.round(ms)} ms`));
+        });
+  const isWhole = pageMs === Infinity;
+  const leftMs = deadline - clock.wall();
+  let timer = abortAfter(
+    isWhole && firstPageMs >= leftMs ? Infinity : Math.min(firstPageMs, leftMs),
+  );
+  const timing = { deadline: isWhole ? deadline : Infinity, signal: end.signal };
+  try {
+    for await (const message of channel.stream('/kvorum.kv.v1.KV/List', request, timing)) {
+      timer?.cancel();
+      yield message;
+      timer = abortAfter(pageMs);
+    }
+  } catch (error) {
+    const reason: unknown = end.signal.reason;
+    throw reason instanceof KvorumCallError ? reason : error;
+  } finally {
+    timer?.cancel();
+    signal?.removeEventListener('abort', onAbort);
+  }
+}

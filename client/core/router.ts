@@ -1,0 +1,197 @@
+/**
+ * Chooses the node for each attempt of a call, and retries until the call's deadline. A read goes to the nearest node
+ * that can serve it, and a write to the leader. While neither is known, calls go to the endpoints in turn.
+ */
+import { asMonotonicMs, type MonotonicMs } from '../../base/brand.ts';
+import { pause, type Clock } from '../../base/clock.ts';
+import { invariant } from '../../base/invariant.ts';
+import {
+  attemptMsMin,
+  backoffMsMax,
+  connectAndCall,
+  firstBackoffMs,
+  idempotentAttemptMs,
+  LastFailure,
+  leaderlessAttemptMsMin,
+} from './attempt.ts';
+import type { CallTiming, ClientChannel } from './channel.ts';
+import { KvorumCallError } from './errors.ts';
+import { LeaderRoute } from './leader-route.ts';
+import { NearestNodes } from './nearest/nearest-nodes.ts';
+import { explainUnknownMutation } from './older-nodes.ts';
+import type { ResumableDeps } from './resumable-stream.ts';
+import type { SeenCommits } from './seen-commits.ts';
+import { StreamRoute } from './stream-route.ts';
+
+export type CallOptions = {
+  readonly timeoutMs?: number;
+  /** Cancels the call with gRPC's CANCELLED. A write that was already sent may have been applied. */
+  readonly signal?: AbortSignal | undefined;
+};
+
+type Purpose = 'write' | 'strong' | 'eventual';
+
+export type RetryPolicy = {
+  readonly mayRetry: (error: KvorumCallError) => boolean;
+  readonly purpose: Purpose;
+  /**
+   * The read names a versionstamp that the client has not seen, and that may not exist. Its failure is not held against
+   * the node, and it is retried at the leader.
+   */
+  readonly mayBeImpossible?: boolean;
+};
+
+type Attempt<Value> = (channel: ClientChannel, timing: CallTiming) => Promise<Value>;
+
+type RouterDeps = {
+  readonly clock: Clock;
+  readonly openChannel: (endpoint: string) => ClientChannel;
+};
+
+export class Router {
+  readonly #deps: RouterDeps;
+  readonly #channels: readonly ClientChannel[];
+  readonly #timeoutMs: number;
+  readonly #route: LeaderRoute;
+  #nearest: NearestNodes | undefined;
+  #position = 0;
+  #isClosed = false;
+
+  constructor(
+    options: { readonly endpoints: readonly string[]; readonly timeoutMs: number },
+    deps: RouterDeps,
+  ) {
+    this.#deps = deps;
+    this.#channels = options.endpoints.map((endpoint) => deps.openChannel(endpoint));
+    this.#timeoutMs = options.timeoutMs;
+    this.#route = new LeaderRoute({ ...deps, endpoints: this.#channels });
+  }
+
+  /** The configured endpoint in use. */
+  get endpoint(): string {
+    return this.#current().endpoint;
+  }
+
+  useNearestNodes(seen: SeenCommits): void {
+    const current = (): ClientChannel => this.#current();
+    this.#nearest ??= new NearestNodes({ ...this.#deps, endpoints: this.#channels, current, seen });
+  }
+
+  /** Returns how long the first attempt of a read may take: a node may hang, lag, or wait for a leader. */
+  patienceMs(channel: ClientChannel, isEventual: boolean): number {
+    if (this.#nearest === undefined) return isEventual ? Infinity : idempotentAttemptMs;
+    return this.#nearest.patienceMs(channel, isEventual) ?? idempotentAttemptMs;
+  }
+
+  /** Call this after an eventual read. */
+  noteStaleness(channel: ClientChannel, stalenessMs: number | undefined): void {
+    this.#nearest?.noteStaleness(channel, stalenessMs);
+  }
+
+  async call<Value>(
+    options: CallOptions,
+    policy: RetryPolicy,
+    attempt: Attempt<Value>,
+  ): Promise<Value> {
+    const { clock } = this.#deps;
+    const limits = { deadline: this.#deadlineOf(options), signal: options.signal };
+    // Capped at half the timeout, so that a call with a short timeout still retries.
+    const leaderlessMsMin = Math.min(
+      leaderlessAttemptMsMin,
+      (limits.deadline - clock.monotonic()) / 2,
+    );
+    let { purpose } = policy;
+    let backoffMs = firstBackoffMs;
+    const lastFailure = new LastFailure();
+    for (let failures = 1; ; failures++) {
+      const near = this.#nearFor(purpose);
+      const channel = near ?? this.#otherFor(purpose);
+      let failure: KvorumCallError;
+      try {
+        return await connectAndCall(channel, limits, { clock, call: attempt });
+      } catch (error) {
+        if (!(error instanceof KvorumCallError)) throw error;
+        failure = explainUnknownMutation(error);
+      } finally {
+        // Near nodes take turns, and each would repeat the others' news.
+        if (near === undefined) this.#route.learn(channel);
+      }
+      const reported = lastFailure.record(failure);
+      const hasOthers = near !== undefined || failures < this.#channels.length;
+      const shouldRetry = policy.mayRetry(failure) || (hasOthers && isDiverged(failure));
+      if (!shouldRetry || this.#isClosed || limits.signal?.aborted === true) throw failure;
+      this.#leave(channel);
+      this.#route.forget(channel);
+      const pauseMs = failures % this.#channels.length === 0 ? backoffMs : 0;
+      // An attempt that times out would turn a known outcome into an unknown one.
+      const neededMs = failure.code === 'NO_LEADER' ? leaderlessMsMin : attemptMsMin;
+      if (clock.monotonic() + pauseMs + neededMs >= limits.deadline) throw reported;
+      // Not before this point: a call that has run out of time may just have had too little.
+      if (policy.mayBeImpossible !== true) this.#nearest?.avoid(channel);
+      else if (this.#nearest !== undefined) purpose = 'write';
+      if (pauseMs === 0) continue;
+      await pause(clock, pauseMs);
+      backoffMs = Math.min(2 * backoffMs, backoffMsMax);
+    }
+  }
+
+  /** Makes one attempt at a configured endpoint. */
+  callAt<Value>(endpoint: string, options: CallOptions, call: Attempt<Value>): Promise<Value> {
+    const channel = this.#channels.find((candidate) => candidate.endpoint === endpoint);
+    invariant(channel !== undefined, () => `not an endpoint of this client: ${endpoint}`);
+    const limits = { deadline: this.#deadlineOf(options), signal: options.signal };
+    return connectAndCall(channel, limits, { clock: this.#deps.clock, call });
+  }
+
+  /** Returns the route of one new stream. */
+  streamDeps(): ResumableDeps {
+    const { clock } = this.#deps;
+    const endpoints = new StreamRoute({
+      clock,
+      nearest: this.#nearest,
+      endpoints: () => [
+        ...this.#channels.slice(this.#position),
+        ...this.#channels.slice(0, this.#position),
+      ],
+      onLeave: (channel) => this.#leave(channel),
+    });
+    return { endpoints, clock };
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#route.close();
+    this.#nearest?.close();
+    for (const channel of this.#channels) channel.close();
+  }
+
+  #nearFor(purpose: Purpose): ClientChannel | undefined {
+    this.#nearest?.refresh(purpose === 'eventual');
+    return purpose === 'write' ? undefined : this.#nearest?.pick(purpose);
+  }
+
+  #otherFor(purpose: Purpose): ClientChannel {
+    const current = this.#current();
+    if (purpose === 'eventual' && this.#nearest?.isAvoided(current) !== true) return current;
+    return this.#route.leader ?? this.#nearest?.forwarder ?? current;
+  }
+
+  #leave(channel: ClientChannel): void {
+    if (channel === this.#current()) this.#position = (this.#position + 1) % this.#channels.length;
+  }
+
+  #current(): ClientChannel {
+    const channel = this.#channels[this.#position];
+    invariant(channel !== undefined, 'a client needs at least one endpoint');
+    return channel;
+  }
+
+  #deadlineOf({ timeoutMs }: CallOptions): MonotonicMs {
+    return asMonotonicMs(this.#deps.clock.monotonic() + (timeoutMs ?? this.#timeoutMs));
+  }
+}
+
+/** Divergence affects a single node, so each of the others gets one attempt. */
+function isDiverged({ code, outcome }: KvorumCallError): boolean {
+  return code === 'DIVERGED' && outcome === 'not-applied';
+}
