@@ -13,6 +13,9 @@ const rules = readFileSync(join(chart, '../../prometheus/alerts.yaml'), 'utf8');
 /** Between them, these and the defaults take every branch of the templates. */
 const everything = {
   replicas: 5,
+  region: 'eu-west',
+  zone: 'eu-west-1a',
+  readReplicas: { enabled: true, minReplicas: 2 },
   imagePullSecrets: ['pull'],
   storage: { className: 'fast' },
   auth: { existingSecret: 'own-auth' },
@@ -34,6 +37,7 @@ const everything = {
 const maintenance = {
   replicas: 1,
   maintenance: true,
+  readReplicas: { enabled: true },
   backup: { target: '/backups', claimName: 'shared' },
   networkPolicy: { enabled: false },
 };
@@ -52,8 +56,31 @@ describe.skipIf(lacksHelm)('Helm', () => {
     [{ backup: { target: '/backups' } }, 'backup.claimName must name a volume'],
     [{ backup: { target: 's3://a', encryptTo: ['AGE-SECRET-KEY-1'] } }, 'encryptTo'],
     [{ metrics: { rules: 'alerts.yaml' } }, 'use --set-file'],
+    [{ region: 'eu west' }, 'region'],
+    [{ readReplicas: { maxReplicas: 25 } }, 'maxReplicas'],
+    [{ readReplicas: { enabled: true, minReplicas: 9 } }, 'must not exceed'],
+    [{ readReplicas: { enabled: true, resources: null } }, 'requests.cpu'],
   ])('refuses the values %j', async (values, reason) => {
     await expect(render(values)).rejects.toThrow(reason);
+  });
+
+  test('lets the policy and the monitor select read replicas, and only their own Service lead to them', async () => {
+    const manifests = await render(everything);
+    const specOf = (kind: string, name = 'kvorum') =>
+      manifests.find((each) => each.kind === kind && each.metadata.name === name)?.spec;
+    const component = 'app.kubernetes.io/component';
+    const members = { matchExpressions: [{ key: component, values: ['node', 'replica'] }] };
+    expect(specOf('NetworkPolicy')).toMatchObject({
+      podSelector: members,
+      ingress: [{ ports: [{ port: 4514 }], from: [{ podSelector: members }] }, {}],
+    });
+    expect(specOf('ServiceMonitor')).toMatchObject({ selector: members });
+    expect(specOf('Service')).toMatchObject({ selector: { [component]: 'node' } });
+    expect(specOf('Service', 'kvorum-reads')).toMatchObject({
+      selector: { [component]: 'replica' },
+    });
+    expect(specOf('Deployment', 'kvorum-replica')).not.toHaveProperty('replicas');
+    expect(JSON.stringify(specOf('StatefulSet'))).toContain('"KVORUM_REGION","value":"eu-west"');
   });
 
   test('generates other secrets for each cluster, and none if they are supplied', async () => {
@@ -125,7 +152,7 @@ describe.skipIf(lacksHelm || lacksApiServer)(
 
     test.each([
       ['the defaults', {}, 8],
-      ['every option', everything, 8],
+      ['every option', everything, 11],
       ['maintenance', maintenance, 7],
     ])('accepts the objects and pods of %s in a dry run', async (_, values, count) => {
       const manifests = await render(values);

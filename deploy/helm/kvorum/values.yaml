@@ -11,10 +11,30 @@ imagePullSecrets: []
 replicas: 3
 membersRemovedDownTo: 0
 
+# Where the nodes and read replicas run, such as eu-west and eu-west-1a. Empty: none. For a zone per pod, see the manual.
+region: ''
+zone: ''
+
+# Read replicas, as a Deployment that an autoscaler drives, behind the Service NAME-reads. They do not vote.
+readReplicas:
+  enabled: false
+  minReplicas: 1
+  # At most 24: a cluster takes 32, and an update adds a quarter.
+  maxReplicas: 8
+  # Of the CPU request. The autoscaler needs the metrics server.
+  targetCpuPercent: 70
+  # A node uses little more than one core, so a higher request would never be reached.
+  resources:
+    requests:
+      cpu: '1'
+      memory: 1Gi
+    limits:
+      memory: 2Gi
+
 # The pods run no node and only hold their volumes, for a restore or a recovery.
 maintenance: false
 
-# Each pod's volume. Kubernetes does not let an upgrade change these.
+# Each pod's volume. Kubernetes does not let an upgrade change these. A read replica may use `size` of its machine's disk.
 storage:
   size: 10Gi
   # Empty: the default class.
@@ -95,5 +115,5 @@ podSecurityContext:
 clusterDomain: cluster.local
 # Listen on IPv6 too.
 ipv6: false
-# More variables for the nodes, such as {name: KVORUM_LOG_LEVEL, value: debug}.
+# More variables for the nodes and read replicas, such as {name: KVORUM_LOG_LEVEL, value: debug}.
 env: []

@@ -17,6 +17,18 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: node
 {{- end }}
 
+{{- define "kvorum.replicaLabels" -}}
+{{ include "kvorum.labels" . }}
+app.kubernetes.io/component: replica
+{{- end }}
+
+{{/* A label selector for the nodes and the read replicas. */}}
+{{- define "kvorum.memberSelector" -}}
+matchLabels: {{- include "kvorum.labels" . | nindent 2 }}
+matchExpressions:
+  - { key: app.kubernetes.io/component, operator: In, values: [node, replica] }
+{{- end }}
+
 {{- define "kvorum.authSecret" -}}
 {{ .Values.auth.existingSecret | default (printf "%s-auth" (include "kvorum.name" .)) }}
 {{- end }}
@@ -32,6 +44,11 @@ app.kubernetes.io/component: node
 {{/* A pod's host name is POD.DOMAIN. */}}
 {{- define "kvorum.podDomain" -}}
 {{ include "kvorum.name" . }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{/* A read replica has no name of its own. The cluster's DNS resolves 10-1-2-3.DOMAIN to 10.1.2.3. */}}
+{{- define "kvorum.replicaDomain" -}}
+{{ .Release.Namespace }}.pod.{{ .Values.clusterDomain }}
 {{- end }}
 
 {{- define "kvorum.endpoints" -}}

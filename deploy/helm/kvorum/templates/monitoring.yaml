@@ -6,9 +6,8 @@ metadata:
   name: {{ include "kvorum.name" . }}
   labels: {{- toYaml $labels | nindent 4 }}
 spec:
-  # The headless Service, which also lists the pods that are not ready.
-  selector:
-    matchLabels: {{- include "kvorum.nodeLabels" . | nindent 6 }}
+  # The headless Service, which also lists the pods that are not ready, and that of the read replicas.
+  selector: {{- include "kvorum.memberSelector" . | nindent 4 }}
   endpoints:
     - port: http
       path: /metrics

@@ -5,14 +5,12 @@ metadata:
   name: {{ include "kvorum.name" . }}
   labels: {{- include "kvorum.labels" . | nindent 4 }}
 spec:
-  podSelector:
-    matchLabels: {{- include "kvorum.nodeLabels" . | nindent 6 }}
+  podSelector: {{- include "kvorum.memberSelector" . | nindent 4 }}
   policyTypes: [Ingress]
   ingress:
     - ports: [{ port: 4514 }]
       from:
-        - podSelector:
-            matchLabels: {{- include "kvorum.nodeLabels" . | nindent 14 }}
+        - podSelector: {{- include "kvorum.memberSelector" . | nindent 12 }}
     - ports: [{ port: 4512 }, { port: 4513 }]
       from:
         - podSelector:

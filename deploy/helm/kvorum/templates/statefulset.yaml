@@ -1,6 +1,5 @@
 {{- include "kvorum.refuseShrinking" . -}}
 {{- $name := include "kvorum.name" . -}}
-{{- $any := ternary "[::]" "0.0.0.0" .Values.ipv6 -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -60,34 +59,9 @@ spec:
             - start-node
           # A flag, because KVORUM_TOKEN_FILE is taken by the command line.
           args: [--token-file, /etc/kvorum/auth/token]
-          # The HTTP port opens after the bootstrap and the replay of the log. A restart helps neither, so allow a day.
-          startupProbe:
-            httpGet: { scheme: HTTPS, port: http, path: /livez }
-            periodSeconds: 2
-            timeoutSeconds: 2
-            failureThreshold: 43200
-          # Passes without a quorum.
-          livenessProbe:
-            httpGet: { scheme: HTTPS, port: http, path: /livez }
-            periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 6
-          lifecycle:
-            # Serves until the Service has stopped sending connections.
-            preStop:
-              exec:
-                command: [sleep, '3']
+          {{- include "kvorum.lifecycle" . | nindent 10 }}
           {{- end }}
-          # An election is shorter than three periods.
-          readinessProbe:
-            httpGet: { scheme: HTTPS, port: http, path: /readyz }
-            periodSeconds: 2
-            timeoutSeconds: 2
-            failureThreshold: 3
-          ports:
-            - { name: http, containerPort: 4512 }
-            - { name: grpc, containerPort: 4513 }
-            - { name: peer, containerPort: 4514 }
+          {{- include "kvorum.ports" . | nindent 10 }}
           env:
             - name: KVORUM_NAME
               valueFrom:
@@ -96,16 +70,7 @@ spec:
               value: $(KVORUM_NAME).{{ include "kvorum.podDomain" . }}
             - name: MEMBERS
               value: {{ include "kvorum.members" . }}
-            # The volume's top directory belongs to root and may hold lost+found, so the node cannot make it private.
-            - { name: KVORUM_DATA, value: /var/lib/kvorum/data }
-            - { name: KVORUM_HTTP, value: '{{ $any }}:4512' }
-            - { name: KVORUM_GRPC, value: '{{ $any }}:4513' }
-            - { name: KVORUM_PEER, value: '{{ $any }}:4514' }
-            - { name: KVORUM_CLUSTER_SECRET_FILE, value: /etc/kvorum/auth/cluster-secret }
-            - { name: KVORUM_ADMIN_TOKEN_FILE, value: /etc/kvorum/auth/admin-token }
-            - { name: KVORUM_METRICS_TOKEN_FILE, value: /etc/kvorum/auth/metrics-token }
-            - { name: KVORUM_TLS_CERT, value: /etc/kvorum/tls/tls.crt }
-            - { name: KVORUM_TLS_KEY, value: /etc/kvorum/tls/tls.key }
+            {{- include "kvorum.nodeEnv" . | nindent 12 }}
             {{- include "kvorum.cliEnv" . | nindent 12 }}
             {{- with .Values.env }}
             {{- toYaml . | nindent 12 }}

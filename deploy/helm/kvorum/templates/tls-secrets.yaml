@@ -11,8 +11,11 @@
 {{- end }}
 
 {{- /* The certificate is issued again if its names or its CA change, and after a year. */}}
-{{- $hosts := list $name (printf "%s.%s" $name $namespace) (printf "%s.%s.svc" $name $namespace) (include "kvorum.serviceHost" .) }}
-{{- $hosts = concat $hosts (list (printf "*.%s" (include "kvorum.podDomain" .)) "localhost") .Values.tls.extraNames }}
+{{- $hosts := list }}
+{{- range list $name (printf "%s-reads" $name) }}
+{{- $hosts = concat $hosts (list . (printf "%s.%s" . $namespace) (printf "%s.%s.svc" . $namespace) (printf "%s.%s.svc.%s" . $namespace $.Values.clusterDomain)) }}
+{{- end }}
+{{- $hosts = concat $hosts (list (printf "*.%s" (include "kvorum.podDomain" .)) (printf "*.%s" (include "kvorum.replicaDomain" .)) "localhost") .Values.tls.extraNames }}
 {{- $inputs := append $hosts $ca.Cert | join "," | sha256sum }}
 {{- $stored := lookup "v1" "Secret" $namespace (include "kvorum.tlsSecret" .) }}
 {{- $renewAfter := dig "metadata" "annotations" "kvorum/renew-after" "" $stored }}
