@@ -155,6 +155,7 @@ describe('in a cluster with regions', () => {
     async (kind) => {
       const cluster = world();
       cluster.remove('asia2');
+      cluster.change('eu1', { roundTripMs: 90 });
       const client = cluster.open(['us1']);
       const events = kind === 'watch' ? client.watch([key]) : client.changes({ prefix: key });
       void (async () => {
