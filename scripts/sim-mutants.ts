@@ -105,7 +105,8 @@ async function search(mutant: SimMutant): Promise<number> {
   try {
     const simulate = await loadSimMutant(mutant, { root, folder: values.folder });
     for (let seed = first; seed <= last; seed += 1) {
-      const { finding } = await simulate({ seed, seconds: secondsDefault, faults: noChoice });
+      const choice = { seed, seconds: secondsDefault, faults: noChoice, regions: mutant.regions };
+      const { finding } = await simulate(choice);
       if (finding !== undefined) {
         print(`caught | ${seed} | ${finding.rule}: ${finding.message.split('\n')[0]}`);
         return 0;

@@ -33,11 +33,13 @@ type Slice = {
   readonly end: number;
   readonly step: number;
   readonly seconds: number;
+  readonly regions: boolean;
 };
 
 const usage =
-  'usage: npm run sim -- [--seeds N] [--first-seed S] [--seconds N] [--workers N] [--keep-going]\n' +
-  `Simulates N seeds (1000) from S (1), with N simulated seconds of faults each (${secondsDefault}), on N processes (${workersDefault}).`;
+  'usage: npm run sim -- [--seeds N] [--first-seed S] [--seconds N] [--workers N] [--regions] [--keep-going]\n' +
+  `Simulates N seeds (1000) from S (1), with N simulated seconds of faults each (${secondsDefault}), on N processes (${workersDefault}).\n` +
+  'With --regions, each cluster spans regions and has read leases on.';
 
 /** A worker's message about one seed, sent as JSON. */
 type SeedResult =
@@ -55,6 +57,7 @@ async function main(): Promise<number> {
       'first-seed': { type: 'string', default: '1' },
       seconds: { type: 'string', default: String(secondsDefault) },
       workers: { type: 'string', default: workersDefault },
+      regions: { type: 'boolean', default: false },
       'keep-going': { type: 'boolean', default: false },
       worker: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
@@ -77,9 +80,9 @@ async function main(): Promise<number> {
     print(usage);
     return 2;
   }
-  if (values.worker) return await work({ first, end: first + seeds, step: workers, seconds });
-  const keepsGoing = values['keep-going'];
-  return await new Soak({ first, end: first + seeds, seconds, workers, keepsGoing }).run();
+  const runs = { first, end: first + seeds, seconds, regions: values.regions };
+  if (values.worker) return await work({ ...runs, step: workers });
+  return await new Soak({ ...runs, workers, keepsGoing: values['keep-going'] }).run();
 }
 
 type SoakOptions = Omit<Slice, 'step'> & {
@@ -106,7 +109,7 @@ class Soak {
   }
 
   async run(): Promise<number> {
-    const { first, end, seconds, workers } = this.#options;
+    const { first, end, seconds, regions, workers } = this.#options;
     const ends: Promise<void>[] = [];
     this.#children = Array.from({ length: Math.min(workers, end - first) }, (_, position) => {
       const numbers = {
@@ -116,6 +119,7 @@ class Soak {
         workers,
       };
       const args = Object.entries(numbers).map(([name, value]) => `--${name}=${value}`);
+      if (regions) args.push('--regions');
       const child = fork(fileURLToPath(import.meta.url), ['--worker', ...args], { execArgv });
       child.on('message', (message) => this.#onResult(parseResult(message)));
       ends.push(
@@ -192,12 +196,12 @@ function leave(): void {
 }
 
 /** The worker: runs and reports every seed of its slice. */
-async function work({ first, end, step, seconds }: Slice): Promise<number> {
+async function work({ first, end, step, seconds, regions }: Slice): Promise<number> {
   process.once('disconnect', leave);
   for (let seed = first; seed < end; seed += step) {
     let outcome: SeedResult;
     try {
-      const result = await simulate({ seed, seconds, faults: noChoice });
+      const result = await simulate({ seed, seconds, faults: noChoice, regions });
       const { finding, stats } = result;
       outcome =
         finding === undefined

@@ -2,6 +2,7 @@
  * The hosts, their network, and the life cycle of their nodes: bootstrap, start, crash, restart. Faults and recovery
  * decide what happens; this class carries it out, traces it and notifies observers.
  */
+import type { PlacementChange } from '../api/index.ts';
 import type { NodeId } from '../base/brand.ts';
 import { KvorumError } from '../base/errors.ts';
 import { InvariantError } from '../base/invariant.ts';
@@ -15,12 +16,15 @@ import type { Crash } from './disk/sim-disk.ts';
 import { writeBootstrapState } from './bootstrap.ts';
 import { peerAddressOf } from './node/addresses.ts';
 import { NodeProcess } from './node/node-process.ts';
-import type { NodeProcessOptions } from './node/node-process.ts';
+import type { NodeProcessOptions, Tally } from './node/node-process.ts';
 import { noProbe } from './node/probe.ts';
 import type { NodeProbe } from './node/probe.ts';
 import { MembershipView } from './membership-view.ts';
+import { PlacementOperator } from './placement-operator.ts';
 import { streamOf } from './seeded-random.ts';
 import { BackupStore } from './world/backup-store.ts';
+import { regionOfHost } from './world/geography.ts';
+import type { Geography } from './world/geography.ts';
 import { Host } from './world/host.ts';
 import { noFaults, Network } from './world/network.ts';
 import type { Scheduler } from './world/scheduler.ts';
@@ -47,6 +51,7 @@ export type ClusterOptions = {
   readonly node: NodeProcessOptions;
   /** The time from which nodes accept the latest cluster version. */
   readonly upgradeAtMs: number;
+  readonly geography?: Geography | undefined;
 };
 
 export type ClusterDeps = {
@@ -63,6 +68,11 @@ export class Cluster {
   readonly network: Network;
   readonly backupStore: BackupStore;
   readonly view = new MembershipView();
+  /** Only in a run with regions. */
+  readonly geography: Geography | undefined;
+  readonly placement: PlacementOperator;
+  /** One for each process that has started. */
+  readonly tallies: Tally[] = [];
   readonly #hosts: Host[];
   readonly #options: ClusterOptions;
   readonly #deps: ClusterDeps;
@@ -92,14 +102,27 @@ export class Cluster {
     this.#options = options;
     this.#deps = deps;
     this.scheduler = deps.scheduler;
+    const { seed, geography } = options;
+    this.geography = geography;
+    // A holder that is cut off may run no turn before its read lease ends.
+    const noticeMs = geography && options.node.core.electionTimeoutMs;
     this.allHosts = options.clockRates.map(
       (clockRate, position) =>
-        new Host({ number: position + 1, seed: options.seed, clockRate }, deps.scheduler),
+        new Host({ number: position + 1, seed, clockRate, noticeMs }, deps.scheduler),
     );
+    this.placement = new PlacementOperator({
+      scheduler: deps.scheduler,
+      view: this.view,
+      send: (change) => this.#requestPlacement(change),
+    });
     this.#hosts = this.allHosts.slice(0, options.initialCount);
     const members = this.#hosts.map(({ name, number }) => [name, peerAddressOf(number)] as const);
     this.#initialAdmission = { kind: 'bootstrap', initialCluster: new Map(members) };
-    this.network = new Network(options.seed, { scheduler: deps.scheduler, hosts: this.allHosts });
+    this.network = new Network(seed, {
+      scheduler: deps.scheduler,
+      hosts: this.allHosts,
+      geography,
+    });
     this.backupStore = new BackupStore(deps.scheduler, streamOf(options.seed, 'backup store'));
     for (const host of this.allHosts) {
       host.onDeath = (reason) => this.#onDeath(host, reason);
@@ -119,12 +142,42 @@ export class Cluster {
     readonly staysLearner: boolean;
     readonly replaces: string | undefined;
   }): Host | undefined {
+    return this.#join({ kind: 'join', members: this.#peerAddresses, ...options });
+  }
+
+  /** Like `addHost`, for a read replica. Its host retires with its process, because each start is a new member. */
+  addReplica(): Host | undefined {
+    return this.#join({ kind: 'replica', members: this.#peerAddresses });
+  }
+
+  isReplica({ number }: Host): boolean {
+    return this.#joins.get(number)?.kind === 'replica';
+  }
+
+  /** The replicas that are running, whether or not they have joined. */
+  get replicas(): readonly Host[] {
+    return this.#hosts.filter((host) => host.isAlive && this.isReplica(host));
+  }
+
+  /** The hosts whose nodes hold a read lease. */
+  get holders(): readonly Host[] {
+    return this.#hosts.filter(({ number }) => this.#processes.get(number)?.status().holdsReadLease);
+  }
+
+  regionOf({ number }: Host): string | undefined {
+    return this.geography && regionOfHost(this.geography, number);
+  }
+
+  get #peerAddresses(): readonly string[] {
+    return this.#hosts.map(({ number }) => peerAddressOf(number));
+  }
+
+  #join(admission: Admission): Host | undefined {
     const host = this.allHosts[this.#hosts.length];
     if (host === undefined) return undefined;
     // A new node has not seen a later incarnation of a restored node, so it could not reject it.
     this.#retireRestored();
-    const members = this.#hosts.map(({ number }) => peerAddressOf(number));
-    this.#joins.set(host.number, { kind: 'join', members, ...options });
+    this.#joins.set(host.number, admission);
     this.#hosts.push(host);
     this.start(host);
     return host;
@@ -250,6 +303,9 @@ export class Cluster {
       random: streamOf(this.#options.seed, `core ${host.number} ${bootCount}`),
       logger: this.#loggerOf(host),
       probe: isRestored ? noProbe : this.#deps.probe,
+      scheduler: this.scheduler,
+      findings: this.#deps.findings,
+      region: this.regionOf(host),
       numberOf: (nodeId: NodeId) => this.view.numberOf(nodeId),
       peer: (number: number) => this.#processes.get(number) ?? this.#restored.get(number),
       admission: this.#joins.get(host.number) ?? this.#initialAdmission,
@@ -265,11 +321,13 @@ export class Cluster {
           'I-19',
           () => `${host.name} admits ${address}, whose disk was rolled back`,
         ),
+      onReplicaEnded: () => void host.enter(0, () => this.stop(host)),
       onFatal,
     };
     NodeProcess.start(this.#options.node, deps).then((process) => {
       if (!isCurrent()) return;
       (isRestored ? this.#restored : this.#processes).set(host.number, process);
+      this.tallies.push(process.tally);
       this.#deps.findings.require(
         !this.#wiped.has(host.number),
         'I-19',
@@ -391,6 +449,16 @@ export class Cluster {
     this.#deps.trace.add(this.scheduler.now, host?.name ?? '', text);
   }
 
+  #requestPlacement(change: PlacementChange): void {
+    const { leader } = this;
+    const process = leader && this.processOn(leader.number);
+    if (leader === undefined || process === undefined) return;
+    leader.enter(0, () => {
+      if (process.isClosing) return;
+      this.request(async () => await process.changeCluster(change, operatorTimeoutMs));
+    });
+  }
+
   #onFatal(host: Host, error: unknown): void {
     const reason = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
     const isExpected =
@@ -418,6 +486,7 @@ export class Cluster {
 
   #onDeath(host: Host, reason: string): void {
     this.crashCount += 1;
+    if (this.isReplica(host)) this.#retired.add(host.number);
     this.#processes.delete(host.number);
     this.#restored.delete(host.number);
     this.trace(host, () => `dies: ${reason}`);

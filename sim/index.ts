@@ -12,6 +12,7 @@ export { chooseFaults, parseFaults, parseNumbers, noChoice, secondsDefault } fro
 export type { RunChoice } from './options.ts';
 export { addStats, describeFailure, describeStats, zeroStats, statsFrom } from './report.ts';
 export { simulate } from './run.ts';
-export type { RunStats, RunResult } from './run.ts';
+export type { RunResult } from './run.ts';
+export type { RunStats } from './stats.ts';
 export { shrink } from './shrink.ts';
 export { between, pick, seededRandom, streamOf } from './seeded-random.ts';

@@ -12,10 +12,12 @@ export type RunChoice = {
   readonly seed: number;
   readonly seconds: number;
   readonly faults: FaultChoice;
+  /** Spreads the cluster over regions, with read leases on. */
+  readonly regions?: boolean | undefined;
 };
 
 /** Returns the command that replays the run. */
-export function replayLine({ seed, seconds, faults }: RunChoice): string {
+export function replayLine({ seed, seconds, faults, regions }: RunChoice): string {
   const { without, skip } = faults;
   const all = faultKinds.map(({ name }) => name);
   const left = all.filter((name) => !without.has(name));
@@ -23,7 +25,7 @@ export function replayLine({ seed, seconds, faults }: RunChoice): string {
     without.size === 0 ? '' : ` --faults ${left.length === 0 ? 'none' : left.join(',')}`;
   const skipped = skip.size === 0 ? '' : ` --skip ${formatNumbers([...skip])}`;
   const length = seconds === secondsDefault ? '' : ` --seconds ${seconds}`;
-  return `kvorum sim --seed ${seed}${length}${kinds}${skipped}`;
+  return `kvorum sim --seed ${seed}${regions === true ? ' --regions' : ''}${length}${kinds}${skipped}`;
 }
 
 /** Returns the fault kinds that `text` disables; see `chooseFaults`. */

@@ -1,10 +1,12 @@
 /** The parameters of a run, drawn from its seed: cluster size, clock rates, log and checkpoint limits, and load. */
+import type { Placement } from '../api/index.ts';
 import { defaultCoreConfig } from '../raft/index.ts';
 import type { CompactionConfig, CoreConfig } from '../raft/index.ts';
 import type { NodeProcessOptions } from './node/node-process.ts';
 import { between, chance, pick, streamOf } from './seeded-random.ts';
 import { drawBackupLimits } from './workload/backup-operator.ts';
 import type { SessionWriterOptions } from './workload/session-writer.ts';
+import type { Geography } from './world/geography.ts';
 
 export type Plan = {
   /** Rate of each host's monotonic clock, including spare hosts. */
@@ -20,6 +22,18 @@ export type Plan = {
   /** For each client, the number of the session that it writes through, if any. Clients may share a session. */
   readonly sessionOfClient: readonly (number | undefined)[];
   readonly session: SessionWriterOptions;
+  /** Only in a run with regions. */
+  readonly regions?: RegionPlan;
+};
+
+export type RegionPlan = {
+  readonly geography: Geography;
+  /** What the operator sets first. */
+  readonly placement: Placement;
+  /** Read replicas that join before the faults begin. */
+  readonly replicaCount: number;
+  /** False if the faults begin before read leases are on. */
+  readonly hasWarmUp: boolean;
 };
 
 /** With `often` and `soon`, a node needs a snapshot after a short absence; with `seldom`, never. */

@@ -1,7 +1,7 @@
 /**
  * Liveness checks after the faults end, each with a time limit: a leader is elected, the membership stabilizes, every
  * member serves writes and strong reads, all reach the same state (I-24), no request is left pending (I-22), and cleanup
- * leaves nothing behind.
+ * leaves nothing behind. With regions, the cluster must also return to its placement.
  *
  * Some runs first check a harder case: only a majority is healthy, and the other nodes are down, partitioned in one or
  * both directions, or have a stalled disk. The majority must make progress alone.
@@ -14,17 +14,12 @@ import type { ClientOracle } from './oracle/client-oracle.ts';
 import { findLeftovers } from './oracle/leftovers.ts';
 import { loadIdleMs } from './oracle/model/catalog-model.ts';
 import { modelValue, splitModelKey, textOf } from './oracle/model/model-key.ts';
+import { findMisplacement } from './oracle/misplacement.ts';
 import { between, chance, streamOf } from './seeded-random.ts';
-import type { BackupOperator } from './workload/backup-operator.ts';
-import type { ChangeReader } from './workload/change-reader.ts';
-import type { Client, User } from './workload/client.ts';
-import type { DatabaseOwner } from './workload/database-owner.ts';
-import type { TokenAdmin } from './workload/token-admin.ts';
 import { expireInMsMax } from './workload/expiry-script.ts';
-import type { MixedScript } from './workload/mixed-script.ts';
-import type { QueueUsers } from './workload/queue-users.ts';
-import type { Watcher } from './workload/watcher.ts';
 import type { OperationResult, Operation } from './workload/operation.ts';
+import type { QueueUsers } from './workload/queue-users.ts';
+import type { Users } from './workload/users.ts';
 import type { Findings } from './world/findings.ts';
 import type { Host } from './world/host.ts';
 
@@ -32,6 +27,8 @@ import type { Host } from './world/host.ts';
 const serviceMs = 15_000;
 /** Time limit for all joining nodes to be added and promoted, one at a time. */
 const membershipMs = 30_000;
+/** Time limit for leadership to return to its region, including the longest back-off. */
+const placementMs = 350_000;
 /** How late an expired entry may be removed: the promised second, plus one for clock drift. */
 const lateMs = 2000;
 /** Time limit for clearing a dropped database, deleted ranges or blobs. Each takes a few steps a second apart. */
@@ -58,7 +55,7 @@ export type RecoveryDeps = {
   readonly cluster: Cluster;
   readonly findings: Findings;
   readonly oracle: ClientOracle;
-  readonly script: MixedScript;
+  readonly users: Users;
   /** Advances virtual time. */
   readonly runFor: (durationMs: number) => Promise<void>;
 };
@@ -71,7 +68,7 @@ export class Recovery {
   }
 
   /** Heals a majority and disables the other nodes; the majority must then serve requests. */
-  async majorityAlone(prober: Client): Promise<void> {
+  async majorityAlone(): Promise<void> {
     const { cluster, seed } = this.#deps;
     // A majority is only well defined while all nodes agree on the voters.
     if (!cluster.isSettled) return;
@@ -106,33 +103,16 @@ export class Recovery {
     }
     const names = [...chosen].map(({ name }) => name).join(' ');
     cluster.trace(undefined, () => `only ${names} are healthy`);
-    await this.#serve(prober, [...chosen], `with ${names} alone`);
+    await this.#serve([...chosen], `with ${names} alone`);
   }
 
   /** Heals everything that can be healed, and checks that the whole cluster recovers. */
-  async wholeCluster(
-    prober: Client,
-    {
-      clients,
-      watchers,
-      changeReaders,
-      owner,
-      tokenAdmin,
-      queueUsers,
-      backups,
-    }: {
-      readonly clients: readonly User[];
-      readonly watchers: readonly Watcher[];
-      readonly changeReaders: readonly ChangeReader[];
-      readonly owner: DatabaseOwner;
-      readonly tokenAdmin: TokenAdmin;
-      readonly queueUsers: QueueUsers;
-      readonly backups: BackupOperator;
-    },
-  ): Promise<void> {
-    const { cluster, findings, oracle } = this.#deps;
+  async wholeCluster(): Promise<void> {
+    const { cluster, findings, oracle, users } = this.#deps;
+    const { clients, watchers, changeReaders, owner, tokenAdmin, queueUsers, backups } = users;
     cluster.trace(undefined, () => 'all faults have ended');
     cluster.heal();
+    if (cluster.geography !== undefined) await this.#awaitPlacement();
     // A removal may still be in progress, so wait before deciding which nodes to query.
     const isAtRest = (): boolean => this.#isComplete() && cluster.isSettled;
     const isComplete = await this.#until(membershipMs, isAtRest);
@@ -143,18 +123,17 @@ export class Recovery {
     );
     if (!isComplete) return;
     const healthy = cluster.healthyMembers;
-    await this.#serve(prober, healthy, 'after all faults');
-    await this.#breakConnections(healthy);
-    for (const client of clients) client.stop();
-    owner.stop();
-    tokenAdmin.stop();
-    queueUsers.stop();
+    await this.#serve(healthy, 'after all faults');
+    if (cluster.geography === undefined) {
+      await this.#breakConnections(healthy);
+      users.stop();
+    }
     const isQuiet = await this.#until(
       serviceMs,
       () =>
         owner.isDone &&
         tokenAdmin.isDone &&
-        backups.isDone &&
+        backups?.isDone !== false &&
         clients.every(({ isIdle }) => isIdle),
     );
     findings.require(isQuiet, 'liveness', () => 'clients never get a response');
@@ -174,7 +153,26 @@ export class Recovery {
       'changes',
       () => 'a change reader never receives the last changes',
     );
-    await backups.checkEnd(async (holds) => await this.#until(serviceMs, holds));
+    await backups?.checkEnd(async (holds) => await this.#until(serviceMs, holds));
+  }
+
+  async #awaitPlacement(): Promise<void> {
+    const { cluster, findings, oracle, users } = this.#deps;
+    // The wait is long, and an idle cluster is cheap.
+    users.stop();
+    // A node whose clock is off must not lead, and an early clock would make the run wait for expiry.
+    const latestMs = Math.max(...cluster.allHosts.map(({ clock }) => clock.wall()));
+    cluster.skipWallTime(Math.max(0, oracle.model.now - latestMs));
+    const isPlaced = await this.#until(
+      placementMs,
+      () => cluster.isSettled && findMisplacement(cluster) === undefined,
+    );
+    findings.require(
+      isPlaced,
+      'placement',
+      () =>
+        `${findMisplacement(cluster) ?? 'the membership does not stabilize'}: ${this.#positions()}`,
+    );
   }
 
   /** Writes have stopped: an idle cluster must still clean up, and converge. Returns false after a violation. */
@@ -300,11 +298,12 @@ export class Recovery {
   }
 
   /** Requires a write and a read of all keys to succeed through each of `hosts`. */
-  async #serve(prober: Client, hosts: readonly Host[], when: string): Promise<void> {
-    const { script, findings } = this.#deps;
+  async #serve(hosts: readonly Host[], when: string): Promise<void> {
+    const { users, findings } = this.#deps;
+    const { script } = users;
     for (const host of hosts) {
       for (const make of [() => script.plainWrite(0), () => script.readEverything()]) {
-        const isServed = await this.#retry(prober, host, make);
+        const isServed = await this.#retry(host, make);
         findings.require(
           isServed,
           'liveness',
@@ -316,8 +315,9 @@ export class Recovery {
   }
 
   /** Retries until the operation succeeds or the time limit passes. */
-  async #retry(prober: Client, host: Host, make: () => Operation): Promise<boolean> {
-    const { cluster } = this.#deps;
+  async #retry(host: Host, make: () => Operation): Promise<boolean> {
+    const { cluster, users } = this.#deps;
+    const { prober } = users;
     const end = cluster.scheduler.now + serviceMs;
     for (;;) {
       const responses: OperationResult[] = [];

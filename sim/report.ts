@@ -1,6 +1,7 @@
 /** Formats the result of a run. */
 import { replayLine } from './options.ts';
-import type { RunStats, RunResult } from './run.ts';
+import type { RunResult } from './run.ts';
+import type { RunStats } from './stats.ts';
 
 /** Returns the violation, the last events and the replay command. `build` names the program's version and commit. */
 export function describeFailure(result: RunResult, build: string): string {
@@ -28,8 +29,16 @@ export function describeStats(stats: RunStats): string {
     `${stats.sessionsExpired} rejected after expiry, ${stats.databases} databases`,
     `${stats.rangesDeleted} ranges deleted, ${stats.blobsRead} blobs read, ${stats.segmentsShipped} segments shipped`,
     `${stats.messagesDelivered} messages delivered, ${stats.commitsStreamed} commits streamed`,
+    ...(stats.holderReads + stats.replicasRemoved > 0 ? describeRegions(stats) : []),
     `${stats.statesWatched} watched states, ${stats.viewsRead} views and ${stats.checked} operations checked`,
   ].join(', ');
+}
+
+function describeRegions(stats: RunStats): readonly string[] {
+  return [
+    `${stats.holderReads} holder reads at once and ${stats.holderWaits} after a wait, ${stats.pausedReads} reads paused`,
+    `${stats.replicasRemoved} replicas removed, ${stats.neighborSnapshots} snapshots from a neighbor`,
+  ];
 }
 
 /** Builds stats from the value of each counter. */
@@ -57,6 +66,11 @@ export function statsFrom(valueOf: (name: keyof RunStats) => number): RunStats {
     rangesDeleted: valueOf('rangesDeleted'),
     blobsRead: valueOf('blobsRead'),
     segmentsShipped: valueOf('segmentsShipped'),
+    holderReads: valueOf('holderReads'),
+    holderWaits: valueOf('holderWaits'),
+    pausedReads: valueOf('pausedReads'),
+    replicasRemoved: valueOf('replicasRemoved'),
+    neighborSnapshots: valueOf('neighborSnapshots'),
   };
 }
 

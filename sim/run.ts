@@ -18,24 +18,16 @@ import { MembershipInvariants } from './oracle/membership-invariants.ts';
 import { ProtocolInvariants } from './oracle/protocol-invariants.ts';
 import { ProgressChecker } from './oracle/progress-checker.ts';
 import { QuorumChecker } from './oracle/quorum-checker.ts';
+import { ReadLeaseChecker } from './oracle/read-lease-checker.ts';
 import { StallChecker } from './oracle/stall-checker.ts';
 import { drawPlan } from './plan.ts';
 import type { Plan } from './plan.ts';
 import { Recovery } from './recovery.ts';
-import { chance, streamOf, isWorkloadEnabled } from './seeded-random.ts';
-import { BackupOperator } from './workload/backup-operator.ts';
-import { drawChangeReaders } from './workload/change-reader.ts';
-import { Client } from './workload/client.ts';
-import type { User } from './workload/client.ts';
-import { DatabaseOwner } from './workload/database-owner.ts';
-import { TokenAdmin } from './workload/token-admin.ts';
-import { ExpiryScript, expiryClients } from './workload/expiry-script.ts';
-import { SlowReader } from './workload/slow-reader.ts';
-import { MixedScript } from './workload/mixed-script.ts';
-import { QueueUsers } from './workload/queue-users.ts';
-import { drawRangeUsers } from './workload/range-users.ts';
-import { SessionWriter } from './workload/session-writer.ts';
-import { drawWatchers } from './workload/watcher.ts';
+import { drawRegionPlan } from './region-plan.ts';
+import { chance, streamOf } from './seeded-random.ts';
+import { regionCounts } from './stats.ts';
+import type { RunStats } from './stats.ts';
+import { Users } from './workload/users.ts';
 import { withoutEntropy } from './world/entropy-guard.ts';
 import { Findings } from './world/findings.ts';
 import type { Finding } from './world/findings.ts';
@@ -45,9 +37,9 @@ import { Scheduler } from './world/scheduler.ts';
 import { Trace } from './world/trace.ts';
 
 const noVote = { term: asTerm(0), votedFor: undefined };
-const requestTimeoutMs = 1500;
-/** A node keeps trying a KV Connect write for this long. After recovery it must know the outcome much sooner. */
-const longDeadlineMs = 240_000;
+/** The faults begin after this long even if read leases are not on yet. */
+const warmUpMsMax = 15_000;
+const warmUpStepMs = 100;
 /** Fraction of the runs in which a majority must first make progress alone. */
 const majorityAloneShare = 0.3;
 
@@ -56,45 +48,6 @@ export type RunOptions = RunChoice & {
   readonly upgradeAtMs?: number;
   /** Receives each trace line as it happens. */
   readonly onTraceLine?: (line: string) => void;
-};
-
-export type RunStats = {
-  readonly simulatedMs: number;
-  readonly events: number;
-  /** Faults injected. */
-  readonly injections: number;
-  readonly elections: number;
-  readonly crashes: number;
-  readonly snapshots: number;
-  /** A joint change counts once, when it completes. */
-  readonly membershipChanges: number;
-  /** Elections won through a leadership transfer. */
-  readonly transfers: number;
-  readonly committed: number;
-  /** Client operations checked. */
-  readonly checked: number;
-  /** Retries of session writes. */
-  readonly sessionRetries: number;
-  readonly entriesExpired: number;
-  /** Duplicate session requests that got their stored result. */
-  readonly sessionRepeats: number;
-  /** Requests that were applied after their session had expired. */
-  readonly sessionsExpired: number;
-  /** States that watchers received. */
-  readonly statesWatched: number;
-  /** Views that the slow reader read to the end. */
-  readonly viewsRead: number;
-  /** Databases created besides the default one. */
-  readonly databases: number;
-  /** Queue messages delivered to consumers. */
-  readonly messagesDelivered: number;
-  /** Commits that change readers received. */
-  readonly commitsStreamed: number;
-  readonly rangesDeleted: number;
-  /** Blobs that a client read to the end. */
-  readonly blobsRead: number;
-  /** Log segments that reached the backup store. */
-  readonly segmentsShipped: number;
 };
 
 export type RunResult = {
@@ -117,20 +70,25 @@ class Run implements NodeProbe {
   readonly #findings = new Findings(() => this.#scheduler.now);
   readonly #trace: Trace;
   readonly #cluster: Cluster;
-  readonly #oracle = new ClientOracle(this.#findings, () => this.#scheduler.now);
+  readonly #oracle = new ClientOracle(
+    this.#findings,
+    () => this.#scheduler.now,
+    () => this.#protocol?.committedIndex ?? 0,
+  );
   readonly #history = new HistoryRecorder();
   readonly #memberships: MembershipInvariants;
   readonly #stalls: StallChecker;
   readonly #quorums: QuorumChecker;
   readonly #progress: ProgressChecker;
-  readonly #backups: BackupOperator;
+  readonly #users: Users;
   readonly #logTimes = new LogTimeChecker(this.#findings);
   #protocol: ProtocolInvariants | undefined;
+  #readLeases: ReadLeaseChecker | undefined;
 
   constructor(options: RunOptions) {
     this.#options = options;
     const { seed, onTraceLine } = options;
-    this.#plan = drawPlan(seed);
+    this.#plan = options.regions === true ? drawRegionPlan(seed) : drawPlan(seed);
     this.#trace = new Trace(onTraceLine);
     const { clockRates, initialCount, node } = this.#plan;
     this.#cluster = new Cluster(
@@ -140,6 +98,7 @@ class Run implements NodeProbe {
         initialCount,
         node,
         upgradeAtMs: options.upgradeAtMs ?? this.#plan.upgradeAtMs,
+        geography: this.#plan.regions?.geography,
       },
       {
         scheduler: this.#scheduler,
@@ -148,7 +107,12 @@ class Run implements NodeProbe {
         probe: this,
       },
     );
-    this.#backups = new BackupOperator(seed, this.#cluster, this.#findings);
+    this.#users = new Users(seed, this.#plan, {
+      cluster: this.#cluster,
+      oracle: this.#oracle,
+      history: this.#history,
+      findings: this.#findings,
+    });
     this.#stalls = new StallChecker(node.core.stallStepDownMs, this.#findings);
     this.#quorums = new QuorumChecker(node.core.electionTimeoutMs, this.#findings);
     this.#progress = new ProgressChecker(node.core.inflightMessagesMax, this.#findings);
@@ -164,7 +128,6 @@ class Run implements NodeProbe {
 
   async run(): Promise<RunResult> {
     const { seed, seconds } = this.#options;
-    const { clientCount, keyCount, valueBytes } = this.#plan;
     const cluster = this.#cluster;
     const first = await cluster.bootstrap();
     this.#memberships.onCommitted(first.index, cluster.view.membership);
@@ -178,48 +141,18 @@ class Run implements NodeProbe {
       cluster.allHosts,
       this.#findings,
     );
-    for (const host of cluster.hosts) cluster.start(host);
-    const script = new MixedScript(streamOf(seed, 'workload'), { keyCount, valueBytes });
-    const writers = this.#writers();
-    const clients: User[] = Array.from({ length: clientCount }, (_, position) =>
-      this.#client(position + 1, script, writers.get(this.#plan.sessionOfClient[position])),
-    );
-    const expiryScript = new ExpiryScript(streamOf(seed, 'expiry'));
-    const expiryCount = isWorkloadEnabled(seed, 'expiring entries') ? expiryClients : 0;
-    for (let number = 1; number <= expiryCount; number += 1) {
-      clients.push(this.#expiryClient(clientCount + number, expiryScript));
+    if (this.#plan.regions !== undefined) {
+      this.#readLeases = new ReadLeaseChecker(this.#plan.node.core, this.#protocol, this.#findings);
     }
-    const oracle = this.#oracle;
-    const { model, catalog } = oracle;
-    const deps = { cluster, oracle, model, catalog, findings: this.#findings };
-    const ranges = drawRangeUsers({ ...this.#plan, seed }, deps);
-    clients.push(...ranges.clients);
-    const watchers = [...drawWatchers(seed, script.watchable, deps), ...ranges.watchers];
-    const changeReaders = [...drawChangeReaders(seed, deps), ...ranges.changeReaders];
-    for (const each of [...clients, ...watchers, ...changeReaders]) each.start();
-    const owner = new DatabaseOwner(seed, { cluster, catalog, now: () => model.now });
-    owner.start();
-    const tokenAdmin = new TokenAdmin(seed, cluster);
-    tokenAdmin.start();
-    const queueUsers = new QueueUsers(seed, { cluster, checker: this.#oracle.queues });
-    queueUsers.start();
-    const reader = new SlowReader(seed, deps);
-    reader.start();
-    this.#backups.start();
+    for (const host of cluster.hosts) cluster.start(host);
+    await this.#warmUp();
+    this.#users.start();
     const faults = new FaultSchedule(seed, this.#options.faults, cluster);
     faults.start();
     await this.#runFor(seconds * 1000);
     faults.end();
-    this.#backups.stop();
-    await this.#recover(script, {
-      clients,
-      watchers,
-      changeReaders,
-      owner,
-      tokenAdmin,
-      queueUsers,
-      backups: this.#backups,
-    });
+    this.#users.backups?.stop();
+    await this.#recover();
     if (this.#findings.first === undefined) {
       this.#history.check(this.#findings, (write) => this.#oracle.indexOf(write));
     }
@@ -239,17 +172,12 @@ class Run implements NodeProbe {
         committed: this.#protocol.committedIndex,
         checked: this.#oracle.checkedCount,
         entriesExpired: this.#oracle.model.expiries.expiredCount,
-        sessionRetries: [...writers.values()].reduce((sum, { retryCount }) => sum + retryCount, 0),
         sessionRepeats: this.#oracle.sessions.repeatCount,
         sessionsExpired: this.#oracle.sessions.expiredCount,
-        statesWatched: watchers.reduce((sum, { count }) => sum + count, 0),
-        viewsRead: reader.count,
-        databases: owner.count,
         messagesDelivered: this.#oracle.queues.deliveredCount,
-        commitsStreamed: changeReaders.reduce((sum, { count }) => sum + count, 0),
-        rangesDeleted: model.deletedRangeCount,
-        blobsRead: ranges.blobReader?.count ?? 0,
-        segmentsShipped: this.#backups.checker?.segmentCount ?? 0,
+        rangesDeleted: this.#oracle.model.deletedRangeCount,
+        ...this.#users.counts,
+        ...regionCounts(cluster),
       },
       lastLines: this.#trace.last(),
     };
@@ -281,7 +209,7 @@ class Run implements NodeProbe {
   onCompacting(host: Host, index: number): void {
     // A node whose disk is nearly full keeps no entries for the backup.
     const isLow = this.#cluster.processOn(host.number)?.isDiskLow ?? host.disk.isFull;
-    if (isLow) this.#backups.checker?.excuseUpTo(index);
+    if (isLow) this.#users.backups?.checker?.excuseUpTo(index);
   }
 
   onRebased(host: Host, last: EntryId): void {
@@ -291,7 +219,7 @@ class Run implements NodeProbe {
 
   onSnapshotInstalled(host: Host, lastApplied: number): void {
     this.#protocol?.onSnapshotInstalled(host, lastApplied);
-    this.#backups.checker?.excuseUpTo(lastApplied);
+    this.#users.backups?.checker?.excuseUpTo(lastApplied);
   }
 
   onSent(host: Host, envelope: Envelope): void {
@@ -300,6 +228,7 @@ class Run implements NodeProbe {
     this.#protocol?.onSent(host, envelope);
     this.#quorums.onSent(host, envelope);
     this.#progress.onSent(envelope);
+    this.#readLeases?.onSent(host, envelope);
   }
 
   onReceived(host: Host, envelope: Envelope): void {
@@ -308,11 +237,13 @@ class Run implements NodeProbe {
 
   onApplied(host: Host, entries: readonly Entry[], results: readonly Applied[]): void {
     this.#protocol?.onApplied(host, entries, results);
-    this.#backups.checker?.onApplied(host, entries, this.#cluster.processOn(host.number));
+    this.#users.backups?.checker?.onApplied(host, entries, this.#cluster.processOn(host.number));
     entries.forEach((entry, position) => {
       this.#logTimes.onApplied(entry);
       const applied = results[position];
+      const isFirst = entry.index > this.#oracle.model.lastIndex;
       if (applied !== undefined) this.#oracle.onApplied(host.name, entry, applied);
+      if (isFirst) this.#users.chaser?.onApplied();
       if (entry.kind === 'config') {
         const membership = decodeMembership(entry.command);
         const isNew = this.#cluster.view.follow(entry.index, membership);
@@ -328,72 +259,36 @@ class Run implements NodeProbe {
     this.#oracle.queues.onDelivered(host.name, delivery, { lastApplied, latestMs });
   }
 
-  /** Returns a writer for each session that clients use. */
-  #writers(): ReadonlyMap<number | undefined, SessionWriter> {
-    const numbers = new Set(this.#plan.sessionOfClient.filter((number) => number !== undefined));
-    const findings = this.#findings;
-    return new Map(
-      [...numbers].map((number) => {
-        const random = streamOf(this.#options.seed, `session ${number}`);
-        const deps = { cluster: this.#cluster, random, findings };
-        return [number, new SessionWriter(this.#plan.session, deps)];
-      }),
-    );
+  /** In a run with regions: sets the placement, adds the first replicas, and waits for the placement to commit. */
+  async #warmUp(): Promise<void> {
+    const { regions } = this.#plan;
+    if (regions === undefined) return;
+    const cluster = this.#cluster;
+    cluster.placement.set(regions.placement);
+    for (let count = 0; count < regions.replicaCount; count += 1) cluster.addReplica();
+    const end = this.#scheduler.now + (regions.hasWarmUp ? warmUpMsMax : 0);
+    while (
+      !cluster.placement.isCommitted &&
+      this.#scheduler.now < end &&
+      this.#findings.first === undefined
+    ) {
+      await this.#runFor(warmUpStepMs);
+    }
   }
 
-  #client(number: number, script: MixedScript, writer?: SessionWriter): Client {
+  async #recover(): Promise<void> {
     const { seed } = this.#options;
-    const deadlineMs = number % 3 === 2 ? longDeadlineMs : requestTimeoutMs;
-    return new Client(
-      { number, thinkMs: this.#plan.thinkMs, timeoutMs: requestTimeoutMs, deadlineMs },
-      {
-        cluster: this.#cluster,
-        oracle: this.#oracle,
-        script,
-        writer,
-        random: streamOf(seed, `client ${number}`),
-        onCompleted: (call, response) => this.#history.add(call, response, this.#scheduler.now),
-      },
-    );
-  }
-
-  /** Its operations stay out of the history, because the linearizability checker does not model expiry. */
-  #expiryClient(number: number, script: ExpiryScript): Client {
-    return new Client(
-      {
-        number,
-        thinkMs: this.#plan.thinkMs,
-        timeoutMs: requestTimeoutMs,
-        deadlineMs: requestTimeoutMs,
-      },
-      {
-        cluster: this.#cluster,
-        oracle: this.#oracle,
-        script,
-        random: streamOf(this.#options.seed, `client ${number}`),
-        onCompleted: () => undefined,
-      },
-    );
-  }
-
-  async #recover(
-    script: MixedScript,
-    workloads: Parameters<Recovery['wholeCluster']>[1],
-  ): Promise<void> {
-    const { seed } = this.#options;
-    const recovery = new Recovery({
+    const deps = {
       seed,
       cluster: this.#cluster,
       findings: this.#findings,
       oracle: this.#oracle,
-      script,
-      runFor: async (durationMs) => await this.#runFor(durationMs),
-    });
-    const prober = this.#client(0, script);
-    if (chance(streamOf(seed, 'recovery'), majorityAloneShare)) {
-      await recovery.majorityAlone(prober);
-    }
-    await recovery.wholeCluster(prober, workloads);
+      users: this.#users,
+      runFor: async (durationMs: number) => await this.#runFor(durationMs),
+    };
+    const recovery = new Recovery(deps);
+    if (chance(streamOf(seed, 'recovery'), majorityAloneShare)) await recovery.majorityAlone();
+    await recovery.wholeCluster();
   }
 
   async #runFor(durationMs: number): Promise<void> {
@@ -413,6 +308,7 @@ class Run implements NodeProbe {
     const isWritten = this.#protocol.issuedLengthOf(host) === status.lastIndex;
     this.#memberships.check(host, status, isWritten);
     this.#progress.check(host.name, status);
+    this.#readLeases?.check(host, status);
     const process = this.#cluster.processOn(host.number);
     if (process !== undefined) this.#logTimes.check(host.name, process.stateMachine);
     // A node that is shutting down only waits for its disk; it no longer acts as leader.

@@ -6,6 +6,7 @@ export type RawSimOptions = {
   readonly seconds: string;
   readonly faults: string;
   readonly skip?: string;
+  readonly regions?: boolean;
   readonly trace?: boolean;
   readonly shrink?: boolean;
 };
@@ -21,6 +22,7 @@ export function declareSim(command: Command): Command {
       'all',
     )
     .option('--skip <numbers>', 'numbers of the faults to skip, such as 3,7-12')
+    .option('--regions', 'spread the cluster over regions, with read leases and read replicas')
     .option('--trace', 'print every event')
     .option('--shrink', 'search for a smaller run that fails in the same way');
 }

@@ -49,5 +49,5 @@ function readSimOptions(raw: RawSimOptions): RunChoice {
       raw.skip === undefined ? new Set<number>() : parseNumbers(tidyList(raw.skip)),
     ),
   });
-  return { seed, seconds, faults: { without: faults, skip } };
+  return { seed, seconds, faults: { without: faults, skip }, regions: raw.regions };
 }

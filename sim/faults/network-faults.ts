@@ -3,6 +3,8 @@ import { between, chance, pick } from '../seeded-random.ts';
 import { logUniform, later, victim } from './fault.ts';
 import type { FaultKind, FaultContext } from './fault.ts';
 
+type Link = readonly [from: number, to: number];
+
 /** About two elections, so that responses arrive long after they are expected. */
 const tailMsMax = 2500;
 /** Less than the timeout of a request. */
@@ -143,13 +145,15 @@ function changeRates(
   return `${text} for ${forMs.toFixed(0)} ms`;
 }
 
-function blockFor(
+/** Blocks each link in one direction, for `givenMs` or a random time. */
+export function blockFor(
   context: FaultContext,
-  links: readonly (readonly [number, number])[],
+  links: readonly Link[],
+  givenMs?: number,
 ): string | undefined {
   if (links.length === 0) return undefined;
   const { network } = context.cluster;
-  const forMs = logUniform(context.random, 50, 6000);
+  const forMs = givenMs ?? logUniform(context.random, 50, 6000);
   for (const [from, to] of links) network.block(from, to);
   later(context, forMs, () => {
     for (const [from, to] of links) network.unblock(from, to);
@@ -198,7 +202,7 @@ function twoNumbers(context: FaultContext): readonly [number, number] {
   return [victim(context).number, other];
 }
 
-function allPairs({ cluster }: FaultContext): readonly (readonly [number, number])[] {
+export function allPairs({ cluster }: FaultContext): readonly Link[] {
   return cluster.hosts.flatMap(({ number: from }) =>
     cluster.hosts
       .filter(({ number: to }) => to !== from)

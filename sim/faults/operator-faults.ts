@@ -115,7 +115,7 @@ export const operatorFaults: readonly FaultKind[] = [
   },
 ];
 
-const operatorTimeoutMs = 5000;
+export const operatorTimeoutMs = 5000;
 
 /** What may survive a wipe. */
 const keptFiles = [

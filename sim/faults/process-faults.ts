@@ -106,6 +106,6 @@ function restartLater(context: FaultContext, host: Host): void {
   later(context, logUniform(context.random, 1, 5000), () => startAgain(context, host));
 }
 
-function startAgain({ cluster }: FaultContext, host: Host): void {
+export function startAgain({ cluster }: FaultContext, host: Host): void {
   if (cluster.mayStart(host)) cluster.start(host);
 }

@@ -6,13 +6,15 @@ import type { Cluster } from '../cluster.ts';
 import { chance, exponential, pick, streamOf } from '../seeded-random.ts';
 import { clockFaults, diskFaults } from './disk-faults.ts';
 import type { FaultKind } from './fault.ts';
+import { holderFaults } from './holder-faults.ts';
 import { leaderFaults } from './leader-faults.ts';
 import { networkFaults } from './network-faults.ts';
 import { operatorFaults } from './operator-faults.ts';
 import { processFaults } from './process-faults.ts';
 import { rareFaults } from './rare-faults.ts';
+import { regionFaults } from './region-faults.ts';
 
-export const faultKinds: readonly FaultKind[] = [
+const generalKinds: readonly FaultKind[] = [
   ...networkFaults,
   ...processFaults,
   ...diskFaults,
@@ -21,6 +23,30 @@ export const faultKinds: readonly FaultKind[] = [
   ...leaderFaults,
   ...rareFaults,
 ];
+
+/** These damage data or disks, which has no bearing on leases. */
+const notWithRegions = new Set([
+  'wrong-bits',
+  'crash-in-operation',
+  'sync-error',
+  'write-error',
+  'short-write',
+  'read-error',
+  'no-space',
+  'bit-rot',
+  'wipe',
+  'misdirected-write',
+  'wall-slew',
+  'old-image',
+]);
+
+const kindsWithRegions: readonly FaultKind[] = [
+  ...generalKinds.filter(({ name }) => !notWithRegions.has(name)),
+  ...holderFaults,
+  ...regionFaults,
+];
+
+export const faultKinds: readonly FaultKind[] = [...generalKinds, ...holderFaults, ...regionFaults];
 
 export type FaultChoice = {
   /** Names of the disabled fault kinds. */
@@ -47,11 +73,14 @@ export class FaultSchedule {
     this.#choice = choice;
     this.#cluster = cluster;
     const random = streamOf(seed, 'fault plan');
-    this.#meanMs = pick(random, [300, 800, 2000, 4000]);
+    const hasRegions = cluster.geography !== undefined;
+    const kinds = hasRegions ? kindsWithRegions : generalKinds;
+    // Under constant faults, no read lease would be granted.
+    this.#meanMs = pick(random, hasRegions ? [700, 1500, 2500] : [300, 800, 2000, 4000]);
     // Each run uses only some kinds, because all at once would hide bugs that need a quiet moment.
     const share = pick(random, [0.15, 0.4, 0.7]);
-    const some = faultKinds.filter(() => chance(random, share));
-    this.#kinds = some.length > 0 ? some : faultKinds;
+    const some = kinds.filter(() => chance(random, share));
+    this.#kinds = some.length > 0 ? some : kinds;
   }
 
   /** Injects faults until `end`, which also cancels the pending steps of earlier faults. */

@@ -1,5 +1,5 @@
 /** A node on a simulated host: `startNode` with simulated ports and small limits, and the gRPC services that clients call. */
-import type { AdminChange } from '../../api/index.ts';
+import type { AdminChange, PlacementChange } from '../../api/index.ts';
 import type { NodeId } from '../../base/brand.ts';
 import { asLogIndex, asMonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -28,11 +28,15 @@ import type { BackupLimits, RequestGateway } from '../../service/index.ts';
 import type { KvStateMachine, PeerStarts } from '../../storage/index.ts';
 import { SimEngine } from '../disk/sim-engine.ts';
 import type { BackupStore } from '../world/backup-store.ts';
+import type { Findings } from '../world/findings.ts';
 import type { Host } from '../world/host.ts';
-import type { Network, StreamSide } from '../world/network.ts';
+import type { Network } from '../world/network.ts';
+import type { StreamSide } from '../world/stream.ts';
+import type { Scheduler } from '../world/scheduler.ts';
 import { grpcAddressOf, nodeDirectory } from './addresses.ts';
 import { observerFor } from './observer.ts';
 import type { NodeProbe } from './probe.ts';
+import { ReadPauser } from './read-pauser.ts';
 import { maybeCorrupt, sizeOf } from './single-message.ts';
 import { acceptCall, acceptStream, simulatedCall, simulatedDial } from './streams.ts';
 import type { StreamHandlers } from './streams.ts';
@@ -60,6 +64,15 @@ export type NodeProcessOptions = {
   /** Datagrams can be lost, duplicated and reordered one by one; streams use the production transport. */
   readonly raftTransport: 'datagrams' | 'streams';
   readonly isEngineBarrierOn: boolean;
+  readonly replicaTimeoutMs?: number;
+};
+
+/** What one process has done, for the statistics of a run. */
+export type Tally = {
+  readonly reads: NodeParts['requests']['reads'];
+  pausedReads: number;
+  /** Snapshots that a replica requested from it while it did not lead. */
+  neighborSnapshots: number;
 };
 
 export type NodeProcessDeps = {
@@ -69,6 +82,9 @@ export type NodeProcessDeps = {
   readonly random: Random;
   readonly logger: Logger;
   readonly probe: NodeProbe;
+  readonly scheduler: Scheduler;
+  readonly findings: Findings;
+  readonly region: string | undefined;
   /** Returns the host number of a node. */
   readonly numberOf: (nodeId: NodeId) => number;
   /** Returns the started node on a host, if any. */
@@ -82,6 +98,8 @@ export type NodeProcessDeps = {
   readonly peerAddress: string;
   /** Called with the address of each peer whose handshake the node accepts. */
   readonly onAdmitted: (peerAddress: string) => void;
+  /** The node is a replica, and must be shut down. */
+  readonly onReplicaEnded: () => void;
   readonly onFatal: (error: unknown) => void;
 };
 
@@ -99,6 +117,8 @@ export class NodeProcess {
   readonly catalog: CatalogService;
   readonly backup: NodeParts['backup'];
   readonly stateMachine: KvStateMachine;
+  readonly readPauser: ReadPauser;
+  readonly tally: Tally;
   /** Delivers Raft messages that were sent as datagrams. */
   readonly receive: NodeParts['receive'];
   /** The node accepts no new clients while it shuts down. */
@@ -150,6 +170,7 @@ export class NodeProcess {
         ...observerFor(host, deps.probe),
         onPeerStarts: (starts) => void (peerSide.starts = starts),
       },
+      onReplicaEnded: deps.onReplicaEnded,
       onFatal,
     });
     return new NodeProcess(parts, { dataDir, peerSide }, deps);
@@ -160,8 +181,8 @@ export class NodeProcess {
     { dataDir, peerSide }: { readonly dataDir: DataDirectory; readonly peerSide: PeerSide },
     deps: NodeProcessDeps,
   ) {
-    const { clusterId, gateway, streams } = parts;
-    const { host, random } = deps;
+    const { clusterId, gateway, streams, requests } = parts;
+    const { host, random, scheduler, findings } = deps;
     const { clock } = host;
     this.nodeId = dataDir.identity.nodeId;
     this.incarnation = dataDir.identity.incarnation;
@@ -173,7 +194,21 @@ export class NodeProcess {
     this.#clock = clock;
     this.#deps = deps;
     const catalog = (): KvStateMachine['catalog'] => this.stateMachine.catalog;
-    this.service = new KvService({ gateway, clock });
+    const { reads } = requests;
+    this.tally = { reads, pausedReads: 0, neighborSnapshots: 0 };
+    this.readPauser = new ReadPauser(gateway.state, {
+      host,
+      scheduler,
+      findings,
+      // The lease of a sole voter never ends.
+      leasedCount: () =>
+        reads.readLease +
+        reads.readLeaseWaited +
+        (this.status().membership.voters.length > 1 ? reads.lease : 0),
+      onPaused: () => void (this.tally.pausedReads += 1),
+    });
+    const counted = { gateway, clock, requests };
+    this.service = new KvService(counted);
     this.blobs = new BlobService({ gateway, clock });
     this.watches = new WatchService({
       watch: streams.watches,
@@ -195,6 +230,13 @@ export class NodeProcess {
     }
     if (method === peerMethods.hello) {
       return acceptCall(side, async () => await Promise.resolve(service.hello()), onFatal);
+    }
+    if (method === peerMethods.replica) {
+      return acceptCall(side, async (bytes) => await service.replica(bytes), onFatal);
+    }
+    if (method === peerMethods.fetchSnapshot) {
+      if (this.leadership().role !== 'leader') this.tally.neighborSnapshots += 1;
+      return acceptStream(side, (sink) => service.fetchSnapshot(sink), onFatal);
     }
     return acceptStream(
       side,
@@ -254,9 +296,11 @@ export class NodeProcess {
   }
 
   /** Requests a change through the admin service, as an operator does. */
-  async changeCluster(change: AdminChange, timeoutMs: number): Promise<void> {
+  async changeCluster(change: AdminChange | PlacementChange, timeoutMs: number): Promise<void> {
+    // A region may have no member yet.
+    const force = change.kind === 'setPlacement';
     const deadline = asMonotonicMs(this.#clock.monotonic() + timeoutMs);
-    await this.#parts.admin.change({ change, basedOn: asLogIndex(0), force: false }, { deadline });
+    await this.#parts.admin.change({ change, basedOn: asLogIndex(0), force }, { deadline });
   }
 
   /** Shuts down gracefully. */
@@ -279,7 +323,9 @@ function settingsOf(options: NodeProcessOptions, deps: NodeProcessDeps): NodeSet
     version: 'simulated',
     peerAddress: deps.peerAddress,
     grpcAddress: grpcAddressOf(deps.host.number),
+    region: deps.region,
     admission: deps.admission,
+    ...(options.replicaTimeoutMs !== undefined && { replicaTimeoutMs: options.replicaTimeoutMs }),
     electionTimeoutMs: core.electionTimeoutMs,
     heartbeatMs: core.heartbeatMs,
     clockSkewMsMax: core.clockSkewMsMax,

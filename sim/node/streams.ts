@@ -3,7 +3,8 @@ import { KvorumError } from '../../base/errors.ts';
 import { PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
 import type { CallPeer, DialPeer, StreamSink } from '../../rpc/index.ts';
 import type { Host } from '../world/host.ts';
-import type { Network, StreamSide } from '../world/network.ts';
+import type { Network } from '../world/network.ts';
+import type { StreamSide } from '../world/stream.ts';
 import { hostNumberOf } from './addresses.ts';
 
 type Accept = (sink: StreamSink) => {

@@ -8,6 +8,10 @@
  * Each read gets the lowest possible position, which is a lower bound (the floor) for later operations, so no
  * backtracking is needed. An eventual read must return the state at some position within its bounds.
  *
+ * The commit index at its invocation is a floor for a strong operation too, even if no client has seen that entry. A
+ * holder of a read lease may report a versionstamp below the floor. Its entries must then equal both the state at that
+ * versionstamp and a state that was committed during the call.
+ *
  * The oracle also checks that no write is lost after its acknowledgement, executed twice, or executed after being
  * reported as not applied, and that a retry in a session gets the original result (I-14, I-20, I-23).
  */
@@ -17,9 +21,10 @@ import { decodeCommand, encodeKey, userDataPrefix } from '../../storage/index.ts
 import type { Applied, AtomicCommand, Command } from '../../storage/index.ts';
 import type { OperationResult, Call, Operation, Read } from '../workload/operation.ts';
 import type { Findings } from '../world/findings.ts';
+import { AccessModel } from './model/access-model.ts';
 import { CatalogModel } from './model/catalog-model.ts';
 import { KvModel } from './model/kv-model.ts';
-import { modelKey, modelValue, textOf } from './model/model-key.ts';
+import { modelKey, modelValue, splitModelKey, textOf } from './model/model-key.ts';
 import type { CommitOutcome } from './model/commit-model.ts';
 import { QueueChecker } from './queue-checker.ts';
 import { checkLoadStep } from './load-checker.ts';
@@ -47,6 +52,7 @@ export class ClientOracle {
   readonly model = new KvModel();
   readonly sessions = new SessionModel();
   readonly catalog = new CatalogModel();
+  readonly access = new AccessModel();
   readonly #tokens = new TokenModel();
   readonly queues: QueueChecker;
   readonly #gate: VersionGate;
@@ -58,20 +64,26 @@ export class ClientOracle {
   #floor = 0;
   /** Every rise of the floor, with its time. */
   readonly #floors: { readonly at: number; readonly floor: number }[] = [];
+  /** Reads whose floor is committed, but applied on no node yet. */
+  #earlyReads: { readonly floor: number; readonly check: () => void }[] = [];
   readonly #now: () => number;
+  readonly #committedIndex: () => number;
   checkedCount = 0;
 
-  /** `now` returns the simulation's true time in milliseconds. */
-  constructor(findings: Findings, now: () => number) {
+  /** `now` returns the simulation's true time in milliseconds, and `committedIndex` the highest of any node. */
+  constructor(findings: Findings, now: () => number, committedIndex: () => number = () => 0) {
     this.#findings = findings;
     this.queues = new QueueChecker(findings);
     this.#gate = new VersionGate(findings);
     this.#now = now;
+    this.#committedIndex = committedIndex;
   }
 
   /** Returns the lowest valid position for `operation` if it is invoked now. */
   floorOf(operation: Operation): number {
-    if (operation.kind === 'atomic' || operation.consistency === 'strong') return this.#floor;
+    if (operation.kind === 'atomic' || operation.consistency === 'strong') {
+      return Math.max(this.#floor, this.#committedIndex());
+    }
     const { maxStalenessMs = Infinity, atLeast = 0 } = operation.bounds ?? {};
     // A node measures staleness in whole milliseconds on its own clock, which may run slow.
     const ageMs = maxStalenessMs / (1 - defaultCoreConfig.clockDriftMax) + clockGrainMs;
@@ -114,6 +126,18 @@ export class ClientOracle {
       return;
     }
     this.#results[entry.index - 1] = result;
+    this.#execute(where, entry, { applied, result });
+    if (this.#earlyReads.length === 0) return;
+    for (const { floor, check } of this.#earlyReads) if (floor === entry.index) check();
+    this.#earlyReads = this.#earlyReads.filter(({ floor }) => floor > entry.index);
+  }
+
+  /** Applies the next entry to the models, and compares their result with the node's. */
+  #execute(
+    where: string,
+    entry: Entry,
+    { applied, result }: { readonly applied: Applied; readonly result: string },
+  ): void {
     const command = findCommand(entry);
     if (command !== undefined) this.#gate.onApplied(entry, command);
     this.model.advance(entry);
@@ -135,6 +159,12 @@ export class ClientOracle {
       'tokens',
       () => `entry ${entry.index} returns ${result} on ${where}, but catalog ${token} in the model`,
     );
+    if (command?.kind === 'revokeToken' && token?.startsWith('done') === true)
+      this.access.onLost(entry.index);
+    const dropped =
+      command?.kind === 'dropDatabase' ? this.catalog.numberOf(command.id) : undefined;
+    if (dropped !== undefined && this.catalog.isLive(dropped))
+      this.access.onLost(entry.index, dropped);
     const blob = this.model.blobs.apply(command, at, (database) => this.catalog.isLive(database));
     this.#findings.require(
       blob === undefined || result === `blob ${blob}`,
@@ -206,7 +236,11 @@ export class ClientOracle {
     const { operation } = call;
     this.checkedCount += 1;
     if (operation.kind === 'atomic') this.#checkWrite(call, operation.id, response);
-    else if (response.kind === 'read') this.#checkRead(call, operation, response);
+    else if (response.kind === 'read') {
+      const check = (): void => this.#checkRead(call, operation, response);
+      if (call.floor <= this.model.lastIndex) check();
+      else this.#earlyReads.push({ floor: call.floor, check });
+    }
   }
 
   /** Checks that no acknowledged write is missing. Call it once every node has applied the whole log. */
@@ -309,6 +343,15 @@ export class ClientOracle {
         `n${call.node} reports a read at index ${readAt}, but that state does not match ${describeFound(seen)}`,
     );
     const { floor } = call;
+    const { database } = splitModelKey(
+      operation.kind === 'get' ? (operation.keys[0] ?? '') : operation.prefix,
+    );
+    const loss = isStrong ? this.access.findLoss(database, readAt ?? floor, floor) : undefined;
+    this.#findings.require(
+      loss === undefined,
+      'G-7',
+      () => `${where} at index ${readAt}, although ${loss}`,
+    );
     const position = positionOf(this.model, seen, floor);
     if (position !== undefined) {
       if (isStrong) this.#raiseFloor(position);

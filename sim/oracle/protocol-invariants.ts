@@ -118,6 +118,25 @@ export class ProtocolInvariants implements Omit<
     return this.#committed.length;
   }
 
+  /** The highest term in which a leader has committed. */
+  get topCommittedTerm(): number {
+    return this.#topCommittedTerm;
+  }
+
+  /** Returns undefined if the node is down. */
+  statusOf(host: Host): CoreStatus | undefined {
+    return host.isAlive ? this.#node(host).status?.() : undefined;
+  }
+
+  /** True if the host's log has the last committed entry, and so all of them. */
+  hasCommitted(host: Host): boolean {
+    return isSame(this.#node(host).mirror.issuedAt(this.committedIndex), this.#committed.at(-1));
+  }
+
+  termAt(host: Host, index: number): number | undefined {
+    return this.#node(host).mirror.issuedAt(index)?.term;
+  }
+
   durableVoteOf(host: Host): LogMirror['durableVote'] {
     return this.#node(host).mirror.durableVote;
   }

@@ -25,7 +25,7 @@ function matches({ value, index, expiresAt }: Found, version: Version): boolean 
   if (version.value !== value) return false;
   if (value === undefined) return true;
   return (
-    version.index === index &&
+    (version.loadedAt === undefined ? version.index : version.loadedAt + 1) === index &&
     (expiresAt === undefined || expiresAt === (version.expiresAt ?? null))
   );
 }

@@ -21,7 +21,9 @@ import type { KvService } from '../../rpc/index.ts';
 import type { Cluster } from '../cluster.ts';
 import {
   indexOfVersionstamp,
+  modelKey,
   modelValue,
+  splitModelKey,
   textOf,
   versionstampAt,
 } from '../oracle/model/model-key.ts';
@@ -168,7 +170,7 @@ export class Client {
         const deadline = asMonotonicMs(host.clock.monotonic() + deadlineMs);
         void callService(process.service, operation, deadline).then((response) => {
           const isSent = host.isAlive && host.bootCount === bootCount;
-          if (isSent) scheduler.after(network.delay(), () => finish(response));
+          if (isSent) scheduler.after(host.aheadMs + network.delay(), () => finish(response));
         });
       });
       // The response may be lost.
@@ -188,25 +190,26 @@ async function callService(
   try {
     switch (operation.kind) {
       case 'get': {
-        const keys = operation.keys.map((key) => bytesOf(key));
+        const { database } = splitModelKey(operation.keys[0] ?? '');
+        const keys = operation.keys.map((key) => bytesOf(splitModelKey(key).key));
         const request = encodeGetRequest(keys, readOptionsOf(operation));
         const { entries, readAt } = decodeGetResponse(
-          await service.get(request, deadline, defaultAccess),
+          await service.get(request, deadline, { database, isReadOnly: true }),
         );
-        return { kind: 'read', entries: entries.map(foundIn), readAt: stateOf(readAt) };
+        return { kind: 'read', entries: foundIn(database, entries), readAt: stateOf(readAt) };
       }
       case 'list': {
-        const { prefix, reverse, limit } = operation;
+        const { reverse, limit } = operation;
+        const { database, key: prefix } = splitModelKey(operation.prefix);
         const selector = { prefix: bytesOf(prefix), reverse, limit, ...readOptionsOf(operation) };
         const entries: Found[] = [];
         let readAt: number | undefined;
-        for await (const message of service.list(
-          encodeListRequest(selector),
-          deadline,
-          defaultAccess,
-        )) {
+        for await (const message of service.list(encodeListRequest(selector), deadline, {
+          database,
+          isReadOnly: true,
+        })) {
           const page = decodeListResponse(bytesOfMessage(message));
-          entries.push(...page.entries.map(foundIn));
+          entries.push(...foundIn(database, page.entries));
           readAt ??= stateOf(page.readAt);
         }
         return { kind: 'read', entries, readAt };
@@ -246,13 +249,13 @@ function stateOf({ versionstamp }: ListPage['readAt']): number | undefined {
   return versionstamp === undefined ? undefined : indexOfVersionstamp(versionstamp);
 }
 
-function foundIn({ key, value, versionstamp, expireAtMs }: ClientEntry): Found {
-  return {
-    key: textOf(key),
+function foundIn(database: number, entries: readonly ClientEntry[]): readonly Found[] {
+  return entries.map(({ key, value, versionstamp, expireAtMs }) => ({
+    key: modelKey(database, textOf(key)),
     value: value === undefined ? undefined : modelValue(value),
     index: versionstamp === undefined ? undefined : indexOfVersionstamp(versionstamp),
     expiresAt: expireAtMs,
-  };
+  }));
 }
 
 export function bytesOf(text: string): Uint8Array {

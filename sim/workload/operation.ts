@@ -10,7 +10,7 @@ export type AgeBounds = {
   readonly atLeast?: number;
 };
 
-/** Keys are encoded keys as latin1 text. */
+/** Keys and prefixes are model keys, all of one database. */
 export type Read = {
   readonly consistency: 'strong' | 'eventual';
   /** Only for eventual reads. */

@@ -27,7 +27,7 @@ export type RangeUsers = {
 };
 
 export function drawRangeUsers(
-  { seed, session, upgradeAtMs }: { readonly seed: number } & Pick<Plan, 'session' | 'upgradeAtMs'>,
+  { seed, session, upgradeAtMs, regions }: { readonly seed: number } & Plan,
   deps: { readonly cluster: Cluster; readonly oracle: ClientOracle; readonly findings: Findings },
 ): RangeUsers {
   if (upgradeAtMs > upgradeAtMsMax || !isWorkloadEnabled(seed, 'ranges and blobs')) {
@@ -44,6 +44,8 @@ export function drawRangeUsers(
   });
   const clientOf = (number: number, writer?: SessionWriter): Client =>
     new Client({ ...timing, number }, { ...depsOf(number), writer, onCompleted: () => undefined });
+  if (regions !== undefined)
+    return { clients: [clientOf(numbers.plain)], watchers: [], changeReaders: [] };
   const { random } = depsOf('plan');
   const blobReader = new BlobReader(numbers.blobReader, depsOf('blob reader'));
   const watched = Array.from({ length: pick(random, [1, 3]) }, () => pick(random, rangeKeys));

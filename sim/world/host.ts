@@ -27,7 +27,7 @@ const settled = Promise.resolve();
  */
 const timerMsMin = 0.001;
 /** A leader runs at least this often, to send heartbeats. */
-const noticeMs = 100;
+const noticeMsDefault = 100;
 
 export type HostOptions = {
   /** Starts at 1. */
@@ -35,6 +35,8 @@ export type HostOptions = {
   readonly seed: number;
   /** Seconds on the monotonic clock per true second. */
   readonly clockRate: number;
+  /** How long after a freeze the process may report a lease, although no read could use it. */
+  readonly noticeMs?: number | undefined;
 };
 
 /** A callback that is scheduled to run in a process. */
@@ -68,6 +70,7 @@ export class Host {
   readonly disk: SimDisk;
   readonly #scheduler: Scheduler;
   readonly #rate: number;
+  readonly #noticeMs: number;
   readonly #random: Random;
   #crashInOperation: { readonly crash: Crash; readonly seed: number } = {
     crash: 'process crash',
@@ -76,6 +79,8 @@ export class Host {
   #bootCount = 0;
   #isAlive = false;
   #pausedUntil = 0;
+  /** The end of a pause that began within a synchronous step. */
+  #stepEndsAt = 0;
   /** Callbacks that became due while the process was paused. */
   readonly #held = new Set<() => void>();
   /** The latest freeze of the monotonic clock, and the total of earlier ones. */
@@ -92,11 +97,12 @@ export class Host {
   /** Called before the process runs. */
   onRun: () => void = () => undefined;
 
-  constructor({ number, seed, clockRate }: HostOptions, scheduler: Scheduler) {
+  constructor({ number, seed, clockRate, noticeMs }: HostOptions, scheduler: Scheduler) {
     this.number = number;
     this.name = `n${number}`;
     this.#scheduler = scheduler;
     this.#rate = clockRate;
+    this.#noticeMs = noticeMs ?? noticeMsDefault;
     this.#random = streamOf(seed, `host ${number}`);
     this.wallOffsetMs = epochMs + Math.floor(between(this.#random, -500, 500));
     this.disk = new SimDisk(Math.floor(this.#random.next() * 2 ** 32), {
@@ -126,6 +132,11 @@ export class Host {
     return this.#pausedUntil > this.#scheduler.now;
   }
 
+  /** How far the running code is ahead of virtual time, after `pauseWithinStep`. */
+  get aheadMs(): number {
+    return Math.max(0, this.#stepEndsAt - this.#scheduler.now);
+  }
+
   /** The monotonic clock. */
   get localMs(): number {
     return this.#steadyMs() - this.#frozenMs() * this.#rate;
@@ -133,12 +144,12 @@ export class Host {
 
   /** True while the monotonic clock is frozen, and until the process must have noticed. */
   get isClockInDoubt(): boolean {
-    return this.#scheduler.now < this.#awakeAt + noticeMs;
+    return this.#scheduler.now < this.#awakeAt + this.#noticeMs;
   }
 
   /** The monotonic clock as if it had never frozen. */
   #steadyMs(): number {
-    return 1000 * this.number + this.#scheduler.now * this.#rate;
+    return 1000 * this.number + (this.#scheduler.now + this.aheadMs) * this.#rate;
   }
 
   #frozenMs(): number {
@@ -191,6 +202,15 @@ export class Host {
   pause(durationMs: number): void {
     this.#pausedUntil = Math.max(this.#pausedUntil, this.#scheduler.now + durationMs);
     if (this.isClockInDoubt) this.#awakeAt = this.#pausedUntil;
+  }
+
+  /**
+   * Pauses the process between two statements. Virtual time cannot pass there, so the rest of the step runs at once,
+   * on clocks that already show the end of the pause. Nothing can end such a pause early.
+   */
+  pauseWithinStep(durationMs: number): void {
+    this.#stepEndsAt = this.#scheduler.now + this.aheadMs + durationMs;
+    this.pause(this.aheadMs);
   }
 
   /**
@@ -268,7 +288,7 @@ export class Host {
   }
 
   #endPause(): void {
-    this.#pausedUntil = 0;
+    this.#pausedUntil = this.#stepEndsAt;
     this.#freeze.until = Math.min(this.#freeze.until, this.#scheduler.now);
     this.#awakeAt = Math.min(this.#awakeAt, this.#scheduler.now);
   }
@@ -277,7 +297,7 @@ export class Host {
   #afterLocal(delayMs: number, task: ProcessTask): Timer {
     task.timer = { dueMs: this.localMs + delayMs, frozenMs: this.#frozenMs() };
     const realMs = delayMs === 0 ? 0 : Math.max(timerMsMin, delayMs / this.#rate);
-    this.#scheduler.plan(this.#scheduler.now + realMs, task);
+    this.#scheduler.plan(this.#scheduler.now + this.aheadMs + realMs, task);
     return task;
   }
 

@@ -5,8 +5,12 @@
  */
 import type { Random } from '../../base/random.ts';
 import { between, chance, exponential, streamOf } from '../seeded-random.ts';
+import { roundTripMs } from './geography.ts';
+import type { Geography } from './geography.ts';
 import type { Host } from './host.ts';
 import type { Scheduler } from './scheduler.ts';
+import { Stream } from './stream.ts';
+import type { StreamEnds, StreamSide } from './stream.ts';
 
 /** The current fault rates. Shares are probabilities. */
 export type FaultRates = {
@@ -29,12 +33,8 @@ export const noFaults: FaultRates = {
 
 /** Fraction of the stream writes that find the kernel's buffer full. */
 const fullBufferShare = 0.05;
-/** Both ends time out a stream after its link has been blocked for about this long. */
-const silenceMs = 2000;
 /** A datagram that would wait longer on a throttled link is dropped. */
 const queueMsMax = 1000;
-/** Retransmission interval of a stream on a blocked link. */
-const retryMs = 50;
 
 /**
  * The first byte of a snapshot chunk: protobuf field 3, length-delimited. Its header lies within the first 16 bytes.
@@ -44,18 +44,6 @@ const chunkHeadBytes = 16;
 /** The checksum at the end of a chunk. */
 const chunkTailBytes = 8;
 
-type StreamEnds = {
-  readonly onMessage: (bytes: Uint8Array) => void;
-  readonly onEnd: (reason: string) => void;
-};
-
-/** One end of a stream. */
-export type StreamSide = {
-  /** `onWritten` is called when the bytes have left the process. */
-  write(bytes: Uint8Array, onWritten: () => void): void;
-  close(): void;
-};
-
 export class Network {
   rates: FaultRates = noFaults;
   readonly #scheduler: Scheduler;
@@ -64,16 +52,23 @@ export class Network {
   readonly #corruptionRandom: Random;
   readonly #blocked = new Set<string>();
   readonly #throttled = new Map<string, { readonly bytesPerMs: number; freeAt: number }>();
+  readonly #slowed = new Map<string, number>();
+  readonly #geography: Geography | undefined;
   readonly #streams = new Set<Stream>();
 
   constructor(
     seed: number,
-    deps: { readonly scheduler: Scheduler; readonly hosts: readonly Host[] },
+    deps: {
+      readonly scheduler: Scheduler;
+      readonly hosts: readonly Host[];
+      readonly geography?: Geography | undefined;
+    },
   ) {
     this.#random = streamOf(seed, 'network');
     this.#corruptionRandom = streamOf(seed, 'rot');
     this.#scheduler = deps.scheduler;
     this.#hosts = deps.hosts;
+    this.#geography = deps.geography;
   }
 
   /** Blocks the link in this direction only. */
@@ -88,6 +83,18 @@ export class Network {
   healAll(): void {
     this.#blocked.clear();
     this.#throttled.clear();
+    this.#slowed.clear();
+  }
+
+  /** Sets the extra latency of the link in this direction. */
+  slow(from: number, to: number, extraMs: number): void {
+    this.#slowed.set(`${from}>${to}`, extraMs);
+  }
+
+  /** Returns the fixed part of a message's latency; `delay` draws the rest. */
+  latencyMs(from: number, to: number): number {
+    const extraMs = this.#slowed.size > 0 ? (this.#slowed.get(`${from}>${to}`) ?? 0) : 0;
+    return extraMs + (this.#geography ? roundTripMs(this.#geography, from, to) / 2 : 0);
   }
 
   /** Limits the link's bandwidth; excess traffic queues. */
@@ -125,7 +132,7 @@ export class Network {
     if (waitMs > queueMsMax) return;
     const copies = chance(this.#random, duplicateShare) ? 2 : 1;
     for (let copy = 0; copy < copies; copy += 1) {
-      this.#scheduler.after(waitMs + this.delay(), () => {
+      this.#scheduler.after(waitMs + this.latencyMs(from, to) + this.delay(), () => {
         if (!this.isBlocked(from, to)) this.hostOf(to)?.enterNow(deliver);
       });
     }
@@ -216,139 +223,4 @@ function withWrongBit(bytes: Uint8Array, bit: number): Uint8Array {
   const at = bit >> 3;
   spoiled[at] = (spoiled[at] ?? 0) ^ (1 << (bit & 7));
   return spoiled;
-}
-
-type Lane = { readonly queue: Uint8Array[]; isMoving: boolean; stuckSince: number | undefined };
-
-/** A bidirectional stream, with one lane per direction. */
-class Stream {
-  readonly #from: number;
-  readonly #to: number;
-  readonly #dialer: StreamEnds;
-  readonly #accept: (side: StreamSide) => StreamEnds;
-  readonly #deps: {
-    readonly network: Network;
-    readonly scheduler: Scheduler;
-    readonly onBroken: () => void;
-  };
-  readonly #bootCounts: readonly [number, number];
-  #acceptor: StreamEnds | undefined;
-  #isBroken = false;
-  #isDialerDone = false;
-  readonly #outbound: Lane = { queue: [], isMoving: false, stuckSince: undefined };
-  readonly #inbound: Lane = { queue: [], isMoving: false, stuckSince: undefined };
-
-  constructor(
-    route: { readonly from: number; readonly to: number },
-    dialer: StreamEnds,
-    accept: (side: StreamSide) => StreamEnds,
-    deps: {
-      readonly network: Network;
-      readonly scheduler: Scheduler;
-      readonly onBroken: () => void;
-    },
-  ) {
-    this.#from = route.from;
-    this.#to = route.to;
-    this.#dialer = dialer;
-    this.#accept = accept;
-    this.#deps = deps;
-    const bootCountOf = (number: number): number => deps.network.hostOf(number)?.bootCount ?? 0;
-    this.#bootCounts = [bootCountOf(route.from), bootCountOf(route.to)];
-  }
-
-  dialerSide(): StreamSide {
-    return {
-      write: (bytes, onWritten) => this.#write(this.#outbound, bytes, onWritten),
-      close: () => {
-        this.#isDialerDone = true;
-        this.break('the caller closed the stream');
-      },
-    };
-  }
-
-  joins(a: number, b: number): boolean {
-    return (this.#from === a && this.#to === b) || (this.#from === b && this.#to === a);
-  }
-
-  touches(number: number): boolean {
-    return this.#from === number || this.#to === number;
-  }
-
-  /**
-   * Drops the messages in flight. Each end is notified after a network delay, or after the timeout if its link is
-   * blocked.
-   */
-  break(reason: string): void {
-    if (this.#isBroken) return;
-    this.#isBroken = true;
-    this.#deps.onBroken();
-    const { network } = this.#deps;
-    const notify = (number: number, bootCount: number, peer: number, onEnd: () => void): void => {
-      const host = network.hostOf(number);
-      if (host === undefined || !host.isAlive || host.bootCount !== bootCount) return;
-      host.enter(network.isBlocked(peer, number) ? silenceMs : network.delay(), onEnd);
-    };
-    if (!this.#isDialerDone) {
-      notify(this.#from, this.#bootCounts[0], this.#to, () => this.#dialer.onEnd(reason));
-    }
-    notify(this.#to, this.#bootCounts[1], this.#from, () => this.#acceptor?.onEnd(reason));
-  }
-
-  #write(lane: Lane, bytes: Uint8Array, onWritten: () => void): void {
-    if (this.#isBroken) return;
-    lane.queue.push(bytes);
-    const [from, to] = lane === this.#outbound ? [this.#from, this.#to] : [this.#to, this.#from];
-    this.#deps.network.whenWritten(from, to, onWritten);
-    this.#move(lane);
-  }
-
-  /** Transmits the lane's messages one at a time, in order. */
-  #move(lane: Lane): void {
-    if (lane.isMoving || this.#isBroken || lane.queue.length === 0) return;
-    lane.isMoving = true;
-    const { network, scheduler } = this.#deps;
-    const [from, to] = lane === this.#outbound ? [this.#from, this.#to] : [this.#to, this.#from];
-    const isStuck = network.isBlocked(from, to);
-    const waitMs = isStuck ? 0 : network.queue(from, to, lane.queue[0]?.length ?? 0);
-    scheduler.after(isStuck ? retryMs : waitMs + network.delay(), () => {
-      lane.isMoving = false;
-      if (this.#isBroken) return;
-      if (network.isBlocked(from, to)) {
-        lane.stuckSince ??= scheduler.now;
-        if (scheduler.now - lane.stuckSince > silenceMs) this.break('timed out');
-        else this.#move(lane);
-        return;
-      }
-      lane.stuckSince = undefined;
-      const arrive = this.#take(lane, to);
-      this.#move(lane);
-      arrive?.();
-    });
-  }
-
-  /** Removes the oldest message from `lane`, and returns a function that delivers it to the process on host `to`. */
-  #take(lane: Lane, to: number): (() => void) | undefined {
-    const host = this.#deps.network.hostOf(to);
-    const bootCount = lane === this.#outbound ? this.#bootCounts[1] : this.#bootCounts[0];
-    if (host === undefined || !host.isAlive || host.bootCount !== bootCount) {
-      this.break('connection refused');
-      return undefined;
-    }
-    const bytes = lane.queue.shift();
-    if (bytes === undefined) return undefined;
-    const deliver = (): void => {
-      if (this.#isBroken) return;
-      if (lane === this.#inbound) {
-        if (!this.#isDialerDone) this.#dialer.onMessage(bytes);
-        return;
-      }
-      this.#acceptor ??= this.#accept({
-        write: (response, onWritten) => this.#write(this.#inbound, response, onWritten),
-        close: () => this.break('the peer closed the stream'),
-      });
-      this.#acceptor.onMessage(bytes);
-    };
-    return () => host.enterNow(deliver);
-  }
 }

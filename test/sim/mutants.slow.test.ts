@@ -29,6 +29,8 @@ const quickOnes: readonly (readonly [rule: string, foundAs: RegExp])[] = [
   ['N-4: messages are delivered before', /queue/],
   ['changes: a client resumes', /changes/],
   ['tokens: a revoked token', /tokens/],
+  ['G-4: the commit', /I-25/],
+  ['G-6: a holder', /I-14/],
 ];
 
 it.each(quickOnes)('%s … is caught', async (rule, foundAs) => {
@@ -37,7 +39,12 @@ it.each(quickOnes)('%s … is caught', async (rule, foundAs) => {
   const simulate = await loadSimMutant(mutant, { root, folder: mkdtempSync(join(folder, 'm-')) });
   let found = 'nothing';
   for (let seed = 1; seed <= mutant.seedsMax && found === 'nothing'; seed += 1) {
-    const { finding } = await simulate({ seed, seconds: 15, faults: noChoice });
+    const { finding } = await simulate({
+      seed,
+      seconds: 15,
+      faults: noChoice,
+      regions: mutant.regions,
+    });
     if (finding !== undefined) found = finding.rule;
   }
   expect(found).toMatch(foundAs);

@@ -22,6 +22,9 @@ test('numbers and ranges are parsed', () => {
 
 test('the replay command has every non-default option, and parses back', () => {
   expect(replayLine({ seed: 7, seconds: 15, faults: noChoice })).toBe('kvorum sim --seed 7');
+  expect(replayLine({ seed: 7, seconds: 15, faults: noChoice, regions: true })).toBe(
+    'kvorum sim --seed 7 --regions',
+  );
   const faults = { without: new Set(all.slice(2)), skip: new Set([9, 3, 4, 5]) };
   const line = replayLine({ seed: 7, seconds: 2.5, faults });
   expect(line).toBe(`kvorum sim --seed 7 --seconds 2.5 --faults ${all[0]},${all[1]} --skip 3-5,9`);

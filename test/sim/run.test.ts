@@ -3,21 +3,23 @@ import { noChoice } from '../../sim/options.ts';
 import { simulate } from '../../sim/run.ts';
 
 /** Returns the whole trace of a run, and its stats. */
-async function traceOf(seed: number): Promise<string> {
+async function traceOf(seed: number, regions = false): Promise<string> {
   const lines: string[] = [];
   const result = await simulate({
     seed,
     seconds: 4,
     faults: noChoice,
+    regions,
     onTraceLine: (line) => lines.push(line),
   });
   return [...lines, JSON.stringify(result.stats)].join('\n');
 }
 
 test.each([1, 2, 3, 4, 5, 6])('seed %i gives the same trace again, byte by byte', async (seed) => {
-  const trace = await traceOf(seed);
+  const regions = seed > 4;
+  const trace = await traceOf(seed, regions);
   expect(trace.length).toBeGreaterThan(1000);
-  expect(await traceOf(seed)).toBe(trace);
+  expect(await traceOf(seed, regions)).toBe(trace);
 });
 
 test('tracing a run does not change it', async () => {

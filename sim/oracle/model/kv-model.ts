@@ -33,6 +33,8 @@ export class KvModel {
   #keys: readonly string[] = [];
   #now = 0;
   #lastIndex = 0;
+  /** The keys that the last entry changed, also by moving log time. */
+  changedKeys: string[] = [];
   commitCount = 0;
   deletedRangeCount = 0;
 
@@ -55,6 +57,7 @@ export class KvModel {
   /** Advances log time to the next entry. Call it before `apply`. */
   advance({ index, stampedAt }: { readonly index: number; readonly stampedAt: number }): void {
     this.#now = Math.max(this.#now, stampedAt);
+    this.changedKeys = [];
     for (const [key, deadline] of this.#deadlines) {
       if (deadline <= this.#now) this.#put(key, index, undefined);
     }
@@ -159,7 +162,8 @@ export class KvModel {
   }
 
   #put(key: string, index: number, content: Content | undefined): void {
-    const { blob } = this.latest(key);
+    const { blob, value } = this.latest(key);
+    if (value !== undefined || content !== undefined) this.changedKeys.push(key);
     if (blob !== undefined && blob !== content?.blob) this.blobs.release(blob, this.#now);
     if (content?.blob !== undefined) this.blobs.store(content.blob);
     if (content?.expiresAt === undefined) this.#deadlines.delete(key);

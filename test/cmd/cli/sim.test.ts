@@ -18,6 +18,14 @@ test('a trace shows every event before the result', async () => {
   expect(io.stdout).toMatch(/seed 1: no violation found\..*\n$/);
 });
 
+test('with --regions, holders of read leases serve reads', async () => {
+  const io = new FakeIo();
+  expect(await runSim({ ...defaults, seconds: '3', faults: 'none', regions: true }, { io })).toBe(
+    0,
+  );
+  expect(io.stdout).toMatch(/ [1-9]\d* holder reads at once and [1-9]\d* after a wait/);
+});
+
 test('all invalid options are reported together', async () => {
   const raw = { seed: 'x', seconds: '-1', faults: 'rain', skip: 'all' };
   await expect(runSim(raw, { io: new FakeIo() })).rejects.toThrow(

@@ -42,6 +42,7 @@ test.each<[string, Turn, string | undefined]>([
       ...indices,
       state: 'replicate',
       silentMs: 0,
+      holdsReadLease: false,
       learner: undefined,
     } as const;
     checker.check('n1', { ...leading, lastIndex: asLogIndex(9), peers: [peer] });

@@ -137,3 +137,18 @@ test('a frozen clock continues from its old value when the host resumes early', 
   await run(250);
   expect(host.clock.monotonic() - before).toBeCloseTo(200);
 });
+
+test('after a pause within a step the clock shows its end, and nothing runs before it', async () => {
+  const { host, scheduler, run } = makeHost();
+  const before = host.clock.monotonic();
+  const fired: number[] = [];
+  host.clock.after(10, () => fired.push(scheduler.now));
+  host.pauseWithinStep(50);
+  expect(host.clock.monotonic() - before).toBe(50);
+  host.clock.after(10, () => fired.push(scheduler.now));
+  await run(20);
+  host.resume();
+  expect(host.clock.monotonic() - before).toBe(50);
+  await run(100);
+  expect(fired).toEqual([50, 60]);
+});

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Host } from '../../../sim/world/host.ts';
 import { Network } from '../../../sim/world/network.ts';
-import type { StreamSide } from '../../../sim/world/network.ts';
+import type { StreamSide } from '../../../sim/world/stream.ts';
 import { Scheduler } from '../../../sim/world/scheduler.ts';
 
 function makeNetwork(): {
@@ -141,4 +141,53 @@ test('a stream survives a short partition but not a long one', async () => {
   side.write(Uint8Array.of(2), () => undefined);
   await run(9000);
   expect(events.slice(2)).toContain('caller: timed out');
+});
+
+/** Two hosts with a round trip of 200 ms. */
+function makeLongLink(): { readonly network: Network; readonly scheduler: Scheduler } {
+  const scheduler = new Scheduler();
+  const hosts = [1, 2].map((number) => new Host({ number, seed: 5, clockRate: 1 }, scheduler));
+  for (const host of hosts) host.boot();
+  const geography = {
+    regions: ['us', 'asia'],
+    positions: [0, 1],
+    roundTripsMs: [
+      [0, 200],
+      [200, 0],
+    ],
+  };
+  return { network: new Network(5, { scheduler, hosts, geography }), scheduler };
+}
+
+/** Returns each arrival time, rounded down to 50 ms. */
+async function arrivalsOf(
+  send: (network: Network, arrive: () => void) => void,
+): Promise<readonly number[]> {
+  const { network, scheduler } = makeLongLink();
+  const times: number[] = [];
+  send(network, () => times.push(Math.floor(scheduler.now / 50) * 50));
+  await scheduler.run(
+    5000,
+    () => undefined,
+    () => false,
+  );
+  return times;
+}
+
+test('a message between regions takes half the round trip, and a slowed direction longer', async () => {
+  const times = await arrivalsOf((network, arrive) => {
+    network.slow(2, 1, 300);
+    network.send(1, 2, arrive);
+    network.send(2, 1, arrive);
+  });
+  expect(times).toEqual([100, 400]);
+});
+
+test('the messages of a stream cross a long link together', async () => {
+  const times = await arrivalsOf((network, arrive) => {
+    const ends = { onMessage: arrive, onEnd: () => undefined };
+    const side = network.stream({ from: 1, to: 2 }, ends, () => ends);
+    for (const byte of [1, 2, 3]) side.write(Uint8Array.of(byte), () => undefined);
+  });
+  expect(times).toEqual([100, 100, 100]);
 });

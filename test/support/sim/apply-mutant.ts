@@ -15,6 +15,8 @@ export type SimMutant = {
   readonly replace: string;
   /** A second replacement, for a rule with two guards that each hide the loss of the other. */
   readonly also?: Pick<SimMutant, 'file' | 'find' | 'replace'>;
+  /** Only runs with regions reach the mutated code. */
+  readonly regions?: true;
   /** The seeds from 1 to this must catch the mutant. At most 4000. */
   readonly seedsMax: number;
 };

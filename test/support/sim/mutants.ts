@@ -5,6 +5,7 @@
 import type { SimMutant } from './apply-mutant.ts';
 import { backupMutants } from './backup-mutants.ts';
 import { rangeAndBlobMutants } from './range-and-blob-mutants.ts';
+import { readLeaseMutants } from './read-lease-mutants.ts';
 
 export const simMutants: readonly SimMutant[] = [
   {
@@ -510,5 +511,6 @@ export const simMutants: readonly SimMutant[] = [
     seedsMax: 400,
   },
   ...rangeAndBlobMutants,
+  ...readLeaseMutants,
   ...backupMutants,
 ];

@@ -17,6 +17,7 @@ export function statusOf(
     lastIndex: zero,
     durableIndex: zero,
     leaseHeld: false,
+    holdsReadLease: false,
     peers: [],
     membership,
     membershipIndex: asLogIndex(membershipIndex),

@@ -1,0 +1,167 @@
+/** Everyone who uses the cluster in a run. A run with regions has only those whose writes can touch a strong read. */
+import type { Cluster } from '../cluster.ts';
+import type { ClientOracle } from '../oracle/client-oracle.ts';
+import type { HistoryRecorder } from '../oracle/history-recorder.ts';
+import type { Plan } from '../plan.ts';
+import { isWorkloadEnabled, streamOf } from '../seeded-random.ts';
+import type { Findings } from '../world/findings.ts';
+import { BackupOperator } from './backup-operator.ts';
+import { ChangeChaser } from './change-chaser.ts';
+import { drawChangeReaders } from './change-reader.ts';
+import type { ChangeReader } from './change-reader.ts';
+import { Client } from './client.ts';
+import type { User } from './client.ts';
+import { DatabaseOwner } from './database-owner.ts';
+import { ExpiryScript, expiryClients } from './expiry-script.ts';
+import { MixedScript } from './mixed-script.ts';
+import { QueueUsers } from './queue-users.ts';
+import { drawRangeUsers } from './range-users.ts';
+import type { RangeUsers } from './range-users.ts';
+import { SessionWriter } from './session-writer.ts';
+import { SlowReader } from './slow-reader.ts';
+import { TokenAdmin } from './token-admin.ts';
+import { drawWatchers } from './watcher.ts';
+import type { Watcher } from './watcher.ts';
+
+const requestTimeoutMs = 1500;
+/** A node keeps trying a KV Connect write for this long. After recovery it must know the outcome much sooner. */
+const longDeadlineMs = 240_000;
+
+type UsersDeps = {
+  readonly cluster: Cluster;
+  readonly oracle: ClientOracle;
+  readonly history: HistoryRecorder;
+  readonly findings: Findings;
+};
+
+export class Users {
+  readonly script: MixedScript;
+  /** Recovery calls each node through it. */
+  readonly prober: Client;
+  readonly clients: readonly User[];
+  readonly watchers: readonly Watcher[];
+  readonly changeReaders: readonly ChangeReader[];
+  readonly owner: DatabaseOwner;
+  readonly tokenAdmin: TokenAdmin;
+  readonly queueUsers: QueueUsers;
+  readonly backups: BackupOperator | undefined;
+  readonly chaser: ChangeChaser | undefined;
+  readonly #seed: number;
+  readonly #plan: Plan;
+  readonly #deps: UsersDeps;
+  readonly #writers: ReadonlyMap<number | undefined, SessionWriter>;
+  readonly #ranges: RangeUsers;
+  readonly #slowReader: SlowReader | undefined;
+
+  constructor(seed: number, plan: Plan, deps: UsersDeps) {
+    this.#seed = seed;
+    this.#plan = plan;
+    this.#deps = deps;
+    const { cluster, oracle, findings } = deps;
+    const { model, catalog } = oracle;
+    const shared = { ...deps, model, catalog };
+    const isFull = plan.regions === undefined;
+    this.script = new MixedScript(streamOf(seed, 'workload'), plan);
+    this.#writers = this.#drawWriters();
+    this.#ranges = drawRangeUsers({ ...plan, seed }, shared);
+    this.chaser = isFull ? undefined : new ChangeChaser(seed, deps);
+    this.prober = this.#client(0);
+    this.clients = [
+      ...Array.from({ length: plan.clientCount }, (_, position) =>
+        this.#client(position + 1, this.#writers.get(plan.sessionOfClient[position])),
+      ),
+      ...this.#drawExpiryClients(),
+      ...this.#ranges.clients,
+      ...(this.chaser ? [this.chaser] : []),
+    ];
+    this.watchers = isFull
+      ? [...drawWatchers(seed, this.script.watchable, shared), ...this.#ranges.watchers]
+      : [];
+    this.changeReaders = isFull
+      ? [...drawChangeReaders(seed, shared), ...this.#ranges.changeReaders]
+      : [];
+    this.owner = new DatabaseOwner(seed, { cluster, catalog, now: () => model.now });
+    this.tokenAdmin = new TokenAdmin(seed, cluster);
+    this.queueUsers = new QueueUsers(seed, { cluster, checker: oracle.queues });
+    this.#slowReader = isFull ? new SlowReader(seed, shared) : undefined;
+    this.backups = isFull ? new BackupOperator(seed, cluster, findings) : undefined;
+  }
+
+  start(): void {
+    const { clients, watchers, changeReaders, owner, tokenAdmin, queueUsers, backups } = this;
+    const others = [owner, tokenAdmin, queueUsers, this.#slowReader, backups];
+    for (const each of [...clients, ...watchers, ...changeReaders, ...others]) each?.start();
+  }
+
+  /** Starts no more writes, except those that clean up. */
+  stop(): void {
+    for (const each of [...this.clients, this.owner, this.tokenAdmin, this.queueUsers]) each.stop();
+  }
+
+  /** Their part of a run's statistics. */
+  get counts(): Record<
+    | 'sessionRetries'
+    | 'statesWatched'
+    | 'viewsRead'
+    | 'databases'
+    | 'commitsStreamed'
+    | 'blobsRead'
+    | 'segmentsShipped',
+    number
+  > {
+    return {
+      sessionRetries: [...this.#writers.values()].reduce(
+        (sum, { retryCount }) => sum + retryCount,
+        0,
+      ),
+      statesWatched: this.watchers.reduce((sum, { count }) => sum + count, 0),
+      viewsRead: this.#slowReader?.count ?? 0,
+      databases: this.owner.count,
+      commitsStreamed: this.changeReaders.reduce((sum, { count }) => sum + count, 0),
+      blobsRead: this.#ranges.blobReader?.count ?? 0,
+      segmentsShipped: this.backups?.checker?.segmentCount ?? 0,
+    };
+  }
+
+  /** Returns a writer for each session that clients use. */
+  #drawWriters(): ReadonlyMap<number | undefined, SessionWriter> {
+    const numbers = new Set(this.#plan.sessionOfClient.filter((number) => number !== undefined));
+    return new Map(
+      [...numbers].map((number) => {
+        const random = streamOf(this.#seed, `session ${number}`);
+        return [number, new SessionWriter(this.#plan.session, { ...this.#deps, random })];
+      }),
+    );
+  }
+
+  #client(number: number, writer?: SessionWriter): Client {
+    const { cluster, oracle, history } = this.#deps;
+    const deadlineMs = number % 3 === 2 ? longDeadlineMs : requestTimeoutMs;
+    return new Client(
+      { number, thinkMs: this.#plan.thinkMs, timeoutMs: requestTimeoutMs, deadlineMs },
+      {
+        cluster,
+        oracle,
+        script: this.script,
+        writer,
+        random: streamOf(this.#seed, `client ${number}`),
+        onCompleted: (call, response) => history.add(call, response, cluster.scheduler.now),
+      },
+    );
+  }
+
+  /** Their operations stay out of the history, because the linearizability checker does not model expiry. */
+  #drawExpiryClients(): readonly Client[] {
+    if (!isWorkloadEnabled(this.#seed, 'expiring entries')) return [];
+    const { clientCount, thinkMs } = this.#plan;
+    const script = new ExpiryScript(streamOf(this.#seed, 'expiry'));
+    return Array.from({ length: expiryClients }, (_, position) => {
+      const number = clientCount + position + 1;
+      const random = streamOf(this.#seed, `client ${number}`);
+      return new Client(
+        { number, thinkMs, timeoutMs: requestTimeoutMs, deadlineMs: requestTimeoutMs },
+        { ...this.#deps, script, random, onCompleted: () => undefined },
+      );
+    });
+  }
+}
