@@ -15,7 +15,7 @@ import { probe, type NodeReport, type ProbeResult } from './probe.ts';
 import { freshMsMax, rankNodes, type Ranking } from './ranking.ts';
 
 /** Between probes of one node. In a large cluster, `perNode` bounds the rate of all probes together. */
-const intervalMs = { near: 2000, far: 10_000, perNode: 250 };
+const intervalMs = { settling: 500, near: 2000, far: 10_000, perNode: 250 };
 /** How long a node that failed is avoided. It doubles while probes fail. An address may never work from here. */
 const avoidMs = { first: 1000, max: 5000, unknownMax: 30_000 };
 const sweepMs = 250;
@@ -54,6 +54,8 @@ export class NearestNodes {
   /** By address, the endpoints first. */
   readonly #nodes = new Map<string, KnownNode>();
   #ranking: Ranking = rankNodes([], { home: undefined, seenIndex: 0 });
+  /** The region of the first endpoint that has responded. */
+  #home: string | undefined;
   #membershipIndex = 0;
   #hasRegionsOrReplicas = false;
   /** Until then only the current endpoint is probed, to learn of regions and replicas. */
@@ -202,10 +204,14 @@ export class NearestNodes {
     if (result.kind !== 'failed') node.probeAt = node.probedAt + this.#intervalOf(node);
   }
 
-  #intervalOf({ channel, report }: KnownNode): number {
-    // A node that is catching up, or was cut off, should get its reads back soon.
-    const isUrgent = this.#hasRegionsOrReplicas || (report?.stalenessMs ?? 0) > freshMsMax;
-    const ms = isUrgent && !this.isFar(channel) ? intervalMs.near : intervalMs.far;
+  #intervalOf({ channel, report, roundTripsMs }: KnownNode): number {
+    // A process that has just started is busy, which spoils its first samples.
+    if (report !== undefined && roundTripsMs.length < samples.max) return intervalMs.settling;
+    // If a node only seems far, or is catching up, it should get its reads back soon.
+    const isWanted = this.#hasRegionsOrReplicas
+      ? !this.isFar(channel) || report?.region === this.#home
+      : channel === this.#deps.current() && !this.#isEndpointGood();
+    const ms = isWanted ? intervalMs.near : intervalMs.far;
     return Math.max(ms, intervalMs.perNode * this.#nodes.size);
   }
 
@@ -270,12 +276,12 @@ export class NearestNodes {
 
   #rank(): void {
     const nodes = [...this.#nodes.values()];
-    const home = nodes.find(({ isEndpoint, report }) => isEndpoint && report)?.report?.region;
+    this.#home = nodes.find(({ isEndpoint, report }) => isEndpoint && report)?.report?.region;
     const measured = nodes.flatMap(({ channel, report, roundTripsMs, avoidMs: avoided }) =>
       report === undefined || avoided > 0
         ? []
         : { channel, report, roundTripMs: Math.min(...roundTripsMs) },
     );
-    this.#ranking = rankNodes(measured, { home, seenIndex: this.#deps.seen.index });
+    this.#ranking = rankNodes(measured, { home: this.#home, seenIndex: this.#deps.seen.index });
   }
 }

@@ -81,6 +81,17 @@ describe('in a cluster with regions', () => {
     expect(await cluster.nodesOf(strong(client), 2)).toEqual([name, name]);
   });
 
+  test('an endpoint that was only busy at first soon gets the reads back', async () => {
+    const cluster = new FakeCluster({
+      us1: { region: 'us' },
+      eu1: { region: 'eu', roundTripMs: 40 },
+    });
+    const client = await cluster.openMeasured('eu1');
+    cluster.change('eu1', { roundTripMs: 1 });
+    await readFor(cluster, client, 1);
+    expect(await cluster.nodesOf(eventual(client))).toEqual(['eu1']);
+  });
+
   test('the nearest node forwards what an unreachable leader would get', async () => {
     const cluster = world({});
     cluster.change('us1', { state: 'down' });
@@ -144,6 +155,8 @@ describe('in a cluster with regions', () => {
     const cluster = world();
     for (let n = 0; n < 30; n++) cluster.add(`r${n}`, { region: 'asia', isReplica: true });
     const client = await cluster.openMeasured('asia1');
+    await readFor(cluster, client, 3);
+    cluster.calls.length = 0;
     await readFor(cluster, client, 34);
     const probes = cluster.calls.filter(({ method }) => method === 'Probe');
     expect(probes.length).toBeLessThanOrEqual(4 * 35);
@@ -201,7 +214,7 @@ describe('in a cluster without regions or replicas', () => {
     const cluster = new FakeCluster({ n1: {} });
     const client = await cluster.openMeasured('n1');
     cluster.add('r1', { isReplica: true });
-    await readFor(cluster, client, 10);
+    await readFor(cluster, client, 12);
     expect(await cluster.nodesOf(eventual(client), 2)).toEqual(['n1', 'r1']);
   });
 
