@@ -70,7 +70,10 @@ function logReadLease(logger: Logger, peer: NodeId, change: ReadLeaseChange): vo
       logger.info({ peer }, 'a read lease was released');
       return;
     case 'lagging':
-      logger.warn({ peer }, 'revoked the read lease of a node that lags: check its disk and its link');
+      logger.warn(
+        { peer },
+        'revoked the read lease of a node that lags: check its disk and its link',
+      );
       return;
     case 'expired':
       logger.warn({ peer }, 'a read lease expired: writes no longer wait for this node');

@@ -177,7 +177,8 @@ export class RaftNode<Result> {
     const { stateMachine } = this.#deps;
     const core = this.#core;
     const isUsable = this.#loop.isRunning && !this.#loop.isPaused && !core.lacksState;
-    if (!isUsable || core.isFenced || stateMachine.lastApplied < Math.max(1, minIndex)) return undefined;
+    if (!isUsable || core.isFenced || stateMachine.lastApplied < Math.max(1, minIndex))
+      return undefined;
     const source = stateMachine.openSnapshot(this.#describeSnapshot());
     return { term: core.term, source: untilFenced(source, core) };
   }

@@ -16,14 +16,18 @@ const retryMs = 20;
  */
 export const lingerMs = 250;
 
-type LeavingNode = Pick<RaftNode<unknown>, 'leadership' | 'status' | 'transferLeadership' | 'releaseReadLease' | 'mayDelayCommits'>;
+type LeavingNode = Pick<
+  RaftNode<unknown>,
+  'leadership' | 'status' | 'transferLeadership' | 'releaseReadLease' | 'mayDelayCommits'
+>;
 type Deps = { readonly clock: Clock; readonly logger: Logger };
 
 /** Releases the read lease and transfers leadership. Resolves at once on a node that has neither. */
 export async function transferBeforeShutdown(node: LeavingNode, deps: Deps): Promise<void> {
   node.releaseReadLease();
   const deadline = deps.clock.monotonic() + changeWaitMs;
-  while (node.mayDelayCommits && deps.clock.monotonic() < deadline) await pause(deps.clock, retryMs);
+  while (node.mayDelayCommits && deps.clock.monotonic() < deadline)
+    await pause(deps.clock, retryMs);
   if (!(await transfer(node, deps))) return;
   await pause(deps.clock, lingerMs);
   // A successor that is also stopping may have transferred leadership back.

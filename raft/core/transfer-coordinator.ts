@@ -36,7 +36,8 @@ export class TransferCoordinator {
     if (target !== undefined && !memberships.latest.membership.voters.includes(target)) {
       return { kind: 'refused', reason: 'notAVoter' };
     }
-    const chosen = target ?? this.state.target ?? this.#findPreferred(now) ?? this.#findSuccessor(now);
+    const chosen =
+      target ?? this.state.target ?? this.#findPreferred(now) ?? this.#findSuccessor(now);
     if (chosen === undefined || !this.#peers.isInContact(chosen, now)) {
       return { kind: 'refused', reason: 'unreachable' };
     }

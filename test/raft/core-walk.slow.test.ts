@@ -42,6 +42,13 @@ it('walks cover enough activity to be meaningful', () => {
   expect(mean('handovers')).toBeGreaterThan(2);
 });
 
+it('walks with read leases break no rule, and grant many', () => {
+  const grants = seeds
+    .slice(0, 12)
+    .map((seed) => walk({ seed, steps: walkSteps, hasReadLeases: true }).grants);
+  expect(grants.reduce((sum, count) => sum + count) / grants.length).toBeGreaterThan(15);
+});
+
 it('the same seed gives the same walk, byte for byte', () => {
   for (const seed of seeds.slice(0, 4)) {
     expect(walk({ seed, steps: walkSteps })).toEqual(reportOf(seed));

@@ -6,11 +6,15 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { loadMutant, scriptMutants, walkMutants } from '../support/raft/mutants.ts';
-import type { CoreClass } from '../support/raft/mutants.ts';
+import type { CoreClass, WalkMutant } from '../support/raft/mutants.ts';
 import {
   membershipScriptMutants,
   membershipWalkMutants,
 } from '../support/raft/mutants-of-membership.ts';
+import {
+  readLeaseScriptMutants,
+  readLeaseWalkMutants,
+} from '../support/raft/mutants-of-read-leases.ts';
 import { runScript } from '../support/raft/script.ts';
 import { ScriptWorld } from '../support/raft/script-world.ts';
 import { walk, walkSteps } from '../support/raft/walk.ts';
@@ -30,10 +34,13 @@ function chosen<Mutant>(mutants: readonly Mutant[]): readonly Mutant[] {
 }
 
 /** Returns the error of the first failing seed up to `seedsMax`. */
-function firstFailure(coreClass: CoreClass, seedsMax: number): string | undefined {
+function firstFailure(
+  coreClass: CoreClass,
+  { seedsMax, hasReadLeases }: WalkMutant,
+): string | undefined {
   for (let seed = 1; seed <= seedsMax; seed += 1) {
     try {
-      walk({ seed, steps: walkSteps, coreClass });
+      walk({ seed, steps: walkSteps, hasReadLeases, coreClass });
     } catch (error) {
       return error instanceof Error ? error.message : String(error);
     }
@@ -52,17 +59,23 @@ function transcriptOf(text: string, coreClass?: CoreClass): string | undefined {
 }
 
 describe('the walk catches', () => {
-  it.each(chosen([...walkMutants, ...membershipWalkMutants]))('$rule', async (mutant) => {
-    const coreClass = await loadMutant(mutant, folder);
-    expect(firstFailure(coreClass, mutant.seedsMax)).toMatch(mutant.caughtBy);
-  });
+  it.each(chosen([...walkMutants, ...membershipWalkMutants, ...readLeaseWalkMutants]))(
+    '$rule',
+    async (mutant) => {
+      const coreClass = await loadMutant(mutant, folder);
+      expect(firstFailure(coreClass, mutant)).toMatch(mutant.caughtBy);
+    },
+  );
 });
 
 describe('a script catches', () => {
-  it.each(chosen([...scriptMutants, ...membershipScriptMutants]))('$rule', async (mutant) => {
-    const path = join(import.meta.dirname, 'scripts', `${mutant.script}.txt`);
-    const text = readFileSync(path, 'utf8');
-    expect(transcriptOf(text)).toBe(text);
-    expect(transcriptOf(text, await loadMutant(mutant, folder))).not.toBe(text);
-  });
+  it.each(chosen([...scriptMutants, ...membershipScriptMutants, ...readLeaseScriptMutants]))(
+    '$rule',
+    async (mutant) => {
+      const path = join(import.meta.dirname, 'scripts', `${mutant.script}.txt`);
+      const text = readFileSync(path, 'utf8');
+      expect(transcriptOf(text)).toBe(text);
+      expect(transcriptOf(text, await loadMutant(mutant, folder))).not.toBe(text);
+    },
+  );
 });

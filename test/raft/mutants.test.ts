@@ -7,16 +7,24 @@ import {
   membershipScriptMutants,
   membershipWalkMutants,
 } from '../support/raft/mutants-of-membership.ts';
+import {
+  readLeaseScriptMutants,
+  readLeaseWalkMutants,
+} from '../support/raft/mutants-of-read-leases.ts';
 
 const core = join(import.meta.dirname, '../../raft/core');
 
-it.each([...walkMutants, ...membershipWalkMutants, ...scriptMutants, ...membershipScriptMutants])(
-  '$rule: applies to the source',
-  (mutant) => {
-    const text = readFileSync(join(core, mutant.file), 'utf8');
-    expect(mutate(mutant, text)).not.toBe(text);
-  },
-);
+it.each([
+  ...walkMutants,
+  ...membershipWalkMutants,
+  ...scriptMutants,
+  ...membershipScriptMutants,
+  ...readLeaseWalkMutants,
+  ...readLeaseScriptMutants,
+])('$rule: applies to the source', (mutant) => {
+  const text = readFileSync(join(core, mutant.file), 'utf8');
+  expect(mutate(mutant, text)).not.toBe(text);
+});
 
 describe('applying a mutant', () => {
   const mutant = { rule: 'a rule', file: 'core.ts', find: 'one', replace: 'two' };

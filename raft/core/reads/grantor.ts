@@ -35,6 +35,8 @@ type Lease = {
   round: number;
   /** It was revoked because the holder lagged (G-9). */
   isLagging: boolean;
+  /** The holder released it while a grant was in flight, and is to confirm that. */
+  isReleasing: boolean;
 };
 
 export class ReadLeaseGrantor {
@@ -62,7 +64,8 @@ export class ReadLeaseGrantor {
   /** When the first lease in force expires, which may let the commit index advance. */
   get nextDeadline(): number {
     let first = Infinity;
-    if (this.hasHolders) for (const { until } of this.#leases.values()) first = Math.min(first, until);
+    if (this.hasHolders)
+      for (const { until } of this.#leases.values()) first = Math.min(first, until);
     return first;
   }
 
@@ -109,7 +112,9 @@ export class ReadLeaseGrantor {
     }
     this.#requests.delete(peer);
     const lease = this.#leases.get(peer);
-    if (lease === undefined || round < lease.round) return false;
+    if (lease === undefined) return false;
+    lease.isReleasing = true;
+    if (round < lease.round) return false;
     this.#end(peer, 'released');
     return true;
   }
@@ -133,10 +138,11 @@ export class ReadLeaseGrantor {
     if (request === undefined && lease === undefined) return undefined;
     this.#requests.delete(peer);
     const isLagging = request !== undefined && this.#detectLag(peer, request, now);
-    if (isLagging || lease?.isLagging || !this.#mayHold(peer)) {
+    if (isLagging || lease?.isLagging || lease?.isReleasing || !this.#mayHold(peer)) {
       return lease === undefined ? undefined : 'revoked';
     }
-    if (request === undefined || (lease === undefined && !this.#mayBegin(peer, now))) return undefined;
+    if (request === undefined || (lease === undefined && !this.#mayBegin(peer, now)))
+      return undefined;
     return this.#grant(peer, request, now);
   }
 
@@ -190,7 +196,7 @@ export class ReadLeaseGrantor {
   #count(peer: NodeId, until: number, round: number): void {
     const lease = this.#leases.get(peer);
     if (lease === undefined) {
-      this.#leases.set(peer, { until, round, isLagging: false });
+      this.#leases.set(peer, { until, round, isLagging: false, isReleasing: false });
       this.#deps.peers.get(peer)?.onNeeded();
       this.#report(peer, 'granted');
     } else {

@@ -60,6 +60,8 @@ export type CoreClusterOptions = {
   readonly learners?: number;
   /** Nodes with an empty disk that are not members yet. */
   readonly spares?: number;
+  /** Turns read leases on for the region `default`, which every node is in at first. */
+  readonly hasReadLeases?: boolean;
   readonly config?: Partial<CoreConfig>;
   /** The random source of node `number`, for election timeouts and nonces. */
   readonly random: (number: number) => Random;
@@ -145,6 +147,9 @@ export class CoreCluster {
         voters: numbers.slice(0, voters).map(idOf),
         learners: numbers.slice(voters).map(idOf),
         members,
+        ...(options.hasReadLeases && {
+          placement: { leaderRegions: [], readLeaseRegions: ['default'] },
+        }),
       },
       stampedAt: asWallMs(1),
       checksum: entryChecksum,

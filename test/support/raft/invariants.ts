@@ -1,6 +1,7 @@
 /**
  * Checks the protocol's invariants from outside, trusting a node's disk over its core wherever possible. Pass every
- * event to `observe` and call `check` after every step; both throw on a violation. See also membership-invariants.ts.
+ * event to `observe` and call `check` after every step; both throw on a violation. See also membership-invariants.ts
+ * and read-lease-invariants.ts.
  *
  * I-1 one leader per term            I-7  committed entries never change
  * I-2 a leader only appends          I-8  term, vote and commit never go back
@@ -17,6 +18,7 @@ import type { Entry, Membership } from '../../../raft/core/types.ts';
 import { numberOf } from './core-cluster.ts';
 import type { CoreCluster, CoreNode, Happening } from './core-cluster.ts';
 import { MembershipInvariants } from './membership-invariants.ts';
+import { checkHolders } from './read-lease-invariants.ts';
 
 type Vote = { readonly term: number; readonly votedFor: NodeId | undefined };
 type Led = { readonly term: number; readonly entries: readonly Entry[] };
@@ -73,6 +75,7 @@ export class Invariants {
         return;
       case 'rested':
         this.#onRested(this.#cluster.node(happening.node));
+        this.#checkHolders();
         return;
       case 'write':
         this.#checkVote(happening.node, happening.write);
@@ -102,6 +105,7 @@ export class Invariants {
     }
     this.#checkLogMatching();
     this.#checkLeases();
+    this.#checkHolders();
     this.#checkAges();
   }
 
@@ -337,6 +341,10 @@ export class Invariants {
         `I-13: node ${node.number} holds the lease of term ${term}, but term ${this.#topCommittedTerm} has committed`,
       );
     }
+  }
+
+  #checkHolders(): void {
+    checkHolders(this.#cluster, { index: this.#topCommitted, term: this.#topCommittedTerm });
   }
 
   /** A node's state must contain every commit older than the age that it reports. */

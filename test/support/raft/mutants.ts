@@ -17,7 +17,11 @@ export type Mutant = {
 };
 
 /** The walk must fail with `caughtBy` within seeds 1 to `seedsMax`. */
-export type WalkMutant = Mutant & { readonly seedsMax: number; readonly caughtBy: RegExp };
+export type WalkMutant = Mutant & {
+  readonly seedsMax: number;
+  readonly caughtBy: RegExp;
+  readonly hasReadLeases?: true;
+};
 
 /** `script` must fail or change its transcript. */
 export type ScriptMutant = Mutant & { readonly script: string };

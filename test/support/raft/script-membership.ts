@@ -55,6 +55,17 @@ function changeOf(words: Words): MembershipChange {
       return { kind, nodes };
     case 'replace':
       return { kind, dead: first, replacement: second };
+    // `change LEADER leases [regions=A,B]`
+    case 'leases':
+      return {
+        kind: 'setPlacement',
+        readLeaseRegions: words.pairs.get('regions')?.split(',') ?? [],
+      };
+    // `change LEADER locate NODE region=A`
+    case 'locate': {
+      const location = { region: words.pairs.get('region') ?? '' };
+      return { kind: 'setLocations', locations: new Map([[first, location]]) };
+    }
     case 'move':
       return {
         kind: 'updateAddresses',

@@ -53,7 +53,13 @@ export function buildMessage(
     case 'heartbeat':
       return { kind, commitIndex: index('commit'), round, leaseHeld: false, echo: undefined };
     case 'heartbeatResponse':
-      return { kind, round, stamp: words.pair('stamp', 0), appliedIndex: index('applied') };
+      return {
+        kind,
+        round,
+        stamp: words.pair('stamp', 0),
+        appliedIndex: index('applied'),
+        wantsReadLease: words.pairs.get('lease') === 'yes' || undefined,
+      };
     case 'snapshotRequest':
       return { kind };
     case 'timeoutNow':

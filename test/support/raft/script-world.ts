@@ -171,6 +171,9 @@ export class ScriptWorld {
     read: (words) => this.#read(words.number(0)),
     ticket: (words) => this.#takeTicket(words.number(0), words.text(1)),
     holds: (words) => this.#checkTicket(words.number(0), words.text(1)),
+    holders: () => this.#printHolders(),
+    'release-lease': (words) =>
+      this.#cluster.act(words.number(0), (core) => core.releaseReadLease()),
     age: ({ numbers }) => this.#each(numbers, (node) => this.#printAge(node)),
     // Inspection.
     status: ({ numbers }) =>
@@ -243,6 +246,7 @@ export class ScriptWorld {
       voters,
       learners: words.pair('learners', 0),
       spares: words.pair('spares', 0),
+      hasReadLeases: plain.includes('leases'),
       // Scripts promote explicitly.
       config: { autoPromote: false, ...configOf(config) },
       random: (number) => this.#randomOf(((number - 1) % voters) / voters),
@@ -394,7 +398,9 @@ export class ScriptWorld {
 
   #takeTicket(number: number, name: string): void {
     const node = this.#node(number);
-    const ticket = this.#cluster.coreOf(number).leaseTicket(this.#cluster.localTime(node));
+    const core = this.#cluster.coreOf(number);
+    const now = this.#cluster.localTime(node);
+    const ticket = core.leaseTicket(now) ?? core.holderTicket(now);
     if (ticket === undefined) {
       this.#transcript.print(`n${number} gives no ticket`);
       return;
@@ -411,6 +417,22 @@ export class ScriptWorld {
     const now = this.#cluster.localTime(this.#node(number));
     const isGood = this.#cluster.coreOf(number).leaseHolds(ticket, now);
     this.#transcript.print(`n${number} says that ${name} ${isGood ? 'holds' : 'is void'}`);
+  }
+
+  /** The nodes that would serve under a read lease, and those whose lease a leader counts. */
+  #printHolders(): void {
+    const serving: number[] = [];
+    const counted: number[] = [];
+    for (const node of this.#cluster.nodes) {
+      const status = node.core?.status(this.#cluster.localTime(node));
+      if (status?.holdsReadLease) serving.push(node.number);
+      for (const { peer, holdsReadLease } of status?.peers ?? []) {
+        if (holdsReadLease) counted.push(numberOf(peer));
+      }
+    }
+    this.#transcript.print(
+      `serving: ${serving.join(' ') || 'none'}; counted: ${counted.join(' ') || 'none'}`,
+    );
   }
 
   #printCompared(number: number): void {

@@ -181,9 +181,9 @@ export class Transcript {
       case 'appendRejected':
         return `rejected  term ${term}  after ${message.rejectedIndex}  hint ${describeId(message.hint)}`;
       case 'heartbeat':
-        return `heartbeat  term ${term}  commit ${message.commitIndex}${round(message.round)}${this.#describeEcho(message)}`;
+        return `heartbeat  term ${term}  commit ${message.commitIndex}${round(message.round)}${this.#describeEcho(message)}${describeOrder(message)}`;
       case 'heartbeatResponse':
-        return `heartbeat response  term ${term}${round(message.round)}${this.#shown.has('echo') ? `  stamp ${this.#stampNumber(message.stamp)}` : ''}`;
+        return `heartbeat response  term ${term}${round(message.round)}${this.#shown.has('echo') ? `  stamp ${this.#stampNumber(message.stamp)}` : ''}${message.wantsReadLease ? '  wants a read lease' : ''}`;
       case 'snapshotRequest':
         return 'needs a snapshot';
       case 'timeoutNow':
@@ -201,6 +201,12 @@ export class Transcript {
     if (echo === undefined) return `  no echo, ${lease}`;
     return `  echo of ${this.#stampNumber(echo.stamp)} at ${echo.commitIndex}, ${lease}`;
   }
+}
+
+function describeOrder({ readLease }: Extract<RaftMessage, { kind: 'heartbeat' }>): string {
+  if (readLease === undefined) return '';
+  if (readLease === 'revoked') return '  revokes the read lease';
+  return `  grants ${readLease.durationMs} ms, floor ${readLease.floor}`;
 }
 
 function describeId({ index, term }: EntryId): string {

@@ -48,6 +48,14 @@ export function drawChange(
   ])();
 }
 
+/** Mostly leaves read leases on for `node`. */
+export function drawPlacement(random: Random, node: NodeId): MembershipChange {
+  const region = random.next() < 0.75 ? 'default' : 'far';
+  return random.next() < 0.5
+    ? { kind: 'setPlacement', readLeaseRegions: [region] }
+    : { kind: 'setLocations', locations: new Map([[node, region === 'far' ? { region } : {}]]) };
+}
+
 /** Returns the learners that a leader would promote automatically. */
 export function promotable({ learners, members }: Membership): readonly NodeId[] {
   return learners.filter((id) => members.get(id)?.staysLearner !== true);

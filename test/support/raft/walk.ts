@@ -16,7 +16,7 @@ export function walk(options: WalkerOptions & { readonly steps: number }): WalkR
   try {
     walker.start();
     for (let step = 0; step < options.steps; step += 1) {
-      const { name, run } = choose(walker);
+      const { name, run } = choose(walker, options.hasReadLeases ? leaseActions : actions);
       walker.act(`step ${step} (${name})`, run);
     }
     return walker.finish();
@@ -59,13 +59,21 @@ const actions: readonly Action[] = [
   { name: 'unreachable', weight: 0.7, run: (w) => w.unreachable() },
   { name: 'suspect', weight: 0.3, run: (w) => w.suspect() },
 ];
+/** Leases begin only in a calm cluster, so these walks have more calm. */
+const leaseActions: readonly Action[] = [
+  ...actions,
+  { name: 'calm', weight: 4, run: (w) => w.calm(100 + w.upTo(200)) },
+  { name: 'heal all', weight: 1, run: (w) => w.cluster.healAll() },
+  { name: 'delay a link', weight: 2, run: (w) => w.delayLink(w.upTo(600)) },
+  { name: 'change the placement', weight: 1, run: (w) => w.changePlacement() },
+  { name: 'release a read lease', weight: 0.2, run: (w) => w.releaseReadLease() },
+];
 /** The fallback for rounding errors in the sum of the weights. */
 const idle: Action = { name: 'nothing', weight: 0, run: () => undefined };
-const weightOfAll = actions.reduce((sum, { weight }) => sum + weight, 0);
 
-function choose(walker: Walker): Action {
-  let left = walker.upTo(weightOfAll);
-  const chosen = actions.find(({ weight }) => {
+function choose(walker: Walker, among: readonly Action[]): Action {
+  let left = walker.upTo(among.reduce((sum, { weight }) => sum + weight, 0));
+  const chosen = among.find(({ weight }) => {
     left -= weight;
     return left < 0;
   });

@@ -14,10 +14,11 @@ import { CoreCluster, idOf } from './core-cluster.ts';
 import type { CoreNode, Happening } from './core-cluster.ts';
 import { Invariants } from './invariants.ts';
 import { isQuorum } from './membership-invariants.ts';
-import { drawChange, promotable } from './walk-membership.ts';
+import { drawChange, drawPlacement, promotable } from './walk-membership.ts';
 
 export type WalkerOptions = {
   readonly seed: number;
+  readonly hasReadLeases?: boolean | undefined;
   /** The real core, or a mutant. */
   readonly coreClass?: typeof RaftCore;
 };
@@ -31,6 +32,8 @@ export type WalkReport = {
   readonly crashes: number;
   readonly leaseReads: number;
   readonly roundReads: number;
+  /** Read leases that were granted, not counting renewals. */
+  readonly grants: number;
   /** Appended memberships, and TimeoutNow messages sent. */
   readonly changes: number;
   readonly handovers: number;
@@ -49,6 +52,9 @@ const shapes = [
   { voters: 1, spares: 2 },
   { voters: 1 },
 ] as const;
+
+/** A sole voter needs a learner to grant read leases to. */
+const leaseShapes = [...shapes.slice(0, -1), { voters: 1, learners: 2 }] as const;
 
 /** Wall clock offsets from true time; the skew limit is a tenth of this. */
 const wallOffsetMsMax = 100_000;
@@ -86,6 +92,7 @@ export class Walker {
   /** The same for the read being requested, in case it completes before its id is known. */
   #floorNow = 0;
   readonly #leaseReads: LeaseRead[] = [];
+  #slowLink: readonly [number, number] | undefined;
   #commands = 0;
   #position = 'start';
   readonly #counts = {
@@ -93,17 +100,19 @@ export class Walker {
     crashes: 0,
     leaseReads: 0,
     roundReads: 0,
+    grants: 0,
     changes: 0,
     handovers: 0,
   };
 
-  constructor({ seed, coreClass }: WalkerOptions) {
+  constructor({ seed, hasReadLeases = false, coreClass }: WalkerOptions) {
     this.#random = seededRandom(seed);
     this.#clockRandom = seededRandom(seed + 1_000_000);
     const random = this.#random;
     let starts = 0;
     this.cluster = new CoreCluster({
-      ...pick(random, shapes),
+      ...pick(random, hasReadLeases ? leaseShapes : shapes),
+      hasReadLeases,
       config: {
         ...(random.next() < 0.5 ? tightBounds : {}),
         autoPromote: random.next() < 0.5,
@@ -237,6 +246,32 @@ export class Walker {
     this.cluster.changeMembership(leader.number, { basedOn: membershipIndex, change });
   }
 
+  /** Turns read leases on or off, or moves a member into or out of the region that has them. */
+  changePlacement(): void {
+    const leader = this.#running(({ core }) => core?.role === 'leader');
+    if (leader?.core === undefined) return;
+    const { membershipIndex } = leader.core.status(this.cluster.localTime(leader));
+    const change = drawPlacement(this.#random, this.#anyId());
+    this.cluster.changeMembership(leader.number, { basedOn: membershipIndex, change });
+  }
+
+  /** Until it restarts, the node asks for no read lease. */
+  releaseReadLease(): void {
+    const node = this.#running(() => true);
+    if (node !== undefined) this.cluster.act(node.number, (core) => core.releaseReadLease());
+  }
+
+  /** Runs for a while in which one link holds its messages back, and everything else is prompt. */
+  delayLink(ms: number): void {
+    const leader = this.#leader();
+    const peer = pick(this.#random, this.cluster.nodes);
+    if (leader === undefined) return;
+    const isOutbound = this.#random.next() < 0.5;
+    this.#slowLink = isOutbound ? [leader.number, peer.number] : [peer.number, leader.number];
+    this.calm(ms);
+    this.#slowLink = undefined;
+  }
+
   transfer(): void {
     const leader = this.#running(({ core }) => core?.role === 'leader');
     if (leader === undefined) return;
@@ -358,6 +393,7 @@ export class Walker {
       const { event } = happening;
       if (event.kind === 'roleChanged' && event.role === 'leader') this.#counts.elections += 1;
       if (event.kind === 'membershipChanged') this.#counts.changes += 1;
+      if (event.kind === 'readLeaseChanged' && event.change === 'granted') this.#counts.grants += 1;
     }
     if (happening.kind === 'sent' && happening.envelope.message.kind === 'timeoutNow') {
       this.#counts.handovers += 1;
@@ -375,8 +411,11 @@ export class Walker {
   #flush(): void {
     const { cluster } = this;
     cluster.endTurns();
+    const [slowFrom, slowTo] = this.#slowLink ?? [];
+    const promptLinks = (): readonly (readonly [number, number])[] =>
+      cluster.busyLinks().filter(([from, to]) => from !== slowFrom || to !== slowTo);
     const isAtRest = (): boolean =>
-      cluster.busyLinks().length === 0 &&
+      promptLinks().length === 0 &&
       cluster.nodes.every(
         (node) =>
           !node.isUp || node.isPaused || (node.held.length === 0 && node.handedOut.length === 0),
@@ -387,7 +426,7 @@ export class Walker {
         cluster.sync(node.number);
         cluster.finishApplies(node.number);
       }
-      for (const [from, to] of cluster.busyLinks()) cluster.deliverLink(from, to);
+      for (const [from, to] of promptLinks()) cluster.deliverLink(from, to);
       this.#invariants.check();
     }
   }

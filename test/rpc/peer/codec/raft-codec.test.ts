@@ -89,6 +89,10 @@ const messages: Record<RaftMessage['kind'], fc.Arbitrary<RaftMessage>> = {
     echo: fc.option(fc.record({ stamp: count, commitIndex: index }), { nil: undefined }),
     diverged: fc.record({ index, hash }),
     clockSkewMs: fc.maxSafeInteger(),
+    readLease: fc.oneof(
+      fc.constantFrom(undefined, 'revoked' as const),
+      fc.record({ stamp: count, durationMs: count, floor: index }),
+    ),
   }),
   heartbeatResponse: fc.record({
     kind: fc.constant('heartbeatResponse'),
@@ -98,6 +102,7 @@ const messages: Record<RaftMessage['kind'], fc.Arbitrary<RaftMessage>> = {
     stateHash: fc.record({ index, hash }),
     wall: count.map(asWallMs),
     isDiskLow: fc.constant(true),
+    wantsReadLease: fc.constantFrom(undefined, true as const),
   }),
   snapshotRequest: fc.record({ kind: fc.constant('snapshotRequest') }),
   timeoutNow: fc.record({ kind: fc.constant('timeoutNow'), last: id }),
