@@ -73,6 +73,12 @@ function makeGateway() {
         readBlobChunk: () => undefined,
         get: () => undefined,
         findList: () => undefined,
+        hasDeadlines: false,
+        isLive: () => true,
+        touchesOf: () => ({ keys: [], spans: [] }),
+        viewFor: () => {
+          throw new Error('unexpected call');
+        },
         view: () => ({
           appliedIndex: asLogIndex(0),
           get: () => undefined,

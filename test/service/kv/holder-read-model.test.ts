@@ -37,7 +37,7 @@ const expiry = fc.option(
   { nil: undefined, freq: 2 },
 );
 const value = fc.constant(bytesValue(1));
-const kind = <const T extends readonly string[]>(...kinds: T) => fc.constantFrom(...kinds);
+const kind = <const T extends string>(...kinds: T[]): fc.Arbitrary<T> => fc.constantFrom(...kinds);
 const plain = { noNullPrototype: true };
 
 const mutation = fc.oneof(
@@ -55,7 +55,7 @@ const step = fc.record({
   action: fc.oneof(
     { weight: 5, arbitrary: fc.array(mutation, { maxLength: 2 }) },
     { weight: 5, arbitrary: kind('inlineBlob', 'blob', 'batch', 'enqueue', 'reject', 'cleanUp') },
-    fc.constantFrom('reject', 'cleanUp', 'drop' as const),
+    kind('reject', 'cleanUp', 'drop'),
   ),
   key,
 });

@@ -62,6 +62,12 @@ beforeEach(() => {
         readBlobChunk: () => undefined,
         get: () => undefined,
         findList: () => undefined,
+        hasDeadlines: false,
+        isLive: () => true,
+        touchesOf: () => ({ keys: [], spans: [] }),
+        viewFor: () => {
+          throw new Error('unexpected call');
+        },
         view: () => {
           throw new Error('unexpected call');
         },
