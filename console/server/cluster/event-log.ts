@@ -42,8 +42,19 @@ export class EventLog {
       if (!events.has(event.id)) events.set(event.id, event);
     }
     const oldestFirst = [...events.values()].toSorted((a, b) => a.atMs - b.atMs);
-    this.#events = oldestFirst.slice(-eventsMax).toReversed();
+    this.#events = withoutRepeats(oldestFirst).slice(-eventsMax).toReversed();
   }
+}
+
+const membershipId = 'membership:';
+
+/** Every node reports each membership, also one that changes only the placement. The first report counts. */
+function withoutRepeats(oldestFirst: readonly ClusterEvent[]): readonly ClusterEvent[] {
+  const memberships = oldestFirst.filter(({ id }) => id.startsWith(membershipId));
+  const repeats = new Set(
+    memberships.filter(({ message }, at) => message === memberships[at - 1]?.message),
+  );
+  return oldestFirst.filter((event) => !repeats.has(event));
 }
 
 /** A clock that is further off than this would put a node's events in the wrong order. */
@@ -60,7 +71,7 @@ function reportedBy({ name, details }: NodeStatus, nowMs: number): readonly Clus
       const atMs = timeMs - shiftMs;
       if (kind === 'election') return election(message, atMs);
       return {
-        id: `${name} ${timeMs} ${message}`,
+        id: `${kind}:${name} ${timeMs} ${message}`,
         atMs,
         level: kind === 'health' ? 'warning' : 'info',
         node: name,

@@ -75,7 +75,9 @@ test('regions are drawn with their round trips and leases, and can be cut off', 
   await page.setViewportSize({ width: 375, height: 700 });
   await card.getByRole('button', { name: 'Reconnect eu' }).click();
   await expect.poll(drawing, pollOptions).toContain('us to eu: 90 ms');
-  expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(375);
+  await expect
+    .poll(async () => await page.evaluate('document.documentElement.scrollWidth'), pollOptions)
+    .toBe(375);
 });
 
 test('three buttons show a failover under load', async () => {

@@ -152,6 +152,21 @@ test('an election is one event, and what a node does by itself is none', async (
   ]);
 });
 
+test('a membership is one event, however many nodes report it and however often', async () => {
+  const { clock, nodes, look } = await open();
+  const wallTimeMs = clock.wall();
+  for (const [delayMs, name] of ['n2', 'n3'].entries()) {
+    const events = ['a', 'a', 'a, b', 'a'].map((voters, at) => ({
+      timeMs: wallTimeMs - 100 + 10 * at + delayMs,
+      kind: 'membership',
+      message: `voters: ${voters}`,
+    }));
+    const details = { wallTimeMs, events, totals: undefined, certificates: [] };
+    nodes.set(name, sampleStatus(name, { details: { ...details, backupSavedAtMs: undefined } }));
+  }
+  expect(messagesOf(await look())).toEqual(['voters: a', 'voters: a, b', 'voters: a']);
+});
+
 test('the live stream sends the history, then snapshots and samples as they come', async () => {
   const { clock, request } = await open();
   const seen: string[] = [];
