@@ -1,6 +1,7 @@
 /** What the measured round trips mean for writes, and for the election timeout. */
 import { electionTimeoutMsMin, leaseMsOf } from '../base/election-timeout.ts';
 import { isVoter } from './cluster-view.ts';
+import { formatMs } from './format.ts';
 import type { Geography, RoundTrip } from './regions.ts';
 
 export type WriteCost = {
@@ -22,7 +23,7 @@ export function writeCostOf(geography: Geography): WriteCost | undefined {
   const msTo = (region: string): number | undefined =>
     roundTripMsOf(geography, leaderRegion, region) ?? (region === leaderRegion ? 0 : undefined);
   const toVoters = regions.flatMap(({ name, members }) =>
-    members.filter(isVoter).map(() => msTo(name)),
+    members.filter(isVoter).map(({ impairment }) => (impairment ? undefined : msTo(name))),
   );
   const measured = toVoters.filter((ms) => ms !== undefined).toSorted((a, b) => a - b);
   const toHolders = readLeaseRegions.flatMap((to) => {
@@ -59,12 +60,14 @@ export function findUnworkableTimeout(
   const hasReadLeases = readLeaseRegions.length > 0;
   const workableMs = electionTimeoutMsMin({ roundTripMs: longest.ms, hasReadLeases });
   if (electionTimeoutMs >= workableMs) return undefined;
-  const { from, to, ms } = longest;
-  const where = from === to ? `within ${from}` : `between ${from} and ${to}`;
   return {
-    problem: `the election timeout of ${electionTimeoutMs} ms is too short for ${hasReadLeases ? 'read leases over ' : ''}the round trip of ${Math.round(ms)} ms ${where}`,
+    problem: `the election timeout of ${electionTimeoutMs} ms is too short for ${hasReadLeases ? 'read leases over ' : ''}the round trip of ${describeRoundTrip(longest)}`,
     workableMs,
   };
+}
+
+export function describeRoundTrip({ from, to, ms }: RoundTrip): string {
+  return `${formatMs(ms)} ${from === to ? `within ${from}` : `between ${from} and ${to}`}`;
 }
 
 function longestOf(roundTrips: readonly RoundTrip[]): RoundTrip | undefined {

@@ -5,6 +5,10 @@ export function formatSkew(ms: number): string {
   return `${(ms / 1000).toFixed(1)} s`;
 }
 
+export function formatMs(ms: number | undefined): string {
+  return ms === undefined ? '–' : `${ms.toFixed(ms < 10 ? 1 : 0)} ms`;
+}
+
 export function formatBytes(bytes: number): string {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
   let amount = bytes;

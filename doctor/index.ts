@@ -16,10 +16,15 @@ export {
 } from './cluster-view.ts';
 export type { ClusterView, MemberView } from './cluster-view.ts';
 export { diagnose } from './diagnose.ts';
-export { findUnworkableTimeout, roundTripMsOf, writeCostOf } from './distances.ts';
+export {
+  describeRoundTrip,
+  findUnworkableTimeout,
+  roundTripMsOf,
+  writeCostOf,
+} from './distances.ts';
 export type { WriteCost } from './distances.ts';
 export type { Diagnosis, Finding } from './finding.ts';
-export { formatBytes, formatSkew } from './format.ts';
+export { formatBytes, formatMs, formatSkew } from './format.ts';
 export {
   backupOf,
   describeHealth,

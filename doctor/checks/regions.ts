@@ -34,6 +34,8 @@ const checkTimeout: RegionCheck = (geography) => {
   ];
 };
 
+const votersIn = (domain: FailureDomain): number => domain.members.filter(isVoter).length;
+
 /** Judges the layout alone: a voter that is down has a finding of its own, and so have too few voters. */
 const checkSpread: RegionCheck = ({ regions }, { members }) => {
   const voterCount = members.filter(isVoter).length;
@@ -49,7 +51,6 @@ const checkSpread: RegionCheck = ({ regions }, { members }) => {
       runbook: 'a-region-or-zone-holds-the-quorum',
     };
   };
-  const votersIn = (domain: FailureDomain): number => domain.members.filter(isVoter).length;
   return regions.flatMap((region): readonly Finding[] => {
     if (region.isExpendable) return [];
     const isHome = votersIn(region) === voterCount;

@@ -324,13 +324,14 @@ test("a node's warning is split into problem, remedy and command, even one of a 
   ]);
 });
 
+const down = async (peerHost: string) => {
+  const broken = cluster(5).kill('n3');
+  for (const port of [1, 2, 3, 4, 5])
+    broken.setMember(`n${port}`, { peerAddress: `${peerHost}:${port}` });
+  return (await examine(broken)).findings;
+};
+
 test('nodes that reach each other over loopback get no command of systemd', async () => {
-  const down = async (host: string) => {
-    const broken = cluster(5).kill('n3');
-    for (const port of [1, 2, 3, 4, 5])
-      broken.setMember(`n${port}`, { peerAddress: `${host}:${port}` });
-    return (await examine(broken)).findings;
-  };
   expect(await down('10.0.0.1')).toMatchObject([{ command: 'systemctl start kvorum' }]);
   expect(await down('127.0.0.1')).toMatchObject([{ code: 'NODE_DOWN', command: null }]);
   expect((await down('[::1]'))[0]?.remedy).toMatch(/^Under kvorum up, press h/);

@@ -120,7 +120,10 @@ export class SampleCluster {
     };
     for (const [own, status] of this.#statusesOf('all').entries()) {
       const members = status.members.map((member, at) => {
-        const pair = [placed[own]?.region, placed[at]?.region].toSorted().join(' ');
+        const pair = [own, at]
+          .map((each) => placed[each]?.region ?? '')
+          .toSorted()
+          .join(' ');
         const measured = at !== own && { roundTripMs: (roundTripsMs.get(pair) ?? 1) + own };
         return { ...member, ...placed[at], ...measured };
       });

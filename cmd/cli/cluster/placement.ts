@@ -2,7 +2,9 @@
 import { regionOf } from '../../../api/index.ts';
 import type { ClusterMembers, MemberStatus, Placement } from '../../../api/index.ts';
 import {
+  describeRoundTrip,
   findUnworkableTimeout,
+  formatMs,
   geographyOf,
   viewCluster,
   writeCostOf,
@@ -14,7 +16,6 @@ import { suggest } from '../../input/choice.ts';
 import { CommandError } from '../errors.ts';
 import type { GlobalOptions } from '../global-options.ts';
 import type { ClusterContext } from './cluster-changes.ts';
-import { formatMs } from './regions.ts';
 
 export type PlacementOptions = { readonly dryRun: boolean; readonly force: boolean };
 
@@ -85,7 +86,7 @@ export async function switchReadLeases(
 
 function describeCost(cost: WriteCost | undefined): readonly string[] {
   const { quorumMs, farthestHolder: farthest, unmeasured = [], leaseMs } = cost ?? {};
-  const distance = farthest && `: ${formatMs(farthest.ms)} from ${farthest.from} to ${farthest.to}`;
+  const distance = farthest && `: ${describeRoundTrip(farthest)}`;
   const quorum = quorumMs === undefined ? '' : ` (a quorum takes ${formatMs(quorumMs)})`;
   return [
     `every write waits for the farthest lease holder${distance ?? ''}${quorum}`,

@@ -1,6 +1,7 @@
 /** The regions of a cluster as text and as JSON, for `cluster regions` and `status`. */
 import {
   describeSurvival,
+  formatMs,
   geographyOf,
   isVoter,
   roundTripMsOf,
@@ -59,10 +60,6 @@ function describeWait({ quorumMs, farthestHolder }: WriteCost): readonly string[
       ? `a write waits ${formatMs(farthestHolder.ms)} for the lease holders in ${farthestHolder.to}; a quorum takes ${formatMs(quorumMs)}`
       : `a write waits ${formatMs(quorumMs)} for a quorum`,
   ];
-}
-
-export function formatMs(ms: number | undefined): string {
-  return ms === undefined ? '–' : `${ms.toFixed(ms < 10 ? 1 : 0)} ms`;
 }
 
 /** A region may have dozens of replicas. */

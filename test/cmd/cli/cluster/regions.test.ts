@@ -80,6 +80,9 @@ test('a dead voter narrows the losses that are survived, and a dead replica chan
   expect((await run(world().kill('n3'), 'cluster regions')).stdout).toContain(
     'survives the loss of region asia or eu, but not of us\n',
   );
+  expect((await run(world().kill('n3').kill('n4'), 'cluster regions')).stdout).toContain(
+    'a write waits 190 ms for a quorum\n',
+  );
   const { stdout } = await run(world().kill('n6'), 'status');
   expect(stdout).toMatch(/ healthy .* tolerates 2 failures/);
   expect(stdout).toContain('survives the loss of any one region');
@@ -131,7 +134,7 @@ test('leases can be turned off in a region that has lost its members', async () 
 
 test('turning leases on states the cost, also in a dry run and as JSON', async () => {
   const cost =
-    'every write waits for the farthest lease holder: 190 ms from us to asia (a quorum takes 90 ms)\n' +
+    'every write waits for the farthest lease holder: 190 ms between us and asia (a quorum takes 90 ms)\n' +
     'a holder that dies delays writes once, for at most one lease: 1800 ms\n';
   expect((await run(world(), 'cluster read-leases on eu asia')).stdout).toBe(
     `read leases are on in eu, asia\n${cost}`,
@@ -152,9 +155,10 @@ test('turning leases on states the cost, also in a dry run and as JSON', async (
   );
 });
 
+const withTimeout = async (electionTimeoutMs: number, flags = '') =>
+  await run(world().set('all', { electionTimeoutMs }), `cluster read-leases on asia${flags}`);
+
 test('an election timeout that is too short is refused, and the one that is named works', async () => {
-  const withTimeout = async (electionTimeoutMs: number, flags = '') =>
-    await run(world().set('all', { electionTimeoutMs }), `cluster read-leases on asia${flags}`);
   const refused = await withTimeout(300);
   expect(refused).toMatchObject({ code: 2, sent: [] });
   expect(refused.stderr).toContain('round trip of 190 ms between asia and us');
