@@ -193,7 +193,10 @@ export class DataDirectory {
     await this.#adopt(clusterId, undefined);
   }
 
-  /** Durably makes this node the only member of a new cluster, whose log continues the seeded state. */
+  /**
+   * Durably makes this node the only member of a new cluster, whose log continues the seeded state. The old placement is
+   * dropped, because its regions may be gone, and the node announces its own region again.
+   */
   async found(clusterId: ClusterId, self: Member): Promise<void> {
     const { nodeId } = this.identity;
     const membership = { voters: [nodeId], learners: [], members: new Map([[nodeId, self]]) };

@@ -42,6 +42,8 @@ export class RecentEvents {
   onCoreEvent(event: CoreEvent): void {
     if (event.kind === 'leaderChanged' && event.leader !== undefined) {
       this.add('election', `${this.#nameOf(event.leader)} leads in term ${event.term}`);
+    } else if (event.kind === 'transferToPreferred') {
+      this.add('election', `hands over to ${this.#nameOf(event.target)}, in a preferred region`);
     } else if (event.kind === 'membershipChanged' && event.membership.votersOld === undefined) {
       this.add('membership', describeMembers(event.membership));
     } else if (event.kind === 'snapshotInstalled') {
