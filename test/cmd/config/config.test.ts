@@ -348,3 +348,19 @@ describe('peer credentials', () => {
     expect(problems({ ...certificates, 'peer-tls-ca': '' }).join()).toContain('must not be empty');
   });
 });
+
+describe('region and zone', () => {
+  test('are trimmed and put in lower case', () => {
+    expect(valid({ region: ' US-East\r', zone: '1A' })).toMatchObject({
+      region: 'us-east',
+      zone: '1a',
+    });
+  });
+
+  test('are checked', () => {
+    expect(problems({ region: 'us,eu', zone: 'a'.repeat(64) })).toEqual([
+      expect.stringMatching(/^region.*"us,eu" is not 1 to 63 letters, digits and hyphens$/),
+      expect.stringMatching(/^zone/),
+    ]);
+  });
+});

@@ -270,3 +270,16 @@ test('a node that cannot identify a caller does not take it for an admin', () =>
   const isolated = new CatalogAccess({ ...deps, hasState: true, ageMs: () => undefined });
   expect(isolated.mayAdminister(headOf('any'))).toBe(false);
 });
+
+test('a placement is logged with the names as they are stored', async () => {
+  const { send, lines } = setUp();
+  await send('SetPlacement', wire.SetPlacementRequest.encode({ leaderRegions: { names: ['US'] } }));
+  expect(lines).toMatchObject([
+    {
+      action: 'placement.set',
+      actor: root,
+      outcome: 'done',
+      arguments: { leaderRegions: ['us'], force: false },
+    },
+  ]);
+});

@@ -1,6 +1,7 @@
 /** The examples in docs/internals/formats.md, encoded by the current code. */
 import { asLogIndex, asNodeId, asTerm, asWallMs } from '../../../base/brand.ts';
 import { silentLogger } from '../../../base/logger.ts';
+import { encodeMembership } from '../../../raft/index.ts';
 import type { Membership } from '../../../raft/index.ts';
 import type { EngineWrite } from '../../../storage/engine/engine.ts';
 import { Generations } from '../../../storage/engine/generations.ts';
@@ -47,6 +48,7 @@ import {
 import { encodeSegmentHeader, segmentSalt } from '../../../storage/wal/segment-header.ts';
 import { encodeMarkerFrame } from '../../../storage/wal/snapshot-marker.ts';
 import { textOfCommit } from './change-text.ts';
+import { regionalMembership } from './golden-regions.ts';
 import { CLUSTER_ID, NODE_ID, FrozenClock, makeEntry, makeHardState } from '../wal/log-fixtures.ts';
 import { seededRandom } from '../seeded-random.ts';
 import { SimDisk } from '../../../sim/disk/sim-disk.ts';
@@ -279,6 +281,10 @@ async function encodeFiles(): Promise<readonly (readonly [string, Uint8Array])[]
   return [
     ['identity', disk.contents('/node/identity') ?? new Uint8Array()],
     ['founding', disk.contents('/node/founding') ?? new Uint8Array()],
+    [
+      'membership-regions',
+      Buffer.concat([encodeMembership(regionalMembership), Buffer.from('\n')]),
+    ],
     ['peers', disk.contents('/node/peers') ?? new Uint8Array()],
     ['hint', disk.contents('/node/hint') ?? new Uint8Array()],
   ];

@@ -108,7 +108,7 @@ describe('the bytes of a membership', () => {
     ['a member without an address', bytesOf({ ...one, members: { [idOf(1)]: { name: 'n' } } })],
     [
       'a member with an unknown field',
-      bytesOf({ ...one, members: { [idOf(1)]: { ...member, zone: 'a' } } }),
+      bytesOf({ ...one, members: { [idOf(1)]: { ...member, rack: 'a' } } }),
     ],
     [
       'a member with an invalid staysLearner',
