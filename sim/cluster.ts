@@ -404,10 +404,11 @@ export class Cluster {
     return !this.isDamaged(host) && !this.#retired.has(host.number);
   }
 
-  /** Shuts the node down gracefully, as on SIGTERM, and restarts it later. */
+  /** Shuts the node down gracefully, as on SIGTERM, and restarts it later unless it is a replica. */
   stop(host: Host): void {
     const process = this.#processes.get(host.number);
     if (process === undefined || !host.isAlive) return;
+    if (this.isReplica(host)) this.#retired.add(host.number);
     const { bootCount } = host;
     process.close().then(
       () => {

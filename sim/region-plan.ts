@@ -46,7 +46,7 @@ export function drawRegionPlan(seed: number): Plan {
         leaderRegions: drawLeaderRegions(random, regions),
         readLeaseRegions: leased.length > 0 ? leased : regions,
       },
-      replicaCount: initialCount === 1 ? pick(random, [1, 2]) : pick(random, [0, 0, 1]),
+      replicaCount: initialCount === 1 ? pick(random, [1, 2]) : pick(random, [0, 1]),
       hasWarmUp: chance(random, 0.9),
     },
   };

@@ -28,7 +28,8 @@ export const holderFaults: readonly FaultKind[] = [
   { name: 'holder-paused', weight: 6, inject: (context) => strike(context, pause) },
   { name: 'holder-cut', weight: 20, inject: (context) => strike(context, cut) },
   { name: 'holder-slow', weight: 10, inject: (context) => strike(context, slow) },
-  { name: 'holder-with-leader', weight: 8, inject: (context) => strike(context, cutWithLeader) },
+  { name: 'holder-with-leader', weight: 8, inject: (context) => cutWithLeader(context) },
+  { name: 'holder-at-step-down', weight: 8, inject: (context) => cutAtStepDown(context) },
   {
     name: 'paused-read',
     weight: 5,
@@ -73,11 +74,34 @@ function cut(context: FaultContext, holder: Host, forMs: number): string | undef
   return blockFor(context, drawLinks(context, holder), forMs);
 }
 
-/** The holder still hears a leader that has lost its quorum. */
-function cutWithLeader(context: FaultContext, holder: Host, forMs: number): string | undefined {
-  const minority = new Set([holder.number, context.cluster.leader?.number]);
+/** The holder still hears a leader that has lost its quorum, while the other voters elect a new one. */
+function cutWithLeader(context: FaultContext): string | undefined {
+  const { cluster, random } = context;
+  const { leader, view } = cluster;
+  const holders = cluster.holders.filter(
+    ({ number }) => !view.isVoter(number) || view.membership.voters.length >= 5,
+  );
+  if (leader === undefined || holders.length === 0) return undefined;
+  const minority = new Set([pick(random, holders).number, leader.number]);
   const links = allPairs(context).filter(([from, to]) => minority.has(from) !== minority.has(to));
-  return blockFor(context, links, forMs + troubleMs.max / 2);
+  return blockFor(context, links, troubleMs.max);
+}
+
+/** Stalls the leader's disk, and cuts a holder off shortly before the leader must step down (Q-10). */
+function cutAtStepDown(context: FaultContext): string | undefined {
+  const { cluster, random } = context;
+  const { leader } = cluster;
+  if (leader === undefined) return undefined;
+  leader.diskSlowness = Infinity;
+  later(context, between(random, 0.7, 1.3) * electionTimeoutMs, () => {
+    const holder = drawHolder(context);
+    const what = holder && cut(context, holder, leaseMsMax);
+    if (what !== undefined) cluster.trace(undefined, () => `meanwhile ${what}`);
+  });
+  later(context, troubleMs.max, () => {
+    if (leader.diskSlowness === Infinity) cluster.healHost(leader);
+  });
+  return `the disk of ${leader.name} stalls`;
 }
 
 function slow(context: FaultContext, holder: Host, forMs: number): string | undefined {
@@ -128,13 +152,6 @@ const changes: readonly Change[] = [
     context.cluster.crash(leader, 'process crash', drawSeed(context.random));
     later(context, logUniform(context.random, 1, 100), () => startAgain(context, leader));
     return `${leader.name} crashes and restarts`;
-  },
-  (context, { leader }) => {
-    leader.diskSlowness = Infinity;
-    later(context, troubleMs.max, () => {
-      if (leader.diskSlowness === Infinity) context.cluster.healHost(leader);
-    });
-    return `the disk of ${leader.name} stalls`;
   },
   ({ cluster }, { holder, leader }) => {
     const process = cluster.processOn(leader.number);

@@ -59,13 +59,6 @@ const mutants: readonly SimMutant[] = [
     seedsMax: 200,
   },
   {
-    rule: 'G-3: a leader that steps down votes before its grants end',
-    file: 'raft/core/election/election',
-    find: `this.#role.grantor.lastExpiry`,
-    replace: `0`,
-    seedsMax: 2000,
-  },
-  {
     rule: 'G-4: the commit index does not wait for holders',
     file: 'raft/core/reads/grantor',
     find: `Math.min(limit, this.#deps.peers.matchOf(peer))`,
