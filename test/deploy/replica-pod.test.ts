@@ -44,6 +44,7 @@ test.skipIf(lacksHelm)('a replica pod joins, becomes ready, and leaves on SIGTER
   }
   const program = nodeCommand([]).map((word) => `'${word}'`);
   writeFileSync(join(root, 'kvorum'), `#!/bin/sh\nexec ${program.join(' ')} "$@"`, { mode: 0o755 });
+  const systemPath = String((await run('sh', ['-c', 'printf %s "$PATH"'])).stdout);
   // The only variable without a value refers to the pod's address.
   const variables = Object.fromEntries(
     env.map(({ name, value = '127.0.0.1' }) => [name, value.replace(/^\//, `${root}/`)]),
@@ -55,7 +56,7 @@ test.skipIf(lacksHelm)('a replica pod joins, becomes ready, and leaves on SIGTER
   const start = async (words: readonly string[], own: Record<string, string | undefined>) => {
     const [http, grpc, peer] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
     const listeners = { KVORUM_HTTP: http, KVORUM_GRPC: grpc, KVORUM_PEER: peer };
-    const PATH = `${root}:${process.env['PATH']}`;
+    const PATH = `${root}:${systemPath}`;
     const child = new LocalProcess(words, {
       kind: 'captured',
       cwd: root,

@@ -1,5 +1,5 @@
 /** Eventual reads see the client's own writes, and never go back in time. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
 import type { KvorumClient } from '../../../client/core/client.ts';
