@@ -15,7 +15,7 @@ import type { LoadShape, WorkloadName } from './workload.ts';
 
 export const regionKeysMax = 1000;
 /** Between the calls of one region. */
-const intervalMs = 10;
+const intervalMs = 25;
 /** Each kind gets an equal share of the benchmark's duration, up to this. */
 const kindMsMax = 2000;
 
@@ -68,13 +68,15 @@ export async function measureRegions(
       const measure = async ({ client, result }: Probe): Promise<void> => {
         if (client === undefined || signal.aborted) return;
         const tally = new Tally(clock);
-        tally.begin();
         const call = async (): Promise<void> => {
           const [operation, sentMs] = [next(), clock.monotonic()];
           const failure = operation && (await callOnce(client, operation));
           if (failure === undefined) tally.succeed(sentMs);
           else tally.fail(failure);
         };
+        // The tally ignores this call, which meets cold code.
+        await call();
+        tally.begin();
         await pace(call, { intervalMs, durationMs, signal }, clock);
         const { operations, latency, errors } = tally.result();
         result.workloads[kind] = { operations, latency, errors };

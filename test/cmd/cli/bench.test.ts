@@ -68,7 +68,7 @@ test('with regions, bench also prints the latency of each kind of operation', as
   );
   expect(table.io.stdout).toMatch(/^eu +n1 \(leader\)(?: +[\d.]+ \/ [\d.]+){5}$/m);
   const json = await run(single.endpoint, 'json', short);
-  const measured = { operations: 3, errors: {} };
+  const measured = { operations: 2, errors: {} };
   expect(JSON.parse(json.io.stdout)).toMatchObject({
     workload: 'put',
     regions: [
