@@ -22,7 +22,7 @@ test("Deno's reads on a lease holder see every acknowledged write, and need no l
   await using cluster = await startKvCluster({ nodeOptions });
   const endpoints = cluster.nodes.map(({ endpoint }) => endpoint);
   const admin = new AdminClient({ endpoints, timeoutMs: 20_000 }, { clock: systemClock });
-  const kv = await openKv(endpoints.map((endpoint) => `http://${endpoint}`).join(','));
+  const kv = await openKv(endpoints);
   onTestFinished(() => {
     admin.close();
     kv.close();
