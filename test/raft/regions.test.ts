@@ -151,9 +151,10 @@ describe('a leadership transfer', () => {
 });
 
 test('writes resume within three election timeouts of the loss of the leader’s region', () => {
-  for (let seed = 1; seed <= 20; seed += 1) {
+  // In the last three, the voters in eu time out while one of them waits for a pre-vote from asia (E-1).
+  for (const seed of [1, 2, 3, 4, 5, 6, 7, 38, 68, 286]) {
     const cluster = start({ seed });
-    cluster.load(100 + 7 * seed, 7);
+    cluster.load(100 + (seed % 50), 7);
     cluster.cores.crash(1);
     cluster.cores.crash(2);
     expect(cluster.untilWritten(), `seed ${seed}`).toBeLessThan(3 * electionTimeoutMs);

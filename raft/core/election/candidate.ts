@@ -5,6 +5,7 @@
  */
 import { asTerm } from '../../../base/brand.ts';
 import type { NodeId } from '../../../base/brand.ts';
+import { regionOf } from '../../../base/region.ts';
 import { allVoters, tallyVotes } from '../quorum.ts';
 import type { Tally } from '../quorum.ts';
 import { drawNonce } from '../shared.ts';
@@ -45,6 +46,18 @@ export class Candidate {
     if (this.#selfVoteSeq === undefined || seq < this.#selfVoteSeq) return;
     this.#selfVoteSeq = undefined;
     this.#votes.set(this.#shared.nodeId, true);
+  }
+
+  /**
+   * Two pre-candidates would split the vote, so one yields: the higher id, if their requests cross (E-1). While this one
+   * waits for another region, a rival may also begin after it has granted our request, and so will not yield.
+   */
+  yieldsTo(rival: NodeId): boolean {
+    const { nodeId, memberships } = this.#shared;
+    if (rival < nodeId) return true;
+    const { membership } = memberships.latest;
+    const regions = new Set(allVoters(membership).map((id) => regionOf(membership.members.get(id))));
+    return regions.size > 1 && this.#votes.get(rival) === true;
   }
 
   tally(): Tally {

@@ -105,8 +105,7 @@ export class Election {
       term: granted ? term : this.term,
       message: { kind: 'preVoteResponse', granted, nonce },
     });
-    // Two pre-candidates whose requests cross would split the vote, so the higher id yields.
-    if (granted && this.#role.kind === 'preCandidate' && from < nodeId) {
+    if (granted && this.#role.kind === 'preCandidate' && this.#role.yieldsTo(from)) {
       this.follow(undefined, 'yielding to another pre-candidate', now);
     }
   }

@@ -60,7 +60,9 @@ export type CoreClusterOptions = {
   readonly learners?: number;
   /** Nodes with an empty disk that are not members yet. */
   readonly spares?: number;
-  /** Turns read leases on for the region `default`, which every node is in at first. */
+  /** The regions of n1, n2 and so on; otherwise all are in `default`. */
+  readonly regions?: readonly string[] | undefined;
+  /** Turns read leases on for each of the regions. */
   readonly hasReadLeases?: boolean;
   readonly config?: Partial<CoreConfig>;
   /** The random source of node `number`, for election timeouts and nonces. */
@@ -139,16 +141,22 @@ export class CoreCluster {
 
   /** No node is up until `start`. */
   constructor(options: CoreClusterOptions) {
-    const { voters, learners = 0, spares = 0 } = options;
+    const { voters, learners = 0, spares = 0, regions } = options;
     const numbers = Array.from({ length: voters + learners }, (_, position) => position + 1);
-    const members = new Map(numbers.map((number) => [idOf(number), memberOf(number)]));
+    const members = new Map(
+      numbers.map((number) => {
+        const region = regions?.[number - 1];
+        return [idOf(number), { ...memberOf(number), ...(region !== undefined && { region }) }];
+      }),
+    );
+    const readLeaseRegions = [...new Set(regions ?? ['default'])].toSorted();
     const first = bootstrapEntry({
       membership: {
         voters: numbers.slice(0, voters).map(idOf),
         learners: numbers.slice(voters).map(idOf),
         members,
         ...(options.hasReadLeases && {
-          placement: { leaderRegions: [], readLeaseRegions: ['default'] },
+          placement: { leaderRegions: [], readLeaseRegions },
         }),
       },
       stampedAt: asWallMs(1),

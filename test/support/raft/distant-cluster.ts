@@ -37,6 +37,7 @@ export class DistantCluster {
   constructor({ seed, electionTimeoutMs, heartbeatMs = 50, hasReadLeases }: Options) {
     this.cores = new CoreCluster({
       voters: regions.length,
+      regions,
       hasReadLeases,
       config: {
         electionTimeoutMs,

@@ -239,6 +239,13 @@ export const scriptMutants: readonly ScriptMutant[] = [
     script: 'prevote-term-spread',
   },
   {
+    rule: 'E-1: a pre-candidate does not yield to a rival that began later',
+    file: 'election/candidate.ts',
+    find: `this.#votes.get(rival) === true`,
+    replace: `false`,
+    script: 'prevote-waits-for-a-far-voter',
+  },
+  {
     rule: 'E-13: a leader without a quorum stays',
     file: 'election/election.ts',
     find: `if (this.#role.hasLostQuorum(now))`,

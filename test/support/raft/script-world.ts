@@ -241,11 +241,12 @@ export class ScriptWorld {
   #makeCluster(words: Words): void {
     const { plain, pairs } = words;
     const voters = words.number(0);
-    const config = new Map([...pairs].filter(([key]) => key !== 'learners' && key !== 'spares'));
+    const config = new Map([...pairs].filter(([key]) => !['learners', 'spares', 'regions'].includes(key)));
     const cluster = new CoreCluster({
       voters,
       learners: words.pair('learners', 0),
       spares: words.pair('spares', 0),
+      regions: pairs.get('regions')?.split(','),
       hasReadLeases: plain.includes('leases'),
       // Scripts promote explicitly.
       config: { autoPromote: false, ...configOf(config) },
