@@ -7,6 +7,10 @@ import { AdminClient } from '../../client/core/index.ts';
 import { TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
 import { systemClock } from '../support/rpc/peer-nodes.ts';
 
+const eventually = async (what: string, check: () => Promise<unknown>): Promise<void> => {
+  await waitFor(what, async () => await check().then(() => true), 60_000, 100);
+};
+
 test('regions reach the membership, follow a restart, and attract the leader', async () => {
   await using cluster = await TestCluster.start(1);
   const first = cluster.node('n1');
@@ -17,9 +21,6 @@ test('regions reach the membership, follow a restart, and attract the leader', a
     { clock: systemClock },
   );
   onTestFinished(() => admin.close());
-  const eventually = async (what: string, check: () => Promise<unknown>): Promise<void> => {
-    await waitFor(what, async () => await check().then(() => true), 60_000, 100);
-  };
   const member = async (name: string) =>
     (await admin.members()).members.find((one) => one.name === name);
 

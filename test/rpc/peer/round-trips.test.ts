@@ -112,20 +112,22 @@ test('a ping before the handshake ends the stream', () => {
   expect([ends, announced]).toEqual([[expect.any(PeerProtocolError)], []]);
 });
 
+const decode = (ping: Location): unknown => decodeProbe(ProbeRequest.encode({ ping }).finish());
+
 test('a ping has no location, or a valid one', () => {
-  const decode = (ping: Location): unknown => decodeProbe(ProbeRequest.encode({ ping }).finish());
   expect(decode({})).toStrictEqual({ kind: 'ping', location: {} });
   expect(() => decode({ region: 'US' })).toThrow(PeerProtocolError);
   expect(() => decode({ zone: 'a'.repeat(64) })).toThrow(PeerProtocolError);
 });
 
+const isHandled = (bytes: Uint8Array): boolean => {
+  try {
+    return decodeProbe(bytes).kind === 'ping';
+  } catch (error) {
+    return error instanceof PeerProtocolError;
+  }
+};
+
 test('any other bytes are decoded, or rejected as a protocol error', () => {
-  const isHandled = (bytes: Uint8Array): boolean => {
-    try {
-      return decodeProbe(bytes).kind === 'ping';
-    } catch (error) {
-      return error instanceof PeerProtocolError;
-    }
-  };
   expect(fc.check(fc.property(fc.uint8Array(), isHandled), { seed: 1 }).failed).toBe(false);
 });

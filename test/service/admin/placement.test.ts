@@ -23,41 +23,41 @@ const placed: Membership = {
   placement: { leaderRegions: ['gone'], readLeaseRegions: [] },
 };
 
-describe('setting the placement', () => {
-  function setUp(current = placed) {
-    const clock = new ManualClock();
-    const node = new FakeAdminNode(current);
-    const state = { version: 2 };
-    const admin = new ClusterAdmin(
-      { nodeId: nodeId(1), clusterId: clusterA, electionTimeoutMs: 500 },
-      {
-        node,
-        clock,
-        hello: async () => await Promise.reject(new Error('not called')),
-        requiredVersion: () => 2,
-        clusterVersion: () => state.version,
-      },
-    );
-    /** Resolves to the result or the error. */
-    const set = async (lists: Omit<PlacementChange, 'kind'>, force = false): Promise<unknown> => {
-      const change = { kind: 'setPlacement', ...lists } as const;
-      const deadline = asMonotonicMs(60_000);
-      const end = admin
-        .change({ change, basedOn: asLogIndex(0), force }, { deadline })
-        .catch((error: unknown) => error);
-      await clock.advance(2000);
-      return await end;
-    };
-    return { clock, node, state, set };
-  }
+function setUpAdmin(current = placed) {
+  const clock = new ManualClock();
+  const node = new FakeAdminNode(current);
+  const state = { version: 2 };
+  const admin = new ClusterAdmin(
+    { nodeId: nodeId(1), clusterId: clusterA, electionTimeoutMs: 500 },
+    {
+      node,
+      clock,
+      hello: async () => await Promise.reject(new Error('not called')),
+      requiredVersion: () => 2,
+      clusterVersion: () => state.version,
+    },
+  );
+  /** Resolves to the result or the error. */
+  const set = async (lists: Omit<PlacementChange, 'kind'>, force = false): Promise<unknown> => {
+    const change = { kind: 'setPlacement', ...lists } as const;
+    const deadline = asMonotonicMs(60_000);
+    const end = admin
+      .change({ change, basedOn: asLogIndex(0), force }, { deadline })
+      .catch((error: unknown) => error);
+    await clock.advance(2000);
+    return await end;
+  };
+  return { clock, node, state, set };
+}
 
+describe('setting the placement', () => {
   test.each([
     { leaderRegions: ['eu', 'default'] },
     { leaderRegions: ['us', 'gone'] },
     { readLeaseRegions: ['asia'] },
     { leaderRegions: [], readLeaseRegions: [] },
   ])('proposes %j', async (lists) => {
-    const { node, set } = setUp();
+    const { node, set } = setUpAdmin();
     expect(await set(lists)).toMatchObject({ membershipIndex: 9, waitsFor: undefined });
     expect(node.changes).toMatchObject([
       { basedOn: 8, change: { kind: 'setPlacement', ...lists } },
@@ -69,7 +69,7 @@ describe('setting the placement', () => {
     [{ readLeaseRegions: ['gone'] }, 'No member is in the region gone'],
     [{ leaderRegions: ['asia'] }, 'no voter that could lead; the voters are in default, eu, us.'],
   ])('refuses %j unless it is forced', async (lists, text) => {
-    const { node, set } = setUp();
+    const { node, set } = setUpAdmin();
     const message: unknown = expect.stringContaining(text);
     expect(await set(lists)).toMatchObject({ code: 'INVALID_REQUEST', message });
     expect(node.changes).toEqual([]);
@@ -77,14 +77,14 @@ describe('setting the placement', () => {
   });
 
   test('is refused at cluster version 1, even if it is forced', async () => {
-    const { node, state, set } = setUp();
+    const { node, state, set } = setUpAdmin();
     state.version = 1;
     expect(await set({ leaderRegions: ['us'] }, true)).toMatchObject({ code: 'UPGRADE_REQUIRED' });
     expect(node.changes).toEqual([]);
   });
 
   test('waits for a new cluster to raise its version and record its regions', async () => {
-    const { clock, node, state, set } = setUp(unplaced);
+    const { clock, node, state, set } = setUpAdmin(unplaced);
     state.version = 1;
     clock.after(200, () => void (state.version = 2));
     clock.after(1200, () => node.set({ membership: placed }));
@@ -92,35 +92,35 @@ describe('setting the placement', () => {
   });
 
   test('sends the caller to the leader first', async () => {
-    const { node, state, set } = setUp();
+    const { node, state, set } = setUpAdmin();
     state.version = 1;
     node.set({ role: 'follower' });
     expect(await set({ leaderRegions: ['us'] })).toMatchObject({ code: 'NOT_LEADER' });
   });
 });
 
-describe('an announced location', () => {
-  function setUp() {
-    const node = Object.assign(new FakeAdminNode(placed), {
-      leaderTerm: asTerm(3) as Term | undefined,
-    });
-    const state = { version: 2 };
-    const audited: unknown[] = [];
-    const keeper = new LocationKeeper({
-      node: () => node,
-      membership: () => node.status().membership,
-      clusterVersion: () => state.version,
-      audit: { record: (action) => void audited.push(action.arguments) },
-      onFatal: (error) => {
-        throw error;
-      },
-    });
-    const settle = async (): Promise<void> => await new ManualClock().run();
-    return { node, state, audited, keeper, settle };
-  }
+function setUpKeeper() {
+  const role: { leaderTerm: Term | undefined } = { leaderTerm: asTerm(3) };
+  const node = Object.assign(new FakeAdminNode(placed), role);
+  const state = { version: 2 };
+  const audited: unknown[] = [];
+  const keeper = new LocationKeeper({
+    node: () => node,
+    membership: () => node.status().membership,
+    clusterVersion: () => state.version,
+    audit: { record: (action) => void audited.push(action.arguments) },
+    onFatal: (error) => {
+      throw error;
+    },
+  });
+  return { node, state, audited, keeper };
+}
 
+const settle = async (): Promise<void> => await new ManualClock().run();
+
+describe('an announced location', () => {
   test('is recorded if it differs, and those that arrive meanwhile share an entry', async () => {
-    const { node, audited, keeper, settle } = setUp();
+    const { node, audited, keeper } = setUpKeeper();
     keeper.onAnnounced(nodeId(1), { region: 'us', zone: 'b' });
     keeper.onAnnounced(nodeId(2), {});
     keeper.onAnnounced(nodeId(3), { region: 'eu' });
@@ -142,7 +142,7 @@ describe('an announced location', () => {
   });
 
   test('is ignored from a non-member, at cluster version 1, and on a follower', async () => {
-    const { node, state, keeper, settle } = setUp();
+    const { node, state, keeper } = setUpKeeper();
     keeper.onAnnounced(nodeId(9), { region: 'eu' });
     state.version = 1;
     keeper.onAnnounced(nodeId(3), { region: 'eu' });
@@ -154,7 +154,7 @@ describe('an announced location', () => {
   });
 
   test('is proposed again with the next announcement if the change was refused', async () => {
-    const { node, audited, keeper, settle } = setUp();
+    const { node, audited, keeper } = setUpKeeper();
     node.outcome = { kind: 'refused', reason: 'configBusy' };
     for (const count of [1, 2]) {
       keeper.onAnnounced(nodeId(3), { region: 'eu' });

@@ -64,7 +64,8 @@ class World {
     const { cluster, leader } = this;
     const now = cluster.localTime(cluster.node(leader));
     const basedOn = cluster.coreOf(leader).status(now).membershipIndex;
-    expect(cluster.changeMembership(leader, { basedOn, change }).kind).toBe('appended');
+    const result = cluster.changeMembership(leader, { basedOn, change });
+    if (result.kind !== 'appended') throw new Error(JSON.stringify(result));
     cluster.deliverAll();
   }
 }
