@@ -104,7 +104,7 @@ export class SnapshotSending {
     if (isReplica) logger.debug(fields, 'offering a snapshot to a replica');
     else logger.info(fields, 'sending a snapshot');
     const outcome = await sender.send({ peer, term }, view.source, controller.signal);
-    this.#report(peer, outcome, { id, ms: Math.round(clock.monotonic() - startedAt) });
+    this.#report(request, outcome, { id, ms: Math.round(clock.monotonic() - startedAt) });
     this.#running.delete(peer);
     this.#leave(view, isReplica && outcome.kind !== 'failed' ? replicaLingerMs : lingerMs);
     if (outcome.kind === 'installed') this.#viewAgeMs = viewAgeMsFirst;
@@ -122,11 +122,19 @@ export class SnapshotSending {
     this.#deferred.add(timer);
   }
 
-  #report(peer: NodeId, outcome: SnapshotOutcome, about: { id: string; ms: number }): void {
+  #report(
+    { peer, isReplica }: Request,
+    outcome: SnapshotOutcome,
+    about: { id: string; ms: number },
+  ): void {
     const { logger } = this.#deps;
     const { id: snapshot, ms } = about;
     if (outcome.kind === 'installed') {
-      logger.info({ peer, snapshot, ms }, 'the peer has installed the snapshot');
+      // A replica may have got it elsewhere, and logs where.
+      logger[isReplica ? 'debug' : 'info'](
+        { peer, snapshot, ms },
+        'the peer has installed the snapshot',
+      );
     } else if (outcome.kind === 'failed') {
       logger.warn({ peer, snapshot, ms, reason: outcome.reason }, 'sending the snapshot failed');
     }
