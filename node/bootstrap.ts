@@ -98,7 +98,12 @@ async function join(
   const role =
     admission.kind === 'join'
       ? { staysLearner: admission.staysLearner, replaces: admission.replaces, electionTimeoutMs }
-      : { staysLearner: true, replaces: undefined, electionTimeoutMs: 0, replica: locationOf(settings) };
+      : {
+          staysLearner: true,
+          replaces: undefined,
+          electionTimeoutMs: 0,
+          replica: locationOf(settings),
+        };
   const maxClusterVersion = latestClusterVersion;
   const self: JoinRequest = { name, nodeId, peerAddress, grpcAddress, maxClusterVersion, ...role };
   const peers = new GrpcBootstrapPeers(name, calls);

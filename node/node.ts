@@ -411,7 +411,14 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
 
   const admin = new ClusterAdmin(
     { nodeId, clusterId, electionTimeoutMs },
-    { node, clock, hello, clusterVersion, requiredVersion: () => versions.required, rebase: (index) => churn.rebase(index) },
+    {
+      node,
+      clock,
+      hello,
+      clusterVersion,
+      requiredVersion: () => versions.required,
+      rebase: (index) => churn.rebase(index),
+    },
   );
   const receive = (envelopes: readonly Envelope[]): void => {
     observer?.onReceived(envelopes);

@@ -239,7 +239,12 @@ async function compose(
       readiness: () => {
         const { isFenced, lacksState } = node;
         const { leader } = node.leadership();
-        return describeUnready({ isFenced, lacksState, leader, replicaUnready: parts.replica?.unready });
+        return describeUnready({
+          isFenced,
+          lacksState,
+          leader,
+          replicaUnready: parts.replica?.unready,
+        });
       },
       onDraining: () => watches.stop(),
       onBug: onFatal,

@@ -10,7 +10,8 @@ import type { Disk } from '../../storage/index.ts';
 
 const prefix = 'kvorum-replica-';
 const markerName = 'REPLICA';
-const markerText = 'Scratch space of a Kvorum read replica. Remove it once the replica has stopped.\n';
+const markerText =
+  'Scratch space of a Kvorum read replica. Remove it once the replica has stopped.\n';
 
 export type Scratch = {
   readonly dataDirectory: string;

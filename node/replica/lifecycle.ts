@@ -136,7 +136,10 @@ export class ReplicaLifecycle {
   }
 
   /** Asks the next member in turn, and follows its redirect. Returns false if the outcome is unknown. */
-  async #findRemoved(call: { readonly isLeaving: boolean; readonly deadline: number }): Promise<boolean> {
+  async #findRemoved(call: {
+    readonly isLeaving: boolean;
+    readonly deadline: number;
+  }): Promise<boolean> {
     const { self, joinAddresses, clock, report } = this.#deps;
     const { clusterId, nodeId } = self;
     const ask = async (address: string): Promise<ReplicaStanding> => {

@@ -6,12 +6,23 @@
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { decodeJoinResponse, decodeReplicaStanding, encodeJoinRequest, encodeReplicaReport } from './codec/join-codec.ts';
+import {
+  decodeJoinResponse,
+  decodeReplicaStanding,
+  encodeJoinRequest,
+  encodeReplicaReport,
+} from './codec/join-codec.ts';
 import { peerMethods } from './channel.ts';
 import type { CallPeer } from './channel.ts';
 import { BootstrapError, PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
 import type { MembershipCodec } from './service.ts';
-import type { JoinResult, JoinedCluster, JoinRequest, ReplicaReport, ReplicaStanding } from '../../api/index.ts';
+import type {
+  JoinResult,
+  JoinedCluster,
+  JoinRequest,
+  ReplicaReport,
+  ReplicaStanding,
+} from '../../api/index.ts';
 
 /** Longer than a membership change takes with a healthy quorum. */
 const callTimeoutMs = 5000;

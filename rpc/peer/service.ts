@@ -19,14 +19,26 @@ import { kvorum } from '../../protos/gen/raft.js';
 import type { EntryId, Envelope, Location, Membership } from '../../raft/index.ts';
 import type { PeerStarts } from '../../storage/index.ts';
 import { decodeDispatch, encodeDispatchEvents } from './codec/dispatch-codec.ts';
-import type { DispatchHandlers, DispatchLink, JoinResult, JoinRequest, ReplicaReport, ReplicaStanding } from '../../api/index.ts';
+import type {
+  DispatchHandlers,
+  DispatchLink,
+  JoinResult,
+  JoinRequest,
+  ReplicaReport,
+  ReplicaStanding,
+} from '../../api/index.ts';
 import { decodeForward } from './codec/forward-codec.ts';
 import { ForwardSession } from './forward-service.ts';
 import type { Propose } from './forward-service.ts';
 import type { Handshake, HandshakeContext } from './handshake.ts';
 import { HandshakeChecker, isMisdirected } from './handshake.ts';
 import { LogThrottle } from './log-throttle.ts';
-import { decodeJoinRequest, decodeReplicaReport, encodeJoinResponse, encodeReplicaStanding } from './codec/join-codec.ts';
+import {
+  decodeJoinRequest,
+  decodeReplicaReport,
+  encodeJoinResponse,
+  encodeReplicaStanding,
+} from './codec/join-codec.ts';
 import { peerMessageBytesMax } from './channel.ts';
 import { PeerProtocolError, PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
 import { decodeExchange, decodeWire, fromU64 } from './codec/raft-codec.ts';

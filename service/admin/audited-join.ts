@@ -13,7 +13,15 @@ export async function auditJoin(
   const action = {
     action: 'member.join',
     actor: { kind: 'peer', address: peerAddress },
-    arguments: { nodeId, name, peerAddress, grpcAddress, staysLearner, replaces, ...(replica && { replica }) },
+    arguments: {
+      nodeId,
+      name,
+      peerAddress,
+      grpcAddress,
+      staysLearner,
+      replaces,
+      ...(replica && { replica }),
+    },
   } as const;
   try {
     const result = await joining;

@@ -177,7 +177,9 @@ export class ReplicaKeeper {
     return silentMs > this.#options.electionTimeoutMs;
   }
 
-  async #hello(address: string): Promise<Pick<PeerInfo, 'nodeId' | 'maxClusterVersion'> | undefined> {
+  async #hello(
+    address: string,
+  ): Promise<Pick<PeerInfo, 'nodeId' | 'maxClusterVersion'> | undefined> {
     try {
       return await this.#deps.hello(address);
     } catch (error) {

@@ -85,9 +85,11 @@ export class VersionKeeper {
     if (allowed() <= this.required) return;
     const { membership, membershipIndex } = node().status();
     const versions = await Promise.all(
-      [...membership.members].filter(([, { isReplica }]) => !isReplica).map(async ([id, { peerAddress }]) =>
-        id === nodeId ? allowed() : await this.#fetchVersion(id, peerAddress),
-      ),
+      [...membership.members]
+        .filter(([, { isReplica }]) => !isReplica)
+        .map(async ([id, { peerAddress }]) =>
+          id === nodeId ? allowed() : await this.#fetchVersion(id, peerAddress),
+        ),
     );
     const version = Math.min(...versions);
     // A member that was added meanwhile has not been polled.

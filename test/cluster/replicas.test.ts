@@ -30,7 +30,10 @@ test('replicas join, take a nearby snapshot, replace a dead one, leave, and exit
   const nodeOptions = [secret, '--election-timeout=1s', '--region=us', '--replica-timeout=1h'];
   await using cluster = await TestCluster.start(1, { nodeOptions });
   const leader = await cluster.waitForLeader();
-  const admin = new AdminClient({ endpoints: [leader.endpoint], timeoutMs }, { clock: systemClock });
+  const admin = new AdminClient(
+    { endpoints: [leader.endpoint], timeoutMs },
+    { clock: systemClock },
+  );
   const replicas: TestNode[] = [];
   onTestFailed(() => {
     process.stderr.write([leader, ...replicas].map(({ log }) => log).join('\n'));
@@ -92,9 +95,13 @@ test('replicas join, take a nearby snapshot, replace a dead one, leave, and exit
 
   const { name } = await first.client.status(timeoutMs);
   const request = { basedOn: asLogIndex(0), force: false };
-  await expect(admin.changeMembership({ ...request, change: { kind: 'promote', member: name } })).rejects.toThrow(
-    'read replica',
-  );
+  // While the replica lags, that is the reason given.
+  const promote = async () =>
+    await admin.changeMembership({ ...request, change: { kind: 'promote', member: name } }).then(
+      () => 'promoted',
+      (error: unknown) => (String(error).includes('read replica') ? 'refused' : undefined),
+    );
+  expect(await waitFor('a verdict', promote, timeoutMs)).toBe('refused');
   await admin.changeMembership({ ...request, change: { kind: 'remove', member: name } });
   second.process.signal('SIGTERM');
   expect(await second.process.exited).toMatchObject({ code: 0 });

@@ -6,7 +6,12 @@ import type { Location, Membership } from '../../../raft/index.ts';
 import { peerProtocol, versionFromWire } from '../handshake.ts';
 import { PeerProtocolError, PeerRefusedError, addressPattern } from '../../../api/index.ts';
 import { decodeWire, fromU64, toU64 } from './raft-codec.ts';
-import type { JoinResult, JoinRequest, ReplicaReport, ReplicaStanding } from '../../../api/index.ts';
+import type {
+  JoinResult,
+  JoinRequest,
+  ReplicaReport,
+  ReplicaStanding,
+} from '../../../api/index.ts';
 
 const wire = kvorum.raft.v1;
 
@@ -50,10 +55,7 @@ export function decodeJoinRequest(bytes: Uint8Array): JoinRequest {
   };
 }
 
-function locationFromWire({
-  region,
-  zone,
-}: kvorum.raft.v1.IReplicaLocation): Location {
+function locationFromWire({ region, zone }: kvorum.raft.v1.IReplicaLocation): Location {
   if ([region, zone].some((name) => name && !isRegionName(name))) {
     throw new PeerProtocolError('invalid region or zone');
   }

@@ -9,7 +9,12 @@ import { ManualClock } from '../../support/manual-clock.ts';
 import { KeepingReceiver, snapshotMeta } from '../../support/raft/snapshot-fixtures.ts';
 import { nodeId } from '../../support/rpc/peer-nodes.ts';
 
-type Place = { region: string; zone?: string; ms?: number; outcome?: FetchOutcome['kind'] | 'dead' };
+type Place = {
+  region: string;
+  zone?: string;
+  ms?: number;
+  outcome?: FetchOutcome['kind'] | 'dead';
+};
 
 /** A replica in asia, zone a. The first place is the leader's, and a member's address is its position. */
 function startReplica(places: readonly Place[]) {

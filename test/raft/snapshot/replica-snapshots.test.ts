@@ -62,33 +62,41 @@ it('stops sending when the sender is fenced', async () => {
 it.each([
   ['replica', replica, true],
   ['learner', learner, false],
-])('an empty %s is offered a snapshot although the log is whole: %j', async (_, member, isOffered) => {
-  const offered: string[] = [];
-  const { node, clock, sent } = startNode([alone], {
-    snapshots: {
-      send: async ({ peer }) => {
-        offered.push(peer);
-        return await Promise.resolve({ kind: 'deferred' });
+])(
+  'an empty %s is offered a snapshot although the log is whole: %j',
+  async (_, member, isOffered) => {
+    const offered: string[] = [];
+    const { node, clock, sent } = startNode([alone], {
+      snapshots: {
+        send: async ({ peer }) => {
+          offered.push(peer);
+          return await Promise.resolve({ kind: 'deferred' });
+        },
       },
-    },
-  });
-  await clock.advance(2000);
-  const change = { kind: 'addLearners', learners: new Map([[other, member]]) } as const;
-  await Promise.all([node.changeMembership({ basedOn: asLogIndex(1), change }), clock.advance(10)]);
-  const probe = sent.find(({ message }) => message.kind === 'append');
-  if (probe?.message.kind !== 'append') throw new Error('there was no probe');
-  const { prev, round } = probe.message;
-  const hint = { index: asLogIndex(0), term: asTerm(0) };
-  const rejection = { rejectedIndex: prev.index, hint, lastIndex: hint.index, round };
-  const message = { kind: 'appendRejected', ...rejection } as const;
-  node.receive([{ from: other, to: alone, term: probe.term, message }]);
-  await clock.advance(10);
-  const isReplayed = sent.some((it) => it.message.kind === 'append' && it.message.prev.index === 0);
-  expect({ offered, isReplayed }).toEqual({
-    offered: isOffered ? [other] : [],
-    isReplayed: !isOffered,
-  });
-});
+    });
+    await clock.advance(2000);
+    const change = { kind: 'addLearners', learners: new Map([[other, member]]) } as const;
+    await Promise.all([
+      node.changeMembership({ basedOn: asLogIndex(1), change }),
+      clock.advance(10),
+    ]);
+    const probe = sent.find(({ message }) => message.kind === 'append');
+    if (probe?.message.kind !== 'append') throw new Error('there was no probe');
+    const { prev, round } = probe.message;
+    const hint = { index: asLogIndex(0), term: asTerm(0) };
+    const rejection = { rejectedIndex: prev.index, hint, lastIndex: hint.index, round };
+    const message = { kind: 'appendRejected', ...rejection } as const;
+    node.receive([{ from: other, to: alone, term: probe.term, message }]);
+    await clock.advance(10);
+    const isReplayed = sent.some(
+      (it) => it.message.kind === 'append' && it.message.prev.index === 0,
+    );
+    expect({ offered, isReplayed }).toEqual({
+      offered: isOffered ? [other] : [],
+      isReplayed: !isOffered,
+    });
+  },
+);
 
 it('a removed replica is not listed as removed (M-12)', () => {
   const { membership } = startNode([alone]);

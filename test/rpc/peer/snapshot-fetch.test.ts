@@ -95,8 +95,14 @@ test('a member is busy while it sends to two, and frees the views of replicas th
 });
 
 test("a replica's standing survives the wire", () => {
-  const all = [{ kind: 'member' }, { kind: 'removed' }, { kind: 'redirect', leader: 'h:1' }] as const;
-  expect(all.map((standing) => decodeReplicaStanding(encodeReplicaStanding(standing)))).toEqual(all);
+  const all = [
+    { kind: 'member' },
+    { kind: 'removed' },
+    { kind: 'redirect', leader: 'h:1' },
+  ] as const;
+  expect(all.map((standing) => decodeReplicaStanding(encodeReplicaStanding(standing)))).toEqual(
+    all,
+  );
 });
 
 test.each([decodeFetchRequest, decodeReplicaReport])('%o rejects random bytes', (decode) => {
