@@ -66,13 +66,16 @@ class DistantCluster {
     this.#state.faults = { ...noLinkFaults, delayMs: ms / 2 };
   }
 
+  /** Waits until the leader has applied its whole log, so that one measurement does not pay for the last. */
   async findRoles(): Promise<{ leader: string; follower: string; status: NodeStatus }> {
     const endpoints = this.#plans.map(({ grpcAddress }) => grpcAddress);
     return await waitFor('a leader', async () => {
       for (const leader of endpoints) {
         const status = await this.#statusOf(leader);
         const follower = endpoints.find((endpoint) => endpoint !== leader) ?? leader;
-        if (status?.role === 'leader') return { leader, follower, status };
+        if (status?.role === 'leader' && status.appliedIndex === status.lastIndex) {
+          return { leader, follower, status };
+        }
       }
       return undefined;
     });
@@ -145,16 +148,17 @@ async function main({ roundTrip, time, program }: Options): Promise<void> {
   await using cluster = new DistantCluster(processes, program);
   await cluster.start();
   const deps = { dialect: kvorumDialect(shape.valueBytes), random };
-  const { leader, follower, status } = await cluster.findRoles();
+  const { leader, status } = await cluster.findRoles();
   await load(leader, startFill(shape, deps), { concurrency: 4, warmupMs: 0, durationMs: 120_000 });
-  const write = async (endpoint: string): Promise<number> => {
+  const write = async (role: 'leader' | 'follower'): Promise<number> => {
+    const endpoint = (await cluster.findRoles())[role];
     const options = { concurrency: callers, warmupMs, durationMs: time };
     const perSecond = await load(endpoint, startWorkload('put', shape, deps), options);
     return (perSecond * shape.valueBytes) / mib;
   };
   const transfers = {
-    replication: async () => await write(leader),
-    'forwarded writes': async () => await write(follower),
+    replication: async () => await write('leader'),
+    'forwarded writes': async () => await write('follower'),
     snapshot: async () => await cluster.measureSnapshot(),
   };
   const rows: string[][] = [];

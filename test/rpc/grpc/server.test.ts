@@ -445,7 +445,10 @@ describe.each(['own', 'library'] as const)('the client port, served by %j', (kin
       using client = node.client;
       expect(client).toBeDefined();
       node.gateway.leads = false;
-      node.gateway.onBarrier = async () => await Promise.resolve(void node.fixture.revokeToken(2));
+      node.gateway.onBarrier = async () => {
+        node.fixture.revokeToken(2);
+        await Promise.resolve();
+      };
       const get = framed(GetRequest.encode({ keys: [keyOf('a')] }).finish());
       expect(await node.call('/kvorum.kv.v1.KV/Get', get, 'of-shop')).toBe(status.UNAUTHENTICATED);
     });

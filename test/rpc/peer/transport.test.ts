@@ -270,24 +270,24 @@ test('a paused receiver applies backpressure to the sender, whose queue stays bo
   await arrivals.atLeast(10);
 });
 
+/** Connects, then lets nothing come back. The clock stands still, so that no keepalive gives up. */
+async function openOneWay() {
+  const { server, arrivals } = await receiver(two);
+  const back = new LinkState();
+  const link = await Link.open({ target: server.port, forward: new LinkState(), back });
+  onTestFinished(async () => await link.close());
+  const opened = open(at(two, link.port), identity(one), new ManualClock());
+  await opened.connected();
+  back.faults = { ...noLinkFaults, isBlocked: true };
+  return { ...opened, arrivals };
+}
+
+function appends(count: number, bytes: number): Envelope[] {
+  const command = new Uint8Array(bytes);
+  return Array.from({ length: count }, (_, n) => envelope(one, two, append(n + 1, 1, command)));
+}
+
 describe('before the first acknowledgement or flow-control credit', () => {
-  /** Connects, then lets nothing come back. The clock stands still, so that no keepalive gives up. */
-  async function openOneWay() {
-    const { server, arrivals } = await receiver(two);
-    const back = new LinkState();
-    const link = await Link.open({ target: server.port, forward: new LinkState(), back });
-    onTestFinished(async () => await link.close());
-    const opened = open(at(two, link.port), identity(one), new ManualClock());
-    await opened.connected();
-    back.faults = { ...noLinkFaults, isBlocked: true };
-    return { ...opened, arrivals };
-  }
-
-  function appends(count: number, bytes: number): Envelope[] {
-    const command = new Uint8Array(bytes);
-    return Array.from({ length: count }, (_, n) => envelope(one, two, append(n + 1, 1, command)));
-  }
-
   const { inflightMessagesMax, inflightBytesMax, appendBytesMax } = defaultCoreConfig;
   const largeCount = inflightBytesMax / appendBytesMax;
 

@@ -77,11 +77,12 @@ const read = fc.record({
 });
 type Read = typeof read extends fc.Arbitrary<infer T> ? T : never;
 
+const sets = (count: number) =>
+  keys.slice(0, count).map((each) => ({ kind: 'set', key: each, value: u64(1n) }) as const);
+
 async function commandsOf(leader: DrivenMachine, given: Step): Promise<readonly Command[]> {
   const { database: number, action, key: target } = given;
   const commit = (mutations: readonly Mutation[]) => atomic({ database: number, mutations });
-  const sets = (count: number) =>
-    keys.slice(0, count).map((each) => ({ kind: 'set', key: each, value: u64(1n) }) as const);
   switch (action) {
     case 'inlineBlob':
       return [commit(sets(2))];
@@ -160,8 +161,8 @@ test('a read under a read lease has the result that it would have after each una
       const holder = await LeaseHolder.open();
       const results = await record(holder, steps, reads);
       const log = holder.unapplied.splice(0);
-      const check = async (number: number) => {
-        const result = await resultOf(holder, reads[number]!);
+      const check = async (number: number, each: Read) => {
+        const result = await resultOf(holder, each);
         const { lastApplied } = holder.machine;
         const possible = results.slice(lastApplied, lastApplied + holder.unapplied.length + 1);
         expect(possible.map((found) => found[number])).toEqual(possible.map(() => result));
@@ -170,8 +171,8 @@ test('a read under a read lease has the result that it would have after each una
         holder.unapplied.push(entry);
         holder.applyUpTo(Math.max(2, entry.index - lag));
         holder.onWait = 'throw';
-        for (const number of reads.keys()) {
-          await check(number).then(
+        for (const [number, each] of reads.entries()) {
+          await check(number, each).then(
             () => (seen.atOnce += Math.sign(holder.unapplied.length)),
             (error: unknown) => {
               if (!(error instanceof WouldWait)) throw error;
@@ -180,7 +181,9 @@ test('a read under a read lease has the result that it would have after each una
           );
         }
         holder.onWait = 'apply';
-        if (entry.index % 5 === 0) await check(entry.index % reads.length);
+        // Now and then a read waits, which moves the applied index.
+        const waiting = reads[entry.index % 8];
+        if (waiting !== undefined && entry.index % 3 === 0) await check(entry.index % 8, waiting);
       }
     },
   );

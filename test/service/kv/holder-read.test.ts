@@ -200,18 +200,17 @@ test('a blob is read without waiting for other keys, and waits for its own', asy
   expect(holder.waits).toEqual([index]);
 });
 
+async function enqueue(keysIfUndelivered: readonly Uint8Array[]) {
+  const message = { payload: Buffer.of(9), deadlineMs: 0, delayMs: 0, backoffMs: [] };
+  holder.applyUpTo(holder.append({ ...atomic({}), enqueues: [{ ...message, keysIfUndelivered }] }));
+  const view = holder.machine.openView();
+  const page = { countMax: 1, bytesMax: Infinity };
+  const [stored] = (await readMessages(view, { database: 0, topic: '' }, page)).items;
+  view.close();
+  return encodeDelivery({ key: stored?.key ?? '', attempts: 0 });
+}
+
 describe('entries other than writes (G-7)', () => {
-  async function enqueue(keysIfUndelivered: readonly Uint8Array[]) {
-    const message = { payload: Buffer.of(9), deadlineMs: 0, delayMs: 0, backoffMs: [] };
-    holder.applyUpTo(
-      holder.append({ ...atomic({}), enqueues: [{ ...message, keysIfUndelivered }] }),
-    );
-    const view = holder.machine.openView();
-    const page = { countMax: 1, bytesMax: Infinity };
-    const [stored] = (await readMessages(view, { database: 0, topic: '' }, page)).items;
-    view.close();
-    return encodeDelivery({ key: stored?.key ?? '', attempts: 0 });
-  }
   const newToken = { kind: 'createToken', id: '1'.repeat(16), hash: '2'.repeat(64) } as const;
 
   test('routine ones make no read wait', async () => {
@@ -230,9 +229,7 @@ describe('entries other than writes (G-7)', () => {
       { kind: 'dropDatabase', id: uuidOf(1) },
     ];
     for (const command of routine) holder.append(command);
-    const [template] = holder.unapplied;
-    const index = asLogIndex(holder.propose() + 1);
-    holder.unapplied.push({ ...template!, index, kind: 'config', command: Buffer.from('{}') });
+    holder.append(atomic({}), { kind: 'config', command: Buffer.from('{}') });
     expect(await valuesOf('a')).toEqual([1]);
     expect(await holder.list({ prefix })).toHaveLength(3);
     expect(holder.waits).toEqual([]);
@@ -255,8 +252,7 @@ describe('entries other than writes (G-7)', () => {
   });
 
   test('so does a command that this build cannot decode', async () => {
-    const index = holder.propose();
-    holder.unapplied[0] = { ...holder.unapplied[0]!, command: Buffer.of(0xff) };
+    const index = holder.append(atomic({}), { command: Buffer.of(0xff) });
     holder.onWait = 'throw';
     await expect(valuesOf('a')).rejects.toThrow('');
     expect(holder.waits).toEqual([index]);

@@ -7,6 +7,7 @@ import {
   encodeGetRequest,
   encodeListRequest,
 } from '../../../client/core/index.ts';
+import type { ClientEntry } from '../../../client/core/index.ts';
 import type { Entry, ReadTicket } from '../../../raft/index.ts';
 import { KvService } from '../../../rpc/grpc/kv-service.ts';
 import { bytesOfMessage } from '../../../rpc/grpc/stream-writer.ts';
@@ -65,9 +66,9 @@ export class LeaseHolder {
   }
 
   /** Appends an entry without applying it, and returns its index. */
-  append(command: Command): number {
+  append(command: Command, change: Partial<Entry> = {}): number {
     const index = this.#logEnd + 1;
-    this.unapplied.push({ ...entryOf(index, command), stampedAt: asWallMs(this.now) });
+    this.unapplied.push({ ...entryOf(index, command), stampedAt: asWallMs(this.now), ...change });
     return index;
   }
 
@@ -83,13 +84,19 @@ export class LeaseHolder {
     this.machine.apply(this.unapplied.splice(0, Math.max(0, index - this.machine.lastApplied)));
   }
 
-  async get(keys: readonly Uint8Array[], database = 0) {
+  async get(
+    keys: readonly Uint8Array[],
+    database = 0,
+  ): Promise<ReturnType<typeof decodeGetResponse>> {
     const request = encodeGetRequest(keys, { withExpiry: true });
     const access = { database, isReadOnly: true };
     return decodeGetResponse(await this.service.get(request, deadline, access));
   }
 
-  async list(selector: Parameters<typeof encodeListRequest>[0], database = 0) {
+  async list(
+    selector: Parameters<typeof encodeListRequest>[0],
+    database = 0,
+  ): Promise<readonly ClientEntry[]> {
     const access = { database, isReadOnly: true };
     const entries = [];
     for await (const message of this.service.list(encodeListRequest(selector), deadline, access)) {
