@@ -11,7 +11,7 @@ export const freshMsMax = 2000;
 const marginMs = { leaving: 10, sharing: 3 };
 const noiseFactor = 1.2;
 
-export type MeasuredNode = {
+type MeasuredNode = {
   readonly channel: ClientChannel;
   readonly report: NodeReport;
   readonly roundTripMs: number;
