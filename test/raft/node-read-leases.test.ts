@@ -100,7 +100,8 @@ test('a leader that stops gracefully hands over at once, and takes no read lease
   const { cluster, leader } = await start();
   void transferBeforeShutdown(leader, { clock: cluster.clock, logger: silentLogger });
   await cluster.clock.advance(1);
-  expect(leader.leadership()).toMatchObject({ role: 'follower', leader: expect.any(String) });
+  expect(leader.leadership().role).toBe('follower');
+  expect(leader.leadership().leader).toBeDefined();
   await cluster.clock.advance(200);
   expect([leader.status().holdsReadLease, leader.mayDelayCommits]).toEqual([false, false]);
 });

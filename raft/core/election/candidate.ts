@@ -56,7 +56,9 @@ export class Candidate {
     const { nodeId, memberships } = this.#shared;
     if (rival < nodeId) return true;
     const { membership } = memberships.latest;
-    const regions = new Set(allVoters(membership).map((id) => regionOf(membership.members.get(id))));
+    const regions = new Set(
+      allVoters(membership).map((id) => regionOf(membership.members.get(id))),
+    );
     return regions.size > 1 && this.#votes.get(rival) === true;
   }
 

@@ -241,7 +241,9 @@ export class ScriptWorld {
   #makeCluster(words: Words): void {
     const { plain, pairs } = words;
     const voters = words.number(0);
-    const config = new Map([...pairs].filter(([key]) => !['learners', 'spares', 'regions'].includes(key)));
+    const config = new Map(
+      [...pairs].filter(([key]) => !['learners', 'spares', 'regions'].includes(key)),
+    );
     const cluster = new CoreCluster({
       voters,
       learners: words.pair('learners', 0),
