@@ -1,7 +1,7 @@
 /** Groups a view's members by region and zone: the distances between them, and whose loss the cluster survives. */
 import { defaultRegion, regionOf } from '../api/index.ts';
 import type { NodeStatus } from '../api/index.ts';
-import { countTolerated } from './cluster-view.ts';
+import { countTolerated, isVoter } from './cluster-view.ts';
 import type { ClusterView, MemberView } from './cluster-view.ts';
 
 /** A region or a zone: members that may fail together. */
@@ -92,17 +92,24 @@ function domainOf(name: string, members: readonly MemberView[], view: ClusterVie
   };
 }
 
-/** Takes the least of the measurements, because a busy node only ever adds to the distance. */
+/**
+ * The farthest two members set the distance, because a write may wait for them. Of their two measurements the lesser
+ * counts, because a busy node only adds to it.
+ */
 function measure(statuses: readonly NodeStatus[], from: string, to: string): RoundTrip | undefined {
-  const measured = statuses.flatMap(({ nodeId, members }) => {
+  const byPair = new Map<string, number>();
+  for (const { nodeId, members } of statuses) {
     const own = regionOf(members.find(({ id }) => id === nodeId));
-    if (own !== from && own !== to) return [];
+    if (own !== from && own !== to) continue;
     const other = own === from ? to : from;
-    return members
-      .filter((peer) => peer.id !== nodeId && regionOf(peer) === other)
-      .flatMap(({ roundTripMs }) => roundTripMs ?? []);
-  });
-  return measured.length === 0 ? undefined : { from, to, ms: Math.min(...measured) };
+    for (const peer of members) {
+      if (peer.id === nodeId || peer.roundTripMs === undefined || regionOf(peer) !== other)
+        continue;
+      const pair = [nodeId, peer.id].toSorted().join(' ');
+      byPair.set(pair, Math.min(peer.roundTripMs, byPair.get(pair) ?? Infinity));
+    }
+  }
+  return byPair.size === 0 ? undefined : { from, to, ms: Math.max(...byPair.values()) };
 }
 
 /** Says which regions' and zones' loss the cluster survives now, in a phrase for each of the two. */
@@ -110,7 +117,11 @@ export function describeSurvival({ regions }: Geography): readonly string[] {
   const zones = regions.flatMap((region) =>
     region.zones.map((zone) => ({ ...zone, name: `${region.name}/${zone.name}` })),
   );
-  return [describeLosses('region', regions), describeLosses('zone', zones)].flat();
+  // A voter without a zone is in one too, so nothing can be promised of every zone.
+  const isKnown =
+    zones.some(({ survivesLoss }) => !survivesLoss) ||
+    regions.every(({ members }) => members.filter(isVoter).every(({ zone }) => zone !== undefined));
+  return [describeLosses('region', regions), describeLosses('zone', isKnown ? zones : [])].flat();
 }
 
 function describeLosses(kind: string, domains: readonly FailureDomain[]): readonly string[] {

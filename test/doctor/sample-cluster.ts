@@ -28,7 +28,7 @@ export const backup: BackupStatus = {
 
 const replica = { voter: false, standing: 'learner', staysLearner: true, isReplica: true } as const;
 
-/** Each node but n1 measures a little more. */
+/** Of each two nodes, the later measures a little more. */
 const roundTripsMs = new Map([
   ['eu us', 90],
   ['asia us', 190],
@@ -124,7 +124,9 @@ export class SampleCluster {
           .map((each) => placed[each]?.region ?? '')
           .toSorted()
           .join(' ');
-        const measured = at !== own && { roundTripMs: (roundTripsMs.get(pair) ?? 1) + own };
+        const measured = at !== own && {
+          roundTripMs: (roundTripsMs.get(pair) ?? 1) + (own > at ? 7 : 0),
+        };
         return { ...member, ...placed[at], ...measured };
       });
       const holdsReadLease = placed[own]?.holdsReadLease;

@@ -63,7 +63,7 @@ test('regions are drawn with their round trips and leases, and can be cut off', 
   await expect.poll(drawing, pollOptions).toMatch(/^Region us: n1: Leader.* Region eu: n3/);
   expect(await drawing()).toContain(
     'Region asia: n5: Follower, lag 0, read lease; n6: Replica, lag 0, read lease. ' +
-      'us to eu: 90 ms. us to asia: 190 ms. eu to asia: 162 ms',
+      'us to eu: 90 ms. us to asia: 190 ms. eu to asia: 160 ms',
   );
   await card.getByText('Survives the loss of any one region.').waitFor();
 

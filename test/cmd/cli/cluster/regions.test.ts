@@ -32,16 +32,15 @@ asia    –      n5      –         n6        –       on: n5,n6
 
 ROUND TRIP  us      eu      asia
 us          1.0 ms  90 ms   190 ms
-eu          90 ms   3.0 ms  162 ms
-asia        190 ms  162 ms  5.0 ms
+eu          90 ms   1.0 ms  160 ms
+asia        190 ms  160 ms  1.0 ms
 
 preferred leader regions: us, eu
 a write waits 190 ms for the lease holders in asia; a quorum takes 90 ms
 survives the loss of any one region
-survives the loss of any one zone
 `;
 
-test('cluster regions shows the layout, the least round trips, and what follows', async () => {
+test('cluster regions shows the layout, the round trips, and what follows', async () => {
   expect(await run(world(placed), 'cluster regions')).toMatchObject({ code: 0, stdout: shown });
 });
 
@@ -86,6 +85,20 @@ test('a dead voter narrows the losses that are survived, and a dead replica chan
   const { stdout } = await run(world().kill('n6'), 'status');
   expect(stdout).toMatch(/ healthy .* tolerates 2 failures/);
   expect(stdout).toContain('survives the loss of any one region');
+});
+
+test("a near member does not shorten its region's distance", async () => {
+  const { stdout } = await run(world().setMember('n6', { roundTripMs: 0.4 }), 'cluster regions');
+  expect(stdout).toMatch(/^us +190 ms +90 ms +1.0 ms$/m);
+});
+
+test.each([
+  ['us/a us/b us/c', 'survives the loss of any one zone'],
+  ['us/a us/a us/b', 'survives the loss of zone us/b, but not of us/a'],
+  ['us/a us us', 'does not survive the loss of region us'],
+])('of voters in %s, the last word is: %s', async (locations, line) => {
+  const { stdout } = await run(new SampleCluster().place(locations), 'cluster regions');
+  expect(stdout.split('\n').at(-2)).toBe(line);
 });
 
 test('a cluster without regions is the one region "default"', async () => {
