@@ -94,13 +94,14 @@ type Probe = {
   readonly result: RegionLatency;
 };
 
+const rank = (node: NodeSample): number => Number(node.isLeader) + Number(node.knowsLeader);
+
 /** Prefers the leader, and then a node that knows one. */
 async function connectIn(
   region: string,
   nodes: readonly NodeSample[],
   { connect }: RegionsDeps,
 ): Promise<Probe> {
-  const rank = (node: NodeSample): number => Number(node.isLeader) + Number(node.knowsLeader);
   const own = nodes.filter((node) => node.region === region).toSorted((a, b) => rank(b) - rank(a));
   for (const { grpcAddress, name, isLeader, holdsReadLease = false } of own) {
     try {

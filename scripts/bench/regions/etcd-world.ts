@@ -40,7 +40,9 @@ export class EtcdWorld {
     );
     const targets = nodes.map(({ region, peerPort }) => ({ region, ports: [peerPort] }));
     const world = new EtcdWorld(nodes, await RegionLinks.open(targets), processes);
-    await Promise.all(world.#switches.map(async (server) => await once(server, 'listening')));
+    await Promise.all(
+      world.#switches.map(async (server) => void (await once(server, 'listening'))),
+    );
     return world;
   }
 

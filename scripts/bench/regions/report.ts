@@ -65,6 +65,13 @@ function writeRatioOf({ writeMs, region, hasLeases }: Run): number {
   return medianOf(writeMs) / requiredWriteMs(region, hasLeases);
 }
 
+const outageRow = (name: string, outages: readonly Outage[]): readonly (string | number)[] => [
+  name,
+  outages.map(({ pauseMs }) => Math.round(pauseMs)).join(', '),
+  sum(outages.map(({ acknowledged }) => acknowledged)),
+  sum(outages.map(({ lost }) => lost)),
+];
+
 /** Formats the measurements as Markdown tables. */
 export function formatResults({ runs, regionLosses, holderLosses }: Results): string {
   const reads = table(
@@ -99,12 +106,6 @@ export function formatResults({ runs, regionLosses, holderLosses }: Results): st
       ms(percentile(run.writeMs, 0.99)),
     ]),
   );
-  const outageRow = (name: string, outages: readonly Outage[]): readonly (string | number)[] => [
-    name,
-    outages.map(({ pauseMs }) => Math.round(pauseMs)).join(', '),
-    sum(outages.map(({ acknowledged }) => acknowledged)),
-    sum(outages.map(({ lost }) => lost)),
-  ];
   const outages = table(
     ['killed', 'pause of each trial, ms', 'acknowledged writes', 'lost'],
     [

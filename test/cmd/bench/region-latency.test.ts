@@ -16,15 +16,16 @@ const node = (name: string, region: string, knowsLeader: boolean) => ({
   memoryBytes: 0,
 });
 
+const call: LoadClient['call'] = (path, _message, handler) => {
+  const isWrite = path.endsWith('/Atomic');
+  if (!isWrite) handler.onMessage(new Uint8Array(100));
+  handler.onEnd(
+    isWrite ? { kind: 'unsent', message: '' } : { kind: 'responded', code: 0, message: '' },
+  );
+};
+
 test('a region that is down and calls that fail are shown as such', async () => {
   const closed: string[] = [];
-  const call: LoadClient['call'] = (path, _message, handler) => {
-    const isWrite = path.endsWith('/Atomic');
-    if (!isWrite) handler.onMessage(new Uint8Array(100));
-    handler.onEnd(
-      isWrite ? { kind: 'unsent', message: '' } : { kind: 'responded', code: 0, message: '' },
-    );
-  };
   const connect = async (endpoint: string) => {
     if (endpoint === 'n3') throw new ConnectError('refused');
     return await Promise.resolve({ call, close: () => void closed.push(endpoint) });

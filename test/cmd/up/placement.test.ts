@@ -42,7 +42,7 @@ async function settle(setPlacement: AdminCalls['setPlacement']) {
   const clock = new ManualClock();
   const after = clock.after.bind(clock);
   clock.after = (delayMs, callback) => {
-    queueMicrotask(() => clock.advance(delayMs));
+    queueMicrotask(() => void clock.advance(delayMs));
     return after(delayMs, callback);
   };
   const deps = { admin: { setPlacement }, view: viewOf, clock, isStopping: () => false };

@@ -106,10 +106,11 @@ test('existing data keep their regions, whatever the order in the flag', () => {
   });
 });
 
+const decide = (regions: string | undefined, hasReadLeases: boolean) =>
+  decidePlacement({ regions, hasReadLeases }, world);
+
 test('only what the flags name of the placement is set', () => {
   const order = ['asia', 'us', 'eu'];
-  const decide = (regions: string | undefined, hasReadLeases: boolean) =>
-    decidePlacement({ regions, hasReadLeases }, world);
   expect(decide('asia,us,eu', true)).toEqual({
     value: { leaderRegions: order, readLeaseRegions: order },
   });

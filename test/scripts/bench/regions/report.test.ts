@@ -18,9 +18,10 @@ function missed(change: Partial<Results>): readonly string[] {
   return judge({ ...good, ...change }).flatMap(({ text, isMet }) => (isMet ? [] : text));
 }
 
+const required = (hasLeases: boolean) =>
+  ['us', 'eu', 'asia'].map((region) => requiredWriteMs(region, hasLeases));
+
 test('a write needs the way to the leader, and the quorum or the farthest holder', () => {
-  const required = (hasLeases: boolean) =>
-    ['us', 'eu', 'asia'].map((region) => requiredWriteMs(region, hasLeases));
   expect([required(false), required(true)]).toEqual([
     [90, 180, 280],
     [190, 280, 380],
