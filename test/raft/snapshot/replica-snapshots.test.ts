@@ -89,7 +89,7 @@ it.each([
     node.receive([{ from: other, to: alone, term: probe.term, message }]);
     await clock.advance(10);
     const isReplayed = sent.some(
-      (it) => it.message.kind === 'append' && it.message.prev.index === 0,
+      (one) => one.message.kind === 'append' && one.message.prev.index === 0,
     );
     expect({ offered, isReplayed }).toEqual({
       offered: isOffered ? [other] : [],

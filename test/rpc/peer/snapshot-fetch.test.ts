@@ -1,5 +1,5 @@
 /** Both ends of FetchSnapshot, over a real connection. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { asLogIndex, asTerm } from '../../../base/brand.ts';
 import { silentLogger } from '../../../base/logger.ts';
@@ -25,6 +25,8 @@ import {
 } from '../../support/rpc/peer-nodes.ts';
 
 const texts = Array.from({ length: 200 }, (_, number) => `chunk ${number}`);
+
+const hang = async () => await new Promise<undefined>(() => undefined);
 
 /** A member whose state ends at entry 70. */
 async function startMember(source: SnapshotSource) {
@@ -82,8 +84,7 @@ test('a transfer that the member cannot continue fails', async () => {
 });
 
 test('a member is busy while it sends to two, and frees the views of replicas that hang up', async () => {
-  const read = async () => await new Promise<undefined>(() => undefined);
-  const { fetch, opened, closed } = await startMember({ ...sourceOf(texts), read });
+  const { fetch, opened, closed } = await startMember({ ...sourceOf(texts), read: hang });
   const abort = new AbortController();
   const stuck = [fetch(70, abort.signal), fetch(70, abort.signal)];
   await opened.atLeast(2);
