@@ -27,7 +27,7 @@ export async function preferLeader(
   options: PlacementOptions,
 ): Promise<ExitCode> {
   const members = await context.client.members();
-  if (!options.force) requireRegions(leaderRegions, members.members, 'voter');
+  if (!options.force) requireRegions(leaderRegions, await locate(context, members), 'voter');
   const outcome =
     leaderRegions.length === 0
       ? 'prefer no region for the leader'
@@ -50,7 +50,7 @@ export async function switchReadLeases(
   const before = members.membership.placement?.readLeaseRegions ?? [];
   // A mistyped `off` would otherwise succeed, and leave the leases on.
   const unknown = regions.filter((region) => !before.includes(region));
-  if (!options.force) requireRegions(unknown, members.members, 'member');
+  if (!options.force) requireRegions(unknown, await locate(context, members), 'member');
   const readLeaseRegions = isOn
     ? [...before, ...unknown]
     : before.filter((region) => regions.length > 0 && !regions.includes(region));
@@ -126,6 +126,19 @@ async function setPlacement(
   const { membershipIndex, placement } = await client.setPlacement({ ...change, ...basis, force });
   await output.printResult(lines.join('\n'), { ok: true, membershipIndex, ...placement, ...json });
   return exitCodes.done;
+}
+
+/** Regions are recorded only from cluster version 2 on. Until then the nodes' own count, and the leader says what is amiss. */
+async function locate(
+  { client, options }: Context,
+  { members }: ClusterMembers,
+): Promise<readonly MemberStatus[]> {
+  if (members.some(({ region }) => region !== undefined)) return members;
+  const view = await viewCluster(client, options.endpoints);
+  return members.map((member) => {
+    const own = view.members.find(({ status }) => status?.nodeId === member.id)?.status;
+    return { ...member, region: regionOf(own) };
+  });
 }
 
 function requireRegions(

@@ -198,6 +198,12 @@ test.each([
   expect(stderr).toContain(message);
 });
 
+test('a region that is not recorded yet is left for the leader to judge', async () => {
+  const young = new SampleCluster().set('n2', { region: 'eu' });
+  expect(await run(young, 'cluster prefer-leader mars')).toMatchObject({ code: 3, sent: [] });
+  expect((await run(young, 'cluster prefer-leader eu')).sent).toHaveLength(1);
+});
+
 test('a region of replicas cannot lead', async () => {
   const home = new SampleCluster(4).place('us us us eu*');
   expect((await run(home, 'cluster prefer-leader eu')).stderr).toContain('"eu" has no voter');
