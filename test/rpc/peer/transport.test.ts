@@ -282,7 +282,7 @@ async function openOneWay() {
   return { ...opened, arrivals };
 }
 
-function appends(count: number, bytes: number): Envelope[] {
+function sizedAppends(count: number, bytes: number): Envelope[] {
   const command = new Uint8Array(bytes);
   return Array.from({ length: count }, (_, n) => envelope(one, two, append(n + 1, 1, command)));
 }
@@ -296,16 +296,16 @@ describe('before the first acknowledgement or flow-control credit', () => {
     ['messages', inflightMessagesMax, 100],
   ])("the core's whole window of %s arrives", async (_, count, bytes) => {
     const { transport, arrivals, unreachable } = await openOneWay();
-    transport.send(appends(count, bytes));
+    transport.send(sizedAppends(count, bytes));
     expect(await arrivals.atLeast(count)).toHaveLength(count);
     expect(unreachable.items).toEqual([]);
   });
 
   test('a heartbeat passes the appends that wait for credit (R-8)', async () => {
     const { transport, arrivals } = await openOneWay();
-    transport.send(appends(largeCount, appendBytesMax));
+    transport.send(sizedAppends(largeCount, appendBytesMax));
     await arrivals.atLeast(largeCount);
-    transport.send(appends(1.5 * largeCount, appendBytesMax));
+    transport.send(sizedAppends(1.5 * largeCount, appendBytesMax));
     await arrivals.atLeast(2 * largeCount - 2);
     const heartbeat = { commitIndex: asLogIndex(0), round: 1, leaseHeld: true, echo: undefined };
     transport.send([envelope(one, two, { kind: 'heartbeat', ...heartbeat })]);
