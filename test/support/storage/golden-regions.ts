@@ -57,9 +57,7 @@ export async function writeRegionalLog(directory: string): Promise<void> {
   const log = await openRegionalLog(directory);
   const command = encodeMembership(regionalMembership);
   const changes = [2, 3].map((index) => makeEntry({ index, kind: 'config', command }));
-  await log.append(
-    makeWrite(1, changes, { hardState: makeHardState(1, 3) }),
-  );
+  await log.append(makeWrite(1, changes, { hardState: makeHardState(1, 3) }));
   const index = asLogIndex(2);
   await log.compact({ index, membership: { index, membership: regionalMembership } });
   await log.close();
