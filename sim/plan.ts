@@ -26,7 +26,7 @@ export type Plan = {
   readonly regions?: RegionPlan;
 };
 
-export type RegionPlan = {
+type RegionPlan = {
   readonly geography: Geography;
   /** What the operator sets first. */
   readonly placement: Placement;

@@ -6,7 +6,7 @@ import type { ClusterShape, NodePlan } from '../../launcher/index.ts';
 /** Also the order of preference for the leader. */
 export const regions: readonly string[] = ['us', 'eu', 'asia'];
 /** The name of the replica's machine. The node names itself. */
-export const replicaName = 'replica';
+const replicaName = 'replica';
 
 /** Returns the region of each machine, by name. The replica is in the region that is farthest from the leader. */
 export function placeMachines(voters: readonly NodePlan[]): ReadonlyMap<string, string> {

@@ -1,8 +1,6 @@
 /** The core's plain, immutable value types (C-3). */
 import type { LogIndex, NodeId, Term, WallMs } from '../../base/brand.ts';
 
-export { regionOf } from '../../base/region.ts';
-
 /**
  * - `normal`: a state machine command.
  * - `leaderStart`: the no-op with which a leader begins its term (E-18).

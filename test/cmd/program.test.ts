@@ -230,7 +230,7 @@ test('chaos receives its options and sets the exit code', async () => {
   const run = new Run();
   const code = await run.program('chaos', '--minutes', '0.5', '--faults', 'kill');
   expect(code).toBe(10);
-  expect(run.chaos).toMatchObject({ minutes: '0.5', faults: 'kill', nodes: '3' });
+  expect(run.chaos).toMatchObject({ minutes: '0.5', faults: 'kill', clients: '8' });
 });
 
 test('sim receives its options and sets the exit code', async () => {

@@ -1,15 +1,13 @@
+import { once } from 'node:events';
 import { expect, test } from 'vitest';
 import { FreshReadsWorkload } from '../../../chaos/workload/fresh-reads.ts';
 import { MemoryStore } from './memory-store.ts';
 
 async function run(storesOf: (store: MemoryStore) => readonly MemoryStore[]) {
-  let finish = (): void => undefined;
-  const enough = new Promise<void>((resolve) => {
-    finish = resolve;
-  });
-  const store = new MemoryStore((count) => count >= 30 && finish());
+  const enough = new AbortController();
+  const store = new MemoryStore((count) => count >= 30 && enough.abort());
   const workload = new FreshReadsWorkload(storesOf(store), 1);
-  await enough;
+  await once(enough.signal, 'abort');
   await workload.stop();
   return workload.check();
 }
