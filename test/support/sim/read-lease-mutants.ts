@@ -142,6 +142,20 @@ const mutants: readonly SimMutant[] = [
     replace: `void role;`,
     seedsMax: 1000,
   },
+  {
+    rule: 'placement: leadership never returns to the preferred region',
+    file: 'raft/core/health/preferred-leader',
+    find: `rank < this.#ownRank`,
+    replace: `false`,
+    seedsMax: 40,
+  },
+  {
+    rule: 'placement: a dead replica stays a member',
+    file: 'service/admin/replica-keeper',
+    find: `count * checkMs > replicaTimeoutMs`,
+    replace: `false`,
+    seedsMax: 100,
+  },
 ];
 
 export const readLeaseMutants = mutants.map((mutant): SimMutant => ({ ...mutant, regions: true }));
