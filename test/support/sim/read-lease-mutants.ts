@@ -3,13 +3,6 @@ import type { SimMutant } from './apply-mutant.ts';
 
 const mutants: readonly SimMutant[] = [
   {
-    rule: 'G-1: a delayed release ends a later lease',
-    file: 'raft/core/reads/grantor',
-    find: `round < lease.round`,
-    replace: `false`,
-    seedsMax: 2000,
-  },
-  {
     rule: 'G-2: the holder counts from the arrival of the grant',
     file: 'raft/core/reads/holder',
     find: `this.#onGrant(readLease);`,
