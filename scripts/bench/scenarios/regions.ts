@@ -11,7 +11,7 @@ import { fail, print, progress } from '../../lib/report.ts';
 import { duration, integer } from '../../lib/runner.ts';
 import { fillThrough, valueBytes } from '../cluster.ts';
 import { etcdVersion } from '../etcd-nodes.ts';
-import { Processes } from '../processes.ts';
+import { machineCpuUs, Processes } from '../processes.ts';
 import { EtcdWorld } from '../regions/etcd-world.ts';
 import { KvorumWorld } from '../regions/kvorum-world.ts';
 import type { MixedLoad } from '../regions/mixed-load.ts';
@@ -63,13 +63,13 @@ async function measureKvorum(
   await fillThrough(endpoint, { keys: load.keys, dialect, concurrency: fillConcurrency });
   await sleep(restMs);
   const runAll = async (hasLeases: boolean): Promise<readonly Run[]> => {
-    progress(`kvorum: read leases ${hasLeases ? 'on' : 'off'}`);
     const run = async (program: Run['program'], region: string): Promise<Run> => {
       const samples = await world[program === 'Deno' ? 'runDeno' : 'runClient'](region, load);
       return { ...samples, program, region, hasLeases };
     };
     const clients = regions.map(async (region) => await run('our client', region));
-    return await Promise.all([...clients, run('Deno', farRegion)]);
+    const name = `kvorum, read leases ${hasLeases ? 'on' : 'off'}`;
+    return await awaitRuns(name, [...clients, run('Deno', farRegion)]);
   };
   const withoutLeases = await runAll(false);
   await world.place({ hasLeases: true });
@@ -97,8 +97,8 @@ async function measureEtcd(processes: Processes, load: MixedLoad): Promise<reado
   progress(`etcd: writing ${load.keys} keys`);
   await fillThrough(leader, { ...load, dialect: world.dialect, concurrency: fillConcurrency });
   await sleep(restMs);
-  progress('etcd: linearizable reads');
-  const runs = await Promise.all(
+  const runs = await awaitRuns(
+    'etcd',
     regions.map(async (region): Promise<Run> => {
       const samples = await world.run(region, load);
       return { ...samples, program: 'etcd', region, hasLeases: false };
@@ -109,9 +109,19 @@ async function measureEtcd(processes: Processes, load: MixedLoad): Promise<reado
   return runs;
 }
 
+/** Also reports how busy the machine was, because waiting for a core adds to every latency. */
+async function awaitRuns(name: string, running: readonly Promise<Run>[]): Promise<readonly Run[]> {
+  const before = machineCpuUs();
+  const runs = await Promise.all(running);
+  const after = machineCpuUs();
+  const busy = (after.busyUs - before.busyUs) / (after.allUs - before.allUs);
+  progress(`${name}: measured with the machine ${Math.round(100 * busy)} % busy`);
+  return runs;
+}
+
 export const command = new Command()
   .option('--keys <n>', 'keys that are read and written', integer(), 100_000)
-  .option('--rate <n>', 'operations per second of each application', integer(10, 1000), 80)
+  .option('--rate <n>', 'operations per second of each application', integer(10, 1000), 40)
   .option('--duration <time>', 'length of each measurement', duration, 25_000)
   .option('--trials <n>', 'kills of each kind', integer(), 3)
   .option('--no-etcd', 'leave out the comparison with etcd')
