@@ -95,6 +95,7 @@ export class BlobClient {
     try {
       for await (const { head, data, cursor: next, readVersionstamp } of responses) {
         seen?.add(head?.versionstamp ?? readVersionstamp);
+        if (options.consistency === 'eventual') seen?.add(options.atLeastVersionstamp);
         if (!head && cursor === undefined) return;
         // A missing field decodes as an empty array, not as bytes.
         const bytes = data.length > 0 ? data : noBytes;

@@ -74,6 +74,7 @@ export function followChanges(
 ): AsyncGenerator<ChangesEvent, void, undefined> {
   let position = since;
   let hasDiverged = false;
+  let miss: Error | undefined;
   return resumableStream<ChangesEvent>(
     {
       path: '/kvorum.kv.v1.KV/Changes',
@@ -91,7 +92,8 @@ export function followChanges(
         // A range deletion is the same on every node.
         const isLocal = event.kind === 'resync' && event.reason !== 'rangeDeleted';
         if (isLocal && node.failoverCount < node.endpointCount - 1) {
-          throw failureAt(node.channel, 'no longer has the requested changes');
+          miss = failureAt(node.channel, 'no longer has the requested changes');
+          throw miss;
         }
         position = event.versionstamp ?? position;
         seen?.add(event.versionstamp);
@@ -100,6 +102,7 @@ export function followChanges(
         hasDiverged = false;
         return needsResync ? { ...event, kind: 'resync', reason: 'diverged' } : event;
       },
+      isMiss: (error) => error === miss,
       onFailure: ({ code }) => {
         if (code === 'DIVERGED') hasDiverged = true;
       },

@@ -32,6 +32,8 @@ export interface ClientChannel {
   readonly connectError?: ConnectError | undefined;
   /** Returns false if the connection fails or is not established by `deadline` (wall clock). */
   connect(deadline: number): Promise<boolean>;
+  /** Ends a connection attempt that no caller waits for. */
+  abandonDial?(): void;
   unary(path: string, request: Uint8Array, timing: CallTiming): Promise<Uint8Array>;
   stream(
     path: string,
@@ -117,6 +119,10 @@ export class Channel implements BidiChannel {
 
   async connect(deadline: number): Promise<boolean> {
     return await this.#link.connect(Math.max(0, deadline - this.#clock.wall()));
+  }
+
+  abandonDial(): void {
+    this.#link.abandonDial();
   }
 
   unary(path: string, request: Uint8Array, timing: CallTiming): Promise<Uint8Array> {

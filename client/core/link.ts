@@ -37,6 +37,7 @@ export class Link {
   #connection: ClientConnection | undefined;
   #attempt: Promise<boolean> | undefined;
   #abortDial: AbortController | undefined;
+  #dialWaiters = 0;
   #backoffMs = 0;
   #redialAtMs = -Infinity;
   /** Connections with calls in flight: the current one, and those that are draining. */
@@ -95,10 +96,20 @@ export class Link {
       this.#attempt = this.#open();
     }
     const attempt = this.#attempt;
-    return await new Promise((resolve, reject) => {
-      const timer = this.#clock.after(timeoutMs, () => resolve(false));
-      attempt.finally(() => timer.cancel()).then(resolve, reject);
-    });
+    this.#dialWaiters += 1;
+    try {
+      return await new Promise((resolve, reject) => {
+        const timer = this.#clock.after(timeoutMs, () => resolve(false));
+        attempt.finally(() => timer.cancel()).then(resolve, reject);
+      });
+    } finally {
+      this.#dialWaiters -= 1;
+    }
+  }
+
+  /** Ends a dial that no caller waits for, because it would keep the process alive. Open connections stay. */
+  abandonDial(): void {
+    if (this.#attempt !== undefined && this.#dialWaiters === 0) this.#abortDial?.abort();
   }
 
   /** Pings the node for as long as `isAwaited` returns true. */

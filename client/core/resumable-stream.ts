@@ -31,6 +31,8 @@ export type ResumableCall<Value> = StreamReadOptions & {
   /** Converts a message to the value to yield, if any. Throws `KvorumCallError` to fail over. */
   readonly read: (message: Uint8Array, node: ServingNode) => Value | undefined;
   readonly onFailure?: (error: KvorumCallError) => void;
+  /** True if the node is healthy and only lacks the data, so that the next one is asked at once. The caller bounds how often. */
+  readonly isMiss?: (error: KvorumCallError) => boolean;
   /** The stream fails if no node serves it for this long. */
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
@@ -85,6 +87,12 @@ export async function* resumableStream<Value>(
       call.onFailure?.(error);
     }
     if (hasNearer) continue;
+    if (call.isMiss?.(failure) === true) {
+      servedAt = clock.monotonic();
+      endpoints.moveOn();
+      failoverCount += 1;
+      continue;
+    }
     // The time spent detecting a silent node does not count, because the others have not been tried yet.
     if (servedAt >= beganAt) servedAt = clock.monotonic();
     if (clock.monotonic() - servedAt + backoffMs >= timeoutMs) throw failure;

@@ -53,6 +53,8 @@ export class ReplicaLifecycle {
   /** The state has every write that was acknowledged before this time. It begins as the time of the start. */
   #freshAsOf: number;
   #askAt = 0;
+  /** The join addresses that belonged to another cluster when they were last asked. */
+  readonly #refusing = new Set<string>();
   #askCount = 0;
   #timer: Timer;
 
@@ -150,12 +152,15 @@ export class ReplicaLifecycle {
     const address = this.#nextAddress();
     try {
       const standing = await ask(address);
+      this.#refusing.delete(address);
       const final = standing.kind === 'redirect' ? await ask(standing.leader) : standing;
       return final.kind === 'removed';
     } catch (error) {
       if (!(error instanceof KvorumError)) throw error;
-      // Another cluster has taken the place of ours, and a new replica would join that one.
-      return error instanceof PeerRefusedError && joinAddresses.includes(address);
+      if (!(error instanceof PeerRefusedError) || !joinAddresses.includes(address)) return false;
+      // If all refuse, another cluster has taken the place of ours, and a new replica would join that one.
+      this.#refusing.add(address);
+      return joinAddresses.every((each) => this.#refusing.has(each));
     }
   }
 

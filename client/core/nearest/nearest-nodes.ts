@@ -19,6 +19,8 @@ const intervalMs = { settling: 500, near: 2000, far: 10_000, perNode: 250 };
 /** How long a node that failed is avoided. It doubles while probes fail. An address may never work from here. */
 const avoidMs = { first: 1000, max: 5000, unknownMax: 30_000 };
 const sweepMs = 250;
+/** A probe that ends this long after the last call starts no others. */
+const idleMs = 1000;
 const probesAtOnceMax = 8;
 /** A cluster's members and replicas. */
 const membersMax = 64;
@@ -28,7 +30,7 @@ const samples = { first: 3, max: 5 };
 const patienceMs = 500;
 
 type KnownNode = {
-  channel: ClientChannel;
+  readonly channel: ClientChannel;
   /** A configured endpoint. The router owns its channel. */
   readonly isEndpoint: boolean;
   report: NodeReport | undefined;
@@ -61,6 +63,7 @@ export class NearestNodes {
   /** Until then only the current endpoint is probed, to learn of regions and replicas. */
   #measuresAll = false;
   #sweepAt = -Infinity;
+  #calledAt: number;
   #probeCount = 0;
   #turn: number;
   #isClosed = false;
@@ -70,6 +73,7 @@ export class NearestNodes {
     for (const channel of deps.endpoints) this.#add(channel, true);
     // Random enough across clients, so that their first reads and watches are spread too.
     this.#turn = Math.floor((deps.clock.monotonic() % 1) * 1000);
+    this.#calledAt = deps.clock.monotonic();
     this.#sweep();
   }
 
@@ -88,7 +92,8 @@ export class NearestNodes {
   refresh(isEventual: boolean): void {
     const isFirstEventual = isEventual && !this.#measuresAll;
     this.#measuresAll ||= isEventual;
-    if (isFirstEventual || this.#deps.clock.monotonic() >= this.#sweepAt) this.#sweep();
+    this.#calledAt = this.#deps.clock.monotonic();
+    if (isFirstEventual || this.#calledAt >= this.#sweepAt) this.#sweep();
   }
 
   /** Returns the node whose turn it is. Undefined if none is known to be better than the leader or the endpoint. */
@@ -185,7 +190,7 @@ export class NearestNodes {
     } while (result.kind === 'report' && node.roundTripsMs.length < samples.first);
     node.isProbing = false;
     this.#probeCount -= 1;
-    this.#sweep();
+    if (clock.monotonic() - this.#calledAt < idleMs) this.#sweep();
   }
 
   #record(node: KnownNode, result: ProbeResult): void {
@@ -217,10 +222,8 @@ export class NearestNodes {
 
   #onUnreachable(node: KnownNode): void {
     this.#backOff(node);
-    if (node.isEndpoint || node.channel.isConnected === true) return;
-    // A pending dial would keep the process alive.
-    node.channel.close();
-    node.channel = this.#deps.openChannel(node.channel.endpoint);
+    // Between its attempts, a call may still need the slow dial of the current endpoint.
+    if (node.channel !== this.#deps.current()) node.channel.abandonDial?.();
   }
 
   #backOff(node: KnownNode): void {

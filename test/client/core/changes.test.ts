@@ -87,6 +87,17 @@ test('a node that lacks the changes is skipped for one that has them', async () 
   expect(emitted).toEqual([['commits', 9, 9]]);
 });
 
+test('many new replicas without the changes neither delay the feed nor make it time out', async () => {
+  const replicas = Array.from(
+    { length: 24 },
+    (_, at) => new ScriptedChannel(`r${at}`, [resync(50)]),
+  );
+  const voter = new ScriptedChannel('n1', [commits(9, 9), 'silence']);
+  const { clock, emitted } = setUp([...replicas, voter], 4);
+  await clock.advance(200);
+  expect(emitted).toEqual([['commits', 9, 9]]);
+});
+
 test('if no node has the changes, the feed emits a resync and continues', async () => {
   const first = new ScriptedChannel('n1', [resync(50)], [commits(53, 52), 'silence']);
   const second = new ScriptedChannel('n2', [resync(51)]);

@@ -52,6 +52,20 @@ test('a silent node is dropped within two ping intervals, but only while a call 
   expect(link.connection).toBeUndefined();
 });
 
+test('a dial is abandoned only once no caller waits for it', async () => {
+  const signals: AbortSignal[] = [];
+  const dial = async (signal: AbortSignal) => await new Promise<never>(() => signals.push(signal));
+  const clock = new ManualClock();
+  const link = new Link('n1:1', { fields: [], dial }, clock);
+  const connecting = link.connect(1000);
+  link.abandonDial();
+  expect(signals.map(({ aborted }) => aborted)).toEqual([false]);
+  await clock.advance(1000);
+  expect(await connecting).toBe(false);
+  link.abandonDial();
+  expect(signals.map(({ aborted }) => aborted)).toEqual([true]);
+});
+
 test('a closed link does not connect', async () => {
   const server = await serveHttp2(() => undefined);
   toClose.push(server);

@@ -43,6 +43,13 @@ test.each<[string, number | undefined, number, (client: KvorumClient) => Promise
   ['a get of an absent key', undefined, 10, async (client) => await client.get([key])],
   ['a list', 5, 10, async (client) => await client.list({ prefix: key }).next()],
   ['a blob', 5, 5, async (client) => await client.blobs.read(key).next()],
+  [
+    'a blob with a minimum',
+    5,
+    8,
+    async (client) =>
+      await client.blobs.read(key, { ...eventual, atLeastVersionstamp: stamp(8) }).next(),
+  ],
   ['an absent blob', undefined, 10, async (client) => await client.blobs.read(key).next()],
   ['a watch', 5, 5, async (client) => await client.watch([key]).next()],
   ['a feed', 5, 10, async (client) => await client.changes({ prefix: key }).next()],

@@ -7,7 +7,7 @@ import { ManualClock } from '../../support/manual-clock.ts';
 import { clusterA, LineLogger, nodeId } from '../../support/rpc/peer-nodes.ts';
 
 /** Only the addresses in `world.responses` are reachable. The leader is h1. */
-function startReplica() {
+function startReplica(joinAddresses = ['join:1']) {
   const clock = new ManualClock();
   const logger = new LineLogger();
   const status = new FakeAdminNode(membership({ voters: [1, 2] })).status();
@@ -21,7 +21,7 @@ function startReplica() {
   };
   const replica = new ReplicaLifecycle({
     self: { clusterId: clusterA, nodeId: nodeId(9), peerAddress: 'r:1', electionTimeoutMs: 500 },
-    joinAddresses: ['join:1'],
+    joinAddresses,
     node: {
       ageMs: () => world.ageMs,
       get isFenced() {
@@ -88,6 +88,16 @@ test('ends if the address that it joined through belongs to another cluster', as
   const { clock, world } = startReplica();
   world.responses.set('join:1', new PeerRefusedError('another cluster'));
   await clock.advance(10_000);
+  expect(world.ended).toHaveLength(1);
+});
+
+test('goes on while only some of its join addresses belong to another cluster', async () => {
+  const { clock, world } = startReplica(['join:1', 'join:2']);
+  world.responses.set('join:1', new PeerRefusedError('another cluster'));
+  await clock.advance(30_000);
+  expect(world.ended).toEqual([]);
+  world.responses.set('join:2', new PeerRefusedError('another cluster'));
+  await clock.advance(30_000);
   expect(world.ended).toHaveLength(1);
 });
 
