@@ -18,6 +18,7 @@ const mutants = [
   { rule: 'Q-6: a leader serves reads without asking for its lease', faults: 'pause,isolation' },
   { rule: 'P-3: an acknowledgement leaves before the entry is durable', faults: 'power-cut' },
   { rule: 'W-1: a batch counts as durable when it is written', faults: 'power-cut' },
+  { rule: 'G-4: the commit index does not wait for holders', faults: 'holder-slow --regions' },
 ];
 
 /** Ctrl-C also reaches the chaos run. It stops its nodes first, and only then are the copies removed. */

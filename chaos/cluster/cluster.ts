@@ -319,7 +319,14 @@ export class ChaosCluster {
     // Redirects in this process, so that clients also use the links when they follow a leader hint.
     redirectConnections((port) => clients.get(port));
     await this.leader();
-    if (this.#regions.size > 0) await this.setReadLeases(regions);
+    if (this.#regions.size === 0) return;
+    await this.setReadLeases(regions);
+    await this.until('read leases under a leader in the first region', changeMsMax, async () => {
+      const settled = (await this.statuses(this.#machines)).filter(({ node, status }) =>
+        status.role === 'leader' ? this.regionOf(node) === regions[0] : status.holdsReadLease,
+      );
+      return settled.length === this.#machines.length || undefined;
+    });
   }
 
   /** Returns the port of the link in front of each peer port. */
