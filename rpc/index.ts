@@ -50,7 +50,7 @@ export type {
 export { RoundTrips } from './peer/round-trips.ts';
 export { PeerServer } from './peer/server.ts';
 export { PeerService } from './peer/service.ts';
-export type { ClusterDecision, LocalCluster, StreamSink } from './peer/service.ts';
+export type { ClusterDecision, LocalCluster, StreamSink } from './peer/ports.ts';
 export { SnapshotClient } from './peer/snapshot-client.ts';
 export { fetchSnapshot } from './peer/snapshot-fetch.ts';
 export type { FetchOutcome, FetchRequest } from './peer/snapshot-fetch.ts';

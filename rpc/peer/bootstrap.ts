@@ -26,7 +26,7 @@ import {
   PeerRefusedError,
   PeerUnreachableError,
 } from '../../api/index.ts';
-import type { ClusterDecision, MembershipCodec } from './service.ts';
+import type { ClusterDecision, MembershipCodec } from './ports.ts';
 import { decodeWire } from './codec/raft-codec.ts';
 import type { PeerInfo } from '../../api/index.ts';
 

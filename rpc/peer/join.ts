@@ -15,7 +15,7 @@ import {
 import { peerMethods } from './channel.ts';
 import type { CallPeer } from './channel.ts';
 import { BootstrapError, PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
-import type { MembershipCodec } from './service.ts';
+import type { MembershipCodec } from './ports.ts';
 import type {
   JoinResult,
   JoinedCluster,

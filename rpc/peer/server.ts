@@ -12,7 +12,8 @@ import type { PeerSecurity } from './keyring.ts';
 import { recoveryMethods } from './recovery-calls.ts';
 import type { RecoveryHandlers } from './recovery-calls.ts';
 import { decisionBytesMax } from './service.ts';
-import type { PeerService, StreamSession, StreamSink } from './service.ts';
+import type { PeerService } from './service.ts';
+import type { StreamSession, StreamSink } from './ports.ts';
 import { grpcCodes } from '../codec/status.ts';
 
 /** Backpressure: a stream is not read while more response bytes than this are unsent. */

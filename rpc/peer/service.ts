@@ -10,27 +10,17 @@
  *
  * Every stream must begin with a valid handshake. Malformed input ends only its own stream, never this node.
  */
-import type { ClusterId, LogIndex, NodeId, WallMs } from '../../base/brand.ts';
+import type { ClusterId, NodeId } from '../../base/brand.ts';
 import { asWallMs, isClusterId } from '../../base/brand.ts';
-import type { Clock, Timer } from '../../base/clock.ts';
+import type { Timer } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
-import type { Logger } from '../../base/logger.ts';
 import { kvorum } from '../../protos/gen/raft.js';
-import type { EntryId, Envelope, Location, Membership } from '../../raft/index.ts';
 import type { PeerStarts } from '../../storage/index.ts';
 import { decodeDispatch, encodeDispatchEvents } from './codec/dispatch-codec.ts';
-import type {
-  DispatchHandlers,
-  DispatchLink,
-  JoinResult,
-  JoinRequest,
-  ReplicaReport,
-  ReplicaStanding,
-} from '../../api/index.ts';
+import type { DispatchLink } from '../../api/index.ts';
 import { decodeForward } from './codec/forward-codec.ts';
 import { ForwardSession } from './forward-service.ts';
-import type { Propose } from './forward-service.ts';
-import type { Handshake, HandshakeContext } from './handshake.ts';
+import type { Handshake } from './handshake.ts';
 import { HandshakeChecker, isMisdirected } from './handshake.ts';
 import { LogThrottle } from './log-throttle.ts';
 import {
@@ -45,7 +35,15 @@ import { decodeExchange, decodeWire, fromU64 } from './codec/raft-codec.ts';
 import { decodeFetchRequest, decodeSnapshotRequest } from './codec/snapshot-codec.ts';
 import { decodeProbe } from './round-trips.ts';
 import { SnapshotSession } from './snapshot-service.ts';
-import type { OfferSnapshot } from './snapshot-service.ts';
+import type {
+  ClusterDecision,
+  LocalCluster,
+  SharedSnapshot,
+  PeerServiceOptions,
+  PeerServiceDeps,
+  StreamSink,
+  StreamSession,
+} from './ports.ts';
 
 const wire = kvorum.raft.v1;
 
@@ -56,95 +54,6 @@ const handshakeTimeoutMs = 5000;
  */
 const handshakeBytesMax = 1024;
 export const decisionBytesMax = 64 * 1024;
-
-/** The bootstrap node's decision, from which every node derives the same log entry 1. */
-export type ClusterDecision = {
-  readonly clusterId: ClusterId;
-  readonly membership: Membership;
-  readonly stampedAt: WallMs;
-};
-
-/** Encodes a membership as in a config log entry. `decode` throws on malformed bytes. */
-export type MembershipCodec = {
-  readonly encode: (membership: Membership) => Uint8Array;
-  readonly decode: (bytes: Uint8Array) => Membership;
-};
-
-/** What the service needs from a running cluster member. */
-export type LocalCluster = Omit<HandshakeContext, 'nodeId'> & {
-  /** Delivers a peer's Raft messages in order. A returned promise pauses the stream until it settles. */
-  readonly receive: (from: NodeId, envelopes: readonly Envelope[]) => Promise<void> | undefined;
-  /** Reports an accepted handshake and the address that the peer advertises. */
-  readonly onContact: (from: NodeId, peerAddress: string) => void;
-  /** Reports where a peer says that it is. */
-  readonly onLocation?: (from: NodeId, location: Location) => void;
-  /** Reports a handshake from another cluster, which is then rejected. */
-  readonly onOtherCluster?: (handshake: Handshake) => void;
-  /** See `RaftNode.watchWrite`. */
-  readonly watchWrite: (write: Promise<void>) => void;
-  /** Adds a node as a learner. Throws `PeerUnreachableError` if a retry may help, `PeerRefusedError` if not. */
-  readonly join: (request: JoinRequest) => Promise<JoinResult>;
-  readonly propose: Propose;
-  /** See `RaftNode.logEnd`. */
-  readonly logEnd: () => Promise<EntryId | undefined>;
-  readonly offerSnapshot: OfferSnapshot;
-  /** See `SnapshotSharing.share`. If absent, every fetch is rejected. */
-  readonly shareSnapshot?: (to: NodeId, minIndex: LogIndex, sink: StreamSink) => SharedSnapshot;
-  /** See `ReplicaKeeper.report`. If absent, every report is rejected. */
-  readonly reportReplica?: (report: ReplicaReport) => Promise<ReplicaStanding>;
-  /** Connects a peer's queue consumers if this node leads; see `Dispatcher.open`. If absent, all are rejected. */
-  readonly openDispatch?: (handlers: DispatchHandlers) => DispatchLink | undefined;
-};
-
-/** The sender's end of a FetchSnapshot stream. */
-export type SharedSnapshot = {
-  /** Throws `PeerProtocolError`. */
-  readonly receive: (bytes: Uint8Array) => void;
-  readonly close: () => void;
-};
-
-export type PeerServiceOptions = {
-  readonly nodeId: NodeId;
-  readonly name: string;
-  readonly grpcAddress: string;
-  readonly electionTimeoutMs: number;
-  /** The highest cluster version that this node allows. */
-  readonly maxClusterVersion: number;
-};
-
-export type PeerServiceDeps = {
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly membershipCodec: MembershipCodec;
-  /** Undefined until the node runs as a member. Until then streams fail with a retryable error. */
-  readonly cluster: () => LocalCluster | undefined;
-  /** The cluster id in the data directory; undefined if it has none yet. */
-  readonly clusterId: () => ClusterId | undefined;
-  /** The peer starts that the previous run stored. */
-  readonly starts: PeerStarts;
-  /** Stores the peer starts durably. Never called concurrently. */
-  readonly storeStarts: (starts: PeerStarts) => Promise<void>;
-  /** Stores the decision durably. Called at most once. */
-  readonly adopt: (decision: ClusterDecision) => Promise<void>;
-};
-
-/** The response side of a stream, provided by the server. */
-export type StreamSink = {
-  readonly write: (bytes: Uint8Array) => void;
-  /** Ends the stream with a status; later calls do nothing. */
-  readonly end: (error: KvorumError) => void;
-};
-
-/** The request side of a stream, provided by the service. */
-export type StreamSession = {
-  /** Size limit for the next message. A longer one ends the stream. */
-  readonly messageBytesMax: number;
-  /** True once the handshake is accepted. */
-  readonly isAdmitted: boolean;
-  /** A returned promise pauses the stream until it settles. */
-  readonly onMessage: (bytes: Uint8Array) => Promise<void> | undefined;
-  readonly onClose: () => void;
-};
 
 export class PeerService {
   readonly #options: PeerServiceOptions;

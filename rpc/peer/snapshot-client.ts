@@ -11,7 +11,7 @@ import { createHandshake } from './handshake.ts';
 import type { Handshake, PeerIdentity } from './handshake.ts';
 import { peerMethods } from './channel.ts';
 import type { Dial, DialPeer, PeerStream } from './channel.ts';
-import type { MembershipCodec } from './service.ts';
+import type { MembershipCodec } from './ports.ts';
 import { decodeSnapshotResponse, encodeSnapshotRequest } from './codec/snapshot-codec.ts';
 import type { SnapshotRequest } from './codec/snapshot-codec.ts';
 

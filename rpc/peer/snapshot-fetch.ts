@@ -15,7 +15,7 @@ import {
 } from './codec/snapshot-codec.ts';
 import { createHandshake } from './handshake.ts';
 import type { PeerIdentity } from './handshake.ts';
-import type { MembershipCodec } from './service.ts';
+import type { MembershipCodec } from './ports.ts';
 import { SnapshotSession } from './snapshot-service.ts';
 import type { OfferSnapshot } from './snapshot-service.ts';
 

@@ -9,7 +9,7 @@ import { PeerProtocolError, PeerUnreachableError } from '../../api/index.ts';
 import type { SharedState } from '../../raft/index.ts';
 import type { Dial, StreamHandlers } from './channel.ts';
 import { encodeFetchDeclined } from './codec/snapshot-codec.ts';
-import type { MembershipCodec, SharedSnapshot, StreamSink } from './service.ts';
+import type { MembershipCodec, SharedSnapshot, StreamSink } from './ports.ts';
 import { SnapshotTransfer } from './snapshot-client.ts';
 
 const sharingMax = 2;

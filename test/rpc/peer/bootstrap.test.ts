@@ -7,7 +7,7 @@ import {
   PeerRefusedError,
   PeerUnreachableError,
 } from '../../../api/peer-errors.ts';
-import type { ClusterDecision } from '../../../rpc/peer/service.ts';
+import type { ClusterDecision } from '../../../rpc/peer/ports.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import {
   callPeer,

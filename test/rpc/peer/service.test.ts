@@ -20,7 +20,7 @@ import type {
   LocalCluster,
   PeerServiceDeps,
   StreamSession,
-} from '../../../rpc/peer/service.ts';
+} from '../../../rpc/peer/ports.ts';
 import type { PeerStarts } from '../../../storage/index.ts';
 import {
   encodeExchangeHandshake,

@@ -8,7 +8,7 @@ import type {
   MembershipRequest,
   TransferOutcome,
 } from '../../../raft/index.ts';
-import type { AdminNode } from '../../../service/admin/cluster-admin.ts';
+import type { AdminNode } from '../../../service/admin/admin-node.ts';
 import { nodeId } from '../../support/rpc/peer-nodes.ts';
 
 type CoreStatus = ReturnType<AdminNode['status']>;

@@ -9,7 +9,7 @@ import { decodeMembership, encodeMembership } from '../../../raft/core/membershi
 import type { Envelope, RaftMessage } from '../../../raft/core/message.ts';
 import { networkDialer } from '../../../rpc/peer/dialer.ts';
 import { PeerServer } from '../../../rpc/peer/server.ts';
-import type { LocalCluster, MembershipCodec, PeerServiceDeps } from '../../../rpc/peer/service.ts';
+import type { LocalCluster, MembershipCodec, PeerServiceDeps } from '../../../rpc/peer/ports.ts';
 import { PeerService } from '../../../rpc/peer/service.ts';
 import type { PeerIdentity } from '../../../rpc/peer/handshake.ts';
 import type { PeerAddresses } from '../../../rpc/peer/transport.ts';

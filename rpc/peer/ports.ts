@@ -1,0 +1,107 @@
+/** What the peer service needs of its node and of its server. */
+import type { ClusterId, LogIndex, NodeId, WallMs } from '../../base/brand.ts';
+import type { Clock } from '../../base/clock.ts';
+import { KvorumError } from '../../base/errors.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { EntryId, Envelope, Location, Membership } from '../../raft/index.ts';
+import type { PeerStarts } from '../../storage/index.ts';
+import type {
+  DispatchHandlers,
+  DispatchLink,
+  JoinResult,
+  JoinRequest,
+  ReplicaReport,
+  ReplicaStanding,
+} from '../../api/index.ts';
+import type { Propose } from './forward-service.ts';
+import type { Handshake, HandshakeContext } from './handshake.ts';
+import type { OfferSnapshot } from './snapshot-service.ts';
+
+/** The bootstrap node's decision, from which every node derives the same log entry 1. */
+export type ClusterDecision = {
+  readonly clusterId: ClusterId;
+  readonly membership: Membership;
+  readonly stampedAt: WallMs;
+};
+
+/** Encodes a membership as in a config log entry. `decode` throws on malformed bytes. */
+export type MembershipCodec = {
+  readonly encode: (membership: Membership) => Uint8Array;
+  readonly decode: (bytes: Uint8Array) => Membership;
+};
+
+/** What the service needs from a running cluster member. */
+export type LocalCluster = Omit<HandshakeContext, 'nodeId'> & {
+  /** Delivers a peer's Raft messages in order. A returned promise pauses the stream until it settles. */
+  readonly receive: (from: NodeId, envelopes: readonly Envelope[]) => Promise<void> | undefined;
+  /** Reports an accepted handshake and the address that the peer advertises. */
+  readonly onContact: (from: NodeId, peerAddress: string) => void;
+  /** Reports where a peer says that it is. */
+  readonly onLocation?: (from: NodeId, location: Location) => void;
+  /** Reports a handshake from another cluster, which is then rejected. */
+  readonly onOtherCluster?: (handshake: Handshake) => void;
+  /** See `RaftNode.watchWrite`. */
+  readonly watchWrite: (write: Promise<void>) => void;
+  /** Adds a node as a learner. Throws `PeerUnreachableError` if a retry may help, `PeerRefusedError` if not. */
+  readonly join: (request: JoinRequest) => Promise<JoinResult>;
+  readonly propose: Propose;
+  /** See `RaftNode.logEnd`. */
+  readonly logEnd: () => Promise<EntryId | undefined>;
+  readonly offerSnapshot: OfferSnapshot;
+  /** See `SnapshotSharing.share`. If absent, every fetch is rejected. */
+  readonly shareSnapshot?: (to: NodeId, minIndex: LogIndex, sink: StreamSink) => SharedSnapshot;
+  /** See `ReplicaKeeper.report`. If absent, every report is rejected. */
+  readonly reportReplica?: (report: ReplicaReport) => Promise<ReplicaStanding>;
+  /** Connects a peer's queue consumers if this node leads; see `Dispatcher.open`. If absent, all are rejected. */
+  readonly openDispatch?: (handlers: DispatchHandlers) => DispatchLink | undefined;
+};
+
+/** The sender's end of a FetchSnapshot stream. */
+export type SharedSnapshot = {
+  /** Throws `PeerProtocolError`. */
+  readonly receive: (bytes: Uint8Array) => void;
+  readonly close: () => void;
+};
+
+export type PeerServiceOptions = {
+  readonly nodeId: NodeId;
+  readonly name: string;
+  readonly grpcAddress: string;
+  readonly electionTimeoutMs: number;
+  /** The highest cluster version that this node allows. */
+  readonly maxClusterVersion: number;
+};
+
+export type PeerServiceDeps = {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly membershipCodec: MembershipCodec;
+  /** Undefined until the node runs as a member. Until then streams fail with a retryable error. */
+  readonly cluster: () => LocalCluster | undefined;
+  /** The cluster id in the data directory; undefined if it has none yet. */
+  readonly clusterId: () => ClusterId | undefined;
+  /** The peer starts that the previous run stored. */
+  readonly starts: PeerStarts;
+  /** Stores the peer starts durably. Never called concurrently. */
+  readonly storeStarts: (starts: PeerStarts) => Promise<void>;
+  /** Stores the decision durably. Called at most once. */
+  readonly adopt: (decision: ClusterDecision) => Promise<void>;
+};
+
+/** The response side of a stream, provided by the server. */
+export type StreamSink = {
+  readonly write: (bytes: Uint8Array) => void;
+  /** Ends the stream with a status; later calls do nothing. */
+  readonly end: (error: KvorumError) => void;
+};
+
+/** The request side of a stream, provided by the service. */
+export type StreamSession = {
+  /** Size limit for the next message. A longer one ends the stream. */
+  readonly messageBytesMax: number;
+  /** True once the handshake is accepted. */
+  readonly isAdmitted: boolean;
+  /** A returned promise pauses the stream until it settles. */
+  readonly onMessage: (bytes: Uint8Array) => Promise<void> | undefined;
+  readonly onClose: () => void;
+};

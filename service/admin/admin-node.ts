@@ -1,0 +1,40 @@
+/** What administration needs of the node, and reads from its status. */
+import type { ClusterId, LogIndex, NodeId } from '../../base/brand.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { RaftNode } from '../../raft/index.ts';
+import type { PeerInfo } from '../../api/index.ts';
+
+export type AdminNode = Pick<
+  RaftNode<unknown>,
+  'changeMembership' | 'transferLeadership' | 'status'
+>;
+
+export type ClusterAdminOptions = {
+  readonly nodeId: NodeId;
+  readonly clusterId: ClusterId;
+  readonly electionTimeoutMs: number;
+};
+
+export type ClusterAdminDeps = {
+  readonly node: AdminNode;
+  readonly clock: Clock;
+  /** Identifies the node at a peer address. Throws as `BootstrapPeers.hello` does. */
+  readonly hello: (address: string) => Promise<PeerInfo>;
+  /** The cluster version that a new member must support. */
+  readonly requiredVersion: () => number;
+  /** The version in this node's applied state. */
+  readonly clusterVersion: () => number;
+  /** See `ReplicaChurn.rebase`. */
+  readonly rebase?: (basedOn: LogIndex) => LogIndex;
+};
+
+export type CoreStatus = ReturnType<AdminNode['status']>;
+
+export function isSettled({ membership, isMembershipCommitted }: CoreStatus): boolean {
+  return isMembershipCommitted && membership.votersOld === undefined;
+}
+
+/** Returns what blocks the learner's promotion. */
+export function obstacleOf({ peers }: CoreStatus, learner: NodeId): string | undefined {
+  return peers.find(({ peer }) => peer === learner)?.learner?.obstacle;
+}

@@ -1,0 +1,60 @@
+/** What an operator's `add` and a node's own join request have in common. */
+import { votersMax } from '../../raft/index.ts';
+import type { Member, Membership, MembershipChange } from '../../raft/index.ts';
+import type { PeerInfo, JoinRequest } from '../../api/index.ts';
+import { findVersionMismatch } from '../../api/index.ts';
+import { findMember } from './member-names.ts';
+import type { ClusterAdminDeps, ClusterAdminOptions } from './admin-node.ts';
+
+/** Returns the setting of a node that would make the members reject its every handshake, if there is one. */
+export function findIncompatibility(
+  node: Pick<PeerInfo, 'electionTimeoutMs' | 'maxClusterVersion'>,
+  { electionTimeoutMs }: ClusterAdminOptions,
+  { requiredVersion }: ClusterAdminDeps,
+): string | undefined {
+  const mismatch = findVersionMismatch(node.maxClusterVersion, requiredVersion());
+  if (mismatch !== undefined) return mismatch;
+  // An older version reports 0 and checks the timeout itself.
+  if ([0, electionTimeoutMs].includes(node.electionTimeoutMs)) return undefined;
+  return (
+    `the cluster's election timeout is ${electionTimeoutMs} ms, but the node's is ` +
+    `${node.electionTimeoutMs} ms; start the node with the cluster's value (--election-timeout)`
+  );
+}
+
+/** Returns a rejection reason if the voter limit would keep the new node a learner forever. */
+export function checkVoterLimit(
+  { voters, members }: Membership,
+  options: { readonly staysLearner: boolean; readonly replaces: string | undefined },
+): string | undefined {
+  if (options.staysLearner || options.replaces !== undefined) return undefined;
+  const willVote = [...members].filter(
+    ([id, { staysLearner, replaces }]) =>
+      voters.includes(id) ||
+      (staysLearner === undefined && (replaces === undefined || !voters.includes(replaces))),
+  );
+  if (willVote.length < votersMax) return undefined;
+  return (
+    `${willVote.length} members vote or will vote, and there can be at most ${votersMax} voters: remove one first ` +
+    '(kvorum cluster remove), let the node replace one, or let it stay a learner'
+  );
+}
+
+/** Builds the change that adds a learner. Ignores `replaces` if that member is no longer a voter. */
+export function addLearner(
+  joiner: Omit<JoinRequest, 'electionTimeoutMs' | 'maxClusterVersion'>,
+  membership: Membership,
+): MembershipChange {
+  const { nodeId, name, peerAddress, grpcAddress, staysLearner } = joiner;
+  const dead = joiner.replaces === undefined ? undefined : findMember(membership, joiner.replaces);
+  const isVoter = dead !== undefined && membership.voters.includes(dead);
+  const member: Member = {
+    name,
+    peerAddress,
+    grpcAddress,
+    ...(staysLearner && { staysLearner }),
+    ...(isVoter && { replaces: dead }),
+    ...(joiner.replica && { ...joiner.replica, staysLearner: true, isReplica: true }),
+  };
+  return { kind: 'addLearners', learners: new Map([[nodeId, member]]) };
+}
