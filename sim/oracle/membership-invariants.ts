@@ -74,7 +74,10 @@ export class MembershipInvariants {
   onCommitted(index: number, membership: Membership): void {
     const before = this.#committed;
     this.#committed = membership;
-    const rejoined = [...membership.members.keys()].find((id) => this.#removed.has(id));
+    // A replica whose join timed out may be removed as silent before it asks again (M-12).
+    const [rejoined] =
+      [...membership.members].find(([id, { isReplica }]) => this.#removed.has(id) && !isReplica) ??
+      [];
     this.#findings.require(
       rejoined === undefined,
       'I-19',

@@ -78,11 +78,13 @@ test('doctor follows a cluster from health to the loss of its quorum, and action
     { endpoints, timeoutMs: 10_000, token: root },
     { clock: systemClock },
   );
-  const { details } = await client
-    .status(n1.endpoint, { details: true })
-    .finally(() => client.close());
-  expect(details?.totals?.writes.requests).toBeGreaterThan(0);
-  expect(details?.events.map(({ kind }) => kind)).toEqual(
+  // The clients may have sent their writes straight to the leader.
+  const details = await Promise.all(
+    endpoints.map(async (endpoint) => (await client.status(endpoint, { details: true })).details),
+  ).finally(() => client.close());
+  const writes = details.map((each) => each?.totals?.writes.requests ?? 0);
+  expect(Math.max(...writes)).toBeGreaterThan(0);
+  expect(details.flatMap((each) => each?.events ?? []).map(({ kind }) => kind)).toEqual(
     expect.arrayContaining(['election', 'admin']),
   );
   expect(cluster.logs()).not.toContain('the-secret');

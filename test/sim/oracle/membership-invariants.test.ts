@@ -76,6 +76,13 @@ test('voters change only through a joint membership', () => {
   expect(violationIn(old, membershipOf([a, b, d], [a, b]))).toBe('I-15');
 });
 
+test('a removed replica may rejoin', () => {
+  const voters = membershipOf([a]);
+  const replica = { name: 'r', peerAddress: '', grpcAddress: '', isReplica: true } as const;
+  const joined = { ...voters, learners: [b], members: new Map([...voters.members, [b, replica]]) };
+  expect(violationIn(joined, voters, joined)).toBeUndefined();
+});
+
 test('a removed node never rejoins', () => {
   const [all, fewer] = [membershipOf([a, b, c]), membershipOf([a, b])];
   const [out, back] = [membershipOf([a, b], [a, b, c]), membershipOf([a, b, c], [a, b])];

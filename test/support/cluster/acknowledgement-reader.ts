@@ -39,8 +39,7 @@ export class AcknowledgementReader {
     while (rest.length >= messageHeadBytes) {
       const end = messageHeadBytes + rest.readUInt32BE(1);
       if (rest.length < end) break;
-      const message = kvorum.kv.v1.PipelineAnswers.decode(rest.subarray(messageHeadBytes, end));
-      for (const { atomic } of message.answers) {
+      for (const { atomic } of responsesIn(rest.subarray(messageHeadBytes, end))) {
         const stamp = atomic?.committed?.versionstamp;
         if (stamp) versionstamps.push(Buffer.from(stamp).toString('hex'));
       }
@@ -48,5 +47,14 @@ export class AcknowledgementReader {
     }
     this.#messages.set(stream, rest);
     return versionstamps;
+  }
+}
+
+/** Returns none for the response to a probe, which only the request's headers would tell apart. */
+function responsesIn(message: Uint8Array) {
+  try {
+    return kvorum.kv.v1.PipelineAnswers.decode(message).answers;
+  } catch {
+    return [];
   }
 }
