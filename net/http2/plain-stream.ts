@@ -55,6 +55,7 @@ type Refusal = Uint8Array | Exclude<Admission, string>;
 
 export class PlainProtocol implements Protocol {
   readonly fieldNames: ReadonlySet<string>;
+  readonly needsEarlyAck = true;
   readonly #options: PlainOptions;
   readonly #handle: ExchangeHandler;
   readonly #heads = new ResponseHeadEncoder();

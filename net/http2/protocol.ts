@@ -29,6 +29,11 @@ export type BeginDeps = StreamDeps & {
 export interface Protocol {
   /** Lowercase names of the header fields to retain in `RequestHead.fields`. */
   readonly fieldNames: ReadonlySet<string>;
+  /**
+   * Its clients may use Nagle's algorithm, as Deno does. They then send no request until the last one is acknowledged,
+   * which the kernel delays by up to 40 ms unless the server sends something.
+   */
+  readonly needsEarlyAck?: boolean;
   /** Returns the stream, or the header block that rejects the request. `head` is well-formed or too long. */
   begin(head: RequestHead, start: StreamStart, deps: BeginDeps): Stream | Uint8Array;
 }

@@ -65,6 +65,8 @@ export interface ServerContext {
   readonly gate?: ConnectionGate | undefined;
   /** The time of the last sweep. */
   readonly nowMs: number;
+  /** A request has arrived whole, and its response is not ready. */
+  onPending?(connection: ServerConnection): void;
   onClosed(connection: ServerConnection): void;
 }
 
@@ -205,6 +207,11 @@ export class ServerConnection implements OutputOwner {
     // Requests in transit are still accepted, even mid-preface. The final GOAWAY follows the PING ack.
     this.#output.goAway(streamIdMax, errorCode.noError);
     this.#output.ping(drainPing, 0);
+  }
+
+  /** Sends a frame, and with it a TCP ack, if a request still waits for its response. */
+  acknowledge(): void {
+    if (this.#state === 'open' && this.#streams.size > 0) this.#giveCredit(1);
   }
 
   /** Closes the connection and its streams at once. Idempotent. */
@@ -378,12 +385,7 @@ export class ServerConnection implements OutputOwner {
     if (this.#receiveWindow < 0) {
       throw violation('more data than the connection allows', errorCode.flowControl);
     }
-    const { connectionWindowBytes } = this.#owner.bounds;
-    const takenBytes = connectionWindowBytes - this.#receiveWindow;
-    if (takenBytes >= creditBytes) {
-      this.#output.credit(0, takenBytes);
-      this.#receiveWindow = connectionWindowBytes;
-    }
+    this.#giveCredit(creditBytes);
     const body = unpadded(payload, flags);
     const endStream = (flags & frameFlag.endStream) !== 0;
     if (body.length === 0 && !endStream) this.#budget.countIdleFrame();
@@ -414,6 +416,15 @@ export class ServerConnection implements OutputOwner {
       return;
     }
     stream.finishRequest();
+    if (!stream.isResponseEnded) this.#owner.onPending?.(this);
+  }
+
+  #giveCredit(bytesMin: number): void {
+    const { connectionWindowBytes } = this.#owner.bounds;
+    const takenBytes = connectionWindowBytes - this.#receiveWindow;
+    if (takenBytes < bytesMin) return;
+    this.#output.credit(0, takenBytes);
+    this.#receiveWindow = connectionWindowBytes;
   }
 
   #onHeaders(streamId: number, flags: number, payload: Buffer): void {

@@ -11,6 +11,9 @@ import { ReadScheduler } from '../socket/read-scheduler.ts';
 import { ServerConnection, type ServerContext } from './server-connection.ts';
 import type { Protocol } from './protocol.ts';
 
+/** Most responses of a local cluster are sent sooner, and carry the ack themselves. */
+const earlyAckMs = 4;
+
 export class Http2Server implements ServerContext {
   readonly protocol: Protocol;
   readonly bounds: ServerBounds;
@@ -19,6 +22,8 @@ export class Http2Server implements ServerContext {
   readonly gate: ConnectionGate | undefined;
   readonly #clock: Clock;
   readonly #connections = new Set<ServerConnection>();
+  /** The connections that get an ack when the timer fires. */
+  readonly #pending = new Set<ServerConnection>();
   #nowMs: MonotonicMs = asMonotonicMs(0);
 
   /** `load` may be shared with the port's HTTP/1.1 server. */
@@ -45,6 +50,17 @@ export class Http2Server implements ServerContext {
 
   get nowMs(): number {
     return this.#nowMs;
+  }
+
+  onPending(connection: ServerConnection): void {
+    if (this.protocol.needsEarlyAck !== true) return;
+    if (this.#pending.size === 0) this.#clock.after(earlyAckMs, () => this.#acknowledge());
+    this.#pending.add(connection);
+  }
+
+  #acknowledge(): void {
+    for (const connection of this.#pending) connection.acknowledge();
+    this.#pending.clear();
   }
 
   onClosed(connection: ServerConnection): void {

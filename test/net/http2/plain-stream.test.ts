@@ -52,6 +52,15 @@ function request(streamId: number, flags = 5, change = {}): Buffer {
   return frame(frameType.headers, flags, streamId, plainBlock('/x?y', change));
 }
 
+test('a request that waits for its response gets a frame meanwhile, which carries the TCP ack', async () => {
+  using peer = await connect(request(1, 4), frame(frameType.data, 1, 1, Buffer.alloc(7)));
+  await arrived(1);
+  const credit = await peer.find(
+    ({ type, payload }) => type === frameType.windowUpdate && payload.readUInt32BE() === 7,
+  );
+  expect(credit.streamId).toBe(0);
+});
+
 async function arrived(count: number): Promise<Exchange> {
   await expect.poll(() => exchanges.length).toBe(count);
   const exchange = exchanges.at(-1);
