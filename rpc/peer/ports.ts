@@ -1,7 +1,7 @@
 /** What the peer service needs of its node and of its server. */
 import type { ClusterId, LogIndex, NodeId, WallMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
-import { KvorumError } from '../../base/errors.ts';
+import type { KvorumError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { EntryId, Envelope, Location, Membership } from '../../raft/index.ts';
 import type { PeerStarts } from '../../storage/index.ts';
