@@ -30,6 +30,9 @@ export class MembershipView {
     for (const id of this.#membership.members.keys()) {
       if (!membership.members.has(id)) this.#removed.add(this.numberOf(id));
     }
+    for (const [id, { isReplica }] of membership.members) {
+      if (isReplica) this.#removed.delete(this.numberOf(id));
+    }
     this.#index = index;
     this.#membership = membership;
     if (!isFirst && membership.votersOld === undefined) this.changeCount += 1;

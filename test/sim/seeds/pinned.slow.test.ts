@@ -24,3 +24,8 @@ test('seed 3: a nearly full disk excuses a gap in the backup', async () => {
   const { finding } = await simulate({ seed: 3, seconds: 60, faults });
   expect(finding).toBeUndefined();
 });
+
+test('seed 3060: a replica that was removed before it learned of its join is admitted again', async () => {
+  const { finding } = await simulate({ seed: 3060, seconds: 15, faults: noChoice, regions: true });
+  expect(finding).toBeUndefined();
+});
