@@ -71,7 +71,7 @@ export class SnapshotInstaller {
   }
 
   /**
-   * Handles the offer of a member that this node asked (S-13). Its state is committed whoever leads. But if its term is
+   * Handles the offer of a member that this node asked (S-13). Its state is committed under any leader. But if its term is
    * later than ours, the leader that we follow may lack entries of the snapshot, so it is refused.
    */
   async offerFetched({ term, meta }: SnapshotOffer): Promise<SnapshotOfferResult> {

@@ -58,7 +58,7 @@ test('up sets the placement, and a write from asia takes its way around the worl
     return kind === 'committed' ? performance.now() - sentAt : undefined;
   });
   client.close();
-  // Whoever leads, it needs a round trip from asia to another region.
+  // With any leader, it needs a round trip from asia to another region.
   expect(tookMs).toBeGreaterThan(155);
 });
 
