@@ -151,6 +151,9 @@ test('unfinished 2 MB bodies fill the receive budget: more are refused, and memo
     await target.requireServing();
     return true;
   });
+  // Bodies that the node has yet to read would fill the budget again during the next test.
+  for (const { socket } of clients) socket.end();
+  await Promise.all(clients.map(async (client) => await client.closed()));
   for (const { socket } of clients) socket.destroy();
   expect(bytes).toBeLessThan(memoryBytesMax);
 });
