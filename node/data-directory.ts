@@ -9,7 +9,7 @@ import type { Random } from '../base/random.ts';
 import { bootstrapEntry } from '../raft/index.ts';
 import type { Member } from '../raft/index.ts';
 import type { ClusterDecision } from '../rpc/index.ts';
-import type { CorruptionError, Disk, Identity } from '../storage/index.ts';
+import type { CorruptionError, Disk, Engine, Identity } from '../storage/index.ts';
 import {
   adoptCluster,
   checkLevelFiles,
@@ -18,10 +18,10 @@ import {
   foundState,
   Generations,
   isSalvaging,
-  LevelEngine,
   listDamagedStates,
   lockDirectory,
   makePrivate,
+  openDiskEngine,
   openIdentity,
   requireLevelClosed,
   requireStartable,
@@ -124,13 +124,13 @@ export class DataDirectory {
     const isSalvaged = await isSalvaging(directory, disk);
     if (isSalvaged) logger.warn({}, 'salvaging: this node may serve damaged data');
     let tableBytesMax = isSalvaged ? 0 : startTableBytesMax;
-    const openEngine = async (path: string): Promise<LevelEngine> => {
+    const openEngine = async (path: string): Promise<Engine> => {
       await checkEngine({ path, tableBytesMax }, { disk, clock });
       // Engines that are opened later hold a snapshot, which is verified as it is received.
       tableBytesMax = 0;
-      const engine = await room.retry(async () => await LevelEngine.open({ path }, { clock }), {
-        isUrgent: false,
-      });
+      // Its writes must fail on a full disk, not wait: the state machine and the snapshot sink decide what follows.
+      const open = async (): Promise<Engine> => await openDiskEngine({ path, isSalvaged }, deps);
+      const engine = await room.retry(open, { isUrgent: false });
       // The scrub and upgrade steps verify the tables that an engine lists, and would stop at the damage.
       return isSalvaged ? Object.defineProperty(engine, 'tables', { value: undefined }) : engine;
     };

@@ -13,12 +13,12 @@ import { asLogIndex } from '../base/brand.ts';
 import type { LogIndex } from '../base/brand.ts';
 import type { Clock } from '../base/clock.ts';
 import { silentLogger } from '../base/logger.ts';
-import type { Disk } from '../storage/index.ts';
+import type { Disk, Engine } from '../storage/index.ts';
 import {
   detachState,
   Generations,
-  LevelEngine,
   lockDirectory,
+  openDiskEngine,
   replaceFile,
   stateDirectory,
   WrongOwnerError,
@@ -89,8 +89,7 @@ export async function isSeeded(directory: string, disk: Disk): Promise<boolean> 
 
 /** Opens the engine of a state directory that no node uses. */
 export async function openEngines(directory: string, deps: SeedDeps): Promise<Generations> {
-  const openEngine = async (path: string): Promise<LevelEngine> =>
-    await LevelEngine.open({ path }, deps);
+  const openEngine = async (path: string): Promise<Engine> => await openDiskEngine({ path }, deps);
   return await Generations.open({ directory }, { ...deps, openEngine, logger: silentLogger });
 }
 

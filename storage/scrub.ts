@@ -22,7 +22,7 @@ const chunkBytes = 64 * 1024;
 type ScrubDeps = {
   readonly log: Pick<Wal, 'segments' | 'sizeBytes'>;
   /** Returns the current engine, which a snapshot install replaces. */
-  readonly engine: () => Pick<Engine, 'tables'>;
+  readonly engine: () => Pick<Engine, 'tables' | 'valueBytes'>;
   /** Verifies every record of the state and yields the length of each chunk. */
   readonly checkRecords?: (chunkBytes: number) => AsyncGenerator<number, void, undefined>;
   readonly disk: Pick<Disk, 'open'>;
@@ -79,10 +79,11 @@ export class Scrub {
     const tables = engine().tables?.() ?? [];
     const tableBytes = tables.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
     // Check records too, because a compaction gives damaged blocks valid checksums. They are about as large as the
-    // tables.
+    // tables and the value log.
+    const recordBytes = tableBytes + (engine().valueBytes ?? 0);
     const records =
-      checkRecords === undefined || tableBytes === 0 ? [] : [checkRecords(chunkBytes)];
-    const totalBytes = log.sizeBytes + (1 + records.length) * tableBytes;
+      checkRecords === undefined || recordBytes === 0 ? [] : [checkRecords(chunkBytes)];
+    const totalBytes = log.sizeBytes + tableBytes + records.length * recordBytes;
     const files = [
       ...log.segments.map(({ number }) =>
         checkSegment(() => log.segments.find((each) => each.number === number), chunkBytes),

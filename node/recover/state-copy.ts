@@ -4,12 +4,13 @@ import { silentLogger } from '../../base/logger.ts';
 import {
   checkLevelFiles,
   Generations,
+  isValueFile,
   KvStateMachine,
-  LevelEngine,
+  openDiskEngine,
   stateDirectory,
   stateMachineDefaults,
 } from '../../storage/index.ts';
-import type { Disk } from '../../storage/index.ts';
+import type { Disk, Engine } from '../../storage/index.ts';
 import type { SeedDeps } from '../seed.ts';
 
 /** Returns the names of the generations in the state of a data directory. */
@@ -18,8 +19,8 @@ export async function listGenerations(directory: string, disk: Disk): Promise<re
 }
 
 /**
- * Copies the state of the data directory `from` to `path`, without its change log. LevelDB never changes a table, so
- * tables are linked where the file system allows it, and the copy takes little space.
+ * Copies the state of the data directory `from` to `path`, without its change log. Tables and all value files but
+ * the last never change, so they are linked where the file system allows it, and the copy takes little space.
  */
 export async function copyState(from: string, path: string, disk: Disk): Promise<void> {
   const state = stateDirectory(from);
@@ -28,10 +29,14 @@ export async function copyState(from: string, path: string, disk: Disk): Promise
     await copyFile(`${state}/CURRENT`, `${path}/CURRENT`);
   for (const generation of await listGenerations(from, disk)) {
     await disk.makeDirectory(`${path}/${generation}`);
-    for (const name of await disk.list(`${state}/${generation}`)) {
+    const names = await disk.list(`${state}/${generation}`);
+    const sealed = new Set(names.filter(isValueFile).slice(0, -1));
+    for (const name of names) {
       const paths = [`${state}/${generation}/${name}`, `${path}/${generation}/${name}`] as const;
-      if (name.endsWith('.ldb')) await link(...paths).catch(async () => await copyFile(...paths));
-      else if (/^(?:CURRENT|MANIFEST-\d+|\d+\.log)$/.test(name)) await copyFile(...paths);
+      if (name.endsWith('.ldb') || sealed.has(name))
+        await link(...paths).catch(async () => await copyFile(...paths));
+      else if (isValueFile(name) || /^(?:CURRENT|MANIFEST-\d+|\d+\.log)$/.test(name))
+        await copyFile(...paths);
     }
   }
 }
@@ -42,9 +47,9 @@ export async function withState<T>(
   deps: SeedDeps,
   use: (state: KvStateMachine) => T | Promise<T>,
 ): Promise<T> {
-  const openEngine = async (engine: string): Promise<LevelEngine> => {
+  const openEngine = async (engine: string): Promise<Engine> => {
     await checkLevelFiles({ path: engine, tableBytesMax: Infinity }, deps);
-    return await LevelEngine.open({ path: engine }, deps);
+    return await openDiskEngine({ path: engine }, deps);
   };
   const logger = silentLogger;
   const directory = await Generations.open(

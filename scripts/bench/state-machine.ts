@@ -7,7 +7,8 @@ import {
   encodeCommand,
   Generations,
   KvStateMachine,
-  LevelEngine,
+  openDiskEngine,
+  type Engine,
   NodeDisk,
   stateMachineDefaults,
 } from '../../storage/index.ts';
@@ -46,6 +47,6 @@ export function report(what: string, value: number, unit: string): void {
   print(`${what.padEnd(56)} ${value.toFixed(2).padStart(10)} ${unit}`);
 }
 
-async function openEngine(path: string): Promise<LevelEngine> {
-  return await LevelEngine.open({ path }, { clock });
+async function openEngine(path: string): Promise<Engine> {
+  return await openDiskEngine({ path }, { disk: new NodeDisk(), clock });
 }

@@ -12,7 +12,7 @@ import type { SoakTotals } from './storage/run.ts';
 const mib = 1024 * 1024;
 /** Each seed writes about this many times the size of its live data. */
 const roundsPerMiB = 8;
-/** One seed in this many runs with the table sizes of production. */
+/** One seed in this many runs with the table sizes of production, and a value log. */
 const productionEvery = 4;
 
 type Options = {
@@ -27,7 +27,8 @@ function describe(totals: SoakTotals): string {
     `${Math.round(totals.writtenBytes / mib)} MiB in ${totals.commits} commits, ${totals.rounds} checkpoints, ` +
     `${totals.checks} checks, ${totals.gets} gets, ${totals.expired} entries expired, ${totals.slowLists} slow lists, ` +
     `${totals.listedEntries} entries listed, ${totals.snapshots} snapshots installed, ${totals.restarts} restarts, ` +
-    `${totals.crashes} crashes, ${totals.migrations} format migrations, tables down to level ${totals.deepestLevel}`
+    `${totals.crashes} crashes, ${totals.migrations} format migrations, ${totals.collectedFiles} value files collected, ` +
+    `tables down to level ${totals.deepestLevel}`
   );
 }
 

@@ -1,22 +1,27 @@
 /**
  * Gives disk space back. LevelDB compacts only when writes push it to, so deleted data would stay on disk for good, and
  * every scan would wade through its deletion markers. Each node surveys its own tables after writes, and compacts those
- * that are largely garbage, one at a time.
+ * that are largely garbage, one at a time. It does the same for the files of the value log.
  */
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { DiskRoom } from '../disk-room.ts';
 import type { Engine } from '../engine/engine.ts';
 import { checkTable } from '../engine/table-check.ts';
+import { ValueLogEngine } from '../engine/value-log/value-log-engine.ts';
 import { planStep } from './step-plan.ts';
 import { TableSurvey } from './table-survey.ts';
 import type { SurveyedTable } from './table-survey.ts';
+import { ValueSurvey } from './value-survey.ts';
+import type { SurveyedValueFile } from './value-survey.ts';
 
 const mib = 1024 * 1024;
 const tickMs = 3000;
 /** Surveys take at most one part in this many of the time. */
 const surveyRestFactor = 20;
 const dueShare = 0.25;
+/** For value files while writes go on: collecting one then copies no more than it frees. */
+const busyDueShare = 0.5;
 /** Garbage that is compacted at once. */
 const urgentBytes = 32 * mib;
 /** Less waits until writes pause, or this long, so that a busy queue does not keep the node compacting. */
@@ -42,7 +47,7 @@ type CompactorDeps = {
   readonly engine: () => Engine;
   /** Returns a number that changes with every write to the engine. */
   readonly writeMark: () => number;
-  /** Is told the size of the tables, at every tick. */
+  /** Is told the size of the tables and value files, at every tick. */
   readonly onTableBytes: (bytes: number) => Promise<void>;
   readonly measureState: () => Promise<number>;
   readonly room: Pick<DiskRoom, 'disk' | 'hasRoom'>;
@@ -52,13 +57,21 @@ type CompactorDeps = {
   readonly onFatal: (error: unknown) => void;
 };
 
+type Survey = { readonly tables: TableSurvey; readonly values?: ValueSurvey };
+/** What a round compacts. */
+type Due = {
+  readonly tables: readonly SurveyedTable[];
+  readonly files: readonly SurveyedValueFile[];
+};
+type Outcome = { readonly isChanged: boolean; readonly lacksSpace: boolean };
+
 /** Ends the work on an engine that was replaced or is about to close. */
 class Interrupted extends Error {}
 
 export class Compactor {
   readonly #deps: CompactorDeps;
   #engine: Engine;
-  #survey: TableSurvey;
+  #survey: Survey;
   #progress = { isRunning: false, beforeBytes: 0, afterBytes: 0, lacksSpace: false };
   /** The write marks at the last tick, and at the last survey that left nothing to do. */
   #tickMark: number | undefined;
@@ -131,22 +144,34 @@ export class Compactor {
     this.#tickMark = mark;
     const startedAt = clock.monotonic();
     if (mark === this.#settledMark || startedAt < this.#nextSurveyAt) return;
-    const due = (await this.#survey.estimate()).filter((each) => each.garbageShare >= dueShare);
+    const found = await this.#estimate();
     const now = clock.monotonic();
-    const garbageBytes = sumOf(due, (each) => each.sizeBytes * each.garbageShare);
     const isTime = isQuiet || now - this.#compactedAt >= patienceMs;
-    if (garbageBytes >= (isTime ? worthBytes : urgentBytes)) {
+    const tables = withGarbage(found.tables, dueShare);
+    const files = withGarbage(found.files, dueShare);
+    const due = { tables, files: isTime ? files : withGarbage(files, busyDueShare) };
+    if (garbageBytesOf(due) >= (isTime ? worthBytes : urgentBytes)) {
       const { isChanged, lacksSpace } = await this.#compact(due);
       if (isChanged) return;
       if (!lacksSpace) this.#settledMark = mark;
-    } else if (garbageBytes < worthBytes) this.#settledMark = mark;
+    } else if (garbageBytesOf({ tables, files }) < worthBytes) this.#settledMark = mark;
     this.#nextSurveyAt = now + Math.min(surveyRestFactor * (now - startedAt), this.#restMsMax);
   }
 
   /** On a busy machine a survey is slow although it costs little, so the size of the state bounds the rest too. */
   get #restMsMax(): number {
     const restMsPerTable = 200;
-    return restMsPerTable * (this.#engine.tables?.().length ?? 0);
+    const fileCount = this.#valueLog?.fileLengths.size ?? 0;
+    return restMsPerTable * ((this.#engine.tables?.().length ?? 0) + fileCount);
+  }
+
+  get #valueLog(): ValueLogEngine | undefined {
+    return this.#engine instanceof ValueLogEngine ? this.#engine : undefined;
+  }
+
+  async #estimate(): Promise<Due> {
+    const { tables, values } = this.#survey;
+    return { tables: await tables.estimate(), files: (await values?.estimate()) ?? [] };
   }
 
   async #compactAll(): Promise<void> {
@@ -155,7 +180,11 @@ export class Compactor {
     await this.#breathe();
     const canFlush = await room.hasRoom(0);
     if (canFlush) await this.#engine.compact?.(noKeys);
-    const { lacksSpace } = await this.#compact(await this.#survey.estimate());
+    const { tables, files } = await this.#estimate();
+    const { lacksSpace } = await this.#compact({
+      tables,
+      files: withGarbage(files, Number.MIN_VALUE),
+    });
     await this.#tidy();
     const afterBytes = await measureState();
     this.#progress = {
@@ -166,16 +195,41 @@ export class Compactor {
     };
   }
 
+  async #compact({ tables, files }: Due): Promise<Outcome> {
+    const { clock, logger } = this.#deps;
+    const beforeBytes = this.#stateBytes;
+    const outcomes = [await this.#collectValues(files), await this.#compactTables(tables)];
+    const isChanged = outcomes.some((each) => each.isChanged);
+    this.#compactedAt = clock.monotonic();
+    if (isChanged)
+      logger.info({ beforeBytes, afterBytes: this.#stateBytes }, 'compacted the state');
+    return { isChanged, lacksSpace: outcomes.some((each) => each.lacksSpace) };
+  }
+
+  /** Starts with the files that free the most space for the least. */
+  async #collectValues(due: readonly SurveyedValueFile[]): Promise<Outcome> {
+    const outcome = { isChanged: false, lacksSpace: false };
+    const log = this.#valueLog;
+    if (log === undefined) return outcome;
+    for (const file of due.toSorted((a, b) => b.garbageShare - a.garbageShare)) {
+      if (!(await this.#deps.room.hasRoom(file.sizeBytes * (1 - file.garbageShare)))) {
+        outcome.lacksSpace = true;
+        continue;
+      }
+      await this.#breathe();
+      if (await log.collect(file.number, this.#breathe)) outcome.isChanged = true;
+      await log.removeObsolete();
+    }
+    return outcome;
+  }
+
   /** Starts with the deepest tables: they are narrow, and take the markers above them along. */
-  async #compact(
-    due: readonly SurveyedTable[],
-  ): Promise<{ readonly isChanged: boolean; readonly lacksSpace: boolean }> {
-    const { clock, logger, room } = this.#deps;
-    const beforeBytes = this.#tableBytes;
+  async #compactTables(due: readonly SurveyedTable[]): Promise<Outcome> {
+    const { clock, room } = this.#deps;
     const verified = new Set<string>();
     let lacksSpace = false;
     for (const { path } of due.toSorted((a, b) => b.level - a.level)) {
-      const tables = await this.#survey.list();
+      const tables = await this.#survey.tables.list();
       const table = tables.find((each) => each.path === path);
       if (table === undefined) continue;
       const { range, inputs } = planStep(table, tables);
@@ -196,11 +250,7 @@ export class Compactor {
     }
     await this.#breathe();
     const left = new Set(this.#engine.tables?.().map(({ path }) => path));
-    const isChanged = due.some(({ path }) => !left.has(path));
-    this.#compactedAt = clock.monotonic();
-    if (isChanged)
-      logger.info({ beforeBytes, afterBytes: this.#tableBytes }, 'compacted the state');
-    return { isChanged, lacksSpace };
+    return { isChanged: due.some(({ path }) => !left.has(path)), lacksSpace };
   }
 
   async #verify(path: string): Promise<void> {
@@ -212,19 +262,25 @@ export class Compactor {
   async #tidy(): Promise<void> {
     const { room, onTableBytes } = this.#deps;
     await this.#breathe();
-    await onTableBytes(this.#tableBytes);
+    await this.#valueLog?.removeObsolete();
+    await this.#breathe();
+    await onTableBytes(this.#stateBytes);
     if (!this.#mayHaveLeftovers || !(await room.hasRoom(0))) return;
     await this.#breathe();
     this.#mayHaveLeftovers = (await this.#engine.hasObsoleteTables?.()) ?? false;
     if (this.#mayHaveLeftovers) await this.#engine.compact?.(noKeys);
   }
 
-  get #tableBytes(): number {
-    return sumOf(this.#engine.tables?.() ?? [], ({ sizeBytes }) => sizeBytes);
+  get #stateBytes(): number {
+    const tableBytes = sumOf(this.#engine.tables?.() ?? [], ({ sizeBytes }) => sizeBytes);
+    return tableBytes + (this.#engine.valueBytes ?? 0);
   }
 
-  #newSurvey(): TableSurvey {
-    return new TableSurvey(this.#engine, { disk: this.#deps.room.disk, breathe: this.#breathe });
+  #newSurvey(): Survey {
+    const log = this.#valueLog;
+    const deps = { disk: this.#deps.room.disk, breathe: this.#breathe };
+    const tables = new TableSurvey(log?.host ?? this.#engine, deps);
+    return { tables, ...(log && { values: new ValueSurvey(log, this.#breathe) }) };
   }
 
   /** Yields to the event loop if the turn is used up. Throws `Interrupted` unless the engine may still be used. */
@@ -245,6 +301,17 @@ export class Compactor {
     });
     this.#timer?.cancel();
   }
+}
+
+function withGarbage<Item extends { readonly garbageShare: number }>(
+  items: readonly Item[],
+  shareMin: number,
+): readonly Item[] {
+  return items.filter(({ garbageShare }) => garbageShare >= shareMin);
+}
+
+function garbageBytesOf({ tables, files }: Due): number {
+  return sumOf([...tables, ...files], (each) => each.sizeBytes * each.garbageShare);
 }
 
 function sumOf<Item>(items: readonly Item[], valueOf: (item: Item) => number): number {

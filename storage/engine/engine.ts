@@ -1,6 +1,7 @@
 /**
  * The store under the state machine: an ordered byte map that recovers from a crash to an exact prefix of its batches.
- * `level-engine.ts` is LevelDB; `memory-engine.ts` serves tests and the simulator.
+ * `level-engine.ts` is LevelDB, to which `value-log/` adds files for large values; `memory-engine.ts` serves tests and
+ * the simulator.
  *
  * Keys and values are latin1 strings, one character per byte. They compare like the bytes (unsigned, a prefix first),
  * and Node.js reads a string from LevelDB in a third of the time of a Buffer.
@@ -23,8 +24,8 @@ export type EngineWrite =
       readonly key: string;
       readonly value: string;
       /**
-       * Stores the value at one byte per byte (`raw-values.ts`). Transparent to reads, but version 0.1.0 cannot read
-       * it.
+       * Stores the value at one byte per byte, in the value log if there is one. Transparent to reads, but version
+       * 0.1.0 cannot read it.
        */
       readonly isRaw?: boolean;
     }
@@ -62,6 +63,8 @@ export interface Engine {
   write(writes: Iterable<EngineWrite>): Promise<void>;
   /** Flushes the memtable, so that later writes go to a new table. Must not overlap a write. */
   endTable?(): Promise<void>;
+  /** The size of the value log. */
+  readonly valueBytes?: number;
   /** Lists LevelDB's current tables, for the scrub. */
   tables?(): readonly EngineFile[];
   /**

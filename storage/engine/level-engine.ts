@@ -126,7 +126,8 @@ export class LevelEngine implements Engine {
     );
   }
 
-  async write(writes: Iterable<EngineWrite>): Promise<void> {
+  /** `beforeCommit` runs when `writes` has been iterated. If it rejects, so does the write. */
+  async write(writes: Iterable<EngineWrite>, beforeCommit?: () => Promise<void>): Promise<void> {
     invariant(this.#state === 'open', () => `write on an engine that is ${this.#state}`);
     this.#state = 'writing';
     try {
@@ -134,6 +135,7 @@ export class LevelEngine implements Engine {
       await this.#fillBatch(batch, writes);
       // LevelDB completes an empty batch without syncing.
       invariant(batch.length > 0, 'cannot sync an empty batch');
+      if (beforeCommit !== undefined) await beforeCommit();
       await this.#inTurn(async () => await batch.write({ sync: true }));
       this.#state = 'open';
     } catch (error) {

@@ -16,6 +16,13 @@ export type TableSample = {
 /** Steps by this fraction never fall into the rhythm of the keys. */
 const goldenRatio = 0.618_033_988_75;
 
+/** Returns `count` ascending positions, spread over `bytes`. */
+export function samplePositions(count: number, bytes: number): readonly number[] {
+  return Array.from({ length: count }, (_, at) =>
+    Math.floor(((at + (((at + 1) * goldenRatio) % 1)) / count) * bytes),
+  );
+}
+
 /** Returns the records at `count` bytes spread over a table, or undefined if it is gone. Verifies what it reads. */
 export async function sampleTable(
   path: string,
@@ -33,9 +40,9 @@ export async function sampleTable(
       return findRecord(table.read(block), position - block.position);
     };
     const records = [];
-    for (let number = 1; number <= count; number += 1) {
+    for (const position of samplePositions(count, bytes)) {
       await deps.breathe();
-      records.push(recordAt(((number - 1 + ((number * goldenRatio) % 1)) / count) * bytes));
+      records.push(recordAt(position));
     }
     return { first: recordAt(0).key, last: recordAt(bytes - 1).key, records };
   } finally {

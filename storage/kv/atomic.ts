@@ -15,7 +15,13 @@ import { noWrites } from './effects.ts';
 import type { AtomicCommand, AtomicResult, Expiry, Mutation, Value } from './model/command.ts';
 import type { KeyText } from './model/keyspace.ts';
 import { textOfBytes, userDataPrefix } from './model/keyspace.ts';
-import { decodeRecord, encodeRecord, recordVersionstamp } from './model/record.ts';
+import {
+  decodeRecord,
+  encodeRawRecord,
+  encodeRecord,
+  isLarge,
+  recordVersionstamp,
+} from './model/record.ts';
 import type { RecordText } from './model/record.ts';
 import { formatVersionstamp } from './model/versionstamp.ts';
 import { QueueCommit } from './queue/queue-commit.ts';
@@ -36,10 +42,13 @@ export const databaseNotFound = rejected('The database does not exist; it was dr
 /** The commit's versionstamp and log time. */
 export type CommitAt = { readonly versionstamp: Uint8Array; readonly now: WallMs };
 
+/** `hasRawValues` only saves work: apply converts large records anyway (`inRawForm`). */
+type AtomicAt = CommitAt & { readonly hasRawValues?: boolean };
+
 /** Evaluates `command` against `stored`, treating expired records as absent (N-3). Does not handle separate commits. */
 export function executeAtomic(
   command: AtomicCommand,
-  { versionstamp, now }: CommitAt,
+  { versionstamp, now, hasRawValues = false }: AtomicAt,
   stored: FindRecord,
 ): AtomicOutcome {
   const stampText = formatVersionstamp(versionstamp);
@@ -62,7 +71,7 @@ export function executeAtomic(
     return { result: { kind: 'conflict', failedChecks }, writes: noWrites };
 
   const tally: Tally = { readBytes: 0, reportedBytes: 0, values: [], missingEntries: [] };
-  const commit = { database: command.database, prefix, stampText, now, draft, tally };
+  const commit = { database: command.database, prefix, stampText, now, hasRawValues, draft, tally };
   let position = 0;
   for (const mutation of command.mutations) {
     const message = executeMutation(mutation, position, commit);
@@ -97,6 +106,7 @@ type Commit = {
   readonly prefix: KeyText;
   readonly stampText: string;
   readonly now: WallMs;
+  readonly hasRawValues: boolean;
   readonly draft: CommitDraft;
   readonly tally: Tally;
 };
@@ -107,9 +117,12 @@ function executeMutation(mutation: Mutation, position: number, commit: Commit): 
   const key = prefix + targetKey(mutation, stampText);
   switch (mutation.kind) {
     case 'set':
-    case 'setVersionstampedKey':
-      draft.put(key, encodeRecord(mutation.value, stampText, deadlineOf(mutation.expiry, now)));
+    case 'setVersionstampedKey': {
+      const encode =
+        commit.hasRawValues && isLarge(mutation.value) ? encodeRawRecord : encodeRecord;
+      draft.put(key, encode(mutation.value, stampText, deadlineOf(mutation.expiry, now)));
       return undefined;
+    }
     case 'delete':
       draft.put(key, undefined);
       return undefined;

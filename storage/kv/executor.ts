@@ -144,7 +144,8 @@ export class Executor {
       commitSeparately(command, index, this.#separateWrites);
       return { result: { kind: 'committed', versionstamp }, writes: this.#trackSeparate(now) };
     }
-    const outcome = executeAtomic(command, { versionstamp, now }, this.findVisible);
+    const { hasRawValues } = this.#separateWrites;
+    const outcome = executeAtomic(command, { versionstamp, now, hasRawValues }, this.findVisible);
     const { result, deletedRanges, blobOwners } = outcome;
     if (deletedRanges === undefined)
       return { result, writes: this.#track(outcome.writes, now, blobOwners) };

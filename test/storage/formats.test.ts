@@ -101,6 +101,7 @@ describe('a data directory that an earlier build wrote', () => {
     ['state-4', 'plain', RAISED - 1],
     ['state-5-migrating', 'migrating', RAISED + 1],
     ['state-5', 'checked', LAST],
+    ['state-5-values', 'checked', LAST],
   ])(
     'has all data of %s, and migrates to format 5 with the same state hash',
     async (name, format, last) => {

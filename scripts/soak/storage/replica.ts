@@ -6,10 +6,13 @@ import { silentLogger } from '../../../base/logger.ts';
 import {
   Generations,
   KvStateMachine,
-  LevelEngine,
   NodeDisk,
+  openDiskEngine,
   stateMachineDefaults,
 } from '../../../storage/index.ts';
+import type { Engine } from '../../../storage/index.ts';
+import { LevelEngine } from '../../../storage/engine/level-engine.ts';
+import { ValueLogEngine } from '../../../storage/engine/value-log/value-log-engine.ts';
 import { immediateClock } from '../../../test/support/immediate-clock.ts';
 
 const mib = 1024 * 1024;
@@ -67,11 +70,15 @@ export class Replica {
 
   static async open(place: Place): Promise<Replica> {
     const clock = new TickedClock();
-    const openEngine = async (path: string): Promise<LevelEngine> =>
-      await LevelEngine.open({ path, ...(place.hasSmallTables && smallTables) }, { clock });
+    const disk = new NodeDisk();
+    // Small tables are meant to fill many levels, so they get the large values too.
+    const openEngine = async (path: string): Promise<Engine> =>
+      place.hasSmallTables
+        ? await LevelEngine.open({ path, ...smallTables }, { clock })
+        : await openDiskEngine({ path, fileBytesMax: 2 * mib }, { disk, clock });
     const generations = await Generations.open(
       { directory: place.directory },
-      { disk: new NodeDisk(), openEngine, logger: silentLogger },
+      { disk, openEngine, logger: silentLogger },
     );
     // The next apply or checkpoint throws the failure.
     const deps = {
@@ -91,6 +98,17 @@ export class Replica {
       0,
       counts.split(' ').findLastIndex((count) => Number(count) > 0),
     );
+  }
+
+  /** Collects the oldest value file, beside any checkpoint. Returns false if there is none. */
+  async collectValues(): Promise<boolean> {
+    const { engine } = this.#generations;
+    if (!(engine instanceof ValueLogEngine)) return false;
+    const [oldest] = engine.fileLengths.keys();
+    if (oldest === undefined) return false;
+    const isCollected = await engine.collect(oldest, async () => await Promise.resolve());
+    await engine.removeObsolete();
+    return isCollected;
   }
 
   /** A crash loses what was applied since the last one. */

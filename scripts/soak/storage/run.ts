@@ -42,6 +42,7 @@ const zeros = {
   restarts: 0,
   crashes: 0,
   migrations: 0,
+  collectedFiles: 0,
   deepestLevel: 0,
 };
 
@@ -138,6 +139,7 @@ class Soak {
       for (let share = 0.04; chance(random, share); share = 0.4) this.#openList();
       await this.#stepLists();
     }
+    if (this.#round % 2 === 0 && (await this.#leader.collectValues())) totals.collectedFiles += 1;
     await this.#checkpoint;
     if (chance(random, 0.3)) await this.#expire();
     this.#getSome();

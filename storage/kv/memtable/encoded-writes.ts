@@ -51,6 +51,10 @@ export class EncodedWrites {
     return this.#keys;
   }
 
+  get hasRawValues(): boolean {
+    return this.#hasRawValues;
+  }
+
   /** With `hasRawValues`, records added afterwards are converted by `inRawForm`. */
   clear(hasRawValues = false): void {
     this.#hasRawValues = hasRawValues;

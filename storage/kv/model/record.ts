@@ -55,13 +55,26 @@ export function encodeRecord(value: Value, versionstamp: string, expiresAt?: num
   return `${number + expiringOffset}${versionstamp}${deadline}${text}`;
 }
 
+/** Equivalent to `inRawForm` of `encodeRecord`, for a large value. */
+export function encodeRawRecord(
+  value: Value,
+  versionstamp: string,
+  expiresAt?: number,
+): RecordText {
+  const header = encodeRecord({ ...value, bytes: new Uint8Array() }, versionstamp, expiresAt);
+  return withRawValue(header, value.bytes);
+}
+
 /** Returns the record as cluster version 2 stores it: large user values become raw, all else is unchanged. */
 export function inRawForm(key: KeyText, record: RecordText): RecordText {
   if (record.length < rawBytesMin || !isUserDataKey(key) || isRaw(record)) return record;
   if (valueBytesOf(record) < rawBytesMin) return record;
-  const first = String.fromCharCode(record.charCodeAt(0) + rawOffset);
-  const value = asBuffer(decodeRecord(record).value.bytes).toString('latin1');
-  return first + record.slice(1, headerLength(record)) + value;
+  return withRawValue(record.slice(0, headerLength(record)), decodeRecord(record).value.bytes);
+}
+
+function withRawValue(header: string, bytes: Uint8Array): RecordText {
+  const first = String.fromCharCode(header.charCodeAt(0) + rawOffset);
+  return first + header.slice(1) + asBuffer(bytes).toString('latin1');
 }
 
 /** Returns true if `inRawForm` stores this value raw. */

@@ -1,11 +1,11 @@
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { silentLogger } from '../../../base/logger.ts';
 import { Compactor } from '../../../storage/compaction/compactor.ts';
 import { NodeDisk } from '../../../storage/disk/node-disk.ts';
 import type { EngineWrite } from '../../../storage/engine/engine.ts';
-import { LevelEngine } from '../../../storage/engine/level-engine.ts';
+import { openDiskEngine } from '../../../storage/engine/value-log/value-log-engine.ts';
 import { CorruptionError } from '../../../storage/errors.ts';
 import { TurningClock } from '../../support/manual-clock.ts';
 import { flipBits } from '../../support/storage/file-damage.ts';
@@ -29,13 +29,14 @@ class HurriedClock extends TurningClock {
   }
 }
 
-/** A LevelDB with 7 MiB in tables of 1 MiB. */
-async function setUp() {
+/** A LevelDB with 7 MiB in tables of 1 MiB, or with `isRaw` 5 MiB in value files. */
+async function setUp({ isRaw = false } = {}) {
   const path = mkdtempSync(`${tmpdir()}/kvorum-compactor-`);
   const clock = new HurriedClock();
-  const options = { path, writeBufferBytes: mib, tableBytesMax: mib };
+  const options = { path, writeBufferBytes: mib, tableBytesMax: mib, fileBytesMax: mib };
+  const deps = { disk: new NodeDisk(), clock };
   const world = {
-    engine: await LevelEngine.open(options, { clock }),
+    engine: await openDiskEngine(options, deps),
     writes: 0,
     ticks: 0,
     hasRoom: true,
@@ -54,7 +55,11 @@ async function setUp() {
       const writes = numbers.flatMap((number): EngineWrite[] => {
         const [key, next] = [keyOf(number), valueOf(number)];
         if (next === 'keep') return [];
-        return [next === undefined ? { kind: 'delete', key } : { kind: 'put', key, value: next }];
+        return [
+          next === undefined
+            ? { kind: 'delete', key }
+            : { kind: 'put', key, value: next, isRaw: isRaw && next.length > 100 },
+        ];
       });
       if (writes.length > 0) await world.engine.write(writes);
       world.writes += 1;
@@ -62,7 +67,7 @@ async function setUp() {
   };
   const tableBytes = () =>
     readdirSync(path)
-      .filter((name) => name.endsWith('.ldb'))
+      .filter((name) => /\.(?:ldb|values)$/.test(name))
       .reduce(
         (sum, name) => sum + (statSync(`${path}/${name}`, { throwIfNoEntry: false })?.size ?? 0),
         0,
@@ -90,33 +95,38 @@ async function setUp() {
   };
   const restart = async () => {
     await world.engine.close();
-    world.engine = await LevelEngine.open(options, { clock });
+    world.engine = await openDiskEngine(options, deps);
   };
   await write(() => value);
   await world.engine.compact({ first: '', last: 'z' });
   return { world, write, tableBytes, start, tick, until, restart, failures, rounds };
 }
 
-test.each([
-  ['scattered deletes', (number: number) => (number % 10 === 0 ? 'keep' : undefined)],
-  ['a deleted range', (number: number) => (number < count / 10 ? 'keep' : undefined)],
-  ['smaller values', (number: number) => (number % 20 === 0 ? 'keep' : 'small')],
-])('space comes back after %s, also across a restart', async (_, valueOf) => {
-  const { world, write, tableBytes, tick, restart, rounds, failures } = await setUp();
-  const before = tableBytes();
-  await write(valueOf);
-  await restart();
-  await tick();
-  expect(tableBytes()).toBeLessThan(0.2 * before);
-  for (let number = 0; number < count; number += 1) {
-    const expected = valueOf(number);
-    if (world.engine.get(keyOf(number)) !== (expected === 'keep' ? value : expected))
-      throw new Error(`key ${number} is wrong`);
-  }
-  const roundCount = rounds.length;
-  world.writes += 1;
-  await tick();
-  expect([rounds.length, failures]).toEqual([roundCount, []]);
+describe.each([
+  ['tables', false],
+  ['value files', true],
+])('in %s', (_where, isRaw) => {
+  test.each([
+    ['scattered deletes', (number: number) => (number % 10 === 0 ? 'keep' : undefined)],
+    ['a deleted range', (number: number) => (number < count / 10 ? 'keep' : undefined)],
+    ['smaller values', (number: number) => (number % 20 === 0 ? 'keep' : 'small')],
+  ])('space comes back after %s, also across a restart', async (_, valueOf) => {
+    const { world, write, tableBytes, tick, restart, rounds, failures } = await setUp({ isRaw });
+    const before = tableBytes();
+    await write(valueOf);
+    await restart();
+    await tick();
+    expect(tableBytes()).toBeLessThan(0.2 * before);
+    for (let number = 0; number < count; number += 1) {
+      const expected = valueOf(number);
+      if (world.engine.get(keyOf(number)) !== (expected === 'keep' ? value : expected))
+        throw new Error(`key ${number} is wrong`);
+    }
+    const roundCount = rounds.length;
+    world.writes += 1;
+    await tick();
+    expect([rounds.length, failures]).toEqual([roundCount, []]);
+  });
 });
 
 test('overwrites of the same size are left to LevelDB', async () => {
@@ -124,6 +134,19 @@ test('overwrites of the same size are left to LevelDB', async () => {
   await write(() => 'w\u00e8'.repeat(400));
   await tick();
   expect(rounds).toEqual([]);
+});
+
+test('overwritten values leave the value log, once there is room to move the live ones', async () => {
+  const { world, write, tick } = await setUp({ isRaw: true });
+  const before = world.engine.valueBytes;
+  await write((number) => (number % 4 === 0 ? 'keep' : 'w\u00e8'.repeat(400)));
+  world.hasRoom = false;
+  await tick();
+  expect(world.engine.valueBytes).toBe(1.75 * before);
+  world.hasRoom = true;
+  await tick();
+  expect(world.engine.valueBytes).toBeLessThan(1.1 * before);
+  expect(world.engine.get(keyOf(0))).toBe(value);
 });
 
 test('deletion markers with nothing below them are removed', async () => {

@@ -48,6 +48,8 @@ import {
 import { encodeSegmentHeader, segmentSalt } from '../../../storage/wal/segment-header.ts';
 import { encodeMarkerFrame } from '../../../storage/wal/snapshot-marker.ts';
 import { textOfCommit } from './change-text.ts';
+import type { EngineWrite } from '../../../storage/engine/engine.ts';
+import { pointerTo, putFileRecord, putValueRecord } from '../../../storage/engine/value-log/value-index.ts';
 import { regionalMembership } from './golden-regions.ts';
 import { CLUSTER_ID, NODE_ID, FrozenClock, makeEntry, makeHardState } from '../wal/log-fixtures.ts';
 import { seededRandom } from '../seeded-random.ts';
@@ -141,6 +143,7 @@ export async function encodeExamples(): Promise<ReadonlyMap<string, Uint8Array>>
   const stamp = formatVersionstamp(versionstamp);
   const indexKey = expiryKey({ dataKey, expiresAt, versionstamp: stamp });
   const userKey = userDataPrefix(0) + textOfBytes(key);
+  const placed = { file: 2, position: 4096, length: 3072 };
   const record = encodeRecord(value, formatVersionstamp(versionstamp));
   const large = { bytes: new Uint8Array(2048).fill(0xff), encoding: 'bytes' } as const;
   const largeRecord = encodeRecord(large, formatVersionstamp(versionstamp));
@@ -170,6 +173,9 @@ export async function encodeExamples(): Promise<ReadonlyMap<string, Uint8Array>>
       bytesOfText(encodeRecord(value, formatVersionstamp(versionstamp), expiresAt)),
     ],
     ['envelope', bytesOfText(withEnvelope({ kind: 'put', key: userKey, value: record }).value)],
+    ['value-pointer', bytesOfText(pointerTo(placed))],
+    ['value-file-record', keyAndValueOf(putFileRecord(2, 7168))],
+    ['value-record', keyAndValueOf(putValueRecord({ ...placed, key: userKey }))],
     ['raw-record', bytesOfText(inRawForm(userKey, largeRecord).slice(0, 24))],
     [
       'command-version',
@@ -318,4 +324,8 @@ async function encodeSnapshot(): Promise<readonly (readonly [string, Uint8Array]
 async function encodeJournal(): Promise<readonly EngineWrite[]> {
   const journal = await ApplyJournal.open(new MemoryEngine(), asLogIndex(0));
   return journal.record({ first: asLogIndex(1), last: asLogIndex(258) });
+}
+
+function keyAndValueOf(write: EngineWrite): Uint8Array {
+  return bytesOfText(write.key + (write.kind === 'put' ? write.value : ''));
 }

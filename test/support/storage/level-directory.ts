@@ -3,6 +3,7 @@ import { silentLogger } from '../../../base/logger.ts';
 import { NodeDisk } from '../../../storage/disk/node-disk.ts';
 import { Generations } from '../../../storage/engine/generations.ts';
 import { LevelEngine } from '../../../storage/engine/level-engine.ts';
+import { openDiskEngine } from '../../../storage/engine/value-log/value-log-engine.ts';
 import { immediateClock } from '../immediate-clock.ts';
 
 export async function openLevelEngine(path: string): Promise<LevelEngine> {
@@ -10,6 +11,8 @@ export async function openLevelEngine(path: string): Promise<LevelEngine> {
 }
 
 export async function openLevelDirectory(directory: string): Promise<Generations> {
-  const deps = { disk: new NodeDisk(), openEngine: openLevelEngine, logger: silentLogger };
-  return await Generations.open({ directory }, deps);
+  const disk = new NodeDisk();
+  const openEngine = async (path: string) =>
+    await openDiskEngine({ path }, { disk, clock: immediateClock });
+  return await Generations.open({ directory }, { disk, openEngine, logger: silentLogger });
 }

@@ -1,0 +1,164 @@
+/**
+ * The records with which LevelDB locates large values. Numbers are hex, and docs/internals/formats.md has examples.
+ *
+ *     pointer        the value's own key   06, file, position, length
+ *     file record    7f "f", file          CRC, length
+ *     value record   7f "v", file, end     CRC, length, key
+ *
+ * Value records list what a file holds, so that its garbage can be told from its live values. Their keys sort after
+ * `keysEnd`, so no scan of the state sees them. A damaged pointer needs no CRC: the value's own checksum fails.
+ */
+import { crc32 } from 'node:zlib';
+import { CorruptionError } from '../../errors.ts';
+import type { Engine, EngineRange, EngineSnapshot, EngineWrite } from '../engine.ts';
+
+export type ValuePlace = {
+  readonly file: number;
+  readonly position: number;
+  readonly length: number;
+};
+export type PlacedValue = ValuePlace & { readonly key: string };
+
+type Pair = readonly [key: string, value: string];
+
+/** No other stored value begins with this byte. */
+const pointerByte = 6;
+const digits = 8;
+const filePrefix = '\x7ff';
+const valuePrefix = '\x7fv';
+/** Sorts after every hex digit. */
+const afterDigits = 'g';
+const recordsPerRead = 500;
+
+export function isPointer(stored: string): boolean {
+  return stored.charCodeAt(0) === pointerByte;
+}
+
+export function pointerTo({ file, position, length }: ValuePlace): string {
+  return String.fromCharCode(pointerByte) + hex(file) + hex(position) + hex(length);
+}
+
+/** The fields of a damaged pointer may be NaN. */
+export function placeOf(pointer: string): ValuePlace {
+  return {
+    file: numberAt(pointer, 1),
+    position: numberAt(pointer, 1 + digits),
+    length: numberAt(pointer, 1 + 2 * digits),
+  };
+}
+
+export function putFileRecord(file: number, length: number): EngineWrite {
+  return putChecked(filePrefix + hex(file), hex(length));
+}
+
+export function putValueRecord(value: PlacedValue): EngineWrite {
+  return putChecked(keyOfValueRecord(value), hex(value.length) + value.key);
+}
+
+/** Deletes the records of a file, all of whose values are given. */
+export function* deleteRecords(
+  file: number,
+  values: readonly ValuePlace[],
+): Generator<EngineWrite> {
+  yield { kind: 'delete', key: filePrefix + hex(file) };
+  for (const value of values) yield { kind: 'delete', key: keyOfValueRecord(value) };
+}
+
+/** Returns the durable length of each file, by ascending number. Like all readers here, throws `CorruptionError`. */
+export async function readFileLengths(engine: Engine): Promise<ReadonlyMap<number, number>> {
+  const range = { start: filePrefix, end: filePrefix + afterDigits, reverse: false };
+  const lengths = await readAll(engine, range, (pair): readonly [number, number] => [
+    numberAt(pair[0], filePrefix.length),
+    numberAt(checked(pair), 0),
+  ]);
+  return new Map(lengths);
+}
+
+/** Returns all values of a file in order. They must cover its `length`, or removing it might lose a live one. */
+export async function readValues(
+  engine: Engine,
+  file: number,
+  length: number,
+): Promise<readonly PlacedValue[]> {
+  const values = await readAll(engine, valuesAfter(file, 0), decodeValueRecord);
+  const end = values.reduce(
+    (before, value) => (value.position === before ? before + value.length : Number.NaN),
+    0,
+  );
+  if (end !== length) throw damage(`the records of value file ${file} do not cover it`);
+  return values;
+}
+
+/** Returns the value that covers `position` in a file, if any. */
+export async function findValueAt(
+  snapshot: EngineSnapshot,
+  { file, position }: Omit<ValuePlace, 'length'>,
+): Promise<PlacedValue | undefined> {
+  const iterator = snapshot.iterate(valuesAfter(file, position));
+  try {
+    const [pair] = await iterator.next(1);
+    return pair && decodeValueRecord(pair);
+  } finally {
+    await iterator.close();
+  }
+}
+
+async function readAll<Item>(
+  engine: Engine,
+  range: EngineRange,
+  decode: (pair: Pair) => Item,
+): Promise<readonly Item[]> {
+  const snapshot = engine.snapshot();
+  const iterator = snapshot.iterate(range);
+  const items: Item[] = [];
+  try {
+    for (;;) {
+      const pairs = await iterator.next(recordsPerRead);
+      if (pairs.length === 0) return items;
+      items.push(...pairs.map(decode));
+    }
+  } finally {
+    await iterator.close();
+    snapshot.close();
+  }
+}
+
+/** The records of the values that end after `position`. */
+function valuesAfter(file: number, position: number): EngineRange {
+  const prefix = valuePrefix + hex(file);
+  return { start: prefix + hex(position + 1), end: prefix + afterDigits, reverse: false };
+}
+
+function keyOfValueRecord({ file, position, length }: ValuePlace): string {
+  return valuePrefix + hex(file) + hex(position + length);
+}
+
+function decodeValueRecord(pair: Pair): PlacedValue {
+  const text = checked(pair);
+  const length = numberAt(text, 0);
+  const file = numberAt(pair[0], valuePrefix.length);
+  const end = numberAt(pair[0], valuePrefix.length + digits);
+  return { file, position: end - length, length, key: text.slice(digits) };
+}
+
+function putChecked(key: string, text: string): EngineWrite {
+  return { kind: 'put', key, value: hex(crc32(key + text)) + text };
+}
+
+function checked([key, stored]: Pair): string {
+  const text = stored.slice(digits);
+  if (numberAt(stored, 0) === crc32(key + text)) return text;
+  throw damage('a record of the value log does not match its checksum');
+}
+
+function hex(value: number): string {
+  return value.toString(16).padStart(digits, '0');
+}
+
+function numberAt(text: string, at: number): number {
+  return Number(`0x${text.slice(at, at + digits)}`);
+}
+
+function damage(what: string): CorruptionError {
+  return new CorruptionError(`the state is damaged: ${what}`);
+}
