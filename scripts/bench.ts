@@ -2,7 +2,16 @@
 import { runScenario } from './lib/runner.ts';
 
 await runScenario('bench', {
+  all: [
+    'etcd, embedded and scale, and the plot of the README',
+    () => import('./bench/scenarios/all.ts'),
+  ],
   etcd: ['throughput and latency compared with etcd', () => import('./bench/scenarios/etcd.ts')],
+  embedded: [
+    "the embedded database compared with Deno's SQLite",
+    () => import('./bench/scenarios/embedded.ts'),
+  ],
+  scale: ['cost of ten times the keys', () => import('./bench/scenarios/scale.ts')],
   check: [
     'CPU per operation compared with the stored baseline',
     () => import('./bench/scenarios/check.ts'),

@@ -43,10 +43,10 @@ export function kvorumDialect(valueBytes: number): Dialect {
       responseBytesMin: valueBytes,
       accepts: acceptAny,
     }),
-    list: (key) => ({
+    list: (key, count = listEntries) => ({
       path: listPath,
-      message: list.key(0, key).key(1, key + listEntries).message,
-      responseBytesMin: listEntries * valueBytes,
+      message: list.key(0, key).key(1, key + count).message,
+      responseBytesMin: count * valueBytes,
       accepts: acceptAny,
     }),
     atomic: ([first, second], value) =>

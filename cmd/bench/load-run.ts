@@ -94,7 +94,12 @@ class Run {
       return;
     }
     this.#inFlight += 1;
-    caller.begin(operation, this.#clock.monotonic());
+    this.call(caller, operation, this.#clock.monotonic());
+  }
+
+  /** Sends a request of the operation that `caller` began at `sentMs`. */
+  call(caller: Caller, operation: Operation, sentMs: number): void {
+    caller.begin(operation, sentMs);
     this.#client.call(operation.path, operation.message, caller);
   }
 
@@ -164,7 +169,10 @@ class Caller implements CallHandler {
 
   onEnd(end: CallEnd): void {
     const isComplete = this.#responseBytes >= (this.#operation?.responseBytesMin ?? 0);
-    this.#run.done(this, this.#sentMs, failureOf(end, isComplete && this.#accepted));
+    const failure = failureOf(end, isComplete && this.#accepted);
+    const next = failure === undefined ? this.#operation?.followUp?.() : undefined;
+    if (next === undefined) this.#run.done(this, this.#sentMs, failure);
+    else this.#run.call(this, next, this.#sentMs);
   }
 }
 

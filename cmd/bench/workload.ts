@@ -14,6 +14,8 @@ export type Operation = {
   readonly responseBytesMin: number;
   /** Returns false if a successful response has unexpected content. */
   readonly accepts: (message: Uint8Array) => boolean;
+  /** Returns a request that is sent after this one succeeds. Both count as one operation. */
+  readonly followUp?: () => Operation;
 };
 
 /** Returns the next request, or undefined when there are no more. */
@@ -41,8 +43,8 @@ export type LoadShape = {
 export interface Dialect {
   put(key: number, value: Uint8Array): Operation;
   get(key: number, consistency: 'strong' | 'eventual'): Operation;
-  /** A strong read of `listEntries` entries, starting at `key`. */
-  list(key: number): Operation;
+  /** A strong read of `count` entries, at most and by default `listEntries`, starting at `key`. */
+  list(key: number, count?: number): Operation;
   /** Checks that a key that is never written is absent, then sets both keys. */
   atomic(keys: readonly [number, number], value: Uint8Array): Operation;
   /** Not on the hot path. */
@@ -82,9 +84,9 @@ export function startWorkload(
 /** Generates requests that set every key once. */
 export function startFill(
   shape: LoadShape,
-  deps: { dialect: Dialect; random: Random },
+  deps: { dialect: Dialect; random: Random; nextValue?: (() => Uint8Array) | undefined },
 ): NextOperation {
-  const nextValue = makeValues(shape, deps.random);
+  const { nextValue = makeValues(shape, deps.random) } = deps;
   const batch = Math.min(fillBatchMax, Math.max(1, Math.floor(fillBytesMax / shape.valueBytes)));
   let next = 0;
   return () => {

@@ -8,17 +8,17 @@ import { LoadClient } from '../../net/grpc/load-client.ts';
 import { ConnectError } from '../../net/socket/errors.ts';
 import { findEtcdLeader, isEtcdServing, planEtcdNodes } from './etcd-nodes.ts';
 import { etcdDialect } from './load/etcd-dialect.ts';
+import { makeMixedValues, valueBytes } from './load/workloads.ts';
 import type { Processes } from './processes.ts';
 
 export const clock = new SystemClock();
 export const random = new SystemRandom();
-/** The size of every value that a benchmark writes. */
-export const valueBytes = 100;
+export { valueBytes };
 
 const defaultBasePort = 25_790;
 /** From the ports of etcd to those of Kvorum. */
 const kvorumPortOffset = 722;
-const fillMsMax = 600_000;
+const fillMsMax = 3_600_000;
 const quiet = '--log-level=error';
 
 export type ClusterName = 'etcd' | 'kvorum';
@@ -44,9 +44,12 @@ export async function waitFor<T>(
   return value;
 }
 
-export async function connectTo(endpoint: string, connections: number): Promise<LoadClient> {
+export async function connectTo(
+  endpoint: string | readonly string[],
+  connections: number,
+): Promise<LoadClient> {
   return await LoadClient.open(
-    { endpoints: [endpoint], connectionsPerEndpoint: connections },
+    { endpoints: [endpoint].flat(), connectionsPerEndpoint: connections },
     { clock },
   );
 }
@@ -54,11 +57,17 @@ export async function connectTo(endpoint: string, connections: number): Promise<
 /** Writes each of `keys` keys once, through the node at `endpoint`. */
 export async function fillThrough(
   endpoint: string,
-  fill: { readonly keys: number; readonly dialect: Dialect; readonly concurrency: number },
+  fill: {
+    readonly keys: number;
+    readonly dialect: Dialect;
+    readonly concurrency: number;
+    readonly hasMixedSizes?: boolean;
+  },
 ): Promise<void> {
   const { keys, dialect, concurrency } = fill;
   const client = await connectTo(endpoint, 4);
-  const next = startFill({ keys, valueBytes }, { dialect, random });
+  const nextValue = fill.hasMixedSizes === true ? makeMixedValues(random) : undefined;
+  const next = startFill({ keys, valueBytes }, { dialect, random, nextValue });
   const options = { concurrency, warmupMs: 0, durationMs: fillMsMax };
   const { errors } = await runLoad(next, options, { client, clock }).finally(() => client.close());
   if (Object.keys(errors).length > 0)
@@ -67,6 +76,7 @@ export async function fillThrough(
 
 export class BenchCluster {
   readonly name: ClusterName;
+  readonly dialectFor: (valueBytes: number) => Dialect;
   readonly dialect: Dialect;
   readonly endpoints: readonly string[];
   readonly #options: BenchClusterOptions;
@@ -81,7 +91,8 @@ export class BenchCluster {
   constructor(name: ClusterName, options: BenchClusterOptions) {
     const { processes, basePort = defaultBasePort, flags = [] } = options;
     this.name = name;
-    this.dialect = name === 'etcd' ? etcdDialect(valueBytes) : kvorumDialect(valueBytes);
+    this.dialectFor = name === 'etcd' ? etcdDialect : kvorumDialect;
+    this.dialect = this.dialectFor(valueBytes);
     this.#options = options;
     this.#kvorumPort = basePort + kvorumPortOffset;
     if (name === 'etcd') {
@@ -159,8 +170,9 @@ export class BenchCluster {
   }
 
   /** Writes each of `keys` keys once. */
-  async fill(keys: number): Promise<void> {
-    await fillThrough(await this.findLeader(), { keys, dialect: this.dialect, concurrency: 8 });
+  async fill(keys: number, hasMixedSizes = false): Promise<void> {
+    const fill = { keys, hasMixedSizes, dialect: this.dialect, concurrency: 8 };
+    await fillThrough(await this.findLeader(), fill);
   }
 
   /** Named by port, because two Kvorum clusters may share `processes`. */

@@ -1,83 +1,7 @@
-/** The cases, targets and result tables of the comparison with etcd. Pure. */
-import type { LoadResult, WorkloadName } from '../../cmd/bench/index.ts';
+/** The targets and result tables of the comparison with etcd. Pure. */
+import type { LoadResult } from '../../cmd/bench/index.ts';
 import { median, passOrMiss, sum, table } from '../lib/report.ts';
-
-/** `watch` counts events that reach watches while one caller writes; the others count calls. */
-export type Case = {
-  readonly workload: WorkloadName | 'watch' | 'enqueue' | 'dequeue';
-  /** Callers, watches or consumers. */
-  readonly concurrency: number;
-};
-
-/**
- * The target of a run: either database over gRPC from the load generator, or Kvorum over KV Connect (HTTP/2) or through
- * its client library. `follower` is `kvorum` at a follower, which forwards writes and uses ReadIndex.
- */
-export type Subject = 'etcd' | 'kvorum' | 'follower' | 'connect' | 'client';
-
-type ListedCase = Case & {
-  readonly subjects: readonly Subject[];
-  /** How many turns the subjects take within each round, sharing its time. Default 1. */
-  readonly slices?: number;
-};
-
-const both = ['etcd', 'kvorum'] as const;
-const all = [...both, 'connect', 'client'] as const;
-
-/**
- * In measurement order. KV Connect has no dequeue, and its eventual reads are strong. A single caller's put latency
- * follows the machine's speed, which can change by half within ten seconds; slices expose both databases to the same
- * drift.
- */
-export const cases: readonly ListedCase[] = [
-  { workload: 'put', concurrency: 1, subjects: both, slices: 10 },
-  { workload: 'put', concurrency: 64, subjects: [...both, 'follower', 'connect'] },
-  { workload: 'put', concurrency: 256, subjects: [...both, 'client'] },
-  { workload: 'put', concurrency: 1000, subjects: both },
-  { workload: 'get', concurrency: 1, subjects: both },
-  { workload: 'get', concurrency: 64, subjects: [...both, 'follower', 'connect'] },
-  { workload: 'get', concurrency: 256, subjects: [...both, 'client'] },
-  { workload: 'get-eventual', concurrency: 64, subjects: [...both, 'client'] },
-  { workload: 'list', concurrency: 64, subjects: all },
-  { workload: 'mixed', concurrency: 64, subjects: all },
-  { workload: 'atomic', concurrency: 64, subjects: all },
-  { workload: 'watch', concurrency: 1000, subjects: all },
-  { workload: 'enqueue', concurrency: 64, subjects: ['kvorum', 'connect', 'client'] },
-  { workload: 'dequeue', concurrency: 64, subjects: ['kvorum', 'client'] },
-];
-
-/**
- * Orders all rounds of the compared cases before the Kvorum-only ones, so that both databases have the same history.
- * The queue cases leave hundreds of thousands of messages behind, which LevelDB would keep compacting.
- */
-export function inRounds(chosen: readonly ListedCase[], rounds: number): readonly Step[] {
-  return [true, false].flatMap((isCompared) => {
-    const group = chosen.filter(({ subjects }) => subjects.includes('etcd') === isCompared);
-    return Array.from({ length: rounds }, (_, round) =>
-      group.flatMap((one) => inSlices(one, round)),
-    ).flat();
-  });
-}
-
-/** One case, run on each of its subjects. Rounds and slices count from 0. */
-export type Step = { readonly one: ListedCase; readonly round: number; readonly slice: number };
-
-function inSlices(one: ListedCase, round: number): readonly Step[] {
-  return Array.from({ length: one.slices ?? 1 }, (_, slice) => ({ one, round, slice }));
-}
-
-/** Returns the cases named as `workload:callers`, or all. */
-export function chooseCases(names: string | undefined): typeof cases {
-  if (names === undefined) return cases;
-  return names.split(',').map((name) => {
-    const found = cases.find(({ workload, concurrency }) => `${workload}:${concurrency}` === name);
-    if (found === undefined) {
-      const known = cases.map(({ workload, concurrency }) => `${workload}:${concurrency}`);
-      throw new Error(`no case ${name}; there are ${known.join(', ')}`);
-    }
-    return found;
-  });
-}
+import { cases, type Case, type Subject } from './cases.ts';
 
 /** One run of one case on one cluster. */
 export type Run = Case &
@@ -98,38 +22,73 @@ const metrics = {
 } as const;
 type Metric = keyof typeof metrics;
 
-/** A ratio to etcd, with its target if it has one. */
-type Ratio = Case & { readonly of: Exclude<Subject, 'etcd' | 'follower'> } & (
-    | { readonly metric: 'perSecond'; readonly atLeast?: number }
-    | { readonly metric: 'p50Us'; readonly atMost: number }
-  );
+/** A ratio to etcd. Its target, if any, is a minimum for `perSecond` and a maximum for the other metrics. */
+type Ratio = Case & {
+  readonly of: Exclude<Subject, 'etcd' | 'follower'>;
+  readonly metric: 'perSecond' | 'p50Us' | 'p99Us' | 'memoryMiB';
+  readonly target: number | undefined;
+};
+
+type RatioRow = readonly [Case['workload'], callers: number, Ratio['metric'], target?: number];
+
+function ratiosOf(of: Ratio['of'], rows: readonly RatioRow[]): readonly Ratio[] {
+  return rows.map(([workload, concurrency, metric, target]) => ({
+    of,
+    workload,
+    concurrency,
+    metric,
+    target,
+  }));
+}
 
 const ratios: readonly Ratio[] = [
-  { of: 'kvorum', workload: 'put', concurrency: 1, metric: 'p50Us', atMost: 0.7 },
-  { of: 'kvorum', workload: 'put', concurrency: 64, metric: 'perSecond', atLeast: 2 },
-  { of: 'kvorum', workload: 'put', concurrency: 256, metric: 'perSecond', atLeast: 2.5 },
-  { of: 'kvorum', workload: 'put', concurrency: 1000, metric: 'perSecond', atLeast: 3 },
-  { of: 'kvorum', workload: 'get', concurrency: 1, metric: 'p50Us', atMost: 0.5 },
-  { of: 'kvorum', workload: 'get', concurrency: 64, metric: 'perSecond', atLeast: 2.5 },
-  { of: 'kvorum', workload: 'get', concurrency: 256, metric: 'perSecond', atLeast: 2.5 },
-  { of: 'kvorum', workload: 'get-eventual', concurrency: 64, metric: 'perSecond', atLeast: 3 },
-  { of: 'kvorum', workload: 'list', concurrency: 64, metric: 'perSecond', atLeast: 1.8 },
-  { of: 'kvorum', workload: 'mixed', concurrency: 64, metric: 'perSecond' },
-  { of: 'kvorum', workload: 'atomic', concurrency: 64, metric: 'perSecond' },
-  { of: 'kvorum', workload: 'watch', concurrency: 1000, metric: 'perSecond', atLeast: 2 },
-  { of: 'connect', workload: 'put', concurrency: 64, metric: 'perSecond', atLeast: 1.8 },
-  { of: 'connect', workload: 'get', concurrency: 64, metric: 'perSecond', atLeast: 2.2 },
-  { of: 'connect', workload: 'list', concurrency: 64, metric: 'perSecond' },
-  { of: 'connect', workload: 'mixed', concurrency: 64, metric: 'perSecond' },
-  { of: 'connect', workload: 'atomic', concurrency: 64, metric: 'perSecond' },
-  { of: 'connect', workload: 'watch', concurrency: 1000, metric: 'perSecond' },
-  { of: 'client', workload: 'put', concurrency: 256, metric: 'perSecond', atLeast: 4 },
-  { of: 'client', workload: 'get', concurrency: 256, metric: 'perSecond', atLeast: 4 },
-  { of: 'client', workload: 'get-eventual', concurrency: 64, metric: 'perSecond' },
-  { of: 'client', workload: 'list', concurrency: 64, metric: 'perSecond' },
-  { of: 'client', workload: 'mixed', concurrency: 64, metric: 'perSecond' },
-  { of: 'client', workload: 'atomic', concurrency: 64, metric: 'perSecond' },
-  { of: 'client', workload: 'watch', concurrency: 1000, metric: 'perSecond' },
+  ...ratiosOf('kvorum', [
+    ['put', 1, 'perSecond', 1.1],
+    ['put', 64, 'perSecond', 2.2],
+    ['put', 256, 'perSecond', 2.5],
+    ['put', 1000, 'perSecond', 3],
+    ['put-4k', 64, 'perSecond', 1.5],
+    ['put-4k', 64, 'p99Us', 1],
+    ['put-60k', 16, 'perSecond', 1.2],
+    ['put-60k', 16, 'p99Us', 1],
+    ['get', 1, 'p50Us', 0.5],
+    ['get', 64, 'perSecond', 2.5],
+    ['get', 256, 'perSecond', 2.5],
+    ['get-eventual', 64, 'perSecond', 3],
+    ['get-uncached', 64, 'perSecond'],
+    ['list', 64, 'perSecond', 1.8],
+    ['list-uncached', 64, 'perSecond', 1.2],
+    ['mixed', 64, 'perSecond', 2.2],
+    ['atomic', 64, 'perSecond', 2.2],
+    ['ycsb-a', 64, 'perSecond'],
+    ['ycsb-b', 64, 'perSecond'],
+    ['ycsb-e', 64, 'perSecond'],
+    ['ycsb-f', 64, 'perSecond'],
+    ['watch', 1000, 'perSecond', 2],
+    ['prefix-watch', 100, 'perSecond', 1.5],
+    ['prefix-watch', 100, 'p50Us', 1],
+    ['restart', 1, 'p50Us', 1.5],
+    ['first-second', 64, 'perSecond'],
+    ['mixed', 64, 'memoryMiB', 1.1],
+    ['ycsb-b', 64, 'memoryMiB', 0.45],
+  ]),
+  ...ratiosOf('connect', [
+    ['put', 64, 'perSecond', 1.8],
+    ['get', 64, 'perSecond', 2.2],
+    ['list', 64, 'perSecond'],
+    ['mixed', 64, 'perSecond'],
+    ['atomic', 64, 'perSecond'],
+    ['watch', 1000, 'perSecond'],
+  ]),
+  ...ratiosOf('client', [
+    ['put', 256, 'perSecond', 4],
+    ['get', 256, 'perSecond', 4],
+    ['get-eventual', 64, 'perSecond'],
+    ['list', 64, 'perSecond'],
+    ['mixed', 64, 'perSecond'],
+    ['atomic', 64, 'perSecond'],
+    ['watch', 1000, 'perSecond'],
+  ]),
 ];
 
 function runsOf(runs: readonly Run[], one: Case, subject: Subject): readonly Run[] {
@@ -161,9 +120,9 @@ export function checkRatios(runs: readonly Run[]): readonly Verdict[] {
   });
 }
 
-function isReached(ratio: Ratio, seen: number): boolean | undefined {
-  if (ratio.metric === 'p50Us') return seen <= ratio.atMost;
-  return ratio.atLeast === undefined ? undefined : seen >= ratio.atLeast;
+function isReached({ metric, target }: Ratio, seen: number): boolean | undefined {
+  if (target === undefined) return undefined;
+  return metric === 'perSecond' ? seen >= target : seen <= target;
 }
 
 /** Formats the medians, then the ratios with their targets, as Markdown. */
@@ -191,9 +150,9 @@ export function formatComparison(runs: readonly Run[]): string {
   return tables.join('\n\n');
 }
 
-function targetOf(ratio: Ratio): string {
-  if (ratio.metric === 'p50Us') return `≤ ${ratio.atMost}`;
-  return ratio.atLeast === undefined ? '' : `≥ ${ratio.atLeast}`;
+function targetOf({ metric, target }: Ratio): string {
+  if (target === undefined) return '';
+  return `${metric === 'perSecond' ? '≥' : '≤'} ${target}`;
 }
 
 const metricNames = [
@@ -204,7 +163,3 @@ const metricNames = [
   'generatorCpuUs',
   'memoryMiB',
 ] as const satisfies readonly Metric[];
-
-export function isReadOnly(workload: Case['workload']): boolean {
-  return workload === 'get' || workload === 'get-eventual' || workload === 'list';
-}

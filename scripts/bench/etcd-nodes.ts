@@ -60,6 +60,8 @@ export function planEtcdNodes(
       `--initial-advertise-peer-urls=http://127.0.0.1:${advertisedPort}`,
       `--initial-cluster=${initial}`,
       '--initial-cluster-state=new',
+      // The default of 2 GiB is too little for the large values.
+      `--quota-backend-bytes=${8 * 2 ** 30}`,
       '--logger=zap',
       '--log-level=error',
     ],

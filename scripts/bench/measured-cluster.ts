@@ -1,5 +1,5 @@
 /**
- * Runs workloads against a cluster, at its leader or a follower, and measures their server cost. The load comes from
+ * Runs workloads against a cluster, at its leader, a follower or all nodes, and measures their server cost. The load comes from
  * the load generator, over KV Connect, or through the client library.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -9,11 +9,13 @@ import { invariant } from '../../base/invariant.ts';
 import { openKv } from '../../client/index.ts';
 import {
   runLoad,
-  startWorkload,
+  workloadNames,
   type LoadResult,
+  type LoadTarget,
   type MeasuredTime,
   type NextOperation,
   type Operation,
+  type WorkloadName,
 } from '../../cmd/bench/index.ts';
 import type { LoadClient } from '../../net/grpc/load-client.ts';
 import { stateMachineDefaults } from '../../storage/index.ts';
@@ -26,9 +28,10 @@ import {
   type BenchClusterOptions,
   type ClusterName,
 } from './cluster.ts';
+import { isReadOnly, type Case, type DataSet, type Subject } from './cases.ts';
 import { clientWatches, runClientConsumers, runClientLoad } from './load/client-load.ts';
-import { isReadOnly, type Case, type Run, type Subject } from './comparison.ts';
-import { etcdWatch } from './load/etcd-dialect.ts';
+import type { Run } from './comparison.ts';
+import { etcdPrefixWatch, etcdWatch } from './load/etcd-dialect.ts';
 import { compactEtcd } from './etcd-nodes.ts';
 import {
   connectDialect,
@@ -46,12 +49,27 @@ import {
   runDequeueLoad,
   type DequeueLoad,
 } from './load/queue-load.ts';
-import { kvorumWatch, openGrpcWatches, runWatchLoad, type Watches } from './load/watch-load.ts';
+import {
+  kvorumPrefixWatch,
+  kvorumWatch,
+  openGrpcWatches,
+  runWatchLoad,
+  type Watches,
+} from './load/watch-load.ts';
+import { startCalls } from './load/workloads.ts';
+import { timeUntilServing } from './restart.ts';
 
 /** A cluster is idle when it uses less than `coreShareMax` of a core for `ms`. */
 const idle = { ms: 300, coreShareMax: 0.3, waitMsMax: 30_000 };
 /** An idle node starts its last checkpoint within two intervals, unless one is in progress. */
 const lastCheckpointMs = 2 * stateMachineDefaults.checkpointIntervalMs;
+
+const prefixWriters = 16;
+
+type Options = DataSet & {
+  /** Calls go to all nodes in turn, instead of to the leader. */
+  readonly isSpread?: boolean;
+};
 
 export type Connections = { readonly count: number; readonly protocol: 'http1' | 'http2' };
 const usualConnections: Connections = { count: 4, protocol: 'http2' };
@@ -59,25 +77,26 @@ const usualConnections: Connections = { count: 4, protocol: 'http2' };
 export class MeasuredCluster {
   readonly name: ClusterName;
   readonly #cluster: BenchCluster;
-  readonly #keys: number;
+  readonly #options: Options;
   #access: ConnectAccess | undefined = undefined;
   /** Since the nodes last started. */
   #wasWritten = true;
+  #wasReset = false;
 
   /** Starts a cluster and preloads `keys` keys, which the workloads read and write. */
   static async start(
     name: ClusterName,
-    options: BenchClusterOptions & { readonly keys: number },
+    options: BenchClusterOptions & Options,
   ): Promise<MeasuredCluster> {
     const cluster = new BenchCluster(name, options);
-    await cluster.fill(options.keys);
-    return new MeasuredCluster(cluster, options.keys);
+    await cluster.fill(options.keys, options.hasMixedSizes);
+    return new MeasuredCluster(cluster, options);
   }
 
-  private constructor(cluster: BenchCluster, keys: number) {
+  private constructor(cluster: BenchCluster, options: Options) {
     this.name = cluster.name;
     this.#cluster = cluster;
-    this.#keys = keys;
+    this.#options = options;
   }
 
   /** User and system time of all nodes since they started. */
@@ -120,24 +139,45 @@ export class MeasuredCluster {
     if (time.isContinuation !== true) await this.#resetEtcd(one);
     await this.settle();
     const leader = await this.#cluster.findLeader();
-    const { pids, endpoints } = this.#cluster;
-    const node = subject === 'follower' ? endpoints.find((each) => each !== leader) : leader;
-    invariant(node !== undefined, 'a cluster has followers');
+    const { endpoints } = this.#cluster;
+    const follower = endpoints.find((each) => each !== leader);
+    invariant(follower !== undefined, 'a cluster has followers');
+    const usual = this.#options.isSpread === true ? endpoints : [leader];
+    const nodes = subject === 'follower' || one.workload === 'first-second' ? [follower] : usual;
     let cpuAtStart = 0;
     const onMeasure = (): void => {
       time.onMeasure?.();
-      cpuAtStart = cpuUs(pids);
+      cpuAtStart = this.cpuUs;
     };
     const load = { ...one, ...time, onMeasure };
-    const result = await this.#load(subject, load, { node, connections });
-    const serverCpu = cpuUs(pids) - cpuAtStart;
+    const result = await this.#load(subject, load, { nodes, leader, follower, connections });
+    const serverCpu = this.cpuUs - cpuAtStart;
     return {
       cluster: subject,
       ...one,
       ...result,
       serverCpuUs: Math.round((serverCpu / Math.max(1, result.operations)) * 10) / 10,
-      memoryMiB: Math.round(Math.max(...pids.map((pid) => residentMiB(pid, 'VmRSS')))),
+      memoryMiB: Math.round(Math.max(...this.pids.map((pid) => residentMiB(pid, 'VmRSS')))),
     };
+  }
+
+  /** Adds a node to Kvorum, and times it until it serves. */
+  async join(): Promise<LoadResult> {
+    const { dialect } = this.#cluster;
+    return await timeUntilServing(() => this.#cluster.join().endpoint, {
+      dialect,
+      intervalMs: 200,
+    });
+  }
+
+  async #restart(load: Load, { follower }: Route): Promise<LoadResult> {
+    await this.#cluster.stop(follower, 'SIGTERM');
+    const spawn = (): string => {
+      this.#cluster.start(follower);
+      load.onMeasure?.();
+      return follower;
+    };
+    return await timeUntilServing(spawn, { dialect: this.#cluster.dialect, intervalMs: 10 });
   }
 
   /**
@@ -146,7 +186,9 @@ export class MeasuredCluster {
    * quarter.
    */
   async #resetEtcd({ workload }: Case): Promise<void> {
-    if (this.name === 'etcd' && this.#wasWritten) {
+    const isDone = this.#wasReset && this.#options.resetsEtcdOnce === true;
+    if (this.name === 'etcd' && this.#wasWritten && !isDone) {
+      this.#wasReset = true;
       const leader = await this.#cluster.findLeader();
       const settle = async (): Promise<void> => await this.settle();
       await compactEtcd(this.#cluster.endpoints, { clock, leader, settle });
@@ -162,16 +204,21 @@ export class MeasuredCluster {
   }
 
   async #loadOverGrpc(load: Load, route: Route): Promise<LoadResult> {
-    const keys = this.#keys;
-    const { dialect, endpoints } = this.#cluster;
+    const { dialectFor, endpoints } = this.#cluster;
     const { workload } = load;
-    const { node, connections } = route;
-    if (workload === 'watch') {
-      const watchDialect = this.name === 'etcd' ? etcdWatch : kvorumWatch;
+    const { leader, connections } = route;
+    if (workload === 'restart') return await this.#restart(load, route);
+    if (workload === 'first-second') {
+      await this.#restart(load, route);
+      const mixed = { ...load, workload: 'mixed', warmupMs: 0, durationMs: 1000 } as const;
+      return await this.#loadOverGrpc(mixed, route);
+    }
+    if (workload === 'watch' || workload === 'prefix-watch') {
+      const watchDialect = watchDialects[workload][this.name];
       return await this.#writeWatched(load, route, await openGrpcWatches(endpoints, watchDialect));
     }
     if (workload === 'dequeue') {
-      const consumers = { ...load, endpoint: node, connections: connections.count };
+      const consumers = { ...load, endpoint: leader, connections: connections.count };
       return await this.#dequeue(
         load,
         route,
@@ -181,17 +228,16 @@ export class MeasuredCluster {
     const next =
       workload === 'enqueue'
         ? always(enqueue(valueBytes, 1))
-        : startWorkload(workload, { keys, valueBytes }, { dialect, random });
+        : startCalls(workload, this.#options.keys, { dialectFor, random });
     return await this.#withClient(
-      node,
-      connections,
+      route,
       async (client) => await runLoad(next, load, { client, clock }),
     );
   }
 
   /** The client gets all endpoints and finds the leader itself. */
   async #loadThroughClient(load: Load, route: Route): Promise<LoadResult> {
-    const keys = this.#keys;
+    const { keys } = this.#options;
     const { workload } = load;
     const kv = await openKv({ endpoints: this.#cluster.endpoints });
     try {
@@ -204,50 +250,55 @@ export class MeasuredCluster {
         );
       }
       const shape = { keys, valueBytes };
-      return await runClientLoad({ ...load, workload, shape }, { kv, clock, random });
+      return await runClientLoad(
+        { ...load, workload: basicOf(workload), shape },
+        { kv, clock, random },
+      );
     } finally {
       kv.close();
     }
   }
 
   async #loadOverConnect(load: Load, route: Route): Promise<LoadResult> {
-    const keys = this.#keys;
-    const { workload } = load;
-    const { node, connections } = route;
-    if (workload === 'dequeue') throw new Error('KV Connect has no dequeue');
-    this.#access ??= await openConnectAccess(node);
+    const { nodes, leader, connections } = route;
+    this.#access ??= await openConnectAccess(leader);
     const { fields, endpointOf } = this.#access;
     const { protocol } = connections;
     const open = async (at: string, count: number): Promise<PlainClient> =>
       await PlainClient.open({ endpoint: endpointOf(at), fields, protocol, connections: count });
-    if (workload === 'watch') {
+    if (load.workload === 'watch') {
       const clients = await Promise.all(
         this.#cluster.endpoints.map(async (each) => await open(each, 1)),
       );
       return await this.#writeWatched(load, route, connectWatches(clients));
     }
+    const workload = basicOf(load.workload);
     const next =
       workload === 'enqueue'
         ? always(connectEnqueue(serialize(messageOf(valueBytes)), clock.wall()))
-        : startWorkload(
-            workload,
-            { keys, valueBytes },
-            { dialect: connectDialect(valueBytes), random },
-          );
-    const client = await open(node, connections.count);
+        : startCalls(workload, this.#options.keys, { dialectFor: connectDialect, random });
+    const clients = await Promise.all(
+      nodes.map(async (node) => await open(node, connections.count)),
+    );
+    let count = 0;
+    const client: LoadTarget = {
+      call: (path, message, handler) =>
+        clients[count++ % clients.length]?.call(path, message, handler),
+    };
     try {
       return await runLoad(next, load, { client, clock });
     } finally {
-      client.close();
+      for (const each of clients) each.close();
     }
   }
 
   /** The writer is always the load generator. */
   async #writeWatched(load: Load, route: Route, watches: Watches): Promise<LoadResult> {
-    const written = { ...load, valueBytes, dialect: this.#cluster.dialect };
+    const { keys } = this.#options;
+    const prefix = load.workload === 'prefix-watch' ? { keys, writers: prefixWriters } : undefined;
+    const written = { ...load, valueBytes, prefix, dialect: this.#cluster.dialect };
     return await this.#withClient(
-      route.node,
-      route.connections,
+      route,
       async (client) => await runWatchLoad(written, { client, watches, clock, random }),
     );
   }
@@ -257,18 +308,16 @@ export class MeasuredCluster {
     const settle = async (): Promise<void> => await this.settle();
     const filled = { ...load, characters: valueBytes, settle, consume };
     return await this.#withClient(
-      route.node,
-      route.connections,
+      { ...route, nodes: [route.leader] },
       async (client) => await runDequeueLoad(filled, { client, clock }),
     );
   }
 
   async #withClient<T>(
-    endpoint: string,
-    { count }: Connections,
+    { nodes, connections }: Route,
     use: (client: LoadClient) => Promise<T>,
   ): Promise<T> {
-    const client = await connectTo(endpoint, count);
+    const client = await connectTo(nodes, connections.count);
     try {
       return await use(client);
     } finally {
@@ -278,8 +327,25 @@ export class MeasuredCluster {
 }
 
 type Load = Case & MeasuredTime;
-/** `node` is the endpoint that gets the load. */
-type Route = { readonly node: string; readonly connections: Connections };
+/** `nodes` are the endpoints that get the calls. */
+type Route = {
+  readonly nodes: readonly string[];
+  readonly leader: string;
+  readonly follower: string;
+  readonly connections: Connections;
+};
+
+const watchDialects = {
+  watch: { etcd: etcdWatch, kvorum: kvorumWatch },
+  'prefix-watch': { etcd: etcdPrefixWatch, kvorum: kvorumPrefixWatch },
+} as const;
+
+/** Throws unless KV Connect and the client library have the workload. */
+function basicOf(workload: Case['workload']): WorkloadName | 'enqueue' {
+  const found = [...workloadNames, 'enqueue' as const].find((name) => name === workload);
+  if (found === undefined) throw new Error(`${workload} runs only over gRPC`);
+  return found;
+}
 
 function always(operation: Operation): NextOperation {
   return () => operation;

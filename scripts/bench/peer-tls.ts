@@ -3,7 +3,8 @@ import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 
 import { median, progress, sum, table } from '../lib/report.ts';
-import type { Case, Run } from './comparison.ts';
+import type { Case } from './cases.ts';
+import type { Run } from './comparison.ts';
 import { MeasuredCluster } from './measured-cluster.ts';
 import { Processes } from './processes.ts';
 

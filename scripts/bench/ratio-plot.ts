@@ -6,46 +6,60 @@ const width = 720;
 const left = 270;
 const right = 50;
 const top = 60;
-const rowHeight = 22;
+const rowHeight = 18;
 const barHeight = 12;
 
 const workloads = {
   put: 'put',
+  'put-4k': 'put of 4 KiB',
+  'put-60k': 'put of 60 KB',
   get: 'strong get',
   'get-eventual': 'eventual get',
+  'get-uncached': 'uncached get',
   list: 'list of 100',
+  'list-uncached': 'uncached list of 100',
   mixed: '4 gets to a put',
-  atomic: 'checks and 2 puts',
-  watch: 'events to watches',
+  atomic: 'check and 2 puts',
+  'ycsb-a': 'YCSB A',
+  'ycsb-b': 'YCSB B',
+  'ycsb-e': 'YCSB E',
+  'ycsb-f': 'YCSB F',
+  watch: 'watch of a key',
+  'prefix-watch': 'watch of a prefix',
+  restart: 'restart of a follower',
+  'first-second': 'first second after it',
   enqueue: 'enqueue',
   dequeue: 'dequeue',
 } as const satisfies Record<Verdict['ratio']['workload'], string>;
 const ways = { kvorum: '', connect: ', KV Connect', client: ', client library' } as const;
+const metrics = {
+  perSecond: '',
+  p50Us: ', latency',
+  p99Us: ', p99',
+  memoryMiB: ', memory',
+} as const;
 
-function labelOf({ ratio }: Verdict): string {
-  const { workload, concurrency, of, metric } = ratio;
-  return `${workloads[workload]}, ${concurrency}${ways[of]}${metric === 'p50Us' ? ', latency' : ''}`;
-}
+/** A bar. Higher is better. */
+export type PlotRow = {
+  readonly label: string;
+  readonly seen: number;
+  readonly target?: number | undefined;
+};
 
-/** Inverts latency ratios, so that higher is always better. */
-function advantage({ ratio }: Verdict, value: number): number {
-  return ratio.metric === 'p50Us' ? 1 / value : value;
-}
-
-function targetOf({ ratio }: Verdict): number | undefined {
-  return ratio.metric === 'p50Us' ? ratio.atMost : ratio.atLeast;
+/** Inverts the ratios of latency and memory. */
+export function rowsOf(verdicts: readonly Verdict[]): readonly PlotRow[] {
+  return verdicts.map(({ ratio: { workload, concurrency, of, metric, target }, seen }) => {
+    const advantage = (value: number): number => (metric === 'perSecond' ? value : 1 / value);
+    return {
+      label: `${workloads[workload]}, ${concurrency}${ways[of]}${metrics[metric]}`,
+      seen: advantage(seen),
+      target: target === undefined ? undefined : advantage(target),
+    };
+  });
 }
 
 /** The axis is logarithmic: twice as good is as far from the line as half as good. */
-export function plotRatios(verdicts: readonly Verdict[]): string {
-  const rows = verdicts.map((verdict) => {
-    const target = targetOf(verdict);
-    return {
-      label: labelOf(verdict),
-      seen: advantage(verdict, verdict.seen),
-      target: target === undefined ? undefined : advantage(verdict, target),
-    };
-  });
+export function plotRatios(rows: readonly PlotRow[]): string {
   const marks = rows.flatMap(({ seen, target }) => [seen, target ?? 1]).filter(Number.isFinite);
   const first = Math.min(-1, Math.floor(Math.log2(Math.min(1, ...marks))));
   const last = Math.max(2, Math.ceil(Math.log2(Math.max(1, ...marks))));
@@ -66,7 +80,7 @@ export function plotRatios(verdicts: readonly Verdict[]): string {
     return [
       text,
       `<rect x="${start.toFixed(1)}" y="${middle - barHeight / 2}" width="${(end - start).toFixed(1)}" height="${barHeight}" fill="${colour}"/>`,
-      `<text x="${(end + 6).toFixed(1)}" y="${middle + 4}">${seen.toFixed(1)}</text>`,
+      `<text x="${(end + 6).toFixed(1)}" y="${middle + 4}">${seen.toFixed(seen < 2 ? 2 : 1)}</text>`,
       ...(target === undefined ? [] : [drawTarget(xOf(target), middle)]),
     ];
   });
@@ -79,5 +93,5 @@ export function plotRatios(verdicts: readonly Verdict[]): string {
 
 function drawTarget(x: number, middle: number): string {
   const at = x.toFixed(1);
-  return `<line class="target" x1="${at}" y1="${middle - 9}" x2="${at}" y2="${middle + 9}" stroke="#d62728" stroke-width="2.5"/>`;
+  return `<line class="target" x1="${at}" y1="${middle - 8}" x2="${at}" y2="${middle + 8}" stroke="#d62728" stroke-width="2.5"/>`;
 }

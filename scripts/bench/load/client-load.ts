@@ -76,8 +76,8 @@ export function clientWatches(kv: Kv): Watches {
 }
 
 /** Mirrors the workloads of `startWorkload`. */
-function callOf(
-  { workload, shape }: ClientLoad,
+export function callOf(
+  { workload, shape }: Pick<ClientLoad, 'workload' | 'shape'>,
   { kv, random }: { kv: Kv; random: Random },
 ): () => Promise<unknown> {
   const value = new Uint8Array(shape.valueBytes).fill(0xa5);
@@ -128,7 +128,7 @@ function isMiss(response: unknown): boolean {
   );
 }
 
-function keyOf(n: number): KvKey {
+export function keyOf(n: number): KvKey {
   return ['bench', n];
 }
 

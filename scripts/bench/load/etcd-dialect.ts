@@ -6,7 +6,8 @@
  *     RangeRequest  1 key, 2 range_end, 3 limit, 7 serializable
  *     TxnRequest    1 compare, 2 success          RequestOp  2 request_put
  *     Compare       1 result, 2 target, 3 key, 5 create_revision
- *     WatchRequest  1 create_request (1 key)      WatchResponse  11 events
+ *     WatchRequest  1 create_request (1 key, 2 range_end)
+ *     WatchResponse 11 events
  */
 import protobuf from 'protobufjs/minimal.js';
 
@@ -17,7 +18,7 @@ import {
   type Dialect,
   type Operation,
 } from '../../../cmd/bench/index.ts';
-import type { WatchDialect } from './watch-load.ts';
+import { countField, type WatchDialect } from './watch-load.ts';
 
 const putPath = '/etcdserverpb.KV/Put';
 const rangePath = '/etcdserverpb.KV/Range';
@@ -54,7 +55,8 @@ export function etcdDialect(valueBytes: number): Dialect {
       accepts: acceptAny,
     }),
     get: (key, consistency) => range(gets[consistency].key(0, key), valueBytes),
-    list: (key) => range(list.key(0, key).key(1, key + listEntries), listEntries * valueBytes),
+    list: (key, count = listEntries) =>
+      range(list.key(0, key).key(1, key + count), count * valueBytes),
     atomic: ([first, second], value) =>
       txn(atomic.key(0, first).key(1, second).value(value).message),
     setAll: (keys, nextValue) =>
@@ -69,20 +71,16 @@ export const etcdWatch: WatchDialect = {
     return writer.uint32(tag(1)).bytes(key).ldelim().finish();
   },
   isOpenEnded: true,
-  countEvents,
+  countEvents: (message) => countField(message, tag(11)),
 };
 
-/** A watch that fell behind gets several events in one message. */
-function countEvents(message: Uint8Array): number {
-  const reader = protobuf.Reader.create(message);
-  let events = 0;
-  while (reader.pos < reader.len) {
-    const found = reader.uint32();
-    if (found === tag(11)) events += 1;
-    reader.skipType(found & 7);
-  }
-  return events;
-}
+export const etcdPrefixWatch: WatchDialect = {
+  ...etcdWatch,
+  request: (key, end) => {
+    const writer = protobuf.Writer.create().uint32(tag(1)).fork();
+    return writer.uint32(tag(1)).bytes(key).uint32(tag(2)).bytes(end).ldelim().finish();
+  },
+};
 
 function range(template: Template, responseBytesMin: number): Operation {
   return {

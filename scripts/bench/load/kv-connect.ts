@@ -48,8 +48,8 @@ export function connectDialect(valueBytes: number): Omit<Dialect, 'setAll'> {
   return {
     put: (key, value) => write(put.key(0, key).value(value).message),
     get: (key) => read(get.key(0, key).key(1, key).message, valueBytes),
-    list: (key) =>
-      read(list.key(0, key).key(1, key + listEntries).message, listEntries * valueBytes),
+    list: (key, count = listEntries) =>
+      read(list.key(0, key).key(1, key + count).message, count * valueBytes),
     atomic: ([first, second], value) =>
       write(atomic.key(0, first).key(1, second).value(value).message),
   };

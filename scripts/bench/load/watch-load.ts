@@ -1,8 +1,10 @@
 /**
- * Many watches of one key, each its own call, and one closed-loop writer. Measures the events delivered, and the
- * latency from a write's request to the last event of a message. etcd delivers every write; Kvorum may coalesce several
- * into one event.
+ * Many watches, each its own call, and closed-loop writers. Measures the events delivered, and the latency from a
+ * write's request to its event. etcd delivers every write, and so does Kvorum's watch of a prefix. Its watch of a key
+ * may coalesce several writes into one event.
  */
+import protobuf from 'protobufjs/minimal.js';
+
 import type { Clock } from '../../../base/clock.ts';
 import type { Random } from '../../../base/random.ts';
 import {
@@ -24,6 +26,8 @@ import { type CallEnd, type CallHandler } from '../../../net/grpc/call.ts';
 
 const openMsMax = 10_000;
 export const watchedKey = 0;
+/** Of the watches of a prefix, one in this many times its events. More would take the servers' CPU. */
+const timedEvery = 10;
 /** Precedes the send time in a value. */
 const timeMark = Buffer.from('sent at ', 'latin1');
 const time = new DataView(new ArrayBuffer(8));
@@ -31,8 +35,8 @@ const time = new DataView(new ArrayBuffer(8));
 /** How to open a watch on a database and count its events. */
 export type WatchDialect = {
   readonly path: string;
-  /** Watches one key. */
-  readonly request: (key: Uint8Array) => Uint8Array;
+  /** Watches `key`, or the keys from it to `end`. */
+  readonly request: (key: Uint8Array, end: Uint8Array) => Uint8Array;
   /** The request stream must stay open, or the watch ends. */
   readonly isOpenEnded: boolean;
   readonly countEvents: (message: Uint8Array) => number;
@@ -48,7 +52,32 @@ export const kvorumWatch: WatchDialect = {
   countEvents: (message) => (message[0] === stateTag ? 1 : 0),
 };
 
-/** A factory of watches on `watchedKey`. */
+/** Tag of `ChangesResponse.commits`, and of each commit in it. */
+const commitsTag = 0x0a;
+
+export const kvorumPrefixWatch: WatchDialect = {
+  path: '/kvorum.kv.v1.KV/Changes',
+  request: (start, end) => kvorum.kv.v1.ChangesRequest.encode({ start, end }).finish(),
+  isOpenEnded: false,
+  countEvents: (message) => {
+    const reader = protobuf.Reader.create(message);
+    return reader.uint32() === commitsTag ? countField(reader.bytes(), commitsTag) : 0;
+  },
+};
+
+/** Counts the fields of a protobuf message that have `tag`. */
+export function countField(message: Uint8Array, tag: number): number {
+  const reader = protobuf.Reader.create(message);
+  let count = 0;
+  while (reader.pos < reader.len) {
+    const found = reader.uint32();
+    if (found === tag) count += 1;
+    reader.skipType(found & 7);
+  }
+  return count;
+}
+
+/** A factory of watches on `watchedKey`, or on the keys from it. */
 export type Watches = {
   /** Opens a watch. `place`, in [0, 1), selects the node. Each message contains the value's bytes. */
   readonly begin: (place: number, handler: CallHandler) => void;
@@ -67,7 +96,7 @@ export async function openGrpcWatches(
         await Connection.open(parseEndpoint(endpoint), AbortSignal.timeout(openMsMax)),
     ),
   );
-  const message = request(encodeBenchKey(watchedKey));
+  const message = request(encodeBenchKey(watchedKey), encodeBenchKey(Infinity));
   return {
     countEvents,
     begin: (place, handler) => {
@@ -87,6 +116,8 @@ export type WatchLoad = MeasuredTime & {
   /** At least 16. */
   readonly valueBytes: number;
   readonly dialect: Dialect;
+  /** For a watch of a prefix: `writers` callers write `keys` keys. Otherwise one writes `watchedKey`. */
+  readonly prefix?: { readonly keys: number; readonly writers: number } | undefined;
 };
 
 /** `client` is for the writer. Closes `watches`. */
@@ -97,18 +128,19 @@ export async function runWatchLoad(
   const { client, watches, clock, random } = deps;
   const tally = new Tally(clock);
   try {
-    await beginWatches(watches, load.concurrency, tally);
+    const { keys, writers } = load.prefix ?? { keys: 1, writers: 1 };
+    await beginWatches(watches, load, tally);
     const nextValue = makeValues({ keys: 1, valueBytes: load.valueBytes }, random);
     const nextWrite = (): Operation => {
       const value = Buffer.from(nextValue());
       // At the end of the value, where the search begins.
       value.set(timeMark, value.length - time.byteLength - timeMark.length);
       value.writeDoubleBE(clock.monotonic(), value.length - time.byteLength);
-      return load.dialect.put(watchedKey, value);
+      return load.dialect.put(watchedKey + Math.floor(random.next() * keys), value);
     };
     const written = runLoad(
       nextWrite,
-      { concurrency: 1, warmupMs: 0, durationMs: load.warmupMs + load.durationMs },
+      { concurrency: writers, warmupMs: 0, durationMs: load.warmupMs + load.durationMs },
       { client, clock },
     );
     const result = await measure(tally, load, { clock });
@@ -122,12 +154,15 @@ export async function runWatchLoad(
 /** Waits until each watch has received its first message. */
 async function beginWatches(
   { begin, countEvents }: Watches,
-  count: number,
+  { concurrency: count, prefix }: WatchLoad,
   tally: Tally,
 ): Promise<void> {
   await new Promise<void>((resolve, reject) => {
     const watching: Watching = { tally, countEvents, silentCount: count, resolve, reject };
-    for (let at = 0; at < count; at += 1) begin(at / count, new Watcher(watching));
+    for (let at = 0; at < count; at += 1) {
+      const timed = prefix === undefined ? 'last' : at % timedEvery === 0 ? 'all' : 'none';
+      begin(at / count, new Watcher(watching, timed));
+    }
   });
 }
 
@@ -144,10 +179,13 @@ type Watching = {
 /** A single object per watch: each further one would cost a cache miss per event, on cores that the servers need. */
 class Watcher implements CallHandler {
   readonly #watching: Watching;
+  /** The events of a message whose latency is recorded. */
+  readonly #timed: 'last' | 'all' | 'none';
   #isSilent = true;
 
-  constructor(watching: Watching) {
+  constructor(watching: Watching, timed: 'last' | 'all' | 'none') {
     this.#watching = watching;
+    this.#timed = timed;
   }
 
   onMessage(message: Uint8Array): void {
@@ -157,10 +195,20 @@ class Watcher implements CallHandler {
       watching.silentCount -= 1;
       if (watching.silentCount === 0) watching.resolve();
     }
-    const sentMs = sendingTimeIn(message);
-    if (sentMs === undefined) return;
-    watching.tally.succeed(sentMs);
-    watching.tally.receive(watching.countEvents(message) - 1);
+    if (this.#timed === 'none') watching.tally.receive(watching.countEvents(message));
+    else if (this.#timed === 'all') this.#timeAll(message);
+    else {
+      const sentMs = sendingTimeIn(message);
+      if (sentMs === undefined) return;
+      watching.tally.succeed(sentMs);
+      watching.tally.receive(watching.countEvents(message) - 1);
+    }
+  }
+
+  #timeAll({ buffer, byteOffset, length }: Uint8Array): void {
+    const bytes = Buffer.from(buffer, byteOffset, length);
+    for (let at = bytes.indexOf(timeMark); at >= 0; at = bytes.indexOf(timeMark, at + 1))
+      this.#watching.tally.succeed(bytes.readDoubleBE(at + timeMark.length));
   }
 
   onEnd({ message }: CallEnd): void {

@@ -1,7 +1,6 @@
 /** Kvorum in the benchmark's regions, and applications that run in one of them. */
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
@@ -20,6 +19,7 @@ import {
 import type { LocalProcess, NodePlan } from '../../../launcher/index.ts';
 import { sum } from '../../lib/report.ts';
 import { clock, valueBytes, waitFor } from '../cluster.ts';
+import { findDeno } from '../deno.ts';
 import type { Processes } from '../processes.ts';
 import type { MixedLoad, Samples } from './mixed-load.ts';
 import type { ProgramOptions } from './program-main.ts';
@@ -158,11 +158,4 @@ async function runProgram(
   });
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by program-main.ts
   return JSON.parse(stdout) as Samples;
-}
-
-/** Returns the path of the Deno that is a development dependency. */
-function findDeno(): string {
-  const installer: unknown = createRequire(import.meta.url)('deno/install_api.cjs');
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the package has no types
-  return (installer as { runInstall(): string }).runInstall();
 }

@@ -1,6 +1,7 @@
 /**
- * Compares Kvorum with etcd: three nodes of each on this machine, real fsync, default settings. One generator sends the same load to each
- * leader in turn, for several rounds, and the medians are compared. Only ratios within one run are meaningful.
+ * Compares Kvorum with etcd: three nodes of each on this machine, real fsync, default settings. One generator sends the
+ * same load to each cluster in turn, for several rounds, and the medians are compared. Only ratios within one run are
+ * meaningful.
  */
 import { writeFileSync } from 'node:fs';
 
@@ -8,20 +9,14 @@ import { Command, Option } from 'commander';
 
 import { print, progress } from '../../lib/report.ts';
 import { duration, integer } from '../../lib/runner.ts';
-import {
-  chooseCases,
-  formatComparison,
-  inRounds,
-  isReadOnly,
-  checkRatios,
-  type Run,
-  type Step,
-} from '../comparison.ts';
+import { byDataSet, chooseCases, dataSets, inRounds, isReadOnly } from '../cases.ts';
+import type { DataSet, ListedCase, Step } from '../cases.ts';
+import { checkRatios, formatComparison, type Run } from '../comparison.ts';
 import { etcdVersion } from '../etcd-nodes.ts';
 import { MeasuredCluster } from '../measured-cluster.ts';
 import { Processes } from '../processes.ts';
 import { comparePeerTls } from '../peer-tls.ts';
-import { plotRatios } from '../ratio-plot.ts';
+import { plotRatios, rowsOf, type PlotRow } from '../ratio-plot.ts';
 import { Scraper } from '../scraper.ts';
 import type { ClusterName } from '../cluster.ts';
 
@@ -36,7 +31,9 @@ type Options = {
   rounds: number;
   duration: number;
   writeDuration: number;
-  keys: number;
+  keys?: number;
+  target: 'spread' | 'leader';
+  grpcOnly?: true;
   basePort: number;
   only?: ClusterName;
   cases?: string;
@@ -46,33 +43,59 @@ type Options = {
   scrape?: true;
 };
 
+/** Prints the results, also those before a failure, and returns the ratios. */
+export async function compareWithEtcd(options: Options): Promise<readonly PlotRow[]> {
+  const runs: Run[] = [];
+  try {
+    for (const { data, cases } of byDataSet(chooseCases(options.cases), options.keys))
+      await measureOn(data, cases, { options, runs });
+  } finally {
+    if (runs.length > 0) {
+      print(`${namesOf(options).map(describe).join(', ')}\n\n${formatComparison(runs)}`);
+      if (options.output !== undefined)
+        writeFileSync(options.output, JSON.stringify(runs, null, 1));
+    }
+  }
+  return rowsOf(checkRatios(runs));
+}
+
 async function main(options: Options): Promise<void> {
-  const { rounds, duration: otherMs, writeDuration: writeMs, keys, basePort } = options;
+  const { rounds, writeDuration: durationMs, keys = dataSets.small.keys, basePort } = options;
   if (options.peerTls) {
-    const plan = { cases: chooseCases(options.cases ?? 'put:64'), rounds, durationMs: writeMs };
+    const plan = { cases: chooseCases(options.cases ?? 'put:64'), rounds, durationMs };
     print(await comparePeerTls(plan, { keys, basePort }));
     return;
   }
-  const chosen = chooseCases(options.cases);
-  const names = (['etcd', 'kvorum'] as const).filter((name) => name === (options.only ?? name));
+  const rows = await compareWithEtcd(options);
+  if (options.plot !== undefined) writeFileSync(options.plot, plotRatios(rows));
+}
+
+/** Starts clusters with `data`, and adds to `runs` as it goes. */
+async function measureOn(
+  data: DataSet,
+  chosen: readonly ListedCase[],
+  { options, runs }: { readonly options: Options; readonly runs: Run[] },
+): Promise<void> {
+  const { rounds, duration: otherMs, writeDuration: writeMs, basePort } = options;
   await using processes = new Processes();
   const scraper = options.scrape && new Scraper(processes.folder('metrics-token'));
   const flags = scraper?.flags ?? [];
-  const runs: Run[] = [];
+  const launch = { ...data, processes, basePort, flags, isSpread: options.target === 'spread' };
   try {
     const clusters: MeasuredCluster[] = [];
-    for (const name of names) {
-      progress(`starting and filling ${describe(name)}`);
-      clusters.push(await MeasuredCluster.start(name, { processes, keys, basePort, flags }));
+    for (const name of namesOf(options)) {
+      progress(`starting and filling ${describe(name)} with ${data.keys} keys`);
+      clusters.push(await MeasuredCluster.start(name, launch));
     }
     scraper?.start(clusters.flatMap(({ httpUrls }) => httpUrls));
     const plan = inRounds(chosen, rounds).flatMap((step) =>
       step.one.subjects.flatMap((subject) => {
         const cluster = clusters.find(({ name }) => name === clusterOf(subject));
-        return cluster === undefined ? [] : [{ step, subject, cluster }];
+        const isSkipped = options.grpcOnly === true && subject !== cluster?.name;
+        return cluster === undefined || isSkipped ? [] : [{ step, subject, cluster }];
       }),
     );
-    for (const { step, subject, cluster } of plan) {
+    for (const [at, { step, subject, cluster }] of plan.entries()) {
       const { workload, concurrency, subjects, slices = 1 } = step.one;
       // Checkpoints and compactions make the cost of writes vary over several seconds, so writes need a longer run.
       const roundMs = subjects.includes('etcd') && !isReadOnly(workload) ? writeMs : otherMs;
@@ -88,19 +111,17 @@ async function main(options: Options): Promise<void> {
       runs.push(run);
       await cluster.quiesce();
       progress(
-        `${runs.length} of ${plan.length}  ${subject} ${workload} ${concurrency}: ` +
+        `${at + 1} of ${plan.length}  ${subject} ${workload} ${concurrency}: ` +
           `${run.perSecond}/s, ${run.serverCpuUs} µs CPU`,
       );
     }
   } finally {
     if (scraper !== undefined) print(scraper.stop());
-    if (runs.length > 0) {
-      print(`${names.map(describe).join(', ')}\n\n${formatComparison(runs)}`);
-      if (options.plot !== undefined) writeFileSync(options.plot, plotRatios(checkRatios(runs)));
-      if (options.output !== undefined)
-        writeFileSync(options.output, JSON.stringify(runs, null, 1));
-    }
   }
+}
+
+function namesOf({ only }: Options): readonly ClusterName[] {
+  return (['etcd', 'kvorum'] as const).filter((name) => name === (only ?? name));
 }
 
 function warmupMsOf({ one, round, slice }: Step): number {
@@ -122,10 +143,16 @@ export const command = new Command()
   .option('--rounds <n>', 'runs of each workload on each cluster', integer(), 3)
   .option('--duration <time>', 'measured time of a read or queue run', duration, 2000)
   .option('--write-duration <time>', 'measured time of a write run', duration, 10_000)
-  .option('--keys <n>', 'keys that are preloaded, read and written', integer(1000), 100_000)
+  .option('--keys <n>', 'size of every data set, instead of its own', integer(1000))
+  .addOption(
+    new Option('--target <which>', 'nodes that get the calls')
+      .choices(['spread', 'leader'])
+      .default('spread'),
+  )
   .option('--base-port <port>', 'start of the range of about 750 ports to use', integer(), 23_790)
   .addOption(new Option('--only <cluster>', 'measure only one').choices(['etcd', 'kvorum']))
   .option('--cases <list>', 'measure only these, such as put:1,list:64')
+  .option('--grpc-only', 'leave out the runs over KV Connect, the client library and one follower')
   .option('--peer-tls', 'compare Kvorum with and without a cluster secret instead (put:64)')
   .option('--scrape', 'scrape the metrics of each Kvorum node every second')
   .option('--plot <file>', 'draw the ratios to etcd as SVG')

@@ -12,7 +12,7 @@ import { buildRoot } from '../../../launcher/index.ts';
 import { print, progress, sum, table } from '../../lib/report.ts';
 import { duration, integer } from '../../lib/runner.ts';
 import { waitFor } from '../cluster.ts';
-import { chooseCases } from '../comparison.ts';
+import { byDataSet, chooseCases, type DataSet, type ListedCase } from '../cases.ts';
 import { MeasuredCluster } from '../measured-cluster.ts';
 import type { NodeProfile } from '../node-profiler.ts';
 import { Processes } from '../processes.ts';
@@ -26,13 +26,25 @@ const casesDefault =
 type Options = {
   readonly cases: string;
   readonly duration: number;
-  readonly keys: number;
+  readonly keys?: number;
   readonly basePort: number;
 };
 
+type Row = readonly (string | number)[];
+
 async function main(options: Options): Promise<void> {
-  const { duration: durationMs, keys, basePort } = options;
-  const chosen = chooseCases(options.cases);
+  const rows: Row[] = [];
+  for (const { data, cases } of byDataSet(chooseCases(options.cases), options.keys))
+    rows.push(...(await profileOn(data, cases, options)));
+  const head = ['workload', 'callers', '/s', 'thread busy', 'µs/op', ...areas, 'delay p99 ms'];
+  print(table(head, rows));
+}
+
+async function profileOn(
+  data: DataSet,
+  chosen: readonly ListedCase[],
+  { duration: durationMs, basePort }: Options,
+): Promise<readonly Row[]> {
   await using processes = new Processes();
   const folder = processes.folder('profiles');
   mkdirSync(folder);
@@ -41,12 +53,12 @@ async function main(options: Options): Promise<void> {
   const nodeArgs = ['--import', profiler.href];
   // Not the bundle, because the areas are told apart by the paths of their modules.
   const program = join(buildRoot, 'cmd', 'kvorum.js');
-  const launch = { processes, keys, basePort, nodeArgs, program };
+  const launch = { ...data, processes, basePort, nodeArgs, program };
   const cluster = await MeasuredCluster.start('kvorum', launch);
   const signal = (): void => {
     for (const pid of cluster.pids) process.kill(pid, 'SIGUSR2');
   };
-  const rows: (readonly (string | number)[])[] = [];
+  const rows: Row[] = [];
   for (const one of chosen) {
     progress(`${one.workload} ${one.concurrency}`);
     const time = { warmupMs, durationMs, onMeasure: signal };
@@ -71,8 +83,7 @@ async function main(options: Options): Promise<void> {
       delayP99Ms.toFixed(1),
     ]);
   }
-  const head = ['workload', 'callers', '/s', 'thread busy', 'µs/op', ...areas, 'delay p99 ms'];
-  print(table(head, rows));
+  return rows;
 }
 
 /** Waits for a node's profile, then reads and removes the file. */
@@ -88,6 +99,6 @@ async function read(folder: string, pid: number): Promise<NodeProfile> {
 export const command = new Command()
   .option('--cases <list>', 'the cases to profile', casesDefault)
   .option('--duration <time>', 'measured time of each', duration, 3000)
-  .option('--keys <n>', 'keys that are preloaded, read and written', integer(1000), 100_000)
+  .option('--keys <n>', 'size of every data set, instead of its own', integer(1000))
   .option('--base-port <port>', 'start of the range of about 750 ports to use', integer(), 23_790)
   .action(main);

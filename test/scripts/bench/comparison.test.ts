@@ -1,38 +1,34 @@
 import { expect, test } from 'vitest';
-import {
-  cases,
-  formatComparison,
-  inRounds,
-  checkRatios,
-} from '../../../scripts/bench/comparison.ts';
-import type { Case } from '../../../scripts/bench/comparison.ts';
+import { byDataSet, cases, chooseCases, inRounds } from '../../../scripts/bench/cases.ts';
+import type { Case } from '../../../scripts/bench/cases.ts';
+import { formatComparison, checkRatios } from '../../../scripts/bench/comparison.ts';
 import { makeRun } from './runs.ts';
 
 const put64: Case = { workload: 'put', concurrency: 64 };
-const put1: Case = { workload: 'put', concurrency: 1 };
+const get1: Case = { workload: 'get', concurrency: 1 };
 
 test('the ratio is that of the medians', () => {
   const theirs = [900, 1000, 5000].map((perSecond) => makeRun('etcd', put64, { perSecond }));
-  const ours = [100, 2100, 9000].map((perSecond) => makeRun('kvorum', put64, { perSecond }));
+  const ours = [100, 2300, 9000].map((perSecond) => makeRun('kvorum', put64, { perSecond }));
   const verdicts = checkRatios([...theirs, ...ours]);
   expect(verdicts).toHaveLength(1);
-  expect(verdicts[0]).toMatchObject({ seen: 2.1, passed: true });
+  expect(verdicts[0]).toMatchObject({ seen: 2.3, passed: true });
 });
 
 test('low throughput and high latency miss their targets', () => {
   const verdicts = checkRatios([
     makeRun('etcd', put64, { perSecond: 1000 }),
-    makeRun('kvorum', put64, { perSecond: 1990 }),
-    makeRun('etcd', put1, { p50Us: 100 }),
-    makeRun('kvorum', put1, { p50Us: 71 }),
+    makeRun('kvorum', put64, { perSecond: 2190 }),
+    makeRun('etcd', get1, { p50Us: 100 }),
+    makeRun('kvorum', get1, { p50Us: 51 }),
   ]);
   expect(verdicts.map(({ passed }) => passed)).toEqual([false, false]);
 });
 
 test('a run without operations misses, whatever the metric', () => {
-  const runs = [makeRun('etcd', put1, {}), makeRun('kvorum', put1, { perSecond: 0, p50Us: 0 })];
+  const runs = [makeRun('etcd', get1, {}), makeRun('kvorum', get1, { perSecond: 0, p50Us: 0 })];
   expect(checkRatios(runs)).toMatchObject([{ seen: Number.NaN, passed: false }]);
-  expect(formatComparison(runs)).toContain('| kvorum: put, 1: p50Us | ≤ 0.7 | NaN | MISS |');
+  expect(formatComparison(runs)).toContain('| kvorum: get, 1: p50Us | ≤ 0.5 | NaN | MISS |');
 });
 
 test('a ratio needs both sides', () => {
@@ -42,7 +38,7 @@ test('a ratio needs both sides', () => {
 
 test('a full run checks every ratio and lists every case', () => {
   const runs = cases.flatMap((one) => one.subjects.map((subject) => makeRun(subject, one, {})));
-  expect(checkRatios(runs)).toHaveLength(25);
+  expect(checkRatios(runs)).toHaveLength(41);
   const rows = formatComparison(runs)
     .split('\n')
     .filter((line) => /^\| (?:etcd|kvorum|follower|connect|client) /.test(line));
@@ -56,7 +52,7 @@ test('Kvorum-only cases follow all rounds of the compared ones', () => {
 });
 
 test('the slices of a case follow each other in every round', () => {
-  const sliced = { ...put1, subjects: ['etcd'], slices: 2 } as const;
+  const sliced = { ...get1, subjects: ['etcd'], slices: 2 } as const;
   const plan = inRounds([sliced, { ...put64, subjects: ['etcd'] }], 2);
   expect(plan.map(({ one, round, slice }) => `${one.concurrency} ${round}.${slice}`)).toEqual([
     '1 0.0',
@@ -65,5 +61,16 @@ test('the slices of a case follow each other in every round', () => {
     '1 1.0',
     '1 1.1',
     '64 1.0',
+  ]);
+});
+
+test('cases are grouped by data set, and the default one is larger than the caches', () => {
+  const groups = byDataSet(chooseCases('put:64, ycsb-a:64,put-60k:16,get:64'), undefined);
+  expect(
+    groups.map((group) => [group.data.keys, ...group.cases.map(({ workload }) => workload)]),
+  ).toEqual([
+    [1_000_000, 'ycsb-a'],
+    [100_000, 'put', 'get'],
+    [100_000, 'put-60k'],
   ]);
 });

@@ -1,14 +1,18 @@
 import { expect, test } from 'vitest';
 import { checkRatios } from '../../../scripts/bench/comparison.ts';
-import type { Case } from '../../../scripts/bench/comparison.ts';
-import { plotRatios } from '../../../scripts/bench/ratio-plot.ts';
+import type { Case } from '../../../scripts/bench/cases.ts';
+import { plotRatios, rowsOf } from '../../../scripts/bench/ratio-plot.ts';
 import { makeRun } from './runs.ts';
 
-const put1: Case = { workload: 'put', concurrency: 1 };
+const get1: Case = { workload: 'get', concurrency: 1 };
 const put64: Case = { workload: 'put', concurrency: 64 };
-const mixed: Case = { workload: 'mixed', concurrency: 64 };
+const mixed: Case = { workload: 'ycsb-a', concurrency: 64 };
 
 type Bar = { readonly start: number; readonly end: number };
+
+function plot(verdicts: Parameters<typeof rowsOf>[0]): string {
+  return plotRatios(rowsOf(verdicts));
+}
 
 function barsOf(picture: string): readonly Bar[] {
   return [...picture.matchAll(/<rect x="([\d.]+)" y="[\d.]+" width="([\d.]+)"/g)].map(
@@ -17,10 +21,10 @@ function barsOf(picture: string): readonly Bar[] {
 }
 
 test('better than etcd extends right, and worse extends equally far left', () => {
-  const picture = plotRatios(
+  const picture = plot(
     checkRatios([
-      makeRun('etcd', put1, { p50Us: 100 }),
-      makeRun('kvorum', put1, { p50Us: 50 }),
+      makeRun('etcd', get1, { p50Us: 100 }),
+      makeRun('kvorum', get1, { p50Us: 50 }),
       makeRun('etcd', put64, { perSecond: 1000 }),
       makeRun('kvorum', put64, { perSecond: 500 }),
     ]),
@@ -33,7 +37,7 @@ test('better than etcd extends right, and worse extends equally far left', () =>
 });
 
 test('all bars are within the picture, and only targets have marks', () => {
-  const picture = plotRatios(
+  const picture = plot(
     checkRatios([
       makeRun('etcd', put64, { perSecond: 10 }),
       makeRun('kvorum', put64, { perSecond: 1_000_000 }),
@@ -49,7 +53,7 @@ test('all bars are within the picture, and only targets have marks', () => {
 });
 
 test('a run without operations has no bar', () => {
-  const picture = plotRatios(
+  const picture = plot(
     checkRatios([makeRun('etcd', put64, {}), makeRun('kvorum', put64, { perSecond: 0 })]),
   );
   expect(barsOf(picture)).toEqual([]);

@@ -1,5 +1,6 @@
 /** Sample runs of the comparison. */
-import type { Case, Run, Subject } from '../../../scripts/bench/comparison.ts';
+import type { Case, Subject } from '../../../scripts/bench/cases.ts';
+import type { Run } from '../../../scripts/bench/comparison.ts';
 
 export function makeRun(
   cluster: Subject,
