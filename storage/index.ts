@@ -88,7 +88,7 @@ export { defaultDatabaseId, formatUuid } from './kv/model/database-id.ts';
 export type { Token } from './kv/catalog/catalog-record.ts';
 export { defaultDatabaseName } from './kv/catalog/catalog.ts';
 export type { CatalogReads } from './kv/catalog/catalog.ts';
-export type { ChangeReads } from './kv/changes/change-log.ts';
+export type { ChangeReads, ChangesRead } from './kv/changes/change-log.ts';
 export type { ChangeRange, CommittedChanges } from './kv/changes/change-range.ts';
 export {
   decodeCommand,

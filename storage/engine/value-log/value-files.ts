@@ -23,8 +23,6 @@ const fileBytesMaxDefault = 64 * 1024 * 1024;
 /** Bytes per sync. The WAL's writes, and so all clients, wait for the disk meanwhile. */
 const syncBytes = 1024 * 1024;
 const suffix = '.values';
-/** Beyond any record, so that a damaged pointer cannot make a read allocate gigabytes. */
-const valueBytesMax = 2 ** 28;
 
 export function isValueFile(name: string): boolean {
   return /^\d+\.values$/.test(name);
@@ -84,14 +82,14 @@ export class ValueFiles {
     }
   }
 
-  /** Blocks. Returns a latin1 string. */
-  read({ file, position, length }: ValuePlace): string {
-    const isPlausible = position >= 0 && length <= valueBytesMax;
-    const bytes = isPlausible ? this.#open.get(file)?.readSync(position, length) : undefined;
-    if (bytes?.length === length)
-      return Buffer.from(bytes.buffer, bytes.byteOffset, length).toString('latin1');
+  /** Blocks. Returns a latin1 string. `place` is undefined for a damaged pointer. */
+  read(place: ValuePlace | undefined): string {
+    const bytes = place && this.#open.get(place.file)?.readSync(place.position, place.length);
+    if (bytes !== undefined && bytes.length === place?.length)
+      return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
     if (this.#options.isSalvaged === true) return '';
-    throw damage(`${this.#pathOf(file)} lacks a value at byte ${position}`);
+    if (place === undefined) throw damage('a pointer into the value log does not match its check');
+    throw damage(`${this.#pathOf(place.file)} lacks a value at byte ${place.position}`);
   }
 
   /** Makes the values durable. They count once `onCommitted` is called. Calls must not overlap. */

@@ -1,12 +1,12 @@
 /**
  * The records with which LevelDB locates large values. Numbers are hex, and docs/internals/formats.md has examples.
  *
- *     pointer        the value's own key   06, file, position, length
+ *     pointer        the value's own key   06, file, position, length, check
  *     file record    7f "f", file          CRC, length
  *     value record   7f "v", file, end     CRC, length, key
  *
  * Value records list what a file holds, so that its garbage can be told from its live values. Their keys sort after
- * `keysEnd`, so no scan of the state sees them. A damaged pointer needs no CRC: the value's own checksum fails.
+ * `keysEnd`, so no scan of the state sees them.
  */
 import { crc32 } from 'node:zlib';
 import { CorruptionError } from '../../errors.ts';
@@ -28,6 +28,8 @@ const filePrefix = '\x7ff';
 const valuePrefix = '\x7fv';
 /** Sorts after every hex digit. */
 const afterDigits = 'g';
+/** A prime, so that a change of any one digit changes the check. A pointer to an older version would pass its CRC. */
+const checkModulus = 251;
 const recordsPerRead = 500;
 
 export function isPointer(stored: string): boolean {
@@ -35,16 +37,17 @@ export function isPointer(stored: string): boolean {
 }
 
 export function pointerTo({ file, position, length }: ValuePlace): string {
-  return String.fromCharCode(pointerByte) + hex(file) + hex(position) + hex(length);
+  const check = hex((file + position + length) % checkModulus).slice(-2);
+  return String.fromCharCode(pointerByte) + hex(file) + hex(position) + hex(length) + check;
 }
 
-/** The fields of a damaged pointer may be NaN. */
-export function placeOf(pointer: string): ValuePlace {
-  return {
-    file: numberAt(pointer, 1),
-    position: numberAt(pointer, 1 + digits),
-    length: numberAt(pointer, 1 + 2 * digits),
-  };
+/** Returns undefined if the pointer is damaged. */
+export function placeOf(pointer: string): ValuePlace | undefined {
+  const file = numberAt(pointer, 1);
+  const position = numberAt(pointer, 1 + digits);
+  const length = numberAt(pointer, 1 + 2 * digits);
+  const isIntact = (file + position + length) % checkModulus === numberAt(pointer, 1 + 3 * digits);
+  return isIntact ? { file, position, length } : undefined;
 }
 
 export function putFileRecord(file: number, length: number): EngineWrite {

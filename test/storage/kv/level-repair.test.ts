@@ -127,7 +127,7 @@ describe('a state that version 0.1.0 wrote', () => {
   });
 });
 
-async function makeDamaged(last: number, find: Uint8Array, offset: number) {
+async function makeDamaged(last: number, find: Uint8Array, offset: number, suffix = '.ldb') {
   const state = makeState();
   await state.use(async (machine) => {
     applyHistory(machine, last);
@@ -135,7 +135,7 @@ async function makeDamaged(last: number, find: Uint8Array, offset: number) {
   });
   // LevelDB turns its log into a table when it is opened.
   await state.use(() => undefined);
-  const [table = ''] = readdirSync(state.path).filter((name) => name.endsWith('.ldb'));
+  const [table = ''] = readdirSync(state.path).filter((name) => name.endsWith(suffix));
   const bytes = readFileSync(join(state.path, table));
   const at = bytes.indexOf(find);
   expect(at).toBeGreaterThan(0);
@@ -145,12 +145,12 @@ async function makeDamaged(last: number, find: Uint8Array, offset: number) {
 }
 const base64At = (index: number) => Buffer.from(Buffer.from(valueAt(index)).toString('base64url'));
 
-describe('a flipped bit in a table', () => {
+describe('a flipped bit in a table or value file', () => {
   test.each([
-    ['base64url', 20, base64At(20)],
-    ['raw', 23, valueAt(23)],
-  ])('in a %s value fails gets, lists and snapshots', async (_, index, stored) => {
-    const { use } = await makeDamaged(LAST, stored, 50);
+    ['base64url', 20, base64At(20), '.ldb'],
+    ['raw', 23, valueAt(23), '.values'],
+  ])('in a %s value fails gets, lists and snapshots', async (_, index, stored, suffix) => {
+    const { use } = await makeDamaged(LAST, stored, 50, suffix);
     await use(async (machine) => {
       expect(() => machine.get(0, encodeKey(['é', index]))).toThrow(CorruptionError);
       await expect(entriesOf(machine)).rejects.toThrow(CorruptionError);

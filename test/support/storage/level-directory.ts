@@ -10,9 +10,9 @@ export async function openLevelEngine(path: string): Promise<LevelEngine> {
   return await LevelEngine.open({ path }, { clock: immediateClock });
 }
 
-export async function openLevelDirectory(directory: string): Promise<Generations> {
+export async function openLevelDirectory(directory: string, isSalvaged = false): Promise<Generations> {
   const disk = new NodeDisk();
   const openEngine = async (path: string) =>
-    await openDiskEngine({ path }, { disk, clock: immediateClock });
+    await openDiskEngine({ path, isSalvaged }, { disk, clock: immediateClock });
   return await Generations.open({ directory }, { disk, openEngine, logger: silentLogger });
 }

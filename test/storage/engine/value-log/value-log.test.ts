@@ -82,7 +82,7 @@ test('large values are stored outside LevelDB, and read back after a restart', a
   await world.engine.write([large('g', valueOf(5, 1_100_000))]);
   const { engine } = world;
   expect(files()).toEqual(['000001.values', '000002.values']);
-  expect([engine.valueBytes, engine.host.get('a')?.length]).toEqual([1_115_000, 25]);
+  expect([engine.valueBytes, engine.host.get('a')?.length]).toEqual([1_115_000, 27]);
   expect([engine.get('e'), engine.get('f'), engine.get('h')]).toEqual([
     valueOf(4),
     'small',
@@ -207,11 +207,23 @@ test('a file whose own record is lost is not taken for a leftover', async () => 
   expect(files()).toContain('000001.values');
 });
 
-test.each(['\x06', '\x06zzzzzzzz0000000000000bb8', '\x060000000100000000ffffffff'])(
-  'the damaged pointer %j is reported',
-  async (value) => {
-    const { world } = await setUp();
-    await world.engine.host.write([{ kind: 'put', key: 'a', value }]);
-    expect(() => world.engine.get('a')).toThrow(CorruptionError);
-  },
-);
+test('any flipped bit in a pointer is reported, unless it keeps the meaning', async () => {
+  const { world } = await setUp();
+  const { engine } = world;
+  const pointer = engine.host.get('b') ?? '';
+  const puts = Array.from({ length: 8 * (pointer.length - 1) }, (_, bit): EngineWrite => {
+    const bytes = Buffer.from(pointer, 'latin1');
+    const at = 1 + (bit >> 3);
+    bytes.writeUInt8(bytes.readUInt8(at) ^ (1 << (bit & 7)), at);
+    return { kind: 'put', key: `g${bit}`, value: bytes.toString('latin1') };
+  });
+  await engine.host.write(puts);
+  const outcomes = puts.map(({ key }) => {
+    try {
+      return engine.get(key) === valueOf(1);
+    } catch (error) {
+      return error instanceof CorruptionError && 'reported';
+    }
+  });
+  expect(new Set(outcomes)).toEqual(new Set([true, 'reported']));
+});
