@@ -141,8 +141,8 @@ export const catalogAgeMsMax = 1000;
  */
 export const tokenWaitMsMax = 4000;
 /**
- * The minimum interval between messages of a KV Connect watch or a change stream; changes in between are coalesced.
- * Deno reads every state in order, so a slow program would otherwise fall minutes behind.
+ * The minimum interval between messages of a KV Connect watch; changes in between are coalesced. Deno reads every
+ * state in order, so a slow program would otherwise fall minutes behind. Change streams batch for at most this long.
  */
 export const watchGapMs = 20;
 /** A watch sends a keepalive after this much silence. */

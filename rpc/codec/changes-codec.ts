@@ -53,6 +53,12 @@ const numberByReason = {
   rangeDeleted: reasons.RESYNC_REASON_RANGE_DELETED,
 } as const satisfies Record<ResyncReason, number>;
 
+/** The last message that began with a commit. Readers that share their commits share it too. */
+const encodedFrom = new WeakMap<
+  CommittedChanges,
+  { readonly count: number; readonly upTo: LogIndex; readonly message: Uint8Array }
+>();
+
 /** Throws `InvalidRequestError`. */
 export function decodeChangesRequest(bytes: Uint8Array): ChangesCall {
   countFields(bytes, {
@@ -95,11 +101,16 @@ export function encodeChanges(
   }
   const { upTo } = event;
   const commits = event.commits.filter((commit) => !isAlreadySeen(commit, since));
-  if (commits.length === 0) return encodeProgress(upTo, stalenessMs, since);
+  const [first] = commits;
+  if (first === undefined) return encodeProgress(upTo, stalenessMs, since);
+  const known = encodedFrom.get(first);
+  if (known?.count === commits.length && known.upTo === upTo) return known.message;
   const readAt = encodeReadAt({ appliedIndex: upTo, stalenessMs: undefined });
-  return ChangesResponse.encode({
+  const message = ChangesResponse.encode({
     commits: { commits: commits.map(encodeCommit), ...readAt },
   }).finish();
+  encodedFrom.set(first, { count: commits.length, upTo, message });
+  return message;
 }
 
 /** Encodes the report that every change up to `upTo` has been sent. */

@@ -15,7 +15,9 @@ import { asLogIndex, type LogIndex } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type {
   CatalogReads,
+  ChangeRange,
   ChangeReads,
+  ChangesRead,
   CommittedChanges,
   WatchedRanges,
 } from '../../storage/index.ts';
@@ -39,8 +41,11 @@ import {
 import type { Waiter } from './wait-queue.ts';
 import { WaitQueue } from './wait-queue.ts';
 
-/** The work units of one turn: a reader reads one chunk of the change log, which takes about a millisecond. */
-const workOfReader = 1024;
+/** Work units. A reader that is behind takes a whole turn: one chunk of the change log is about a millisecond. */
+const work = { behind: 1024, caughtUp: 32 };
+/** The gap between matches grows with the readers, so that their messages take a bounded share of the node's time. */
+const gapMsPerReader = 0.1;
+const gapMsMin = 1;
 
 export type ChangesHubDeps = {
   readonly clock: Clock;
@@ -58,6 +63,15 @@ type Reader = {
   delivered: LogIndex;
 };
 
+/** A read of the change log, with all that its result depends on. */
+type SharedRead = {
+  readonly changes: ChangeReads;
+  readonly newest: LogIndex;
+  readonly range: ChangeRange;
+  readonly after: LogIndex;
+  readonly found: ChangesRead;
+};
+
 export class ChangesHub implements ChangesPort {
   readonly #deps: ChangesHubDeps;
   readonly #queue: WaitQueue;
@@ -65,6 +79,7 @@ export class ChangesHub implements ChangesPort {
   #matchedUpTo: LogIndex;
   #matchedAt = -Infinity;
   #timer: Timer | undefined;
+  #lastRead: SharedRead | undefined;
 
   constructor(deps: ChangesHubDeps) {
     const { clock, catalog, watchedRanges } = deps;
@@ -114,7 +129,6 @@ export class ChangesHub implements ChangesPort {
     onOpen: (reader: Reader) => void,
   ): AsyncGenerator<ChangeStreamEvent, void, undefined> {
     const { signal, checkAccess, since, isCaughtUp } = params;
-    const { clock } = this.#deps;
     const begin = this.#requireChangeLog();
     if (since !== undefined && since > begin.newest) {
       // Without a read barrier, this node may simply be behind.
@@ -142,14 +156,13 @@ export class ChangesHub implements ChangesPort {
       if (reader.position >= begin.oldest) {
         yield { kind: 'commits', commits: [], upTo: reader.position };
       }
-      while (!signal.aborted && (await this.#queue.whenCalled(waiter, workOfReader))) {
+      while (!signal.aborted && (await this.#whenCalled(waiter))) {
         if (waiter.needsAccessCheck) {
           recheckAccess();
           if (!waiter.isDue) continue;
         }
         // Cleared before the read, in the same turn, so that any later write makes the reader due again.
         waiter.isDue = false;
-        waiter.lastReadAt = clock.monotonic();
         const next = await this.#readBatch(params, reader);
         if (next.kind === 'commits' && next.commits.length === 0) {
           reader.delivered = next.upTo;
@@ -168,6 +181,10 @@ export class ChangesHub implements ChangesPort {
       signal.removeEventListener('abort', close);
       close();
     }
+  }
+
+  async #whenCalled(waiter: Waiter): Promise<boolean> {
+    return await this.#queue.whenCalled(waiter, waiter.isDue ? work.behind : work.caughtUp);
   }
 
   /** Yields the commits before a range deletion, then the resync that replaces it. */
@@ -190,7 +207,7 @@ export class ChangesHub implements ChangesPort {
     for (;;) {
       const changes = this.#requireChangeLog();
       if (reader.position > changes.newest) throw TooStaleError.stateIsLost();
-      const found = changes.read(range, reader.position);
+      const found = this.#readShared(changes, range, reader.position);
       if (found.kind === 'compacted') {
         // Delivers the commits found so far first; the resync follows in the next turn.
         if (commits.length === 0) {
@@ -205,7 +222,6 @@ export class ChangesHub implements ChangesPort {
       if (reader.position === changes.newest || signal.aborted) break;
       if (characters >= changesMessageBytes) {
         reader.waiter.isDue = true;
-        reader.waiter.lastReadAt = -Infinity;
         break;
       }
       await new Promise<void>((resolve) => this.#deps.clock.soon(resolve));
@@ -213,6 +229,17 @@ export class ChangesHub implements ChangesPort {
       if (commits.length === 0) reader.delivered = reader.position;
     }
     return { kind: 'commits', commits, upTo: reader.position };
+  }
+
+  /** Readers of one range that have caught up run in a row, and get the same commits. Their message is encoded once. */
+  #readShared(changes: ChangeReads, range: ChangeRange, after: LogIndex): ChangesRead {
+    const { newest } = changes;
+    const last = this.#lastRead;
+    const isSame = last?.changes === changes && last.newest === newest && last.after === after;
+    if (isSame && isSameRange(last.range, range)) return last.found;
+    const found = changes.read(range, after);
+    this.#lastRead = { changes, newest, range, after, found };
+    return found;
   }
 
   #deliveredUpTo(reader: Reader): LogIndex {
@@ -239,7 +266,7 @@ export class ChangesHub implements ChangesPort {
         `too many change streams on this node: the limit is ${changeReadersMax}; read on another node`,
       );
     }
-    const reader: Reader = { waiter: this.#queue.join(watchGapMs), position, delivered: position };
+    const reader: Reader = { waiter: this.#queue.join(0), position, delivered: position };
     const marks = this.#deps.watchedRanges.watch(range, () => {
       // An idle reader has missed nothing before this write, so it skips ahead.
       reader.delivered = this.#deliveredUpTo(reader);
@@ -252,10 +279,11 @@ export class ChangesHub implements ChangesPort {
     return { reader, close };
   }
 
-  /** Schedules the matching of writes to ranges: immediately after an idle period, otherwise once per `watchGapMs`. */
+  /** Schedules the matching of writes to ranges: immediately after an idle period, otherwise once per gap. */
   #matchSoon(): void {
     const { clock } = this.#deps;
-    const delayMs = this.#matchedAt + watchGapMs - clock.monotonic();
+    const gapMs = Math.min(Math.max(gapMsMin, gapMsPerReader * this.#queue.size), watchGapMs);
+    const delayMs = this.#matchedAt + gapMs - clock.monotonic();
     if (delayMs <= 0) clock.soon(() => this.#matchRanges());
     else this.#timer ??= clock.after(Math.max(1, delayMs), () => this.#matchRanges());
   }
@@ -267,6 +295,11 @@ export class ChangesHub implements ChangesPort {
     watchedRanges.takeMarks();
     this.#matchedUpTo = changes().newest;
   }
+}
+
+function isSameRange(a: ChangeRange, b: ChangeRange): boolean {
+  const differences = Buffer.compare(a.start, b.start) || Buffer.compare(a.end, b.end);
+  return a.database === b.database && differences === 0;
 }
 
 function resyncOf(

@@ -70,7 +70,7 @@ test.each([
 });
 
 test.each([
-  `at least ${limits.watchGapMs} ms apart`,
+  `every ${limits.watchGapMs} ms from 200`,
   queue.defaultBackoffMs.join(', ').replace(/, (\d+)$/, ' and $1 ms'),
   `| Delay | ${queue.delayMsMax / 86_400_000} days |`,
   `| Backoff schedule | ${queue.backoffIntervalsMax} intervals`,

@@ -34,6 +34,7 @@ type Options = {
   keys?: number;
   target: 'spread' | 'leader';
   grpcOnly?: true;
+  program?: string;
   basePort: number;
   only?: ClusterName;
   cases?: string;
@@ -80,7 +81,7 @@ async function measureOn(
   await using processes = new Processes();
   const scraper = options.scrape && new Scraper(processes.folder('metrics-token'));
   const flags = scraper?.flags ?? [];
-  const launch = { ...data, processes, basePort, flags, isSpread: options.target === 'spread' };
+  const launch = { ...options, ...data, processes, basePort, flags, isSpread: options.target === 'spread' };
   try {
     const clusters: MeasuredCluster[] = [];
     for (const name of namesOf(options)) {
@@ -153,6 +154,7 @@ export const command = new Command()
   .addOption(new Option('--only <cluster>', 'measure only one').choices(['etcd', 'kvorum']))
   .option('--cases <list>', 'measure only these, such as put:1,list:64')
   .option('--grpc-only', 'leave out the runs over KV Connect, the client library and one follower')
+  .option('--program <file>', 'measure another build: its bin/kvorum.js')
   .option('--peer-tls', 'compare Kvorum with and without a cluster secret instead (put:64)')
   .option('--scrape', 'scrape the metrics of each Kvorum node every second')
   .option('--plot <file>', 'draw the ratios to etcd as SVG')

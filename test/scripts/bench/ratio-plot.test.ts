@@ -29,7 +29,7 @@ test('better than etcd extends right, and worse extends equally far left', () =>
       makeRun('kvorum', put64, { perSecond: 500 }),
     ]),
   );
-  const [latency, throughput] = barsOf(picture);
+  const [throughput, latency] = barsOf(picture);
   expect(latency?.start).toBeCloseTo(throughput?.end ?? 0, 0);
   const lengths = [latency, throughput].map((bar) => (bar?.end ?? 0) - (bar?.start ?? 0));
   expect(lengths[0]).toBeGreaterThan(50);

@@ -84,6 +84,48 @@ test('a reader gets its starting position immediately, then whole commits in its
   expect(await next()).toBe('nothing');
 });
 
+test('readers that are served together get the commits of their own range and position', async () => {
+  const { write, open } = await setUp();
+  write('a');
+  const range = { database: 0, start: encodeKey(['a']), end: encodeKey(['m']) };
+  const readers = [
+    open(),
+    open(),
+    open(0),
+    open(1, { range: { ...range, end: encodeKey(['c']) } }),
+    open(1, { range: { ...range, database: 1 } }),
+  ];
+  for (const { next } of readers) await next();
+  write('b', 'd');
+  const events = [];
+  for (const { next } of readers) events.push(await next());
+  expect(events).toEqual([[2, [2, 2]], [2, [2, 2]], [2, [1, 1], [2, 2]], [2, [2, 1]], 'nothing']);
+});
+
+test.each([
+  [1, 1],
+  [50, 5],
+  [500, watchGapMs],
+])('with %d readers, a busy range is sent after %d ms', async (count, gapMs) => {
+  const { clock, write, open } = await setUp();
+  for (let other = 1; other < count; other += 1) await open().reader.events.next();
+  const { events } = open().reader;
+  await events.next();
+  const sentAt = async () => {
+    const sent = events.next().then(() => clock.monotonic());
+    write('a');
+    for (;;) {
+      await clock.advance(0);
+      const at = await Promise.race([sent, new Promise<undefined>((done) => setImmediate(() => done(undefined)))]);
+      if (at !== undefined) return at;
+      await clock.advance(1);
+    }
+  };
+  await sentAt();
+  const before = await sentAt();
+  expect((await sentAt()) - before).toBe(gapMs);
+});
+
 test('a reader gets every commit after its versionstamp, across checkpoints', async () => {
   const { machine, write, open } = await setUp();
   for (let count = 0; count < 30; count += 1) {
