@@ -71,6 +71,7 @@ export type { Engine, EngineSnapshot, EngineWrite } from './engine/engine.ts';
 export { Generations } from './engine/generations.ts';
 export { checkLevelFiles } from './engine/level-files.ts';
 export { requireLevelClosed } from './engine/level-lock.ts';
+export { collectValueGarbage } from './compaction/value-garbage.ts';
 export { isValueFile } from './engine/value-log/value-files.ts';
 export { openDiskEngine } from './engine/value-log/value-log-engine.ts';
 export { MemoryEngine } from './engine/memory-engine.ts';

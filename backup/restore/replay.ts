@@ -3,6 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/logger.ts';
 import type { Entry } from '../../raft/index.ts';
 import {
+  collectValueGarbage,
   decodeCommand,
   encodeCommand,
   formatVersionstamp,
@@ -17,6 +18,9 @@ import { damaged } from '../errors.ts';
 import type { FullHeader } from '../format/header.ts';
 import type { Goal } from './plan.ts';
 import type { RestoreSource } from './source.ts';
+
+/** How much the value log may grow between collections. */
+const valueGrowthMax = 1.25;
 
 export type ReplayDeps = {
   /** Must be empty. The result owns it, and a failure closes it. */
@@ -50,7 +54,7 @@ export async function replay(
       { ...stateMachineDefaults, changeLogBytesMax: 0 },
       { directory, clock, logger: silentLogger, onFatal: () => undefined },
     );
-    const commits = await applySegments(machine, source, goal, signal);
+    const commits = await applySegments(machine, source, goal, deps);
     await machine.checkpoint();
     const { lastApplied: index, now: time } = machine;
     const last = commits === undefined ? versionstampAt(index) : versionstampWithin(index, commits);
@@ -66,9 +70,10 @@ async function applySegments(
   machine: KvStateMachine,
   source: RestoreSource,
   goal: Goal,
-  signal: AbortSignal,
+  { directory: { engine }, signal }: ReplayDeps,
 ): Promise<number | undefined> {
   let commits: number | undefined;
+  let collectedBytes = engine.valueBytes ?? 0;
   for await (const { name, header, batches } of source.openSegments()) {
     if (header.first.index > machine.lastApplied + 1)
       throw damaged(name, `it does not continue entry ${machine.lastApplied}`);
@@ -80,6 +85,11 @@ async function applySegments(
         if (next !== undefined) commits = applyFirstCommits(machine, next, goal.order);
       }
       if (machine.isFull) await machine.whenDrained();
+      // Otherwise the state would keep every large value that the log has overwritten.
+      if ((engine.valueBytes ?? 0) > valueGrowthMax * collectedBytes) {
+        await collectValueGarbage(engine);
+        collectedBytes = engine.valueBytes ?? 0;
+      }
     }
     const hash = commits === undefined ? machine.hashAt(header.last.index) : undefined;
     if (hash !== undefined && hash !== (header.hash ?? hash))

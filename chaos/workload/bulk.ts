@@ -1,6 +1,6 @@
 /**
- * Overwrites and deletes large values while every node serves lookups and a slow list of them. That makes LevelDB
- * compact while views are held, which the other workloads' small data never does.
+ * Overwrites and deletes large values while every node serves lookups and a slow list of them. That makes the nodes
+ * collect their value logs while views are held, which the other workloads' small data never does.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Entry } from '../../sim/linearizability/index.ts';

@@ -95,6 +95,8 @@ export async function inspectSurvivor(
   };
 }
 
+const checkBatchBytes = 4 * 1024 * 1024;
+
 /** A failing disk is damage. Any other failure, such as a full disk, must not make a recovery drop good data. */
 function isUnreadable(error: unknown): error is Error {
   const cause = error instanceof IoError ? error.cause : error;
@@ -119,17 +121,14 @@ async function inspectState(directory: string, deps: SeedDeps): Promise<Position
   const path = stateDirectory(recoveryWorkDirectory(directory));
   try {
     await copyState(directory, path, disk);
-    return await withState(
-      path,
-      deps,
-      ({ fence, lastApplied: index, lastAppliedTerm: term, now }): Position | Problem =>
-        fence === undefined
-          ? { index, term, at: index === 0 ? undefined : now }
-          : {
-              kind: 'state diverged',
-              detail: `its state differed from the quorum's at entry ${fence.index}`,
-            },
-    );
+    return await withState(path, deps, async (state): Promise<Position | Problem> => {
+      // The tables' checksums do not cover the value log.
+      for await (const _ of state.checkRecords(checkBatchBytes));
+      const { fence, lastApplied: index, lastAppliedTerm: term, now } = state;
+      if (fence === undefined) return { index, term, at: index === 0 ? undefined : now };
+      const detail = `its state differed from the quorum's at entry ${fence.index}`;
+      return { kind: 'state diverged', detail };
+    });
   } finally {
     await disk.removeDirectory(path);
   }

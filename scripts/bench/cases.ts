@@ -28,18 +28,18 @@ export type DataSet = {
   readonly keys: number;
   /** Otherwise every value has 100 bytes. */
   readonly hasMixedSizes?: boolean;
-  /** etcd is reset after the fill only, since later resets would take longer than the runs. */
-  readonly resetsEtcdOnce?: boolean;
+  /** Its cases only write large values. etcd then needs no reset, and Kvorum time to collect its value log. */
+  readonly isGrowing?: boolean;
 };
 
 /** Each gets clusters of its own. */
 export const dataSets = {
   /** The default: several times the size of a node's caches. */
-  large: { keys: 1_000_000, hasMixedSizes: true, resetsEtcdOnce: true },
+  large: { keys: 1_000_000, hasMixedSizes: true },
   /** Fits the caches. */
   small: { keys: 100_000 },
   /** Is overwritten with large values. */
-  growing: { keys: 100_000, resetsEtcdOnce: true },
+  growing: { keys: 100_000, isGrowing: true },
 } as const satisfies Record<string, DataSet>;
 
 export type ListedCase = Case & {

@@ -64,6 +64,8 @@ const idle = { ms: 300, coreShareMax: 0.3, waitMsMax: 30_000 };
 /** An idle node starts its last checkpoint within two intervals, unless one is in progress. */
 const lastCheckpointMs = 2 * stateMachineDefaults.checkpointIntervalMs;
 
+/** The compactor notices a pause in the writes within two of its ticks. */
+const collectionMs = 6000;
 const prefixWriters = 16;
 
 type Options = DataSet & {
@@ -81,7 +83,6 @@ export class MeasuredCluster {
   #access: ConnectAccess | undefined = undefined;
   /** Since the nodes last started. */
   #wasWritten = true;
-  #wasReset = false;
 
   /** Starts a cluster and preloads `keys` keys, which the workloads read and write. */
   static async start(
@@ -125,7 +126,8 @@ export class MeasuredCluster {
    * Like `settle`, but also waits for a checkpoint that has not started yet. Call it before measuring another cluster.
    */
   async quiesce(): Promise<void> {
-    if (this.name === 'kvorum' && this.#wasWritten) await sleep(lastCheckpointMs);
+    if (this.name === 'kvorum' && this.#wasWritten)
+      await sleep(lastCheckpointMs + (this.#options.isGrowing === true ? collectionMs : 0));
     await this.settle();
   }
 
@@ -186,9 +188,7 @@ export class MeasuredCluster {
    * quarter.
    */
   async #resetEtcd({ workload }: Case): Promise<void> {
-    const isDone = this.#wasReset && this.#options.resetsEtcdOnce === true;
-    if (this.name === 'etcd' && this.#wasWritten && !isDone) {
-      this.#wasReset = true;
+    if (this.name === 'etcd' && this.#wasWritten && this.#options.isGrowing !== true) {
       const leader = await this.#cluster.findLeader();
       const settle = async (): Promise<void> => await this.settle();
       await compactEtcd(this.#cluster.endpoints, { clock, leader, settle });

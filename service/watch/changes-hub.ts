@@ -42,7 +42,7 @@ import type { Waiter } from './wait-queue.ts';
 import { WaitQueue } from './wait-queue.ts';
 
 /** Work units. A reader that is behind takes a whole turn: one chunk of the change log is about a millisecond. */
-const work = { behind: 1024, caughtUp: 32 };
+const work = { behind: 1024, message: 32, perMs: 1000 };
 /** The gap between matches grows with the readers, so that their messages take a bounded share of the node's time. */
 const gapMsPerReader = 0.1;
 const gapMsMin = 1;
@@ -61,6 +61,8 @@ type Reader = {
   position: LogIndex;
   /** Commits up to this index were delivered, and the consumer has requested more. */
   delivered: LogIndex;
+  /** How long its last read took, as an estimate for the next. */
+  readMs: number;
 };
 
 /** A read of the change log, with all that its result depends on. */
@@ -156,7 +158,7 @@ export class ChangesHub implements ChangesPort {
       if (reader.position >= begin.oldest) {
         yield { kind: 'commits', commits: [], upTo: reader.position };
       }
-      while (!signal.aborted && (await this.#whenCalled(waiter))) {
+      while (!signal.aborted && (await this.#whenCalled(reader))) {
         if (waiter.needsAccessCheck) {
           recheckAccess();
           if (!waiter.isDue) continue;
@@ -183,8 +185,9 @@ export class ChangesHub implements ChangesPort {
     }
   }
 
-  async #whenCalled(waiter: Waiter): Promise<boolean> {
-    return await this.#queue.whenCalled(waiter, waiter.isDue ? work.behind : work.caughtUp);
+  async #whenCalled({ waiter, readMs }: Reader): Promise<boolean> {
+    const caughtUp = work.message + work.perMs * readMs;
+    return await this.#queue.whenCalled(waiter, waiter.isDue ? work.behind : caughtUp);
   }
 
   /** Yields the commits before a range deletion, then the resync that replaces it. */
@@ -202,12 +205,15 @@ export class ChangesHub implements ChangesPort {
     { range, signal }: ChangesParams,
     reader: Reader,
   ): Promise<Extract<ChangeStreamEvent, { kind: 'commits' | 'resync' }>> {
+    const { clock } = this.#deps;
     const commits: CommittedChanges[] = [];
     let characters = 0;
     for (;;) {
       const changes = this.#requireChangeLog();
       if (reader.position > changes.newest) throw TooStaleError.stateIsLost();
+      const startedAt = clock.monotonic();
       const found = this.#readShared(changes, range, reader.position);
+      reader.readMs = clock.monotonic() - startedAt;
       if (found.kind === 'compacted') {
         // Delivers the commits found so far first; the resync follows in the next turn.
         if (commits.length === 0) {
@@ -224,7 +230,7 @@ export class ChangesHub implements ChangesPort {
         reader.waiter.isDue = true;
         break;
       }
-      await new Promise<void>((resolve) => this.#deps.clock.soon(resolve));
+      await new Promise<void>((resolve) => clock.soon(resolve));
       // The range had no commits so far, which still counts as progress.
       if (commits.length === 0) reader.delivered = reader.position;
     }
@@ -266,7 +272,12 @@ export class ChangesHub implements ChangesPort {
         `too many change streams on this node: the limit is ${changeReadersMax}; read on another node`,
       );
     }
-    const reader: Reader = { waiter: this.#queue.join(0), position, delivered: position };
+    const reader: Reader = {
+      waiter: this.#queue.join(0),
+      position,
+      delivered: position,
+      readMs: 0,
+    };
     const marks = this.#deps.watchedRanges.watch(range, () => {
       // An idle reader has missed nothing before this write, so it skips ahead.
       reader.delivered = this.#deliveredUpTo(reader);

@@ -12,6 +12,7 @@ import { ValueLogEngine } from '../engine/value-log/value-log-engine.ts';
 import { planStep } from './step-plan.ts';
 import { TableSurvey } from './table-survey.ts';
 import type { SurveyedTable } from './table-survey.ts';
+import { cheapShare, collectValueGarbage } from './value-garbage.ts';
 import { ValueSurvey } from './value-survey.ts';
 import type { SurveyedValueFile } from './value-survey.ts';
 
@@ -20,8 +21,8 @@ const tickMs = 3000;
 /** Surveys take at most one part in this many of the time. */
 const surveyRestFactor = 20;
 const dueShare = 0.25;
-/** For value files while writes go on: collecting one then copies no more than it frees. */
-const busyDueShare = 0.5;
+/** A compactor that closes before this many ticks may never have seen a pause in the writes. */
+const shortLifeTicks = 3;
 /** Garbage that is compacted at once. */
 const urgentBytes = 32 * mib;
 /** Less waits until writes pause, or this long, so that a busy queue does not keep the node compacting. */
@@ -76,6 +77,7 @@ export class Compactor {
   /** The write marks at the last tick, and at the last survey that left nothing to do. */
   #tickMark: number | undefined;
   #settledMark: number | undefined;
+  #tickCount = 0;
   #nextSurveyAt = 0;
   #compactedAt: number;
   /** Views may still pin tables that were compacted. */
@@ -134,11 +136,24 @@ export class Compactor {
         return;
       }
     }
+    await this.#collectBeforeClose().catch(this.#deps.onFatal);
+  }
+
+  /** A program that opens an embedded database for a moment at a time must not pile up garbage. */
+  async #collectBeforeClose(): Promise<void> {
+    const { engine, room, writeMark } = this.#deps;
+    if (this.#tickCount >= shortLifeTicks || (engine().valueBytes ?? 0) === 0) return;
+    if (!(await room.hasRoom(urgentBytes))) return;
+    // The two newest files, and another one each time.
+    await collectValueGarbage(engine(), (files) =>
+      files.filter((_, at) => at >= files.length - 2 || at === writeMark() % files.length),
+    );
   }
 
   async #tick(): Promise<void> {
     const { clock, writeMark } = this.#deps;
     await this.#tidy();
+    this.#tickCount += 1;
     const mark = writeMark();
     const isQuiet = mark === this.#tickMark;
     this.#tickMark = mark;
@@ -149,7 +164,7 @@ export class Compactor {
     const isTime = isQuiet || now - this.#compactedAt >= patienceMs;
     const tables = withGarbage(found.tables, dueShare);
     const files = withGarbage(found.files, dueShare);
-    const due = { tables, files: isTime ? files : withGarbage(files, busyDueShare) };
+    const due = { tables, files: isTime ? files : withGarbage(files, cheapShare) };
     if (garbageBytesOf(due) >= (isTime ? worthBytes : urgentBytes)) {
       const { isChanged, lacksSpace } = await this.#compact(due);
       if (isChanged) return;
@@ -217,7 +232,8 @@ export class Compactor {
         continue;
       }
       await this.#breathe();
-      if (await log.collect(file.number, this.#breathe)) outcome.isChanged = true;
+      const isCollected = await log.collect(file.number, this.#breathe);
+      outcome[isCollected ? 'isChanged' : 'lacksSpace'] = true;
       await log.removeObsolete();
     }
     return outcome;

@@ -26,16 +26,19 @@ export class ValueSurvey {
     this.#breathe = breathe;
   }
 
-  async estimate(): Promise<readonly SurveyedValueFile[]> {
+  async estimate(
+    numbers: readonly number[] = [...this.#engine.fileLengths.keys()],
+  ): Promise<readonly SurveyedValueFile[]> {
     const samples = new Map<number, Sample>();
     const files: SurveyedValueFile[] = [];
-    for (const [number, sizeBytes] of new Map(this.#engine.fileLengths)) {
+    for (const number of numbers) {
+      const sizeBytes = this.#engine.fileLengths.get(number) ?? 0;
       const known = this.#samples.get(number);
       const sample = known?.sizeBytes === sizeBytes ? known : await this.#sample(number, sizeBytes);
       let garbageCount = 0;
       for (const value of sample.values) {
         await this.#breathe();
-        if (!this.#engine.isLive(value)) garbageCount += 1;
+        if (this.#engine.isGarbage(value)) garbageCount += 1;
       }
       samples.set(number, sample);
       files.push({ number, sizeBytes, garbageShare: garbageCount / valuesPerFile });

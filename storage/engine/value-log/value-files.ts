@@ -14,7 +14,7 @@ export type ValueFilesOptions = {
   readonly path: string;
   /** A file takes no further batch once it has this size. */
   readonly fileBytesMax?: number;
-  /** Tolerates missing files and bytes, and reads their values as empty. */
+  /** Ignores LevelDB's records of the files, and reads missing values as empty. */
   readonly isSalvaged?: boolean;
 };
 
@@ -23,6 +23,7 @@ const fileBytesMaxDefault = 64 * 1024 * 1024;
 /** Bytes per sync. The WAL's writes, and so all clients, wait for the disk meanwhile. */
 const syncBytes = 1024 * 1024;
 const suffix = '.values';
+const salvageGap = 1000;
 
 export function isValueFile(name: string): boolean {
   return /^\d+\.values$/.test(name);
@@ -37,6 +38,8 @@ export class ValueFiles {
   #lengths = new Map<number, number>();
   /** The file that takes the next batch. It never decreases, so no snapshot sees a number reused. */
   #active = 1;
+  /** A descriptor of its own, because Deno may seek to read or write at a position. */
+  #writer: { readonly number: number; readonly file: DiskFile } | undefined;
   #scratch: Buffer | undefined;
 
   constructor(options: ValueFilesOptions, disk: Disk) {
@@ -62,17 +65,24 @@ export class ValueFiles {
    * one is missing or short.
    */
   async load(engine: Engine): Promise<void> {
-    this.#lengths = new Map(await readFileLengths(engine));
     const names = (await this.#disk.list(this.#options.path)).filter(isValueFile);
-    const found = new Set(names.map((name) => Number.parseInt(name, 10)));
+    const found = names.map((name) => Number.parseInt(name, 10));
+    for (const number of found) {
+      if (this.#open.has(number)) continue;
+      this.#open.set(number, await this.#disk.open(this.#pathOf(number), { create: false }));
+    }
+    if (this.#options.isSalvaged === true) {
+      // Pointers may lead to files that are gone, so leave a gap.
+      this.#active = (found.at(-1) ?? 0) + salvageGap;
+      return;
+    }
+    this.#lengths = new Map(await readFileLengths(engine));
     for (const [number, length] of this.#lengths) {
-      this.#active = Math.max(this.#active, number);
-      if (found.has(number) && !this.#open.has(number))
-        this.#open.set(number, await this.#disk.open(this.#pathOf(number), { create: false }));
       const size = (await this.#open.get(number)?.size()) ?? 0;
-      if (size < length && this.#options.isSalvaged !== true)
+      if (size < length)
         throw damage(`${this.#pathOf(number)} has ${size} bytes instead of ${length}`);
-      if (size < length || length >= this.#fileBytesMax) this.seal(number);
+      this.#active = Math.max(this.#active, number);
+      if (length >= this.#fileBytesMax) this.seal(number);
     }
     for (const number of found) {
       if (this.#lengths.has(number)) continue;
@@ -95,7 +105,7 @@ export class ValueFiles {
   /** Makes the values durable. They count once `onCommitted` is called. Calls must not overlap. */
   async append(batch: ValueBatch): Promise<void> {
     if (batch.isEmpty) return;
-    const file = this.#open.get(batch.file) ?? (await this.#create(batch.file));
+    const file = await this.#openWriter(batch.file);
     this.#scratch ??= Buffer.allocUnsafeSlow(syncBytes);
     let position = batch.start;
     for (const chunk of batch.chunks(this.#scratch)) {
@@ -128,20 +138,32 @@ export class ValueFiles {
     const file = this.#open.get(number);
     this.#open.delete(number);
     await file?.close();
+    if (this.#writer?.number === number) await this.#closeWriter();
     await this.#disk.remove(this.#pathOf(number));
   }
 
   /** Idempotent. */
   async close(): Promise<void> {
+    await this.#closeWriter();
     for (const file of this.#open.values()) await file.close();
   }
 
-  async #create(number: number): Promise<DiskFile> {
-    const file = await this.#disk.open(this.#pathOf(number), { create: true });
-    this.#open.set(number, file);
+  async #openWriter(number: number): Promise<DiskFile> {
+    if (this.#writer?.number === number) return this.#writer.file;
+    await this.#closeWriter();
+    const path = this.#pathOf(number);
+    if (!this.#open.has(number))
+      this.#open.set(number, await this.#disk.open(path, { create: true }));
     // A crash loses a synced file whose directory entry is not durable (D-5).
     await this.#disk.syncDirectory(this.#options.path);
-    return file;
+    this.#writer = { number, file: await this.#disk.open(path, { create: false }) };
+    return this.#writer.file;
+  }
+
+  async #closeWriter(): Promise<void> {
+    const file = this.#writer?.file;
+    this.#writer = undefined;
+    await file?.close();
   }
 
   get #fileBytesMax(): number {

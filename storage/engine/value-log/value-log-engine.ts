@@ -8,6 +8,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import { invariant } from '../../../base/invariant.ts';
 import type { Disk } from '../../disk/disk.ts';
+import { isNoSpace } from '../../disk/no-space.ts';
 import { ViewEndedError } from '../../errors.ts';
 import type { Engine, EngineFile, EngineSnapshot, EngineWrite } from '../engine.ts';
 import { LevelEngine } from '../level-engine.ts';
@@ -57,6 +58,7 @@ export class ValueLogEngine implements Engine {
   /** Set until `reopen` succeeds. */
   #failure: { readonly error: unknown } | undefined;
   #failureCount = 0;
+  #isHostReopened = false;
   #isClosed = false;
 
   private constructor(host: HostEngine, files: ValueFiles, clock: Clock) {
@@ -112,12 +114,13 @@ export class ValueLogEngine implements Engine {
   }
 
   async write(writes: Iterable<EngineWrite>): Promise<void> {
+    invariant(!this.#isClosed, 'write on an engine that is closed');
     await this.#inTurn(async () => await this.#commit(writes));
   }
 
-  /** Returns true unless the value was replaced or deleted. Blocks for one lookup. */
-  isLive(value: PlacedValue): boolean {
-    return this.host.get(value.key) === pointerTo(value);
+  /** Returns true if the value was replaced or deleted; false once the engine is closed. Blocks for one lookup. */
+  isGarbage(value: PlacedValue): boolean {
+    return !this.#isClosed && !this.#isLive(value);
   }
 
   /** Returns the values that cover the given positions of a file; none once the engine is closed. */
@@ -140,7 +143,7 @@ export class ValueLogEngine implements Engine {
 
   /**
    * Moves the live values of a file to another, in steps between writes, and leaves it to `removeObsolete`. Returns
-   * false if a write failed or the engine closed meanwhile. `breathe` lets other work run, and may throw to stop.
+   * false if the disk was full or the engine closed meanwhile. `breathe` lets other work run, and may throw to stop.
    */
   async collect(file: number, breathe: () => Promise<void>): Promise<boolean> {
     const failureCount = this.#failureCount;
@@ -184,7 +187,9 @@ export class ValueLogEngine implements Engine {
 
   async reopen(endViews: () => void): Promise<void> {
     await this.#inTurn(async () => {
-      await this.host.reopen(endViews);
+      // An earlier attempt may have failed only after this.
+      if (!this.#isHostReopened) await this.host.reopen(endViews);
+      this.#isHostReopened = true;
       // The failed batch may have survived or not.
       await this.#files.load(this.host);
       this.#failure = undefined;
@@ -215,6 +220,10 @@ export class ValueLogEngine implements Engine {
     await this.#files.close();
   }
 
+  #isLive(value: PlacedValue): boolean {
+    return this.host.get(value.key) === pointerTo(value);
+  }
+
   /** Takes values from the end of `rest`, and writes the live ones again. */
   async #moveSome(rest: PlacedValue[], breathe: () => Promise<void>): Promise<void> {
     const puts: EngineWrite[] = [];
@@ -222,30 +231,33 @@ export class ValueLogEngine implements Engine {
       const value = rest.pop();
       if (value === undefined) break;
       await breathe();
-      if (!this.isLive(value)) continue;
+      if (!this.#isLive(value)) continue;
       puts.push({ kind: 'put', key: value.key, value: this.#files.read(value), isRaw: true });
       bytes += value.length;
     }
     if (puts.length > 0) await this.#tryCommit(puts);
   }
 
-  /** A failure fails the next `write`, whose caller knows how to recover. */
+  /** Returns false on a full disk. That fails the next `write` too, whose caller knows how to recover. */
   async #tryCommit(writes: Iterable<EngineWrite>): Promise<boolean> {
     return await this.#commit(writes).then(
       () => true,
-      () => false,
+      (error: unknown) => {
+        if (isNoSpace(error)) return false;
+        throw error;
+      },
     );
   }
 
   async #commit(writes: Iterable<EngineWrite>): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure.error;
-    invariant(!this.#isClosed, 'write on an engine that is closed');
     const batch = new ValueBatch(this.#files.end);
     try {
       await this.host.write(batch.separate(writes), async () => await this.#files.append(batch));
     } catch (error) {
       this.#failure = { error };
       this.#failureCount += 1;
+      this.#isHostReopened = false;
       throw error;
     }
     this.#files.onCommitted(batch);

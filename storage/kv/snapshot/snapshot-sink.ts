@@ -4,7 +4,8 @@
  * read everything back and compared the totals (S-6).
  *
  * Records arrive in key order, so LevelDB's tables do not overlap and need no compaction. A marker in each batch would
- * extend every table to its key, so with large chunks it is written only periodically, in a table of its own.
+ * extend every table to its key, so with large chunks it is written only periodically, in a table of its own. The
+ * records of the value log do extend them, so a state with large values gets some compactions.
  */
 import type { SnapshotChunk, SnapshotMeta, SnapshotSink } from '../../../raft/index.ts';
 import { encodeMembership } from '../../../raft/index.ts';

@@ -29,17 +29,18 @@ const commands: readonly Command[] = [
   atomic({ mutations: [{ kind: 'delete', key: encodeKey(['a']) }] }),
   atomic({ mutations: [set('c', 6)] }),
 ];
-const entries = commands.map((command, at): Entry => {
-  const entry = entryOf(at + 1, command);
-  return { ...entry, crc: entryChecksum(entry) };
-});
 
-/** Returns full backups at the given indexes, and segments from one index to another, by name. */
+/** Returns full backups at the given indexes, and segments from one index to another, by name. `later` extends the history. */
 export async function backUp(
   fulls: readonly number[],
   segments: readonly number[][],
   hash?: string,
+  later: readonly Command[] = [],
 ): Promise<Objects> {
+  const entries = [...commands, ...later].map((command, at): Entry => {
+    const entry = entryOf(at + 1, command);
+    return { ...entry, crc: entryChecksum(entry) };
+  });
   const objects: Objects = new Map();
   const machine = await openMachine(new MemoryDirectory(), clock);
   for (const entry of entries) {

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { listRepository } from '../../../backup/index.ts';
 import type { Store } from '../../../backup/index.ts';
 import { planGoal, replay, sourceOfPlan } from '../../../backup/restore/index.ts';
@@ -11,6 +11,7 @@ import { openEngines, seedDataDirectory } from '../../../node/index.ts';
 import { encodeKey, formatVersionstamp, NodeDisk } from '../../../storage/index.ts';
 import type { EngineDirectory } from '../../../storage/index.ts';
 import { immediateClock as clock } from '../../support/immediate-clock.ts';
+import { atomic, setOf } from '../../support/storage/kv-fixture.ts';
 import { MemoryDirectory } from '../../support/storage/memory-directory.ts';
 import { backUp } from './history.ts';
 import type { Objects } from './history.ts';
@@ -149,4 +150,21 @@ test('damage leaves no data directory', async () => {
     { seed: 1, numRuns: 12 },
   );
   rmSync(root, { recursive: true });
+});
+
+test('a restore does not keep the large values that its log overwrites', async () => {
+  const value = { bytes: new Uint8Array(60_000), encoding: 'bytes' } as const;
+  // Five checkpoints' worth, in which every key is written at least once.
+  const later = Array.from({ length: 1500 }, (_, number) =>
+    atomic({ mutations: [setOf([number % 250], value)] }),
+  );
+  const segments = Array.from({ length: 30 }, (_, number) => [2 + 50 * number, 51 + 50 * number]);
+  const objects = await backUp([2], segments, undefined, later);
+  const path = mkdtempSync(join(tmpdir(), 'kvorum-replay-'));
+  onTestFinished(() => rmSync(path, { recursive: true }));
+  const directory = await openEngines(path, { disk: new NodeDisk(), clock });
+  expect(await restore(objects, { kind: 'end' }, directory)).toContain('c=6');
+  const liveBytes = 250 * 60_000;
+  expect(directory.engine.valueBytes).toBeGreaterThan(liveBytes);
+  expect(directory.engine.valueBytes).toBeLessThan(4.5 * liveBytes);
 });

@@ -9,7 +9,7 @@ import type { TestNode } from '../../support/cluster/cluster-process.ts';
 import { contentsIn, filesIn, flipBits } from '../../support/storage/file-damage.ts';
 
 const KEY = 'needle';
-const VALUE = 'balance=1000'.padEnd(2000, '.');
+const VALUE = 'balance=1000'.padEnd(1000, '.');
 const waitMs = 90_000;
 
 /**

@@ -24,6 +24,7 @@ import { withState } from '../../../node/recover/state-copy.ts';
 import { encodeCommand, entryChecksum, NodeDisk } from '../../../storage/index.ts';
 import type { Disk } from '../../../storage/index.ts';
 import { Wal } from '../../../storage/wal/wal.ts';
+import { flipBits } from '../../support/storage/file-damage.ts';
 import { setEntry } from '../../support/storage/kv-fixture.ts';
 import { FakeIo } from '../fake-io.ts';
 
@@ -209,6 +210,18 @@ test.each([
   writeFileSync(join(directory, file), 'x');
   expect(await recover([directory])).toContain(`chosen, ${problem}`);
   expect(await databasesOf(directory)).toEqual(['db0', 'db1', 'db2']);
+});
+
+test('a damaged value log counts as a damaged state', async () => {
+  const directory = copyOf('ahead');
+  const state = join(directory, 'state');
+  rmSync(state, { recursive: true });
+  cpSync(join(import.meta.dirname, '../../storage/golden/state-5-values'), state, {
+    recursive: true,
+  });
+  const values = join(state, '0000000000000001/000001.values');
+  flipBits(values, statSync(values).size - 1);
+  expect(await recover([directory])).toContain('chosen, state damaged');
 });
 
 test('a damaged log is passed over, with a warning', async () => {

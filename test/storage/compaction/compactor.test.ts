@@ -149,6 +149,15 @@ test('overwritten values leave the value log, once there is room to move the liv
   expect(world.engine.get(keyOf(0))).toBe(value);
 });
 
+test('a compactor that is closed at once still collects value files', async () => {
+  const { world, write, start, failures } = await setUp({ isRaw: true });
+  const before = world.engine.valueBytes;
+  await write(() => undefined);
+  await start().close();
+  expect(world.engine.valueBytes).toBeLessThan(0.8 * before);
+  expect(failures).toEqual([]);
+});
+
 test('deletion markers with nothing below them are removed', async () => {
   const { world, tableBytes, tick } = await setUp();
   const before = tableBytes();

@@ -200,6 +200,14 @@ test.each<[string, (stored: string) => EngineWrite]>([
   expect(engine.get('b')).toBe(valueOf(1));
 });
 
+test('a salvage reads the values of a file whose record is damaged', async () => {
+  const { world, restart } = await setUp();
+  await world.engine.host.write([{ kind: 'put', key: '\x7ff00000001', value: 'damaged' }]);
+  await expect(restart()).rejects.toThrow(CorruptionError);
+  await restart(true);
+  expect(world.engine.get('a')).toBe(valueOf(0));
+});
+
 test('a file whose own record is lost is not taken for a leftover', async () => {
   const { world, restart, files } = await setUp();
   await world.engine.host.write([{ kind: 'delete', key: '\x7ff00000001' }]);
