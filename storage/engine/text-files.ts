@@ -28,11 +28,14 @@ type TextFilesOptions = {
 
 /** Bytes per sync. Kept small because WAL writes, and so all client writes, wait for the disk meanwhile. */
 const syncBytes = 192 * 1024;
+/** Each sync takes turns of a busy event loop, so small ones cannot keep up with large values. */
+const hurriedSyncBytes = 1024 * 1024;
 
 export class TextFiles {
   readonly #options: TextFilesOptions;
   readonly #disk: Disk;
   readonly #files: Map<number, DiskFile>;
+  #scratch = Buffer.alloc(0);
   /** Where the next text goes. */
   #end: { readonly file: number; readonly position: number };
 
@@ -81,16 +84,25 @@ export class TextFiles {
 
   /**
    * Appends texts durably. With `before`, which must be the last text written, `bytes` extends that text. Calls must
-   * not overlap, and none may follow a rejection.
+   * not overlap, and none may follow a rejection. `isHurried` returns true while throughput matters more than
+   * the latency of other writes.
    */
   async append(
     texts: readonly { readonly bytes: Uint8Array; readonly before: TextPlace | undefined }[],
+    isHurried = (): boolean => false,
   ): Promise<readonly TextPlace[]> {
     const places: TextPlace[] = [];
-    const written = new Set<DiskFile>();
-    let unsyncedBytes = 0;
+    let unwrittenBytes = 0;
+    const flush = async (): Promise<void> => {
+      if (unwrittenBytes === 0) return;
+      const open = this.#fileAt(this.#end.file);
+      await open.write(this.#scratch.subarray(0, unwrittenBytes), this.#end.position - unwrittenBytes);
+      await open.sync();
+      unwrittenBytes = 0;
+    };
     for (const { bytes, before } of texts) {
       if (before === undefined && this.#end.position >= this.#options.fileBytesMax) {
+        await flush();
         await this.#beginFile(this.#end.file + 1);
       }
       const { file, position } = this.#end;
@@ -99,9 +111,11 @@ export class TextFiles {
           (before.file === file && before.position + before.characters === position),
         'a text can be extended only if it is the last one',
       );
-      const open = this.#fileAt(file);
-      await open.write(bytes, position);
-      written.add(open);
+      if (unwrittenBytes + bytes.length > this.#scratch.length) {
+        const needed = 2 * (unwrittenBytes + bytes.length);
+        this.#scratch = Buffer.concat([this.#scratch], needed);
+      }
+      this.#scratch.set(bytes, unwrittenBytes);
       this.#end = { file, position: position + bytes.length };
       places.push({
         file,
@@ -109,12 +123,10 @@ export class TextFiles {
         characters: (before?.characters ?? 0) + bytes.length,
         crc: crc32(bytes, before?.crc),
       });
-      unsyncedBytes += bytes.length;
-      if (unsyncedBytes < syncBytes && places.length < texts.length) continue;
-      for (const each of written) await each.sync();
-      written.clear();
-      unsyncedBytes = 0;
+      unwrittenBytes += bytes.length;
+      if (unwrittenBytes >= (isHurried() ? hurriedSyncBytes : syncBytes)) await flush();
     }
+    await flush();
     return places;
   }
 

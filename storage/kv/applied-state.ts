@@ -343,7 +343,9 @@ export class AppliedState {
   async write(checkpoint: Checkpoint): Promise<void> {
     const first = asLogIndex(checkpoint.after + 1);
     const journal = this.#journal.record({ first, last: checkpoint.target.index });
-    const changes = await this.changeLog.write();
+    // Apply stops if the next memtable fills up meanwhile.
+    const isHurried = (): boolean => this.active.bytes > checkpoint.frozen.bytes / 8;
+    const changes = await this.changeLog.write(isHurried);
     const newest = await checkpoint.frozen.newest(this.#pause);
     const metadata = [...changes, ...journal, ...this.#formatMarkers(checkpoint)];
     await this.engine.write({

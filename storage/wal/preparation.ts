@@ -15,7 +15,7 @@ const SYNC_BYTES = 1024 * 1024;
  * later write. An append to a 1 MiB folio costs 50% more.
  */
 const CHUNK_BYTES = 64 * 1024;
-const ZEROS = new Uint8Array(CHUNK_BYTES);
+const ZEROS = new Uint8Array(SYNC_BYTES);
 
 /** Creates an empty `name.tmp`, replacing any left by a crash. */
 export async function createTemporary(
@@ -28,16 +28,21 @@ export async function createTemporary(
   return await disk.open(path, { create: true });
 }
 
-/** Durably fills [start, end) with zeros. Stops early once `isStopped` returns true. */
+/**
+ * Durably fills [start, end) with zeros. Stops early once `isStopped` returns true. While `isHurried` does, it makes
+ * fewer and larger writes, because each takes a turn of a busy event loop.
+ */
 export async function fillWithZeros(
   file: DiskFile,
   range: { readonly start: number; readonly end: number },
   isStopped: () => boolean,
+  isHurried = (): boolean => false,
 ): Promise<void> {
   for (let at = range.start; at < range.end && !isStopped();) {
     const end = Math.min(at + SYNC_BYTES, range.end);
-    for (; at < end; at += CHUNK_BYTES) {
-      await file.write(ZEROS.subarray(0, Math.min(CHUNK_BYTES, end - at)), at);
+    const chunkBytes = isHurried() ? SYNC_BYTES : CHUNK_BYTES;
+    for (; at < end; at += chunkBytes) {
+      await file.write(ZEROS.subarray(0, Math.min(chunkBytes, end - at)), at);
     }
     await file.sync();
   }

@@ -38,6 +38,8 @@ export const GROUP_BYTES_MAX = 4 * 1024 * 1024;
 
 /** A new segment takes at most this fraction of the free space, unless it has the minimum size. */
 const freeFraction = 1 / 4;
+/** The next segment is begun when the active one is half full. Unless writes are large, it is ready before this. */
+const hurryFraction = 9 / 16;
 
 export type PlannedFrame = {
   /** With padding. */
@@ -338,7 +340,9 @@ export class SegmentChain {
     );
     const file = await createTemporary(this.#deps.disk, directory, 'spare');
     try {
-      await fillWithZeros(file, { start: 0, end: capacity }, () => this.#isClosing);
+      // Appends wait if they reach the end of the active segment first.
+      const isHurried = (): boolean => this.#active.position > hurryFraction * this.#active.capacity;
+      await fillWithZeros(file, { start: 0, end: capacity }, () => this.#isClosing, isHurried);
     } catch (error) {
       await file.close();
       throw error;

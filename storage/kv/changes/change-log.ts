@@ -233,14 +233,15 @@ export class ChangeLog implements ChangeReads {
     };
   }
 
-  /** Makes the texts durable and returns the writes for the checkpoint's batch. */
-  async write(): Promise<readonly EngineWrite[]> {
+  /** Makes the texts durable and returns the writes for the checkpoint's batch. See `TextFiles.append`. */
+  async write(isHurried?: () => boolean): Promise<readonly EngineWrite[]> {
     const { chunks, records } = this.#frozen;
     const places = await this.#files.append(
       chunks.map(({ builder, length, before }) => ({
         bytes: builder.bytes(before?.characters ?? 0, length),
         before,
       })),
+      isHurried,
     );
     this.#written = chunks.flatMap(({ first, last, at }, position) => {
       const place = places[position];
