@@ -96,7 +96,10 @@ export class TextFiles {
     const flush = async (): Promise<void> => {
       if (unwrittenBytes === 0) return;
       const open = this.#fileAt(this.#end.file);
-      await open.write(this.#scratch.subarray(0, unwrittenBytes), this.#end.position - unwrittenBytes);
+      await open.write(
+        this.#scratch.subarray(0, unwrittenBytes),
+        this.#end.position - unwrittenBytes,
+      );
       await open.sync();
       unwrittenBytes = 0;
     };

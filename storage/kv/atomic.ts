@@ -40,7 +40,7 @@ export function rejected(message: string): AtomicOutcome {
 export const databaseNotFound = rejected('The database does not exist; it was dropped.');
 
 /** The commit's versionstamp and log time. */
-export type CommitAt = { readonly versionstamp: Uint8Array; readonly now: WallMs };
+type CommitAt = { readonly versionstamp: Uint8Array; readonly now: WallMs };
 
 /** `hasRawValues` only saves work: apply converts large records anyway (`inRawForm`). */
 type AtomicAt = CommitAt & { readonly hasRawValues?: boolean };

@@ -341,7 +341,8 @@ export class SegmentChain {
     const file = await createTemporary(this.#deps.disk, directory, 'spare');
     try {
       // Appends wait if they reach the end of the active segment first.
-      const isHurried = (): boolean => this.#active.position > hurryFraction * this.#active.capacity;
+      const isHurried = (): boolean =>
+        this.#active.position > hurryFraction * this.#active.capacity;
       await fillWithZeros(file, { start: 0, end: capacity }, () => this.#isClosing, isHurried);
     } catch (error) {
       await file.close();

@@ -58,7 +58,7 @@ export async function compareEmbedded(options: Options): Promise<readonly PlotRo
 async function measure(database: string, plan: EmbeddedPlan): Promise<number[]> {
   await using processes = new Processes();
   const args = [program, database, processes.folder(database), JSON.stringify(plan)];
-  const env = { ...process.env, DENO_DIR: processes.folder('deno'), DENO_NO_UPDATE_CHECK: '1' };
+  const env = { DENO_DIR: processes.folder('deno'), DENO_NO_UPDATE_CHECK: '1' };
   const { stdout } = await promisify(execFile)(
     findDeno(),
     ['run', '-A', '--unstable-kv', '--no-lock', ...args],

@@ -81,7 +81,14 @@ async function measureOn(
   await using processes = new Processes();
   const scraper = options.scrape && new Scraper(processes.folder('metrics-token'));
   const flags = scraper?.flags ?? [];
-  const launch = { ...options, ...data, processes, basePort, flags, isSpread: options.target === 'spread' };
+  const launch = {
+    ...options,
+    ...data,
+    processes,
+    basePort,
+    flags,
+    isSpread: options.target === 'spread',
+  };
   try {
     const clusters: MeasuredCluster[] = [];
     for (const name of namesOf(options)) {

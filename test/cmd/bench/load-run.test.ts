@@ -37,6 +37,14 @@ test('a finite load is counted completely', async () => {
   expect(result.elapsedMs).toBeLessThan(10_000);
 });
 
+test('a request and its follow-up count as one operation', async () => {
+  const value = new Uint8Array(shape.valueBytes);
+  const first = { ...deps.dialect.put(0, value), followUp: () => deps.dialect.put(1000, value) };
+  const operations = [first, deps.dialect.get(1000, 'strong')];
+  const result = await run(() => operations.shift(), { concurrency: 1, durationMs: 10_000 });
+  expect([result.operations, result.errors]).toEqual([2, {}]);
+});
+
 test('an endless load stops after its duration, and its percentiles are ordered', async () => {
   let began = 0;
   const onMeasure = (): void => {

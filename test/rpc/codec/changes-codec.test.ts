@@ -113,3 +113,15 @@ test('a reader that resumes within an entry gets the rest of it, and no progress
     versionstampWithin(asLogIndex(9), 1),
   ]);
 });
+
+test('readers share a message only if they have the same commits and position', () => {
+  const commits = [1, 2].map((index) => ({
+    index: asLogIndex(index),
+    changes: [{ key: 'k', record: undefined, isExpired: false }],
+  }));
+  const encode = (count: number, upTo: number) =>
+    encodeChanges({ kind: 'commits', commits: commits.slice(0, count), upTo: asLogIndex(upTo) }, 0);
+  expect(encode(2, 2)).toBe(encode(2, 2));
+  const messages = [encode(2, 2), encode(1, 2), encode(1, 3)];
+  expect(new Set(messages.map((message) => Buffer.from(message).toString('hex'))).size).toBe(3);
+});

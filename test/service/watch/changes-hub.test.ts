@@ -116,7 +116,10 @@ test.each([
     write('a');
     for (;;) {
       await clock.advance(0);
-      const at = await Promise.race([sent, new Promise<undefined>((done) => setImmediate(() => done(undefined)))]);
+      const at = await Promise.race([
+        sent,
+        new Promise<undefined>((done) => setImmediate(() => done(undefined))),
+      ]);
       if (at !== undefined) return at;
       await clock.advance(1);
     }

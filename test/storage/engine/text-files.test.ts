@@ -24,6 +24,26 @@ test('texts read back, also after a reopen, and the last one can be extended', a
   await expect(again.append([{ bytes: bytesOf('x'), before: first }])).rejects.toThrow('last one');
 });
 
+test.each([
+  [false, 8],
+  [true, 2],
+])(
+  'hurried: %s, 1.5 MiB of texts are durable after %d writes and syncs',
+  async (isHurried, count) => {
+    const disk = new SimDisk(1);
+    const roomy = { ...options, fileBytesMax: 2 ** 30 };
+    const files = await TextFiles.open(roomy, disk, []);
+    await files.append([newText('first')]);
+    const texts = Array.from({ length: 24 }, (_, at) => String.fromCharCode(at).repeat(65_536));
+    const before = disk.operationCount;
+    const places = await files.append(texts.map(newText), () => isHurried);
+    expect(disk.operationCount - before).toBe(2 * count);
+    disk.crash('power loss', 1);
+    const again = await TextFiles.open(roomy, disk, places);
+    expect(places.every((place, at) => again.read(place) === texts[at])).toBe(true);
+  },
+);
+
 test('starts a new file when one is full, and removes obsolete files', async () => {
   const disk = new SimDisk(1);
   const files = await TextFiles.open(options, disk, []);

@@ -34,6 +34,19 @@ test('zeros are written durably, in chunks, over exactly the range', async () =>
   expect(bytes.findLastIndex((byte) => byte !== 0)).toBe(0);
 });
 
+test('a hurried fill makes one write per sync', async () => {
+  const disk = await newDisk();
+  const file = await createTemporary(disk, '/wal', NAME);
+  const before = disk.operationCount;
+  await fillWithZeros(
+    file,
+    { start: 1, end: 2 * MIB + 10 },
+    () => false,
+    () => true,
+  );
+  expect([disk.operationCount - before, await file.size()]).toEqual([6, 2 * MIB + 10]);
+});
+
 test('filling stops between syncs on request', async () => {
   const disk = await newDisk();
   const file = await createTemporary(disk, '/wal', NAME);

@@ -48,7 +48,11 @@ import {
 import { encodeSegmentHeader, segmentSalt } from '../../../storage/wal/segment-header.ts';
 import { encodeMarkerFrame } from '../../../storage/wal/snapshot-marker.ts';
 import { textOfCommit } from './change-text.ts';
-import { pointerTo, putFileRecord, putValueRecord } from '../../../storage/engine/value-log/value-index.ts';
+import {
+  pointerTo,
+  putFileRecord,
+  putValueRecord,
+} from '../../../storage/engine/value-log/value-index.ts';
 import { regionalMembership } from './golden-regions.ts';
 import { CLUSTER_ID, NODE_ID, FrozenClock, makeEntry, makeHardState } from '../wal/log-fixtures.ts';
 import { seededRandom } from '../seeded-random.ts';

@@ -10,7 +10,10 @@ export async function openLevelEngine(path: string): Promise<LevelEngine> {
   return await LevelEngine.open({ path }, { clock: immediateClock });
 }
 
-export async function openLevelDirectory(directory: string, isSalvaged = false): Promise<Generations> {
+export async function openLevelDirectory(
+  directory: string,
+  isSalvaged = false,
+): Promise<Generations> {
   const disk = new NodeDisk();
   const openEngine = async (path: string) =>
     await openDiskEngine({ path, isSalvaged }, { disk, clock: immediateClock });

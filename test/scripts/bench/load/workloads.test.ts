@@ -58,6 +58,6 @@ test.each<[CallWorkload, Record<string, number>]>([
     const label = key >= keys ? 'insert' : then?.key === key ? `${kind}, ${then.kind}` : kind;
     shares[label] = (shares[label] ?? 0) + 1 / draws;
   }
-  const expected = Object.entries(mix).map(([label, share]) => [label, expect.closeTo(share, 1.5)]);
-  expect(shares).toEqual(Object.fromEntries(expected));
+  expect(Object.keys(shares).toSorted()).toEqual(Object.keys(mix).toSorted());
+  for (const [label, share] of Object.entries(mix)) expect(shares[label]).toBeCloseTo(share, 1.5);
 });

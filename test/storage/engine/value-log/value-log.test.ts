@@ -1,6 +1,6 @@
 import { mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import type { Disk } from '../../../../storage/disk/disk.ts';
 import { isNoSpace } from '../../../../storage/disk/no-space.ts';
