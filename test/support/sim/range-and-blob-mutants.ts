@@ -12,8 +12,8 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
   {
     rule: 'ranges: checks and sums see deleted entries',
     file: 'storage/kv/executor',
-    find: `{ versionstamp, now }, this.findVisible)`,
-    replace: `{ versionstamp, now }, this.#find)`,
+    find: `{ versionstamp, now, hasRawValues }, this.findVisible)`,
+    replace: `{ versionstamp, now, hasRawValues }, this.#find)`,
     seedsMax: 40,
   },
   {
