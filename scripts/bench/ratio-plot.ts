@@ -80,7 +80,7 @@ export function plotRatios(rows: readonly PlotRow[]): string {
     return [
       text,
       `<rect x="${start.toFixed(1)}" y="${middle - barHeight / 2}" width="${(end - start).toFixed(1)}" height="${barHeight}" fill="${colour}"/>`,
-      `<text x="${(end + 6).toFixed(1)}" y="${middle + 4}">${seen.toFixed(seen < 2 ? 2 : 1)}</text>`,
+      `<text x="${width - 10}" y="${middle + 4}" text-anchor="end">${seen.toFixed(seen < 2 ? 2 : 1)}</text>`,
       ...(target === undefined ? [] : [drawTarget(xOf(target), middle)]),
     ];
   });
