@@ -52,10 +52,16 @@ test('doctor follows a cluster from health to the loss of its quorum, and action
   await audited(/token\.load/, /"kind":"admin"/);
   await audited(/token\.load/, /"kind":"full"/);
 
-  expect(doctor(root)).toEqual({ status: 11, codes: ['NO_RECENT_BACKUP'] });
+  // n4 is a member before it serves, and before the leader has heard from it.
+  const settled = async () =>
+    await waitFor('doctor to find every node in order', () => {
+      const result = doctor(root);
+      return result.codes.every((code) => code.includes('BACKUP')) ? result : undefined;
+    });
+  expect(await settled()).toEqual({ status: 11, codes: ['NO_RECENT_BACKUP'] });
   expect(kvorum(root, 'backup', 'save', join(cluster.directory, 'saved')).status).toBe(0);
   await audited(/backup\.save/, /"done"/, local);
-  expect(doctor(root).codes).toEqual([]);
+  expect((await settled()).codes).toEqual([]);
   expect(doctor(app)).toEqual({ status: 5, codes: [] });
 
   expect(kvorum(app, 'db', 'create', 'shop', '--endpoint', n4.endpoint).status).toBe(5);
