@@ -88,6 +88,13 @@ export class PeerLink {
     if (this.#state.kind === 'idle') this.#connect();
   }
 
+  /** Ends a backoff, except the first: two nodes whose streams keep breaking must not redial each other in a loop. */
+  retryNow(): void {
+    if (this.#state.kind !== 'backing-off' || this.#failures <= 1) return;
+    this.#state.timer.cancel();
+    this.#connect();
+  }
+
   /** Queues a message for the next `flush`. Never blocks or throws, but may drop messages. */
   enqueue(envelope: Envelope): void {
     if (this.#options.lane === 'bulk') this.#enqueueBulk(envelope);

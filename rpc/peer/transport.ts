@@ -101,6 +101,8 @@ export class PeerTransport implements Transport {
     if (this.#isClosed) return;
     if (known !== undefined && known.expiry === undefined) {
       known.location.announced = address === known.location.address ? undefined : address;
+      // It may have restarted, and cannot serve until it hears from the leader.
+      for (const link of Object.values(known.links)) link.retryNow();
       return;
     }
     known?.expiry?.cancel();

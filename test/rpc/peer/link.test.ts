@@ -172,6 +172,20 @@ describe('reconnecting', () => {
     expect(waits).toEqual([42, 83, 166, 332, 415, 415, 415, 415]);
   });
 
+  test('a peer that shows up is dialed at once, unless the link has only just failed', async () => {
+    const { link, clock, dials } = setUp('bulk');
+    link.start();
+    dials[0]?.onEnd({ kind: 'lost', reason: 'gone' });
+    link.retryNow();
+    expect(dials).toHaveLength(1);
+    await clock.advance(50);
+    dials[1]?.onEnd({ kind: 'lost', reason: 'gone' });
+    link.retryNow();
+    link.retryNow();
+    await clock.advance(500);
+    expect(dials).toHaveLength(3);
+  });
+
   test('a connection attempt times out after a second', async () => {
     const { link, clock, dials } = setUp('bulk');
     link.start();
