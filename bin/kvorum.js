@@ -4,6 +4,13 @@
  * would never find one that was not built yet.
  */
 import { existsSync } from 'node:fs';
+import module from 'node:module';
+import { isAbsolute, join } from 'node:path';
+
+// From Node.js 22.8. Its default is the temporary directory, where another user could plant code.
+const { XDG_CACHE_HOME = '', HOME = '' } = process.env;
+const caches = [XDG_CACHE_HOME, join(HOME, '.cache')].find((path) => isAbsolute(path));
+if (caches !== undefined) module.enableCompileCache?.(join(caches, 'kvorum'));
 
 const program = new URL('../dist/bundle/kvorum.js', import.meta.url);
 if (existsSync(program)) await import(program.href);

@@ -173,6 +173,17 @@ test('the kvorum command runs, and an unbuilt one says how to build it', async (
   await expect(failing).rejects.toThrow('run `npm run build`');
 });
 
+test.each([
+  [['HOME=/home/a'], '/home/a/.cache/kvorum\n'],
+  [['HOME=/home/a', 'XDG_CACHE_HOME=/caches'], '/caches/kvorum\n'],
+  [['HOME=', 'XDG_CACHE_HOME=relative'], ''],
+])("with %j the compile cache is the user's own, or off", async (variables, expected) => {
+  const spy = `data:text/javascript,import m from 'node:module'; m.enableCompileCache = console.log`;
+  const command = join('node_modules', 'kvorum', 'bin', 'kvorum.js');
+  const args = ['-i', ...variables, process.execPath, '--import', spy, command, '--version'];
+  expect((await run('env', args)).replace(/\d+\.\d+\.\d+\n$/, '')).toBe(expected);
+});
+
 test('the programs in docs/guide/client.md run', async () => {
   const page = readFileSync(join(root, 'docs/guide/client.md'), 'utf8');
   const blocks = [...page.matchAll(/^```js\n(.*?)^```/gms)].map(([, code]) => code);
