@@ -1,4 +1,6 @@
 /** The cases of the comparison with etcd, their data sets and their order. Pure. */
+import { InvalidArgumentError } from 'commander';
+
 import type { CallWorkload } from './load/workloads.ts';
 
 /**
@@ -100,13 +102,12 @@ export const cases: readonly ListedCase[] = [
   ]),
 ];
 
-/** Returns the cases named as `workload:callers`, or all. */
-export function chooseCases(names: string | undefined): typeof cases {
-  if (names === undefined) return cases;
+/** Parses a list of cases, each named as `workload:callers`. */
+export function chooseCases(names: string): typeof cases {
   return names.split(',').map((name) => {
     const found = cases.find((one) => nameOf(one) === name.trim());
     if (found !== undefined) return found;
-    throw new Error(`no case ${name}; there are ${cases.map(nameOf).join(', ')}`);
+    throw new InvalidArgumentError(`The cases are ${cases.map(nameOf).join(', ')}.`);
   });
 }
 

@@ -75,6 +75,6 @@ export const command = new Command()
     '--keys <n>',
     'keys that are preloaded, read and written',
     integer(1000),
-    dataSets.large.keys,
+    dataSets.small.keys,
   )
   .action(async (options: Options) => void (await compareEmbedded(options)));

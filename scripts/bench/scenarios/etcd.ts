@@ -9,7 +9,14 @@ import { Command, Option } from 'commander';
 
 import { print, progress } from '../../lib/report.ts';
 import { duration, integer } from '../../lib/runner.ts';
-import { byDataSet, chooseCases, dataSets, inRounds, isReadOnly } from '../cases.ts';
+import {
+  byDataSet,
+  cases as allCases,
+  chooseCases,
+  dataSets,
+  inRounds,
+  isReadOnly,
+} from '../cases.ts';
 import type { DataSet, ListedCase, Step } from '../cases.ts';
 import { checkRatios, formatComparison, type Run } from '../comparison.ts';
 import { etcdVersion } from '../etcd-nodes.ts';
@@ -21,11 +28,12 @@ import { Scraper } from '../scraper.ts';
 import type { ClusterName } from '../cluster.ts';
 
 /**
- * Warm-up before each run. V8 compiles the workload's code in the first round and some of it again later; with one caller that takes longer.
+ * Warm-up before each run, the same for both databases. Three nodes on two cores need 15 s or more to compile a workload's code, and compile
+ * some of it again later. `first-second` measures a cold node.
  * Writes warm up for about a checkpoint interval, so that they pay their share of checkpoints. The first reads of a freshly filled queue
  * trigger seconds of LevelDB compaction, so dequeues always get the longest warm-up.
  */
-const warmupMs = { first: 5000, later: 2000, laterOfManyReaders: 500, laterSlice: 300 };
+const warmupMs = { first: 15_000, later: 2000, laterOfManyReaders: 500, laterSlice: 300 };
 
 type Options = {
   rounds: number;
@@ -37,7 +45,7 @@ type Options = {
   program?: string;
   basePort: number;
   only?: ClusterName;
-  cases?: string;
+  cases?: readonly ListedCase[];
   plot?: string;
   output?: string;
   peerTls?: true;
@@ -48,7 +56,7 @@ type Options = {
 export async function compareWithEtcd(options: Options): Promise<readonly PlotRow[]> {
   const runs: Run[] = [];
   try {
-    for (const { data, cases } of byDataSet(chooseCases(options.cases), options.keys))
+    for (const { data, cases } of byDataSet(options.cases ?? allCases, options.keys))
       await measureOn(data, cases, { options, runs });
   } finally {
     if (runs.length > 0) {
@@ -63,7 +71,7 @@ export async function compareWithEtcd(options: Options): Promise<readonly PlotRo
 async function main(options: Options): Promise<void> {
   const { rounds, writeDuration: durationMs, keys = dataSets.small.keys, basePort } = options;
   if (options.peerTls) {
-    const plan = { cases: chooseCases(options.cases ?? 'put:64'), rounds, durationMs };
+    const plan = { cases: options.cases ?? chooseCases('put:64'), rounds, durationMs };
     print(await comparePeerTls(plan, { keys, basePort }));
     return;
   }
@@ -159,7 +167,7 @@ export const command = new Command()
   )
   .option('--base-port <port>', 'start of the range of about 750 ports to use', integer(), 23_790)
   .addOption(new Option('--only <cluster>', 'measure only one').choices(['etcd', 'kvorum']))
-  .option('--cases <list>', 'measure only these, such as put:1,list:64')
+  .option('--cases <list>', 'measure only these, such as put:1,list:64', chooseCases)
   .option('--grpc-only', 'leave out the runs over KV Connect, the client library and one follower')
   .option('--program <file>', 'measure another build: its bin/kvorum.js')
   .option('--peer-tls', 'compare Kvorum with and without a cluster secret instead (put:64)')

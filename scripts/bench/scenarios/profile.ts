@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 
 import { buildRoot } from '../../../launcher/index.ts';
 import { print, progress, sum, table } from '../../lib/report.ts';
@@ -24,7 +24,7 @@ const casesDefault =
   'put:1,put:64,put:1000,get:64,get-eventual:64,list:64,atomic:64,watch:1000,enqueue:64,dequeue:64';
 
 type Options = {
-  readonly cases: string;
+  readonly cases: readonly ListedCase[];
   readonly duration: number;
   readonly keys?: number;
   readonly basePort: number;
@@ -34,7 +34,7 @@ type Row = readonly (string | number)[];
 
 async function main(options: Options): Promise<void> {
   const rows: Row[] = [];
-  for (const { data, cases } of byDataSet(chooseCases(options.cases), options.keys))
+  for (const { data, cases } of byDataSet(options.cases, options.keys))
     rows.push(...(await profileOn(data, cases, options)));
   const head = ['workload', 'callers', '/s', 'thread busy', 'µs/op', ...areas, 'delay p99 ms'];
   print(table(head, rows));
@@ -97,7 +97,11 @@ async function read(folder: string, pid: number): Promise<NodeProfile> {
 }
 
 export const command = new Command()
-  .option('--cases <list>', 'the cases to profile', casesDefault)
+  .addOption(
+    new Option('--cases <list>', 'the cases to profile')
+      .argParser(chooseCases)
+      .default(chooseCases(casesDefault), casesDefault),
+  )
   .option('--duration <time>', 'measured time of each', duration, 3000)
   .option('--keys <n>', 'size of every data set, instead of its own', integer(1000))
   .option('--base-port <port>', 'start of the range of about 750 ports to use', integer(), 23_790)

@@ -7,7 +7,8 @@ import { MeasuredCluster } from '../measured-cluster.ts';
 import { Processes, residentMiB } from '../processes.ts';
 
 const growth = 10;
-const warmupMs = 3000;
+/** In the first round V8 compiles the workload's code. */
+const warmupMs = { first: 15_000, later: 2000 };
 const callers = 64;
 
 /** Each with the bounds of its growth. */
@@ -44,11 +45,12 @@ async function measure(keys: number, options: Options): Promise<Figures> {
   const flags = ['--compact-after=5000'];
   const cluster = await MeasuredCluster.start('kvorum', { processes, keys, flags, isSpread: true });
   await cluster.quiesce();
-  const time = { warmupMs, durationMs: options.duration };
+  const time = { warmupMs: warmupMs.later, durationMs: options.duration };
   const rateOf = async (workload: 'get' | 'put'): Promise<number> => {
     const rates: number[] = [];
     for (let round = 0; round < options.rounds; round += 1) {
-      const run = await cluster.measure('kvorum', { workload, concurrency: callers }, time);
+      const warmed = round === 0 ? { ...time, warmupMs: warmupMs.first } : time;
+      const run = await cluster.measure('kvorum', { workload, concurrency: callers }, warmed);
       progress(`${workload}: ${run.perSecond}/s, errors: ${JSON.stringify(run.errors)}`);
       rates.push(run.perSecond);
     }
