@@ -131,14 +131,15 @@ export class TableReader {
     const end = blocks.at(-1)?.end ?? 0;
     // The footer has no checksum.
     if (!(start < end && end <= this.#blocksEnd)) throw this.#damage(this.#blocksEnd);
-    const bytes = new Uint8Array(end - start);
-    for (let at = 0; at < bytes.length;) {
-      const chunk = this.#file.readSync(start + at, Math.min(this.#chunkBytes, bytes.length - at));
-      if (chunk.length === 0) throw this.#damage(start + at);
-      bytes.set(chunk, at);
+    const chunks: Uint8Array[] = [];
+    for (let at = start; at < end;) {
+      const chunk = this.#file.readSync(at, Math.min(this.#chunkBytes, end - at));
+      if (chunk.length === 0) throw this.#damage(at);
+      chunks.push(chunk);
       at += chunk.length;
       yield chunk.length;
     }
+    const bytes = (chunks.length === 1 ? chunks[0] : undefined) ?? Buffer.concat(chunks);
     for (const block of blocks) {
       if (!isIntact(bytes.subarray(block.position - start, block.end - start))) {
         throw this.#damage(block.position);
