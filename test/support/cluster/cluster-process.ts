@@ -288,12 +288,14 @@ export class TestCluster {
     return new TestCluster(nodes, directory);
   }
 
-  /** Starts `count` nodes and waits until they agree on a leader. */
+  /** Starts `count` nodes and waits until all of them follow a leader. */
   static async start(count = 3, options: ClusterOptions = {}): Promise<TestCluster> {
     const cluster = await TestCluster.prepare(count, options);
     try {
       for (const node of cluster.nodes) node.start();
       await cluster.waitForLeader(startMsMax);
+      // A majority elects the leader, while another node may still be starting.
+      for (const node of cluster.nodes) await cluster.waitForCatchUp(node, startMsMax);
     } catch (error) {
       const logs = cluster.logs();
       await cluster.close();
