@@ -9,6 +9,7 @@ import { progress, sum } from '../lib/report.ts';
 /** USER_HZ, the unit of /proc/stat, is 100 on every Linux that Node.js supports. */
 const usPerTick = 10_000;
 const stopMsMax = 10_000;
+const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /** Owns the processes and the temporary directory of a benchmark. */
 export class Processes {
@@ -16,10 +17,8 @@ export class Processes {
   readonly #folder = mkdtempSync(join(tmpdir(), 'kvorum-bench-'));
 
   constructor() {
-    process.once('exit', () => this.#killAll());
-    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
-      process.once(signal, () => process.exit(130));
-    }
+    process.once('exit', this.#killAll);
+    for (const signal of stopSignals) process.once(signal, exitInterrupted);
   }
 
   folder(name: string): string {
@@ -49,12 +48,18 @@ export class Processes {
       this.#children.every(({ exit }) => exit !== undefined) || undefined;
     await poll(haveExited, { timeoutMs: stopMsMax, intervalMs: 50 });
     this.#killAll();
+    process.off('exit', this.#killAll);
+    for (const signal of stopSignals) process.off(signal, exitInterrupted);
   }
 
-  #killAll(): void {
+  readonly #killAll = (): void => {
     for (const child of this.#children) child.signal('SIGKILL');
     rmSync(this.#folder, { recursive: true, force: true, maxRetries: 5 });
-  }
+  };
+}
+
+function exitInterrupted(): void {
+  process.exit(130);
 }
 
 /** Returns the user and system time of the processes, in microseconds. */
