@@ -8,6 +8,7 @@ import module from 'node:module';
 import { isAbsolute, join } from 'node:path';
 
 // From Node.js 22.8. Its default is the temporary directory, where another user could plant code.
+// oxlint-disable-next-line node/no-process-env -- it must be known before the program loads.
 const { XDG_CACHE_HOME = '', HOME = '' } = process.env;
 const caches = [XDG_CACHE_HOME, join(HOME, '.cache')].find((path) => isAbsolute(path));
 if (caches !== undefined) module.enableCompileCache?.(join(caches, 'kvorum'));
