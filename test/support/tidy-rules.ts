@@ -166,7 +166,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   cmd: anything,
   'client/core': ['http2', 'net'],
   client: ['buffer', 'events', 'v8'],
-  bin: ['fs'],
+  bin: ['fs', 'module', 'path'],
   deploy: ['http', 'https'],
   examples: [],
   'examples/client': ['fs'],
