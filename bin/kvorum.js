@@ -10,7 +10,10 @@ import { isAbsolute, join } from 'node:path';
 // From Node.js 22.8. Its default is the temporary directory, where another user could plant code.
 // oxlint-disable-next-line node/no-process-env -- it must be known before the program loads.
 const { XDG_CACHE_HOME = '', HOME = '' } = process.env;
-const caches = [XDG_CACHE_HOME, join(HOME, '.cache')].find((path) => isAbsolute(path));
+// It must exist: Node.js tries forever to create directories under a home such as /proc.
+const caches = [XDG_CACHE_HOME, join(HOME, '.cache')].find(
+  (path) => isAbsolute(path) && existsSync(path),
+);
 if (caches !== undefined) module.enableCompileCache?.(join(caches, 'kvorum'));
 
 const program = new URL('../dist/bundle/kvorum.js', import.meta.url);

@@ -173,15 +173,19 @@ test('the kvorum command runs, and an unbuilt one says how to build it', async (
   await expect(failing).rejects.toThrow('run `npm run build`');
 });
 
-test.each([
-  [['HOME=/home/a'], '/home/a/.cache/kvorum\n'],
-  [['HOME=/home/a', 'XDG_CACHE_HOME=/caches'], '/caches/kvorum\n'],
-  [['HOME=', 'XDG_CACHE_HOME=relative'], ''],
-])("with %j the compile cache is the user's own, or off", async (variables, expected) => {
+test("the compile cache is in the user's own cache directory, or off without one", async () => {
   const spy = `data:text/javascript,import m from 'node:module'; m.enableCompileCache = console.log`;
   const command = join('node_modules', 'kvorum', 'bin', 'kvorum.js');
-  const args = ['-i', ...variables, process.execPath, '--import', spy, command, '--version'];
-  expect((await run('env', args)).replace(/\d+\.\d+\.\d+\n$/, '')).toBe(expected);
+  const cacheWith = async (...variables: string[]) => {
+    const args = ['-i', ...variables, process.execPath, '--import', spy, command, '--version'];
+    return (await run('env', args)).replace(/\n?\d+\.\d+\.\d+\n$/, '');
+  };
+  const home = join(project, 'home');
+  mkdirSync(join(home, '.cache'), { recursive: true });
+  expect(await cacheWith(`HOME=${home}`)).toBe(join(home, '.cache', 'kvorum'));
+  expect(await cacheWith(`HOME=${home}`, `XDG_CACHE_HOME=${home}`)).toBe(join(home, 'kvorum'));
+  expect(await cacheWith('HOME=', 'XDG_CACHE_HOME=home')).toBe('');
+  expect(await cacheWith('HOME=/proc')).toBe('');
 });
 
 test('the programs in docs/guide/client.md run', async () => {
