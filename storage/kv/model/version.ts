@@ -9,4 +9,4 @@
 export const firstClusterVersion = 1;
 
 /** The highest version that this build supports. */
-export const latestClusterVersion = 2;
+export const latestClusterVersion = 3;
