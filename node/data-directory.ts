@@ -147,6 +147,7 @@ export class DataDirectory {
     const { clock, random, logger, opened } = deps;
     const room = given ?? new DiskRoom({ directory, hasBallast: false }, deps);
     const { disk } = room;
+    await room.measure();
     const generations = await Generations.open(
       { directory: stateDirectory(directory) },
       { disk, openEngine, logger },

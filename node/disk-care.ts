@@ -1,5 +1,6 @@
 /** The background work that looks after a node's disk space. */
 import type { CompactionPort } from '../api/index.ts';
+import type { Scheduler } from '../base/scheduler.ts';
 import { Compactor, DiskMonitor, MassDeletion, stateDirectory } from '../storage/index.ts';
 import type { DiskStatus, OpenStores } from '../storage/index.ts';
 import type { NodePorts, NodeSettings } from './ports.ts';
@@ -11,7 +12,11 @@ const measurementsMax = 5;
 export function startDiskCare(
   { isChangeLogSizeFixed }: NodeSettings,
   { dataDir, clock, logger, stats, opened, onFatal }: NodePorts,
-  parts: { readonly stores: OpenStores; readonly onAlarm: (isLow: boolean) => void },
+  parts: {
+    readonly scheduler: Scheduler;
+    readonly stores: OpenStores;
+    readonly onAlarm: (isLow: boolean) => void;
+  },
 ): { readonly status: () => DiskStatus; readonly compaction: CompactionPort } {
   const { directory, disk, room } = dataDir;
   const { log, stateMachine } = parts.stores;
@@ -22,7 +27,10 @@ export function startDiskCare(
     clock,
     logger,
     onChange: parts.onAlarm,
-    onMeasured: (sizes) => room.fillBallast({ ...sizes, logBytes: log.sizeBytes }),
+    onMeasured: (sizes) => {
+      room.budget = sizes.budget;
+      room.fillBallast({ ...sizes, logBytes: log.sizeBytes });
+    },
   });
   const measureState = async (): Promise<number> => {
     for (let count = 0; count < measurementsMax; count += 1) {

@@ -3,6 +3,7 @@ import type { ClusterId, NodeId } from '../base/brand.ts';
 import type { Clock } from '../base/clock.ts';
 import { leaseMsOf } from '../base/election-timeout.ts';
 import { invariant } from '../base/invariant.ts';
+import { Scheduler } from '../base/scheduler.ts';
 import {
   defaultCompactionConfig,
   defaultCoreConfig,
@@ -42,7 +43,6 @@ import {
 import { NodeStreams } from './streams.ts';
 import type { Applied, OpenStores } from '../storage/index.ts';
 import {
-  findCheckpointBytesMax,
   entryChecksum,
   logDirectory,
   openStores,
@@ -102,7 +102,8 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   const { electionTimeoutMs, heartbeatMs } = await enterCluster(settings, ports, () => cluster);
   const { nodeId, clusterId, incarnation } = dataDir.identity;
   invariant(clusterId !== undefined, 'the data directory belongs to a cluster');
-  const checkpointCapacity = await findCheckpointBytesMax(dataDir.disk, dataDir.directory);
+  const { room } = dataDir;
+  const scheduler = new Scheduler({ clock, onFatal });
   const isRebuilding = dataDir.damagedStates.length > 0;
   const stores = await openStores(
     {
@@ -113,7 +114,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       replaysLog: isRebuilding,
       stateMachine: {
         ...stateMachineDefaults,
-        checkpointBytesMax: Math.min(stateMachineDefaults.checkpointBytesMax, checkpointCapacity),
+        checkpointBytesMax: room.budget.checkpointBytes,
         changeLogBytesMax: settings.changeLogBytesMax,
         changeLogAgeMsMax: settings.changeLogAgeMsMax,
         isSalvaged: dataDir.isSalvaged,
@@ -124,7 +125,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     {
       directory: dataDir.generations,
       disk: dataDir.disk,
-      room: dataDir.room,
+      room,
       clock,
       random,
       logger,
@@ -383,6 +384,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     followRebuild(dataDir.damagedStates, { node, disk: dataDir.disk, clock, logger, onFatal }),
   );
   const diskCare = startDiskCare(settings, ports, {
+    scheduler,
     stores,
     onAlarm: (isLow) => node.onDiskSpace(isLow),
   });

@@ -1,26 +1,17 @@
 /** Polls the free space of the data directory and raises an alarm before it runs out (W-13), or at once if it has (W-15). */
 import type { Clock, Timer } from '../base/clock.ts';
 import type { LogFields, Logger } from '../base/logger.ts';
+import type { DiskBudget } from './disk-budget.ts';
+import { diskBudget } from './disk-budget.ts';
 import type { DiskRoom } from './disk-room.ts';
 import type { Disk, DiskSpace } from './disk/disk.ts';
 import { measureSpace } from './disk/measure-space.ts';
 
 const intervalMs = 1000;
-/**
- * Free space required on a large disk: the preallocated next segment (64 MiB), entries in flight (128 MiB), a
- * checkpoint and a LevelDB compaction (about 150 MiB). The rest covers one poll interval and the writes that continue
- * during the alarm.
- */
-const reserveBytesMax = 512 * 1024 * 1024;
-/** The reserve on a disk under 2 GiB, as a fraction of its size. */
-const reserveFraction = 0.25;
-/**
- * Checkpoint size as a fraction of the reserve. Two may be pending, and each is written to the change log, LevelDB's
- * log and a table.
- */
-const checkpointFraction = 0.1;
 /** Hysteresis: the alarm clears only at this multiple of the reserve. */
 const clearFactor = 1.25;
+/** The budget is tight below the first multiple of the reserve, until the second is free again. */
+const tightFactors = [1.4, 1.8] as const;
 
 /** `isLow` is the alarm. `freeBytes` is undefined until the first successful poll. */
 export type DiskStatus = { readonly freeBytes: number | undefined; readonly isLow: boolean };
@@ -34,6 +25,7 @@ type Deps = {
   readonly onMeasured?: (sizes: {
     readonly totalBytes: number;
     readonly spareBytes: number;
+    readonly budget: DiskBudget;
   }) => void;
   /** Called when the alarm is raised or cleared. */
   readonly onChange: (isLow: boolean) => void;
@@ -45,6 +37,7 @@ export class DiskMonitor {
   #status: DiskStatus = { freeBytes: undefined, isLow: false };
   #timer: Timer | undefined;
   #isClosed = false;
+  #isTight = false;
   /** Since the last poll, or at it. */
   #wasBelowReserve = false;
 
@@ -93,7 +86,7 @@ export class DiskMonitor {
   }
 
   #update({ freeBytes, totalBytes }: DiskSpace): void {
-    const reserveBytes = reserveOf(totalBytes);
+    const { reserveBytes } = diskBudget(totalBytes);
     const isLow = freeBytes < reserveBytes * (this.#status.isLow ? clearFactor : 1);
     if (isLow && freeBytes >= reserveBytes && this.#wasBelowReserve) {
       this.#deps.logger.warn(
@@ -104,7 +97,13 @@ export class DiskMonitor {
     this.#wasBelowReserve = freeBytes < reserveBytes;
     this.#status = { ...this.#status, freeBytes };
     this.#setAlarm(isLow || this.#isWaiting, { freeBytes, reserveBytes });
-    this.#deps.onMeasured?.({ totalBytes, spareBytes: freeBytes - reserveBytes * clearFactor });
+    this.#isTight = freeBytes < reserveBytes * tightFactors[this.#isTight ? 1 : 0];
+    const pressure = this.#isTight ? 'tight' : 'none';
+    this.#deps.onMeasured?.({
+      totalBytes,
+      spareBytes: freeBytes - reserveBytes * clearFactor,
+      budget: diskBudget(totalBytes, this.#status.isLow ? 'full' : pressure),
+    });
   }
 
   #setAlarm(isLow: boolean, fields: LogFields): void {
@@ -121,19 +120,4 @@ export class DiskMonitor {
     }
     onChange(isLow);
   }
-}
-
-/** Returns the largest checkpoint, in bytes, that the reserve covers; Infinity if the disk size is unknown. */
-export async function findCheckpointBytesMax(
-  disk: Deps['disk'],
-  directory: string,
-): Promise<number> {
-  const space = await measureSpace(disk, directory);
-  return space === undefined
-    ? Infinity
-    : Math.floor(checkpointFraction * reserveOf(space.totalBytes));
-}
-
-function reserveOf(totalBytes: number): number {
-  return Math.min(reserveBytesMax, Math.floor(totalBytes * reserveFraction));
 }

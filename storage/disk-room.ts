@@ -7,6 +7,8 @@
  */
 import type { Clock } from '../base/clock.ts';
 import { Ballast, ballastFileBytes } from './disk-ballast.ts';
+import type { DiskBudget } from './disk-budget.ts';
+import { diskBudget } from './disk-budget.ts';
 import type { Disk } from './disk/disk.ts';
 import { measureSpace } from './disk/measure-space.ts';
 import { isNoSpace } from './disk/no-space.ts';
@@ -23,8 +25,8 @@ const marginFraction = 1 / 16;
 const runningFilesMax = 3;
 /** That, and the 4 MiB that a start adds to the log. */
 const ballastBytesMin = 12 * mib;
-/** A start also copies the last segment (64 MiB), and turns LevelDB's log (24 MiB) into a table. */
-const ballastBytesMax = 100 * mib;
+/** A start also copies the last segment, and turns LevelDB's log into a table of this size. */
+const startTableBytes = 24 * mib;
 const ballastFraction = 1 / 8;
 
 type Deps = { readonly disk: Disk; readonly clock: Clock };
@@ -32,6 +34,8 @@ type Deps = { readonly disk: Disk; readonly clock: Clock };
 export class DiskRoom {
   /** Its operations wait for space. */
   readonly disk: Disk;
+  /** Set by `measure` at the start, and then by the disk monitor. Read it at every use. */
+  budget: DiskBudget = diskBudget(Infinity);
   readonly #directory: string;
   readonly #deps: Deps;
   readonly #ballast: Ballast | undefined;
@@ -63,6 +67,12 @@ export class DiskRoom {
   /** The listener is called whenever a write finds no space, and repeatedly while one waits. */
   onShortage(listener: () => void): void {
     this.#listeners.add(listener);
+  }
+
+  /** Sizes the budget for the volume. */
+  async measure(): Promise<void> {
+    const space = await measureSpace(this.#deps.disk, this.#directory);
+    this.budget = diskBudget(space?.totalBytes ?? Infinity);
   }
 
   /** From now on, writes wait. */
@@ -127,7 +137,8 @@ export class DiskRoom {
       spareBytes -= ballastFileBytes;
       return spareBytes >= 0 && this.#phase === 'running' && !this.isWaiting;
     };
-    const neededBytes = Math.min(ballastBytesMin + 2 * logBytes, ballastBytesMax);
+    const neededBytes =
+      ballastBytesMin + Math.min(2 * logBytes, this.budget.fileBytes + startTableBytes);
     this.#filling ??= this.#ballast
       ?.fill(Math.min(neededBytes, ballastFraction * totalBytes), mayAdd)
       .then((isWhole) => {

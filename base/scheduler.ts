@@ -1,0 +1,152 @@
+/**
+ * Runs a node's background work. Each task works in bounded steps, and a slow step delays no other task. With a small
+ * backlog a task rests for as long as it works; the rest shrinks to nothing as the backlog grows. Beyond the limit, the
+ * writes that add to the backlog are slowed (service/kv/write-throttle.ts).
+ */
+import type { Clock } from './clock.ts';
+
+/** Every task, and the unit of its backlog. */
+export const taskUnits = {
+  expiry: 'seconds',
+  sessions: 'seconds',
+  queue_timers: 'seconds',
+  dropped_databases: 'seconds',
+  blobs: 'seconds',
+  ranges: 'ranges',
+  values: 'bytes',
+  tables: 'bytes',
+  log: 'bytes',
+  history: 'bytes',
+  scrub: 'bytes',
+} as const;
+
+export type TaskName = keyof typeof taskUnits;
+
+export type Backlog = {
+  /** In the task's unit. */
+  readonly amount: number;
+  /** The share of the task's limit. From 1 on, the task is behind. */
+  readonly ratio: number;
+};
+
+export type Step = {
+  /** The keys or bytes that the step removed or checked. Slowed writes may add half as much. */
+  readonly done: number;
+  /** Present if the task has nothing more to do now: the time until its next step. */
+  readonly idleMs?: number;
+};
+
+export type Task = {
+  readonly name: TaskName;
+  /** Must be cheap: it is called at every step and for every status. */
+  readonly backlog: () => Backlog;
+  /** Its time and memory must not depend on the backlog. Calls never overlap. A rejection ends the node. */
+  readonly step: () => Promise<Step>;
+};
+
+export type RunningTask = {
+  /** Starts the next step as soon as the current one has ended. */
+  readonly wake: () => void;
+  /** Resolves when the current step has ended. Idempotent. */
+  readonly stop: () => Promise<void>;
+};
+
+export type BacklogStatus = Backlog & {
+  readonly task: string;
+  /** For how long the task has been behind; 0 if it is not. */
+  readonly behindMs: number;
+};
+
+type SchedulerDeps = {
+  readonly clock: Clock;
+  /** `isBehind`: the backlog is over its limit, and the task is working on it. */
+  readonly onStep?: (task: TaskName, step: { done: number; isBehind: boolean }) => void;
+  readonly onFatal: (error: unknown) => void;
+};
+
+/** A step that waited for a slow disk or link has used little of the node's time. */
+const restMsMax = 100;
+/** From this share of its limit on, a task does not rest. */
+const hurryRatio = 0.5;
+
+export class Scheduler {
+  readonly #deps: SchedulerDeps;
+  readonly #loops: TaskLoop[] = [];
+
+  constructor(deps: SchedulerDeps) {
+    this.#deps = deps;
+  }
+
+  /** Runs `task` until it is stopped. The first step begins after the current turn. */
+  start(task: Task): RunningTask {
+    const loop = new TaskLoop(task, this.#deps);
+    this.#loops.push(loop);
+    return loop;
+  }
+
+  get backlogs(): readonly BacklogStatus[] {
+    return this.#loops.map((loop) => loop.measure());
+  }
+}
+
+class TaskLoop implements RunningTask {
+  readonly #task: Task;
+  readonly #deps: SchedulerDeps;
+  /** Never rejects. */
+  readonly #running: Promise<void>;
+  #endSleep: (() => void) | undefined;
+  #isWoken = false;
+  #isStopped = false;
+  #behindSince: number | undefined;
+
+  constructor(task: Task, deps: SchedulerDeps) {
+    this.#task = task;
+    this.#deps = deps;
+    this.#running = this.#run().catch((error: unknown) => {
+      if (!this.#isStopped) deps.onFatal(error);
+    });
+  }
+
+  readonly wake = (): void => {
+    this.#isWoken = true;
+    this.#endSleep?.();
+  };
+
+  readonly stop = async (): Promise<void> => {
+    this.#isStopped = true;
+    this.#endSleep?.();
+    await this.#running;
+  };
+
+  measure(): BacklogStatus {
+    const { amount, ratio } = this.#task.backlog();
+    const now = this.#deps.clock.monotonic();
+    this.#behindSince = ratio >= 1 ? (this.#behindSince ?? now) : undefined;
+    return { task: this.#task.name, amount, ratio, behindMs: now - (this.#behindSince ?? now) };
+  }
+
+  async #run(): Promise<void> {
+    const { clock, onStep } = this.#deps;
+    await this.#sleep(0);
+    while (!this.#isStopped) {
+      this.#isWoken = false;
+      const startedAt = clock.monotonic();
+      const { done, idleMs } = await this.#task.step();
+      const { ratio } = this.measure();
+      onStep?.(this.#task.name, { done, isBehind: ratio >= 1 && idleMs === undefined });
+      const tookMs = Math.min(clock.monotonic() - startedAt, restMsMax);
+      await this.#sleep(idleMs ?? tookMs * Math.max(0, 1 - ratio / hurryRatio));
+    }
+  }
+
+  async #sleep(ms: number): Promise<void> {
+    if (this.#isStopped) return;
+    await new Promise<void>((resolve) => {
+      const timer = this.#deps.clock.after(this.#isWoken ? 0 : ms, resolve);
+      this.#endSleep = () => {
+        timer.cancel();
+        resolve();
+      };
+    });
+  }
+}

@@ -1,0 +1,48 @@
+/** How much of the volume each part of a node may take besides the live data. docs/operations/disk-space.md lists it. */
+
+const mib = 1024 * 1024;
+
+/** `tight`: the free space nears the reserve. `full`: the alarm is raised. */
+export type DiskPressure = 'none' | 'tight' | 'full';
+
+export type DiskBudget = {
+  readonly pressure: DiskPressure;
+  /**
+   * The free space below which writes are refused. On a large volume it covers the preallocated next segment (64 MiB),
+   * entries in flight (128 MiB), a checkpoint and a LevelDB compaction (about 150 MiB), and the writes of one poll
+   * interval.
+   */
+  readonly reserveBytes: number;
+  /** Two checkpoints may be pending, and each is written to the change log, LevelDB's log and a table. */
+  readonly checkpointBytes: number;
+  /** The size of a log segment or a value file. Space comes back in whole files. */
+  readonly fileBytes: number;
+  /** The Raft log is cut back at this size. */
+  readonly logBytes: number;
+  /** It grows to this size for a member or a backup that lags. */
+  readonly pinnedLogBytes: number;
+  /** The change log. */
+  readonly historyBytes: number;
+  /** Garbage that is tolerated however little data is live: this much each in value files, tables and blobs. */
+  readonly garbageBytes: number;
+};
+
+/** What is left of the log, the history and the garbage. */
+const shares: Record<DiskPressure, number> = { none: 1, tight: 1 / 2, full: 1 / 16 };
+
+/** `totalBytes` is the size of the volume; Infinity if it is unknown. */
+export function diskBudget(totalBytes: number, pressure: DiskPressure = 'none'): DiskBudget {
+  const part = (divisor: number, mibMax: number): number =>
+    Math.floor(Math.min(totalBytes / divisor, mibMax * mib));
+  const shrunk = (bytes: number): number => Math.floor(shares[pressure] * bytes);
+  return {
+    pressure,
+    reserveBytes: part(4, 512),
+    checkpointBytes: part(40, 16),
+    fileBytes: Math.max(1, Math.round(part(128, 64) / mib)) * mib,
+    logBytes: shrunk(part(12, 512)),
+    pinnedLogBytes: shrunk(part(6, 2048)),
+    historyBytes: shrunk(part(24, 256)),
+    garbageBytes: shrunk(part(32, 64)),
+  };
+}
