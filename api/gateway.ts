@@ -1,5 +1,6 @@
 /** The transport-independent interface through which front ends write, read and get a node's status. */
 import type { ClusterId, LogIndex, MonotonicMs, NodeId, Term } from '../base/brand.ts';
+import type { BacklogStatus } from '../base/scheduler.ts';
 import type { ClockStatus, DivergenceStatus, Entry, Placement, Role } from '../raft/index.ts';
 import type {
   ClientCommand,
@@ -170,6 +171,8 @@ export type NodeStatus = {
   readonly divergence: DivergenceStatus;
   readonly clock: ClockStatus;
   readonly diskRoom?: DiskStatus;
+  /** Of each background task. Releases before 0.3.0 omit it. */
+  readonly backlogs?: readonly BacklogStatus[];
   /** Absent while continuous backup is off. */
   readonly backup?: BackupStatus;
   /** Absent if there are none. */

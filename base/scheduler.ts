@@ -11,7 +11,7 @@ export const taskUnits = {
   sessions: 'seconds',
   queue_timers: 'seconds',
   dropped_databases: 'seconds',
-  blobs: 'seconds',
+  blobs: 'bytes',
   ranges: 'ranges',
   values: 'bytes',
   tables: 'bytes',
@@ -42,6 +42,8 @@ export type Task = {
   readonly backlog: () => Backlog;
   /** Its time and memory must not depend on the backlog. Calls never overlap. A rejection ends the node. */
   readonly step: () => Promise<Step>;
+  /** For a task that waits for something else: what writes may add while it is behind, even if it does nothing. */
+  readonly allowedPerSecond?: (() => number) | undefined;
 };
 
 export type RunningTask = {
@@ -59,8 +61,8 @@ export type BacklogStatus = Backlog & {
 
 type SchedulerDeps = {
   readonly clock: Clock;
-  /** `isBehind`: the backlog is over its limit, and the task is working on it. */
-  readonly onStep?: (task: TaskName, step: { done: number; isBehind: boolean }) => void;
+  /** Is told after each step how much writes may add to the backlog until the next one; Infinity for no limit. */
+  readonly onStep?: (task: TaskName, allowed: number) => void;
   readonly onFatal: (error: unknown) => void;
 };
 
@@ -131,12 +133,19 @@ class TaskLoop implements RunningTask {
     while (!this.#isStopped) {
       this.#isWoken = false;
       const startedAt = clock.monotonic();
-      const { done, idleMs } = await this.#task.step();
+      const step = await this.#task.step();
       const { ratio } = this.measure();
-      onStep?.(this.#task.name, { done, isBehind: ratio >= 1 && idleMs === undefined });
+      onStep?.(this.#task.name, ratio < 1 ? Infinity : this.#allowedAfter(step));
       const tookMs = Math.min(clock.monotonic() - startedAt, restMsMax);
-      await this.#sleep(idleMs ?? tookMs * Math.max(0, 1 - ratio / hurryRatio));
+      await this.#sleep(step.idleMs ?? tookMs * Math.max(0, 1 - ratio / hurryRatio));
     }
+  }
+
+  #allowedAfter({ done, idleMs }: Step): number {
+    if (idleMs === undefined) return done / 2;
+    // A task that can do nothing must not stop the writes.
+    const rate = this.#task.allowedPerSecond?.() ?? Infinity;
+    return rate === Infinity ? rate : Math.max(done / 2, (rate * idleMs) / 1000);
   }
 
   async #sleep(ms: number): Promise<void> {

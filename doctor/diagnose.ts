@@ -1,4 +1,5 @@
 /** Turns a view of a cluster into findings. It reads no clock: each node's times are judged by its own. */
+import { checkBacklogs } from './checks/backlogs.ts';
 import { checkBackup } from './checks/backup.ts';
 import { checkNodes, checkVersions, responding } from './checks/nodes.ts';
 import {
@@ -24,6 +25,7 @@ const checks = [
   checkMargin,
   checkReachability,
   checkNodes,
+  checkBacklogs,
   checkWarnings,
   checkCertificates,
   checkBackup,

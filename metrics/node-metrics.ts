@@ -13,6 +13,16 @@ const storageMetrics: readonly Definition[] = [
     ({ fsync }) => fsync,
   ),
   gauge('kvorum_wal_size_bytes', 'Size of the log.', ({ logBytes }) => logBytes),
+  gauge(
+    'kvorum_backlog',
+    "What a background task has left to do, in the task's unit.",
+    ({ status }) => status.backlogs?.map(({ task, amount }) => [{ task }, amount]),
+  ),
+  gauge(
+    'kvorum_backlog_ratio',
+    "A backlog's share of its limit. From 1 on, the task is behind.",
+    ({ status }) => status.backlogs?.map(({ task, ratio }) => [{ task }, ratio]),
+  ),
   gauge('kvorum_data_size_bytes', 'Size of the data directory.', ({ status }) => status.diskBytes),
   gauge(
     'kvorum_disk_free_bytes',

@@ -45,7 +45,7 @@ export function startDiskCare(
     writeMark: () => stateMachine.durableIndex,
     onTableBytes: async (bytes) => {
       if (isChangeLogSizeFixed !== true && massDeletion.isRecent(bytes) && (await room.hasRoom(0)))
-        await stateMachine.shrinkChangeLog(bytes);
+        stateMachine.history.shrink(bytes, Math.max(clock.wall(), stateMachine.now));
     },
     measureState,
     room,

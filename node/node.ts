@@ -4,13 +4,7 @@ import type { Clock } from '../base/clock.ts';
 import { leaseMsOf } from '../base/election-timeout.ts';
 import { invariant } from '../base/invariant.ts';
 import { Scheduler } from '../base/scheduler.ts';
-import {
-  defaultCompactionConfig,
-  defaultCoreConfig,
-  locationOf,
-  transferBeforeShutdown,
-  RaftNode,
-} from '../raft/index.ts';
+import { defaultCoreConfig, locationOf, transferBeforeShutdown, RaftNode } from '../raft/index.ts';
 import type { CoreConfig, Envelope } from '../raft/index.ts';
 import type { CompactionPort, NodeStatus } from '../api/index.ts';
 import type { LocalCluster, PeerIdentity } from '../rpc/index.ts';
@@ -54,6 +48,7 @@ import {
 import { startDiskCare } from './disk-care.ts';
 import { DiskUsage } from './disk-usage.ts';
 import { enterCluster, membershipCodec } from './bootstrap.ts';
+import { compactionConfigOf, historyTask, logTask } from './log-budget.ts';
 import { logClock } from './log-clock.ts';
 import type { NodePorts, NodeSettings } from './ports.ts';
 import { followRebuild } from './rebuild.ts';
@@ -103,7 +98,11 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   const { nodeId, clusterId, incarnation } = dataDir.identity;
   invariant(clusterId !== undefined, 'the data directory belongs to a cluster');
   const { room } = dataDir;
-  const scheduler = new Scheduler({ clock, onFatal });
+  const scheduler: Scheduler = new Scheduler({
+    clock,
+    onFatal,
+    onStep: (task, allowed) => gateway.throttle.allow(task, allowed),
+  });
   const isRebuilding = dataDir.damagedStates.length > 0;
   const stores = await openStores(
     {
@@ -115,11 +114,15 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       stateMachine: {
         ...stateMachineDefaults,
         checkpointBytesMax: room.budget.checkpointBytes,
-        changeLogBytesMax: settings.changeLogBytesMax,
+        changeLogBytesMax: Math.min(
+          settings.changeLogBytesMax,
+          settings.isChangeLogSizeFixed ? Infinity : room.budget.historyBytes,
+        ),
         changeLogAgeMsMax: settings.changeLogAgeMsMax,
         isSalvaged: dataDir.isSalvaged,
         ...limits?.stateMachine,
       },
+      segmentBytes: room.budget.fileBytes,
       ...limits?.wal,
     },
     {
@@ -221,6 +224,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       divergence: core.divergence,
       clock: core.clock,
       diskRoom: diskCare.status(),
+      backlogs: scheduler.backlogs,
       clusterVersion: stateMachine.clusterVersion,
       maxClusterVersion: settings.maxClusterVersion,
       electionTimeoutMs,
@@ -315,12 +319,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       nodeId,
       incarnation,
       config: coreConfig,
-      compaction: {
-        ...defaultCompactionConfig,
-        compactAfterEntries: settings.compactAfterEntries,
-        trailingEntries: Math.floor(settings.compactAfterEntries / 5),
-        ...limits?.compaction,
-      },
+      compaction: compactionConfigOf(settings, room),
     },
     {
       log: observer?.wrapLog(log) ?? log,
@@ -355,6 +354,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
         }
         if (event.kind === 'roleChanged') {
           versions.wake();
+          sweepers.wake();
           replicas.wake();
           backup.update();
         }
@@ -383,6 +383,8 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   opened.add(
     followRebuild(dataDir.damagedStates, { node, disk: dataDir.disk, clock, logger, onFatal }),
   );
+  for (const taskOf of [logTask, historyTask])
+    opened.add(scheduler.start(taskOf({ ...stores, room, node })).stop);
   const diskCare = startDiskCare(settings, ports, {
     scheduler,
     stores,
@@ -401,14 +403,12 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   opened.add(async () => await scrub.close());
   const sweepers = startSweepers(stateMachine, {
     clock,
-    logger,
+    scheduler,
+    budget: () => room.budget,
     leaderTerm: () => node.leaderTerm,
     propose: (term, command, settle) => node.proposeInternal(term, command, settle),
-    onFatal,
   });
-  opened.add(async () => {
-    for (const sweeper of sweepers) await sweeper.stop();
-  });
+  opened.add(settings.isEmbedded === true ? sweepers.finish : sweepers.stop);
   opened.add(() => streams.close());
 
   const admin = new ClusterAdmin(
@@ -448,7 +448,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       return undefined;
     },
     propose: async (term, command) => await gateway.proposeForwarded(term, command),
-    logEnd: async () => await node.logEnd(),
+    logEnd: async () => await gateway.logEnd(),
     openDispatch: (handlers) => streams.dispatcher.open(handlers),
   };
   return {

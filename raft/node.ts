@@ -19,6 +19,7 @@ import type { Settle } from './requests/pending-proposals.ts';
 import type { SettleRead } from './requests/pending-reads.ts';
 import type { TransferOutcome } from './requests/pending-transfer.ts';
 import { Requests } from './requests/requests.ts';
+import type { CompactionConfig } from './snapshot/compaction.ts';
 import { LogCompactor } from './snapshot/log-compactor.ts';
 import { untilFenced } from './snapshot/shared-state.ts';
 import type { SharedState } from './snapshot/shared-state.ts';
@@ -72,6 +73,7 @@ export class RaftNode<Result> {
       electionTimeoutMs,
     );
     const sending = new SnapshotSending({
+      logBase: () => log.base.index,
       sender: deps.snapshots,
       clock,
       logger,
@@ -199,8 +201,14 @@ export class RaftNode<Result> {
   /** Records whether this node's free disk space is below the reserve. */
   onDiskSpace(isLow: boolean): void {
     this.#core.onDiskSpace(isLow);
-    // Few entries are applied while writes are rejected, so the next regular check may never come.
-    if (isLow && this.#loop.isRunning) this.#compactor.check();
+  }
+
+  /** Compacts the log if that is due. Applying entries checks it too, but by their count only. */
+  async compactLog(overrides?: Partial<CompactionConfig>): Promise<void> {
+    await this.#compactor.whenIdle();
+    // A paused loop is installing a snapshot, which replaces the log.
+    if (this.#loop.isRunning && !this.#loop.isPaused) this.#compactor.check(overrides);
+    await this.#compactor.whenIdle();
   }
 
   /**

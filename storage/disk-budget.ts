@@ -23,8 +23,10 @@ export type DiskBudget = {
   readonly pinnedLogBytes: number;
   /** The change log. */
   readonly historyBytes: number;
-  /** Garbage that is tolerated however little data is live: this much each in value files, tables and blobs. */
+  /** Garbage that is tolerated however little data is live: this much each in value files and tables. */
   readonly garbageBytes: number;
+  /** Replaced and deleted blobs that readers may still finish. */
+  readonly releasedBlobBytes: number;
 };
 
 /** What is left of the log, the history and the garbage. */
@@ -35,14 +37,17 @@ export function diskBudget(totalBytes: number, pressure: DiskPressure = 'none'):
   const part = (divisor: number, mibMax: number): number =>
     Math.floor(Math.min(totalBytes / divisor, mibMax * mib));
   const shrunk = (bytes: number): number => Math.floor(shares[pressure] * bytes);
+  const fileBytes = Math.max(1, Math.round(part(128, 64) / mib)) * mib;
   return {
     pressure,
     reserveBytes: part(4, 512),
     checkpointBytes: part(40, 16),
-    fileBytes: Math.max(1, Math.round(part(128, 64) / mib)) * mib,
-    logBytes: shrunk(part(12, 512)),
-    pinnedLogBytes: shrunk(part(6, 2048)),
+    fileBytes,
+    logBytes: Math.max(fileBytes, shrunk(part(12, 512))),
+    // A member that is only a moment behind must not need a snapshot.
+    pinnedLogBytes: Math.max(4 * fileBytes, shrunk(part(6, 2048))),
     historyBytes: shrunk(part(24, 256)),
     garbageBytes: shrunk(part(32, 64)),
+    releasedBlobBytes: shrunk(part(24, Infinity)),
   };
 }

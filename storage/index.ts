@@ -108,6 +108,7 @@ export { decodeLoadAction } from './kv/load/load-codec.ts';
 export { countOverdue, readForLoad } from './kv/load/load-source.ts';
 export type { LoadCommand } from './kv/model/catalog-load.ts';
 export type { EngineDirectory } from './engine/engine-directory.ts';
+export { keysPerRange } from './kv/ranges/reclaim.ts';
 export { startSweepers } from './kv/sweepers.ts';
 export type {
   Applied,

@@ -450,6 +450,9 @@ export namespace kvorum {
 
                 /** StatusResponse details */
                 details?: (kvorum.admin.v1.IDetails|null);
+
+                /** StatusResponse backlogs */
+                backlogs?: (kvorum.admin.v1.IBacklog[]|null);
             }
 
             /** Represents a StatusResponse. */
@@ -554,6 +557,9 @@ export namespace kvorum {
                 /** StatusResponse details. */
                 public details?: (kvorum.admin.v1.IDetails|null);
 
+                /** StatusResponse backlogs. */
+                public backlogs: kvorum.admin.v1.IBacklog[];
+
                 /**
                  * Encodes the specified StatusResponse message. Does not implicitly {@link kvorum.admin.v1.StatusResponse.verify|verify} messages.
                  * @param message StatusResponse message or plain object to encode
@@ -571,6 +577,62 @@ export namespace kvorum {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.StatusResponse;
+            }
+
+            /** Properties of a Backlog. */
+            interface IBacklog {
+
+                /** Backlog task */
+                task?: (string|null);
+
+                /** Backlog amount */
+                amount?: (number|null);
+
+                /** Backlog percent */
+                percent?: (number|null);
+
+                /** Backlog behindMs */
+                behindMs?: (number|null);
+            }
+
+            /** Represents a Backlog. */
+            class Backlog implements IBacklog {
+
+                /**
+                 * Constructs a new Backlog.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.IBacklog);
+
+                /** Backlog task. */
+                public task: string;
+
+                /** Backlog amount. */
+                public amount: number;
+
+                /** Backlog percent. */
+                public percent: number;
+
+                /** Backlog behindMs. */
+                public behindMs: number;
+
+                /**
+                 * Encodes the specified Backlog message. Does not implicitly {@link kvorum.admin.v1.Backlog.verify|verify} messages.
+                 * @param message Backlog message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.IBacklog, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Backlog message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Backlog
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.Backlog;
             }
 
             /** Properties of a Details. */

@@ -1018,6 +1018,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {Array.<kvorum.admin.v1.IWarning>|null} [warnings] StatusResponse warnings
                  * @property {kvorum.admin.v1.IContinuousBackup|null} [backup] StatusResponse backup
                  * @property {kvorum.admin.v1.IDetails|null} [details] StatusResponse details
+                 * @property {Array.<kvorum.admin.v1.IBacklog>|null} [backlogs] StatusResponse backlogs
                  */
 
                 /**
@@ -1031,6 +1032,7 @@ export const kvorum = $root.kvorum = (() => {
                 function StatusResponse(properties) {
                     this.members = [];
                     this.warnings = [];
+                    this.backlogs = [];
                     if (properties)
                         for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                             if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -1285,6 +1287,14 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 StatusResponse.prototype.details = null;
 
+                /**
+                 * StatusResponse backlogs.
+                 * @member {Array.<kvorum.admin.v1.IBacklog>} backlogs
+                 * @memberof kvorum.admin.v1.StatusResponse
+                 * @instance
+                 */
+                StatusResponse.prototype.backlogs = $util.emptyArray;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
@@ -1372,6 +1382,9 @@ export const kvorum = $root.kvorum = (() => {
                             $root.kvorum.admin.v1.Warning.encode(message.warnings[i], writer.uint32(/* id 40, wireType 2 =*/322).fork(), q + 1).ldelim();
                     if (message.details != null && Object.hasOwnProperty.call(message, "details"))
                         $root.kvorum.admin.v1.Details.encode(message.details, writer.uint32(/* id 41, wireType 2 =*/330).fork(), q + 1).ldelim();
+                    if (message.backlogs != null && message.backlogs.length)
+                        for (let i = 0; i < message.backlogs.length; ++i)
+                            $root.kvorum.admin.v1.Backlog.encode(message.backlogs[i], writer.uint32(/* id 50, wireType 2 =*/402).fork(), q + 1).ldelim();
                     if (message.backup != null && Object.hasOwnProperty.call(message, "backup"))
                         $root.kvorum.admin.v1.ContinuousBackup.encode(message.backup, writer.uint32(/* id 120, wireType 2 =*/962).fork(), q + 1).ldelim();
                     return writer;
@@ -1539,6 +1552,12 @@ export const kvorum = $root.kvorum = (() => {
                                 message.details = $root.kvorum.admin.v1.Details.decode(reader, reader.uint32(), undefined, long + 1);
                                 break;
                             }
+                        case 50: {
+                                if (!(message.backlogs && message.backlogs.length))
+                                    message.backlogs = [];
+                                message.backlogs.push($root.kvorum.admin.v1.Backlog.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
                         default:
                             reader.skipType(tag & 7, long);
                             break;
@@ -1553,6 +1572,158 @@ export const kvorum = $root.kvorum = (() => {
                 };
 
                 return StatusResponse;
+            })();
+
+            v1.Backlog = (function() {
+
+                /**
+                 * Properties of a Backlog.
+                 * @memberof kvorum.admin.v1
+                 * @interface IBacklog
+                 * @property {string|null} [task] Backlog task
+                 * @property {number|null} [amount] Backlog amount
+                 * @property {number|null} [percent] Backlog percent
+                 * @property {number|null} [behindMs] Backlog behindMs
+                 */
+
+                /**
+                 * Constructs a new Backlog.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a Backlog.
+                 * @implements IBacklog
+                 * @constructor
+                 * @param {kvorum.admin.v1.IBacklog=} [properties] Properties to set
+                 */
+                function Backlog(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Backlog task.
+                 * @member {string} task
+                 * @memberof kvorum.admin.v1.Backlog
+                 * @instance
+                 */
+                Backlog.prototype.task = "";
+
+                /**
+                 * Backlog amount.
+                 * @member {number} amount
+                 * @memberof kvorum.admin.v1.Backlog
+                 * @instance
+                 */
+                Backlog.prototype.amount = 0;
+
+                /**
+                 * Backlog percent.
+                 * @member {number} percent
+                 * @memberof kvorum.admin.v1.Backlog
+                 * @instance
+                 */
+                Backlog.prototype.percent = 0;
+
+                /**
+                 * Backlog behindMs.
+                 * @member {number} behindMs
+                 * @memberof kvorum.admin.v1.Backlog
+                 * @instance
+                 */
+                Backlog.prototype.behindMs = 0;
+
+                /**
+                 * Encodes the specified Backlog message. Does not implicitly {@link kvorum.admin.v1.Backlog.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.Backlog
+                 * @static
+                 * @param {kvorum.admin.v1.IBacklog} message Backlog message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Backlog.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.task != null && Object.hasOwnProperty.call(message, "task"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.task);
+                    if (message.amount != null && Object.hasOwnProperty.call(message, "amount"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.amount);
+                    if (message.percent != null && Object.hasOwnProperty.call(message, "percent"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.percent);
+                    if (message.behindMs != null && Object.hasOwnProperty.call(message, "behindMs"))
+                        writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.behindMs);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Backlog message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.Backlog
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.Backlog} Backlog
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Backlog.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.Backlog();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.task = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.amount = $number(reader.uint64());
+                                break;
+                            }
+                        case 3: {
+                                message.percent = $number(reader.uint64());
+                                break;
+                            }
+                        case 4: {
+                                message.behindMs = $number(reader.uint64());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Backlog;
             })();
 
             v1.Details = (function() {

@@ -48,11 +48,11 @@ export function compactionTarget(use: LogUse, config: CompactionConfig): LogInde
   if (held < config.compactAfterEntries && !isLarge) return undefined;
   // A log of few but large entries keeps fewer of them.
   const trailing = isLarge
-    ? Math.min(config.trailingEntries, Math.floor(held / 4))
+    ? Math.min(config.trailingEntries, Math.floor(held / 2))
     : config.trailingEntries;
   const mayPin = use.sizeBytes < config.pinBytesMax;
   const pinned = use.peers.filter((match) => mayPin && use.applied - match <= config.pinEntriesMax);
-  if (mayPin && use.sending !== undefined) pinned.push(use.sending);
+  if (mayPin && use.sending !== undefined && use.sending >= use.base) pinned.push(use.sending);
   const target = Math.min(use.durable, use.applied - trailing, use.kept ?? Infinity, ...pinned);
   // Each compaction costs an fsync, so skip small ones.
   const worth = Math.max(1, Math.floor(held / 8));

@@ -42,16 +42,17 @@ export class LogCompactor {
     this.check();
   }
 
-  check(): void {
-    if (this.#running === undefined) this.#compactIfDue();
+  /** `overrides` apply to this check only. */
+  check(overrides?: Partial<CompactionConfig>): void {
+    if (this.#running === undefined) this.#compactIfDue({ ...this.#deps.config, ...overrides });
   }
 
   async whenIdle(): Promise<void> {
     await this.#running;
   }
 
-  #compactIfDue(): void {
-    const { log, stateMachine, config, logger, membershipAt } = this.#deps;
+  #compactIfDue(config: CompactionConfig): void {
+    const { log, stateMachine, logger, membershipAt } = this.#deps;
     const target = compactionTarget(
       {
         base: log.base.index,

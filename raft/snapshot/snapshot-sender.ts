@@ -18,8 +18,8 @@ import type { SnapshotOutcome, SnapshotSender, SnapshotSource } from '../ports.t
 const sendingMax = 2;
 const lingerMs = 30_000;
 const offerAgainMs = 1000;
-/** After a replica's response, only long enough for the next offer: replicas come often, and the view pins the log. */
-const replicaLingerMs = 3 * offerAgainMs;
+/** Unless a transfer failed, only long enough for the next offer: the view pins the log and old values. */
+const shortLingerMs = 3 * offerAgainMs;
 /** The initial maximum age of a view, and the cap on its doubling. */
 const viewAgeMsFirst = 15 * 60_000;
 const viewAgeMsMax = 4 * 60 * 60_000;
@@ -28,6 +28,8 @@ export type SnapshotSendingDeps = {
   readonly sender: SnapshotSender;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** The log begins after this index. */
+  readonly logBase: () => LogIndex;
   /** Opens a view at the applied index. */
   readonly open: () => SnapshotSource;
   /** Called once per request, with the installed index, or undefined if it failed or was deferred. */
@@ -106,7 +108,7 @@ export class SnapshotSending {
     const outcome = await sender.send({ peer, term }, view.source, controller.signal);
     this.#report(request, outcome, { id, ms: Math.round(clock.monotonic() - startedAt) });
     this.#running.delete(peer);
-    this.#leave(view, isReplica && outcome.kind !== 'failed' ? replicaLingerMs : lingerMs);
+    this.#leave(view, outcome.kind === 'failed' ? lingerMs : shortLingerMs);
     if (outcome.kind === 'installed') this.#viewAgeMs = viewAgeMsFirst;
     if (outcome.kind === 'deferred') this.#offerLater(peer);
     else onSent(peer, outcome.kind === 'installed' ? last.index : undefined);
@@ -141,10 +143,12 @@ export class SnapshotSending {
   }
 
   #join(): View {
-    const { clock, open } = this.#deps;
+    const { clock, open, logBase } = this.#deps;
     const now = clock.monotonic();
     const last = this.#view;
     if (last !== undefined && (now >= last.closesAt || last.source.hasEnded)) this.#closeView();
+    // Its receiver could not continue from the log.
+    if (last?.users === 0 && last.source.meta.last.index < logBase()) this.#closeView();
     const closesAt = now + this.#viewAgeMs;
     this.#view ??= { source: open(), closesAt, users: 0, lingersUntil: now, timer: undefined };
     const view = this.#view;

@@ -51,13 +51,19 @@ const portMax = 65_535;
 
 export function encodeStatus(status: NodeStatus): Uint8Array {
   const { role, clusterId, leaderId, members, membership, divergence, clock, ...others } = status;
-  const { diskRoom, backup, details, warnings = [], ...same } = others;
+  const { diskRoom, backup, details, warnings = [], backlogs = [], ...same } = others;
   return wire.StatusResponse.encode({
     ...same,
     clusterId: clusterId ?? '',
     leaderId: leaderId ?? '',
     role: wireRoles[role],
     warnings: [...warnings],
+    backlogs: backlogs.map(({ task, amount, ratio, behindMs }) => ({
+      task,
+      amount: Math.ceil(amount),
+      percent: Math.floor(100 * ratio),
+      behindMs: Math.floor(behindMs),
+    })),
     members: members.map(encodeMember),
     divergence: encodeDivergence(divergence),
     ...(clock.kind !== 'unknown' && { wallClock: encodeClock(clock) }),

@@ -33,12 +33,14 @@ import { PendingWrites } from './pending-writes.ts';
 import type { PendingWritesDeps, WriteOwner } from './pending-writes.ts';
 import { decodeForwarded, toForwardOutcome } from './proposal-outcomes.ts';
 import { awaitClusterVersion } from './version-gate.ts';
+import { WriteThrottle } from './write-throttle.ts';
 
 /** The part of the Raft node that the gateway uses. */
 export type GatewayNode = Pick<
   RaftNode<Applied>,
   | 'propose'
   | 'proposeIn'
+  | 'logEnd'
   | 'tryReadTicket'
   | 'tryHolderTicket'
   | 'unappliedEntries'
@@ -62,6 +64,7 @@ export type GatewayDeps = Pick<PendingWritesDeps, 'clock' | 'logger' | 'forward'
 
 export class RequestGateway implements Gateway {
   readonly state: KvReads;
+  readonly throttle: WriteThrottle;
   readonly #deps: GatewayDeps;
   #node: GatewayNode | undefined;
   readonly #appliedWaiters: AppliedWaiters;
@@ -77,6 +80,7 @@ export class RequestGateway implements Gateway {
   constructor(owner: WriteOwner, deps: GatewayDeps) {
     this.#deps = deps;
     this.state = deps.state;
+    this.throttle = new WriteThrottle(deps.clock);
     this.#appliedWaiters = new AppliedWaiters(deps);
     this.#leaderWaiters = new LeaderWaiters(deps);
     this.#writes = new PendingWrites(owner, {
@@ -89,7 +93,7 @@ export class RequestGateway implements Gateway {
     });
     this.#sets = new SetBatcher({
       clock: deps.clock,
-      write: (command, times) => this.#writes.add(command, times),
+      write: (command, times) => this.#admit(command, times),
     });
     this.#unapplied = new UnappliedEntries({
       entries: (after, upTo) => this.#requireNode().unappliedEntries(after, upTo),
@@ -195,12 +199,26 @@ export class RequestGateway implements Gateway {
       return { kind: 'refused', code: refusal.code, message: refusal.message };
     const node = this.#requireNode();
     return await new Promise((resolve) => {
-      node.proposeIn(term, command, (outcome) => {
-        // A fenced node's result may differ from the quorum's.
-        const isResult = outcome.kind === 'committed' && this.isFenced;
-        resolve(isResult ? { kind: 'unknown' } : toForwardOutcome(outcome));
-      });
+      const propose = (slowed?: OverloadedError): void => {
+        if (slowed !== undefined) {
+          resolve({ kind: 'refused', code: slowed.code, message: slowed.message });
+          return;
+        }
+        node.proposeIn(term, command, (outcome) => {
+          // A fenced node's result may differ from the quorum's.
+          const isResult = outcome.kind === 'committed' && this.isFenced;
+          resolve(isResult ? { kind: 'unknown' } : toForwardOutcome(outcome));
+        });
+      };
+      if (this.#slowsWrites) this.throttle.admit(decoded, Infinity, propose);
+      else propose();
     });
+  }
+
+  /** See `RaftNode.logEnd`. A peer takes its forwarded write for lost unless the log has it by then, so none may wait. */
+  async logEnd(): ReturnType<GatewayNode['logEnd']> {
+    this.throttle.flush();
+    return await this.#requireNode().logEnd();
   }
 
   onApplied(entries: readonly Entry[], applied: readonly Applied[]): void {
@@ -228,6 +246,7 @@ export class RequestGateway implements Gateway {
     this.#stopping = true;
     this.#writes.stop();
     this.#sets.flush();
+    this.throttle.flush();
     this.#appliedWaiters.stop();
     for (const settle of this.#ticketWaiters) settle();
     this.#leaderWaiters.wake();
@@ -241,6 +260,20 @@ export class RequestGateway implements Gateway {
 
   get writesInFlight(): number {
     return this.#writes.size;
+  }
+
+  get #slowsWrites(): boolean {
+    return this.throttle.isActive && !this.#stopping && this.#node?.leadership().role === 'leader';
+  }
+
+  #admit(command: ClientCommand, times: RequestTimes): Promise<CommandResult> {
+    if (!this.#slowsWrites) return this.#writes.add(command, times);
+    return new Promise((resolve, reject) => {
+      this.throttle.admit(command, times.deadline, (refusal) => {
+        if (refusal === undefined) resolve(this.#writes.add(command, times));
+        else reject(refusal);
+      });
+    });
   }
 
   #findRefusal(command: ClientCommand): DiskFullError | OverloadedError | undefined {

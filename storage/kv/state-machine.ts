@@ -18,13 +18,13 @@ import type { DiskRoom } from '../disk-room.ts';
 import type { EngineDirectory, StagedEngine } from '../engine/engine-directory.ts';
 import { SnapshotRejectedError, ViewEndedError } from '../errors.ts';
 import type { AppliedStateDeps, AppliedStateOptions, Checkpoint } from './applied-state.ts';
-import { AppliedState, laterOf } from './applied-state.ts';
+import { AppliedState } from './applied-state.ts';
 import type { CatalogReads } from './catalog/catalog.ts';
 import type { StateFormat } from './checked-engine.ts';
 import type { CheckpointMark } from './memtable/checkpoint-mark.ts';
 import { CheckpointTiming } from './memtable/checkpoint-timing.ts';
 import type { CheckpointBounds } from './memtable/checkpoint-timing.ts';
-import type { ChangeReads } from './changes/change-log.ts';
+import type { ChangeHistory, ChangeReads } from './changes/change-log.ts';
 import type { BackupState } from './model/backup.ts';
 import type { Applied } from './model/command.ts';
 import { findFence, putFence } from './fence-marker.ts';
@@ -322,19 +322,17 @@ export class KvStateMachine implements StateMachine<Applied> {
     await Promise.race([this.#writing, shortage]);
   }
 
-  /** Trims the change log to a size in proportion to `stateBytes`. An idle node also deletes the files now. */
-  async shrinkChangeLog(stateBytes: number): Promise<void> {
+  /** Do not retain the result: installing a snapshot replaces it. */
+  get history(): ChangeHistory {
+    return this.#state.changeLog;
+  }
+
+  /** Deletes a part of the change log's excess, unless a checkpoint is about to. */
+  async trimHistory(): Promise<void> {
+    if (!this.#isIdle) return;
     const state = this.#state;
-    state.changeLog.shrink(stateBytes, laterOf(this.#deps.clock.wall(), this.now));
-    while (
-      state.changeLog.isEnabled &&
-      state.changeLog.hasTrimmed &&
-      this.#isIdle &&
-      this.#state === state
-    ) {
-      this.#writing = this.#writeExclusive(async () => await state.writeChangeLog());
-      await this.#writing;
-    }
+    this.#writing = this.#writeExclusive(async () => await state.writeChangeLog());
+    await this.#writing;
   }
 
   get #isIdle(): boolean {

@@ -1,15 +1,17 @@
-/** Finds the next command of each sweeper (sweepers.ts) in the applied state. A search changes nothing. */
+/** Finds the next work of each sweeper (sweepers.ts) in the applied state. A search changes nothing. */
 import type { Term, WallMs } from '../../base/brand.ts';
 import { ViewEndedError } from '../errors.ts';
 import type { AppliedState } from './applied-state.ts';
 import { laterOf } from './applied-state.ts';
 import type { ClearingStep } from './catalog/database-clearing.ts';
 import { DatabaseClearing } from './catalog/database-clearing.ts';
-import { wireOfExpiryKey } from './expiry/expiry-key.ts';
-import type { InternalCommand } from './model/command.ts';
-import { findDueTimers, wireOfTimerKey } from './queue/queue-timers.ts';
+import { deadlineOfExpiryKey, wireOfExpiryKey } from './expiry/expiry-key.ts';
+import type { KeyText } from './model/keyspace.ts';
+import { decodeTimerKey, findDueTimers, wireOfTimerKey } from './queue/queue-timers.ts';
 import { findReclaimSteps } from './ranges/reclaim.ts';
 import type { StateView } from './read/reader.ts';
+import { sweptMax } from './session/sessions.ts';
+import type { SweepWork } from './sweeper.ts';
 
 type Deps = {
   /** Returns the current state, which installing a snapshot replaces. */
@@ -22,59 +24,84 @@ export class SweepSearches {
   readonly #reclaimKeysMax: number;
   readonly #deps: Deps;
   readonly #databaseClearing = new DatabaseClearing();
+  #lastRange: KeyText = '';
 
   constructor(options: { readonly reclaimKeysMax: number }, deps: Deps) {
     this.#reclaimKeysMax = options.reclaimKeysMax;
     this.#deps = deps;
   }
 
-  /** Returns a sweep command if one proposed at `wall` would remove a session (X-4). */
-  findSessionSweep(wall: WallMs, term: Term): InternalCommand | undefined {
-    const isDue = this.#executor.sessions.isDue(this.#logTimeAt(wall));
-    return isDue ? { kind: 'sweepSessions', term } : undefined;
+  get releasedBlobBytes(): number {
+    return this.#executor.blobs.releasedBytes;
   }
 
-  /** Returns a command that deletes the next keys expired at `wall` (N-3), if any. Calls must not overlap. */
-  async findExpiry(wall: WallMs, term: Term): Promise<InternalCommand | undefined> {
+  /** Finds the sessions that have expired at `wall` (X-4). */
+  findSessionSweep(wall: WallMs, term: Term): SweepWork | undefined {
+    const count = this.#executor.sessions.countDue(this.#logTimeAt(wall));
+    if (count === 0) return undefined;
+    return { commands: [{ kind: 'sweepSessions', term }], count, isLast: count < sweptMax };
+  }
+
+  /** Finds the next keys that have expired at `wall` (N-3). Calls must not overlap. */
+  async findExpiry(wall: WallMs, term: Term, pace = 1): Promise<SweepWork | undefined> {
     const now = this.#logTimeAt(wall);
     const { expiries } = this.#executor;
     if (!expiries.isDue(now)) return undefined;
     const due = await this.#search(
-      async (view) => await expiries.findDue(now, (start) => view.scanExpiries(start)),
+      async (view) => await expiries.findDue(now, (start) => view.scanExpiries(start), pace),
     );
-    return isSome(due)
-      ? { kind: 'expireEntries', term, indexKeys: due.map(wireOfExpiryKey) }
-      : undefined;
+    const oldest = due?.batches[0]?.[0];
+    if (due === undefined || oldest === undefined) return undefined;
+    return {
+      commands: due.batches.map((keys) => ({
+        kind: 'expireEntries',
+        term,
+        indexKeys: keys.map(wireOfExpiryKey),
+      })),
+      count: due.batches.reduce((sum, { length }) => sum + length, 0),
+      isLast: due.isLast,
+      lateMs: now - deadlineOfExpiryKey(oldest),
+    };
   }
 
-  /** Returns a command that fires the next queue timers due at `wall`, if any. */
-  async findQueueTimers(wall: WallMs, term: Term): Promise<InternalCommand | undefined> {
-    const due = await this.#search(
-      async (view) => await findDueTimers(this.#logTimeAt(wall), view),
-    );
-    return isSome(due)
-      ? { kind: 'endQueueTimers', term, timers: due.map(wireOfTimerKey) }
-      : undefined;
+  /** Finds the next queue timers that are due at `wall`. */
+  async findQueueTimers(wall: WallMs, term: Term): Promise<SweepWork | undefined> {
+    const now = this.#logTimeAt(wall);
+    const due = await this.#search(async (view) => await findDueTimers(now, view));
+    if (due?.[0] === undefined) return undefined;
+    return {
+      commands: [{ kind: 'endQueueTimers', term, timers: due.map(wireOfTimerKey) }],
+      count: due.length,
+      ...latenessOf(now - decodeTimerKey(due[0]).time),
+    };
   }
 
-  /** Returns a command that removes the next blobs due at `wall`, if any. */
-  async findBlobRemoval(wall: WallMs, term: Term): Promise<InternalCommand | undefined> {
+  /** Finds the next blobs that are due for removal at `wall`. Their count is in bytes. */
+  async findBlobRemoval(wall: WallMs, term: Term): Promise<SweepWork | undefined> {
+    const now = this.#logTimeAt(wall);
     const { blobs } = this.#executor;
     if (blobs.count === 0) return undefined;
-    const due = await this.#search(
-      async (view) => await blobs.findDue(this.#logTimeAt(wall), view),
-    );
-    return isSome(due) ? { kind: 'removeBlobs', term, blobs: due } : undefined;
+    const due = await this.#search(async (view) => await blobs.findDue(now, view));
+    if (due?.[0] === undefined) return undefined;
+    return {
+      commands: [{ kind: 'removeBlobs', term, blobs: due.map(({ id }) => id) }],
+      count: due.reduce((sum, { bytes }) => sum + bytes, 0),
+      ...latenessOf(now - due[0].removeAt),
+    };
   }
 
-  /** Returns a command that deletes the next records of deleted ranges, if any. */
-  async findReclaim(term: Term): Promise<InternalCommand | undefined> {
+  /** Finds the next records of deleted ranges. */
+  async findReclaim(term: Term, pace = 1): Promise<SweepWork | undefined> {
     const { tombstones } = this.#executor.deletedRanges;
     if (tombstones.length === 0) return undefined;
-    const steps = await this.#search(
-      async (view) => await findReclaimSteps(tombstones, view, this.#reclaimKeysMax),
+    const turn = { after: this.#lastRange, keysMax: pace * this.#reclaimKeysMax };
+    const found = await this.#search(
+      async (view) => await findReclaimSteps(tombstones, view, turn),
     );
-    return isSome(steps) ? { kind: 'reclaimRanges', term, steps } : undefined;
+    if (found === undefined) return undefined;
+    const { steps, count, isLast, after } = found;
+    this.#lastRange = after;
+    return { commands: [{ kind: 'reclaimRanges', term, steps }], count, isLast };
   }
 
   /** Returns the next keys to delete from a dropped database, if there is one. */
@@ -92,16 +119,25 @@ export class SweepSearches {
   }
 
   /** Returns that step as a command. */
-  async findClearing(term: Term): Promise<InternalCommand | undefined> {
+  async findClearing(term: Term): Promise<SweepWork | undefined> {
     const step = await this.findClearingStep();
-    return step === undefined ? undefined : { kind: 'clearDatabase', term, ...step };
+    if (step === undefined) return undefined;
+    return {
+      commands: [{ kind: 'clearDatabase', term, ...step }],
+      count: step.keys.length,
+      isLast: false,
+    };
   }
 
   /** Returns a command that drops a staged database whose loader is silent at `wall`, if there is one. */
-  findAbandonedLoad(wall: WallMs, term: Term): InternalCommand | undefined {
+  findAbandonedLoad(wall: WallMs, term: Term): SweepWork | undefined {
     const database = this.#executor.catalog.findAbandoned(this.#logTimeAt(wall));
     if (database === undefined) return undefined;
-    return { kind: 'clearDatabase', term, database, keys: [], isLast: false };
+    return {
+      commands: [{ kind: 'clearDatabase', term, database, keys: [], isLast: false }],
+      count: 0,
+      isLast: false,
+    };
   }
 
   get #executor(): AppliedState['executor'] {
@@ -128,6 +164,7 @@ export class SweepSearches {
   }
 }
 
-function isSome<Item>(found: readonly Item[] | undefined): found is readonly Item[] {
-  return found !== undefined && found.length > 0;
+/** Timers that fell due a moment ago can wait for the next poll, so a steady stream of them takes few entries. */
+function latenessOf(lateMs: number): Pick<SweepWork, 'isLast' | 'lateMs'> {
+  return { lateMs, isLast: lateMs < 100 };
 }

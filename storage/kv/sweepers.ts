@@ -1,39 +1,94 @@
 /** The leader's background cleanup: sessions, expired keys, queue timers, dropped databases, deleted ranges and blobs. */
+import type { DiskBudget } from '../disk-budget.ts';
+import { uploadedBlob } from './model/blob.ts';
 import type { KvStateMachine } from './state-machine.ts';
-import { clearingSweep, expirySweep, queueSweep, sessionSweep, Sweeper } from './sweeper.ts';
-import type { SweeperDeps } from './sweeper.ts';
+import { Sweeper } from './sweeper.ts';
+import type { Sweep, SweeperDeps } from './sweeper.ts';
+
+/** For work that no client waits for. */
+const unhurried = { intervalMs: 1000, lateMsMax: 30_000 };
+/** Half of the count at which range deletions are refused. */
+const rangesMax = 1024;
+/** The longest that `finish` delays a close. */
+const finishMsMax = 2000;
+
+export type Sweepers = {
+  /** Call when the node becomes the leader. */
+  readonly wake: () => void;
+  /** Does what is due, then stops: a process that is always short-lived has no other time for it. */
+  readonly finish: () => Promise<void>;
+  readonly stop: () => Promise<void>;
+};
 
 export function startSweepers(
   stateMachine: KvStateMachine,
-  deps: Omit<SweeperDeps, 'findWork'>,
-): readonly Sweeper[] {
-  const { sweeps } = stateMachine;
+  deps: SweeperDeps & { readonly budget: () => DiskBudget },
+): Sweepers {
+  const sweepers = sweepsOf(stateMachine, deps.budget).map((sweep) => new Sweeper(sweep, deps));
+  const stop = async (): Promise<void> => {
+    await Promise.all(sweepers.map(async (sweeper) => await sweeper.stop()));
+  };
+  return {
+    wake: () => {
+      for (const sweeper of sweepers) sweeper.wake();
+    },
+    finish: async () => {
+      const timer = deps.clock.after(finishMsMax, () => void stop());
+      // What fails here is met again after the next start.
+      await Promise.allSettled(sweepers.map(async (sweeper) => await sweeper.finish()));
+      timer.cancel();
+    },
+    stop,
+  };
+}
+
+function sweepsOf(machine: KvStateMachine, budget: () => DiskBudget): readonly Sweep[] {
+  const { sweeps } = machine;
   return [
-    Sweeper.start(sessionSweep, {
-      ...deps,
-      findWork: (wall, term) => sweeps.findSessionSweep(wall, term),
-      progress: () => stateMachine.sessionCount,
-    }),
-    Sweeper.start(expirySweep, {
-      ...deps,
-      findWork: async (wall, term) => await sweeps.findExpiry(wall, term),
-    }),
-    Sweeper.start(queueSweep, {
-      ...deps,
-      findWork: async (wall, term) => await sweeps.findQueueTimers(wall, term),
-    }),
-    Sweeper.start(clearingSweep, {
-      ...deps,
-      findWork: async (wall, term) =>
+    {
+      // An expired key is promised to be deleted within a second.
+      name: 'expiry',
+      intervalMs: 100,
+      lateMsMax: 400,
+      find: async (wall, term, pace) => await sweeps.findExpiry(wall, term, pace),
+    },
+    {
+      ...unhurried,
+      name: 'sessions',
+      find: (wall, term) => sweeps.findSessionSweep(wall, term),
+      progress: () => machine.sessionCount,
+    },
+    {
+      ...unhurried,
+      name: 'queue_timers',
+      find: async (wall, term) => await sweeps.findQueueTimers(wall, term),
+    },
+    {
+      ...unhurried,
+      name: 'dropped_databases',
+      find: async (wall, term) =>
         sweeps.findAbandonedLoad(wall, term) ?? (await sweeps.findClearing(term)),
-    }),
-    Sweeper.start(clearingSweep, {
-      ...deps,
-      findWork: async (_, term) => await sweeps.findReclaim(term),
-    }),
-    Sweeper.start(clearingSweep, {
-      ...deps,
-      findWork: async (wall, term) => await sweeps.findBlobRemoval(wall, term),
-    }),
+    },
+    {
+      ...unhurried,
+      name: 'ranges',
+      intervalMs: 250,
+      find: async (_, term, pace) => await sweeps.findReclaim(term, pace),
+      backlog: () => ({
+        amount: machine.tombstoneCount,
+        ratio: machine.tombstoneCount / rangesMax,
+      }),
+    },
+    {
+      ...unhurried,
+      name: 'blobs',
+      find: async (wall, term) => await sweeps.findBlobRemoval(wall, term),
+      backlog: () => ({
+        amount: sweeps.releasedBlobBytes,
+        ratio: sweeps.releasedBlobBytes / budget().releasedBlobBytes,
+      }),
+      // No effort shortens the grace period, so only the rate of uploads bounds this backlog.
+      allowedPerSecond: () => budget().releasedBlobBytes / (uploadedBlob.graceMs / 1000),
+    },
   ];
 }

@@ -85,6 +85,8 @@ export class SegmentChain {
   readonly #deps: ChainDeps;
   /** By number, in order. */
   readonly #files: Map<number, DiskFile>;
+  /** Of the sealed segments, by number. */
+  readonly #sizes: Map<number, number>;
   readonly #hint: HintWriter;
   readonly #latencies = new LatencyRing();
   #active: ActiveSegment;
@@ -102,6 +104,7 @@ export class SegmentChain {
     opened: {
       readonly active: ActiveSegment;
       readonly files: Map<number, DiskFile>;
+      readonly sizes: Map<number, number>;
       readonly lastFrame: number;
       readonly hintFile: DiskFile;
     },
@@ -109,6 +112,7 @@ export class SegmentChain {
     this.#options = options;
     this.#deps = deps;
     this.#files = opened.files;
+    this.#sizes = opened.sizes;
     this.#active = opened.active;
     this.#lastFrame = opened.lastFrame;
     this.#durableFrame = opened.lastFrame;
@@ -120,9 +124,11 @@ export class SegmentChain {
     return this.#latencies.p99Us;
   }
 
-  /** Approximate: the full segments plus the written part of the active one. */
+  /** The written parts of all segments. */
   get sizeBytes(): number {
-    return (this.#files.size - 1) * this.#options.segmentBytes + this.#active.position;
+    let bytes = this.#active.position;
+    for (const size of this.#sizes.values()) bytes += size;
+    return bytes;
   }
 
   get activeNumber(): number {
@@ -223,6 +229,7 @@ export class SegmentChain {
       }
       await this.#deps.disk.remove(file.path);
       this.#files.delete(number);
+      this.#sizes.delete(number);
       await file.close();
     }
   }
@@ -271,6 +278,7 @@ export class SegmentChain {
     // Only now: recovery cannot find the hinted frame until the file is published.
     this.#noteDurable();
     this.#files.set(number, file);
+    this.#sizes.set(old.number, old.position);
     this.#active = { number, file, salt, position, capacity: spare.capacity, chain };
   }
 

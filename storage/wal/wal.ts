@@ -178,6 +178,7 @@ export class Wal implements LogStore {
       return new SegmentChain(chainOptions, chainDeps, {
         active,
         files,
+        sizes: new Map(log.segments.slice(0, -1).map(({ header, end }) => [header.number, end])),
         lastFrame: log.lastFrame,
         hintFile,
       });

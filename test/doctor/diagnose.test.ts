@@ -113,6 +113,17 @@ const faults: readonly (readonly [string, SampleCluster, ...string[]])[] = [
   ],
   ['a change', cluster().set('n1', { membership: changing }), 'note CHANGE_IN_PROGRESS'],
   ['divergence', cluster().set('n1', { divergence: diverged }), 'critical DIVERGED n3'],
+  [
+    'a burst of background work',
+    cluster().set('n1', { backlogs: [{ task: 'expiry', amount: 3, ratio: 7, behindMs: 2000 }] }),
+  ],
+  [
+    'a lasting backlog',
+    cluster().set('n2', {
+      backlogs: [{ task: 'values', amount: 2 ** 30, ratio: 2, behindMs: 60_000 }],
+    }),
+    'warning BACKLOG n2',
+  ],
   ['a slow disk', cluster().set('n2', { fsyncP99Us: 101_000 }), 'warning SLOW_DISK n2'],
   [
     'a full disk',

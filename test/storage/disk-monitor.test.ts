@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Logger } from '../../base/logger.ts';
 import { silentLogger } from '../../base/logger.ts';
-import { DiskMonitor, findCheckpointBytesMax } from '../../storage/disk-monitor.ts';
+import { DiskMonitor } from '../../storage/disk-monitor.ts';
 import type { DiskSpace } from '../../storage/disk/disk.ts';
 import { IoError } from '../../storage/errors.ts';
 import { ManualClock } from '../support/manual-clock.ts';
@@ -87,11 +87,18 @@ test('stops polling once closed', async () => {
   expect(fake.polls).toBe(1);
 });
 
-test.each([
-  [240 * mib, 6 * mib],
-  [100 * gib, Math.floor(51.2 * mib)],
-  [0, Infinity],
-])('a disk of %d bytes limits a checkpoint to %d', async (totalBytes, bytesMax) => {
-  const space = async (): Promise<DiskSpace> => await Promise.resolve({ totalBytes, freeBytes: 0 });
-  expect(await findCheckpointBytesMax({ space }, '/data')).toBe(bytesMax);
+test('the budget tightens before the alarm, and relaxes only with room to spare', async () => {
+  const clock = new ManualClock();
+  const free = [500, 350, 250, 300, 330, 400, 470];
+  const pressures: string[] = [];
+  const monitor = DiskMonitor.start('/data', {
+    disk: { space: async () => ({ totalBytes: gib, freeBytes: (free.shift() ?? 0) * mib }) },
+    clock,
+    logger: silentLogger,
+    onChange: () => undefined,
+    onMeasured: ({ budget }) => pressures.push(budget.pressure),
+  });
+  await clock.advance(6500);
+  monitor.close();
+  expect(pressures).toEqual(['none', 'tight', 'full', 'full', 'tight', 'tight', 'none']);
 });

@@ -70,6 +70,14 @@ export function decodeStatusResponse(bytes: Uint8Array): NodeStatus {
         message: message ?? '',
       })),
     }),
+    ...(response.backlogs.length > 0 && {
+      backlogs: response.backlogs.map(({ task, amount, percent, behindMs }) => ({
+        task: task ?? '',
+        amount: amount ?? 0,
+        ratio: (percent ?? 0) / 100,
+        behindMs: behindMs ?? 0,
+      })),
+    }),
     ...(response.backup && { backup: decodeBackup(response.backup) }),
     ...(response.details && { details: decodeDetails(response.details) }),
     ...(diskRoom && {

@@ -201,7 +201,7 @@ class Soak {
   async #expire(): Promise<void> {
     const { machine } = this.#leader;
     for (;;) {
-      const command = await machine.sweeps.findExpiry(machine.now, asTerm(1));
+      const command = (await machine.sweeps.findExpiry(machine.now, asTerm(1)))?.commands[0];
       if (command === undefined) break;
       const result = this.#apply(command);
       if (result?.kind !== 'entriesExpired' || result.count === 0)

@@ -39,6 +39,9 @@ type Changes = Map<KeyText, RecordText | undefined>;
 export class Blobs {
   readonly #find: FindRecord;
   #count: number;
+  #releasedBytes = 0;
+  /** The `removeAt` of the first blob in `#releasedBytes`. */
+  #countedFrom = Infinity;
 
   constructor(state: { readonly find: FindRecord; readonly count: number }) {
     this.#find = state.find;
@@ -48,6 +51,11 @@ export class Blobs {
   /** The number of blobs in any state. While it is 0, writes need no lookup of what their keys own. */
   get count(): number {
     return this.#count;
+  }
+
+  /** The size of the blobs that were released since this state was opened, and are not yet removed. Not replicated. */
+  get releasedBytes(): number {
+    return this.#releasedBytes;
   }
 
   execute(command: BlobCommand, at: ApplyPosition, isDatabaseLive: boolean): Effects {
@@ -115,19 +123,20 @@ export class Blobs {
     return { bytes: size.bytes, writes };
   }
 
-  /** Returns the ids of the next blobs that are due for removal at `now`. */
-  async findDue(now: WallMs, view: StateView): Promise<readonly number[]> {
+  /** Returns the next blobs that are due for removal at `now`, oldest first. */
+  async findDue(now: WallMs, view: StateView): Promise<readonly BlobRecord[]> {
     const scan = view.scanStored(dueTimers(now));
     try {
-      const ids: number[] = [];
+      const due: BlobRecord[] = [];
       let chunks = 0;
       for (const { key } of await scan.next({ countMax: removedBlobsMax, bytesMax: Infinity })) {
         if (chunks >= removedChunksMax) break;
-        const id = idOfTimerKey(key);
-        ids.push(id);
-        chunks += findBlobRecord(id, this.#find)?.chunkEnd ?? 0;
+        const blob = findBlobRecord(idOfTimerKey(key), this.#find);
+        if (blob === undefined) continue;
+        due.push(blob);
+        chunks += blob.chunkEnd;
       }
-      return ids;
+      return due;
     } finally {
       await scan.close();
     }
@@ -176,6 +185,9 @@ export class Blobs {
     const blob = findBlobRecord(id, this.#find);
     invariant(blob !== undefined, () => `blob ${id} is missing`);
     this.#store(blob, { ...blob, ...change }, writes);
+    if (change.state !== 'released') return;
+    this.#releasedBytes += blob.bytes;
+    this.#countedFrom = Math.min(this.#countedFrom, change.removeAt);
   }
 
   #store(before: BlobRecord | undefined, after: BlobRecord, writes: Changes): void {
@@ -190,6 +202,8 @@ export class Blobs {
       writes.set(chunkKey(blob.id, chunk), undefined);
     writes.set(blobKey(blob.id), undefined).set(timerKey(blob), undefined);
     this.#addToCount(-1, writes);
+    if (blob.state === 'released' && blob.removeAt >= this.#countedFrom)
+      this.#releasedBytes = Math.max(0, this.#releasedBytes - blob.bytes);
   }
 
   #addToCount(change: number, writes: Changes): void {

@@ -6,7 +6,7 @@
  *
  *     apply        appended to the last open chunk, in memory
  *     checkpoint   new text is appended to files; the chunk's location goes into the checkpoint's batch
- *     trim         over a limit, chunks become unreadable at once and are deleted over later checkpoints
+ *     trim         over a limit, each checkpoint deletes a bounded number of the oldest chunks
  *
  * The text is kept out of LevelDB to avoid its write amplification. Locations and checkpoint mark share a batch, so
  * after a crash the change log ends exactly at the checkpoint, and replay neither loses nor duplicates a change.
@@ -62,6 +62,8 @@ export interface ChangeReads {
   read(range: ChangeRange, after: LogIndex): ChangesRead;
 }
 
+export type ChangeHistory = Pick<ChangeLog, 'sizeBytes' | 'excessBytes' | 'shrink' | 'shrinkTo'>;
+
 /** A chunk is sealed before it exceeds this. A longer commit gets a chunk to itself. */
 const chunkBytesMax = 64 * 1024;
 /** A shorter chunk stays open across checkpoints, so that a quiet cluster has few chunks. */
@@ -70,7 +72,7 @@ const chunkBytesMin = 8 * 1024;
 const chunkAgeFraction = 1 / 16;
 /** Cost of a chunk besides its text, in the engine and in memory. */
 const chunkOverheadBytes = 256;
-/** Chunks deleted per checkpoint: more than a checkpoint can add. */
+/** Chunks trimmed and deleted per checkpoint: more than a checkpoint can add. */
 const deletedChunksMax = 2048;
 /** A file rolls over at this size or this fraction of the size limit, whichever is larger. */
 const fileBytesMin = 8 * 1024 * 1024;
@@ -106,6 +108,9 @@ export class ChangeLog implements ChangeReads {
   #chunkBytes: number;
   /** Trimmed chunks that are not yet deleted from the engine. */
   readonly #trimmed: Chunk[];
+  #trimmedBytes: number;
+  /** A lower size limit, until it is reached. */
+  #goal: { readonly bytesMax: number; readonly keptFrom: number } | undefined;
   /** In-memory chunks, in order. The first may be partly durable; commits go to the last. */
   #open: ChunkBuilder[] = [];
   #freeze: Freeze | undefined;
@@ -134,7 +139,8 @@ export class ChangeLog implements ChangeReads {
     this.#newest = found.newest;
     this.#chunks = found.chunks;
     this.#trimmed = found.trimmed;
-    this.#chunkBytes = found.chunks.reduce((sum, chunk) => sum + bytesOf(chunk), 0);
+    this.#chunkBytes = totalBytesOf(found.chunks);
+    this.#trimmedBytes = totalBytesOf(found.trimmed);
   }
 
   /**
@@ -203,19 +209,26 @@ export class ChangeLog implements ChangeReads {
     );
   }
 
-  /** True if trimmed chunks wait for a write to delete them. */
-  get hasTrimmed(): boolean {
-    return this.#trimmed.length > 0;
+  /** Of the durable chunks that can be read. */
+  get sizeBytes(): number {
+    return this.#chunkBytes;
   }
 
-  /** Trims the history to a size in proportion to the state's. */
-  shrink(stateBytes: number, now: WallMs): void {
-    const bytesMax = Math.max(shrunkBytesMin, stateFraction * stateBytes);
-    // A checkpoint in progress may be extending the last chunk.
-    const last = this.#chunks.at(-1);
-    this.#trimWhile(
-      (chunk) => chunk !== last && chunk.at < now - recentMs && this.#chunkBytes > bytesMax,
-    );
+  /** What later checkpoints have to trim or delete. */
+  get excessBytes(): number {
+    const bytesMax = Math.min(this.#options.changeLogBytesMax, this.#goal?.bytesMax ?? Infinity);
+    return this.#trimmedBytes + Math.max(0, this.#chunkBytes - bytesMax);
+  }
+
+  /** Like `shrinkTo`, to a size in proportion to the state's. With `now`, the last minute stays. */
+  shrink(stateBytes: number, now = Infinity): void {
+    this.shrinkTo(Math.max(shrunkBytesMin, stateFraction * stateBytes), now - recentMs);
+  }
+
+  /** Has the next checkpoints trim to `bytesMax`, but nothing from the log time `keptFrom` on. */
+  shrinkTo(bytesMax: number, keptFrom = Infinity): void {
+    const isTrimmable = this.#chunkBytes > bytesMax && (this.#chunks[0]?.at ?? 0) < keptFrom;
+    if (isTrimmable) this.#goal = { bytesMax, keptFrom };
   }
 
   /** Starts a checkpoint at log time `now`. `write`, `removeFiles` and `onWritten` must follow, in that order. */
@@ -225,6 +238,7 @@ export class ChangeLog implements ChangeReads {
     this.#splitFirst(now);
     const chunks = this.#freezeOpen(now);
     const removed = this.#trimmed.splice(0, deletedChunksMax);
+    this.#trimmedBytes -= totalBytesOf(removed);
     const window = { after: this.#oldest, last: this.#newest };
     this.#freeze = {
       chunks,
@@ -333,21 +347,22 @@ export class ChangeLog implements ChangeReads {
   /** Trims chunks that exceed the size or age limit. */
   #trim(now: WallMs): void {
     const { changeLogBytesMax, changeLogAgeMsMax } = this.#options;
-    this.#trimWhile(
-      ({ at }) => at < now - changeLogAgeMsMax || this.#chunkBytes > changeLogBytesMax,
-    );
-  }
-
-  #trimWhile(isExcess: (oldest: Chunk) => boolean): void {
+    const { bytesMax = Infinity, keptFrom = 0 } = this.#goal ?? {};
     let count = 0;
     for (const chunk of this.#chunks) {
-      if (!isExcess(chunk)) break;
+      const isExcess =
+        chunk.at < now - changeLogAgeMsMax ||
+        this.#chunkBytes > changeLogBytesMax ||
+        (this.#chunkBytes > bytesMax && chunk.at < keptFrom);
+      if (!isExcess || count === deletedChunksMax) break;
       this.#chunkBytes -= bytesOf(chunk);
+      this.#trimmedBytes += bytesOf(chunk);
+      this.#trimmed.push(chunk);
       this.#oldest = chunk.last;
       count += 1;
     }
-    if (count === 0) return;
-    this.#trimmed.push(...this.#chunks.splice(0, count));
+    this.#chunks.splice(0, count);
+    if (count < deletedChunksMax) this.#goal = undefined;
   }
 
   /** Splits off the unwritten tail of the first open chunk if its durable prefix was trimmed or is too old. */
@@ -381,6 +396,10 @@ export class ChangeLog implements ChangeReads {
     invariant(this.#freeze !== undefined, 'no checkpoint of the change log is in progress');
     return this.#freeze;
   }
+}
+
+function totalBytesOf(chunks: readonly Chunk[]): number {
+  return chunks.reduce((sum, chunk) => sum + bytesOf(chunk), 0);
 }
 
 function bytesOf({ characters }: Chunk): number {

@@ -11,26 +11,15 @@ import type { Term, WallMs } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import type { Effects, Writes, FindRecord } from '../effects.ts';
 import { noWrites } from '../effects.ts';
-import {
-  deadlineOfExpiryKey,
-  decodeExpiryKey,
-  expiryKey,
-  expiryKeyOfWire,
-  groupOfExpiryKey,
-} from './expiry-key.ts';
+import { deadlineOfExpiryKey, decodeExpiryKey, expiryKey, expiryKeyOfWire } from './expiry-key.ts';
 import type { ExpiryTarget } from './expiry-key.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { expiryEnd, expiryPrefix, isUserDataKey, metaExpiringKey } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { recordExpiresAt, recordVersionstamp } from '../model/record.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
-import type { RangeScan } from '../read/range-scan.ts';
-
-/** A command ends at the next commit boundary once it has this many keys or key bytes. */
-const batchKeys = 250;
-const batchBytes = 64 * 1024;
-/** Hard limit per command. A commit has at most 1000 mutations (api/limits.ts), so its keys are never split. */
-export const expiredMax = 1000;
+import type { ScanFrom } from './due-keys.ts';
+import { findDueKeys } from './due-keys.ts';
 
 /** Index values are empty: the key holds all the information. */
 const indexRecord = '';
@@ -40,6 +29,8 @@ export class Expiries {
   #count: number;
   /** A lower bound on the index keys. Only `findDue` raises it. */
   #floor: KeyText;
+  /** See `DueKeys`. */
+  #ahead: KeyText | undefined;
 
   constructor(state: { readonly find: FindRecord; readonly count: number }) {
     this.#find = state.find;
@@ -105,22 +96,25 @@ export class Expiries {
   }
 
   /**
-   * Returns the first index keys that are due at `now`. Keys with the same commit and deadline stay together.
+   * Returns batches of index keys that are due at `now`. Keys with the same commit and deadline stay together.
    * `scanFrom` must scan the index as of this turn. Calls must not overlap.
    */
-  async findDue(now: WallMs, scanFrom: (start: KeyText) => RangeScan): Promise<readonly KeyText[]> {
+  async findDue(
+    now: WallMs,
+    scanFrom: ScanFrom,
+    pace = 1,
+  ): Promise<{ readonly batches: readonly (readonly KeyText[])[]; readonly isLast: boolean }> {
     const start = this.#floor;
-    const scan = scanFrom(start);
     // Writes during the scan lower it again.
     this.#floor = expiryEnd;
     let lowest: KeyText | undefined = start;
     try {
-      const walked = await walk(scan, now);
-      lowest = walked.lowest;
-      return walked.due;
+      const due = await findDueKeys({ start, ahead: this.#ahead, now, pace }, scanFrom);
+      lowest = due.lowest;
+      this.#ahead = due.ahead;
+      return { batches: due.batches, isLast: due.ahead === undefined };
     } finally {
       if (lowest !== undefined) this.#lowerTo(lowest);
-      await scan.close();
     }
   }
 
@@ -154,32 +148,4 @@ function matchesTarget(target: ExpiryTarget, record: RecordText | undefined): bo
     recordExpiresAt(record) === target.expiresAt &&
     recordVersionstamp(record) === target.versionstamp
   );
-}
-
-/** Returns the due keys and the lowest key in the scan. */
-async function walk(
-  scan: RangeScan,
-  now: WallMs,
-): Promise<{ readonly due: readonly KeyText[]; readonly lowest: KeyText | undefined }> {
-  const due: KeyText[] = [];
-  let bytes = 0;
-  let group = '';
-  let groupStart = 0;
-  for (;;) {
-    const entries = await scan.next({ countMax: batchKeys, bytesMax: batchBytes });
-    if (entries.length === 0) return { due, lowest: due[0] };
-    for (const { key } of entries) {
-      if (deadlineOfExpiryKey(key) > now) return { due, lowest: due[0] ?? key };
-      if (groupOfExpiryKey(key) !== group) {
-        if (due.length >= batchKeys || bytes >= batchBytes) return { due, lowest: due[0] };
-        group = groupOfExpiryKey(key);
-        groupStart = due.length;
-      }
-      if (due.length === expiredMax) {
-        return { due: groupStart === 0 ? due : due.slice(0, groupStart), lowest: due[0] };
-      }
-      due.push(key);
-      bytes += key.length;
-    }
-  }
 }

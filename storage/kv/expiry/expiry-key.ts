@@ -60,6 +60,11 @@ export function groupOfExpiryKey(key: KeyText): string {
   return key.slice(0, userStart);
 }
 
+/** Returns the four characters that number the database. */
+export function databaseOfExpiryKey(key: KeyText): string {
+  return key.slice(userStart, userStart + 4);
+}
+
 /** Returns the key as commands carry it: without the key space byte. */
 export function wireOfExpiryKey(key: KeyText): Uint8Array {
   return bytesOfText(key.slice(expiryPrefix.length));

@@ -37,7 +37,7 @@ const outstandingMax = 64;
 /** Sessions per cluster. Opening another evicts the least recently used. */
 const sessionsMax = 100_000;
 /** Sessions removed per entry, so that a sweep never delays the entries after it. */
-const sweptMax = 1000;
+export const sweptMax = 1000;
 /** Limits of the decoded-session cache: entries, and length of each record. */
 const decodedMax = 1024;
 const decodedCharactersMax = 4096;
@@ -72,9 +72,9 @@ export class Sessions {
     this.#countMax = options.countMax;
   }
 
-  /** Returns true if a sweep at log time `now` would remove a session. */
-  isDue(now: WallMs): boolean {
-    return this.#index.isDue(now);
+  /** Returns how many sessions a sweep at log time `now` would remove. */
+  countDue(now: WallMs): number {
+    return this.#index.due(now, sweptMax).length;
   }
 
   get count(): number {

@@ -50,7 +50,7 @@ describe('the compaction target', () => {
     [
       'comes early if the log is large, and leaves less',
       { applied: 400, sizeBytes: 2_000_000 },
-      300,
+      200,
     ],
   ])('%s', (_name, given, expected) => {
     expect(target(given)).toBe(expected);

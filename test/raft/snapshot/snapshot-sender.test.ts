@@ -23,7 +23,7 @@ type Sent = {
 const readNothing = async (): Promise<undefined> => await Promise.resolve(undefined);
 
 /** The applied index increases by one with every opened view. */
-function startSending() {
+function startSending(logBase = 0) {
   const clock = new ManualClock();
   const running: Sent[] = [];
   const closed: string[] = [];
@@ -33,6 +33,7 @@ function startSending() {
   const sending = new SnapshotSending({
     clock,
     logger: silentLogger,
+    logBase: () => asLogIndex(logBase),
     sender: {
       send: async ({ peer }, source, signal) =>
         await new Promise((resolve) => {
@@ -111,6 +112,14 @@ it('keeps the log while a replica defers the offer, and not long after (S-13)', 
   }
   await clock.advance(2000);
   expect(sending.index).toBeUndefined();
+});
+
+it('a view that the log no longer follows is not sent again', async () => {
+  const { running, sending } = startSending(102);
+  sending.request(a, term);
+  await running[0]?.end({ kind: 'installed' });
+  sending.request(a, term);
+  expect(running[1]?.source.meta.id).toBe('s-2');
 });
 
 it('a duplicate request sends one snapshot', () => {

@@ -52,7 +52,7 @@ async function setUp() {
   const sweepAfter = async (ms: number) => {
     await clock.advance(ms);
     const { term } = raft.status();
-    const command = await run(machine.sweeps.findBlobRemoval(clock.wall(), term));
+    const command = (await run(machine.sweeps.findBlobRemoval(clock.wall(), term)))?.commands[0];
     if (command === undefined) return;
     await run(
       new Promise((resolve) => raft.proposeInternal(term, encodeCommand(command), resolve)),

@@ -40,6 +40,7 @@ function makeGateway() {
   const node: GatewayNode = {
     propose: (_bytes, settle) => proposals.push(settle),
     proposeIn: (_term, _bytes, settle) => proposals.push(settle),
+    logEnd: async () => ({ term: asTerm(5), index: asLogIndex(proposals.length) }),
     tryReadTicket: () => undefined,
     tryHolderTicket: () => undefined,
     unappliedEntries: () => undefined,
@@ -668,4 +669,17 @@ describe('a strong read', () => {
     }
     expect(await failed).toMatchObject({ code: 'NO_LEADER' });
   });
+});
+
+it('a slowed write is proposed before the leader reports the end of its log', async () => {
+  const { gateway, leadership, proposals } = makeGateway();
+  leadership.role = 'leader';
+  gateway.throttle.allow('sessions', 0);
+  const origin = { nodeId: leader, incarnation: 1, requestId: 1 };
+  void gateway.proposeForwarded(
+    asTerm(5),
+    encodeCommand({ kind: 'openSession', ttlMs: 9000, origin }),
+  );
+  expect(proposals).toHaveLength(0);
+  expect(await gateway.logEnd()).toMatchObject({ index: 1 });
 });

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { asTerm, asWallMs } from '../../../base/brand.ts';
 import type { Term } from '../../../base/brand.ts';
-import { silentLogger } from '../../../base/logger.ts';
+import { Scheduler } from '../../../base/scheduler.ts';
 import type { Entry } from '../../../raft/core/types.ts';
 import { MemoryEngine } from '../../../storage/engine/memory-engine.ts';
 import { encodeCommand } from '../../../storage/kv/command-codec.ts';
-import { expirySweep, sessionSweep, Sweeper } from '../../../storage/kv/sweeper.ts';
+import { Sweeper } from '../../../storage/kv/sweeper.ts';
 import { immediateClock } from '../../support/immediate-clock.ts';
 import { atomic, entryOf, openMachine } from '../../support/storage/kv-fixture.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
@@ -17,30 +17,43 @@ type Proposed = {
 };
 
 /** A sweeper on a node that the test controls. */
-function makeSweeper(options = sessionSweep) {
+function makeSweeper(intervalMs = 1000) {
   const clock = new ManualClock();
   const node: {
     term: number | undefined;
     isDue: boolean;
+    progress?: number;
     failure?: Error;
     /** The duration of a poll. */
     wait?: Promise<void>;
   } = { term: 3, isDue: true };
   const proposed: Proposed[] = [];
   const failures: unknown[] = [];
-  const sweeper = Sweeper.start(options, {
-    clock,
-    logger: silentLogger,
-    findWork: async (_wall, term) => {
-      await node.wait;
-      if (node.failure !== undefined) throw node.failure;
-      return node.isDue ? { kind: 'sweepSessions', term } : undefined;
+  const paces: number[] = [];
+  const scheduler = new Scheduler({ clock, onFatal: (error) => failures.push(error) });
+  const sweeper = new Sweeper(
+    {
+      name: 'sessions',
+      intervalMs,
+      lateMsMax: 1000,
+      progress: () => node.progress ?? 0,
+      find: async (_wall, term, pace) => {
+        paces.push(pace);
+        await node.wait;
+        if (node.failure !== undefined) throw node.failure;
+        return node.isDue
+          ? { commands: [{ kind: 'sweepSessions', term }], count: 1, isLast: false }
+          : undefined;
+      },
     },
-    leaderTerm: () => (node.term === undefined ? undefined : asTerm(node.term)),
-    propose: (term, command, settle) => proposed.push({ term, command, settle }),
-    onFatal: (error) => failures.push(error),
-  });
-  return { clock, node, proposed, sweeper, failures };
+    {
+      clock,
+      scheduler,
+      leaderTerm: () => (node.term === undefined ? undefined : asTerm(node.term)),
+      propose: (term, command, settle) => proposed.push({ term, command, settle }),
+    },
+  );
+  return { paces, scheduler, clock, node, proposed, sweeper, failures };
 }
 
 function promiseWithResolver(): { readonly promise: Promise<void>; readonly resolve: () => void } {
@@ -108,29 +121,25 @@ test('a sweep from a paused and deposed leader has no effect (X-7)', async () =>
   await other.close();
 });
 
-test('expiry is polled every 100 ms, and again right after a proposal until nothing is due', async () => {
-  const { clock, node, proposed, sweeper } = makeSweeper(expirySweep);
-  await clock.advance(100);
-  expect(proposed).toHaveLength(1);
-  proposed[0]?.settle();
-  await clock.advance(10);
-  expect(proposed).toHaveLength(2);
-  // It sweeps at most half of the time, and never pauses longer than the interval.
-  await clock.advance(40);
-  proposed[1]?.settle();
-  await clock.advance(39);
-  expect(proposed).toHaveLength(2);
-  await clock.advance(1);
-  expect(proposed).toHaveLength(3);
-  await clock.advance(5000);
-  proposed[2]?.settle();
-  await clock.advance(100);
-  expect(proposed).toHaveLength(4);
+test('steps grow while work is left over, and shrink once it is done', async () => {
+  const { clock, node, proposed, paces, scheduler } = makeSweeper();
+  for (node.progress = 0; node.progress < 6; node.progress += 1) {
+    await clock.advance(250);
+    proposed.at(-1)?.settle();
+  }
+  expect([paces[0], paces.at(-1)]).toEqual([1, 8]);
+  expect(scheduler.backlogs).toMatchObject([{ amount: 1.5, ratio: 1.5 }]);
   node.isDue = false;
-  proposed[3]?.settle();
+  await clock.advance(2000);
+  expect(paces.at(-1)).toBe(1);
+  expect(scheduler.backlogs).toMatchObject([{ amount: 0, behindMs: 0 }]);
+});
+
+test('a proposal that never settles does not delay the stop', async () => {
+  const { clock, proposed, sweeper } = makeSweeper();
   await clock.advance(1000);
-  expect(proposed).toHaveLength(4);
   await sweeper.stop();
+  expect(proposed).toHaveLength(1);
 });
 
 test('an unreadable state stops the node, unless it is already stopping', async () => {
@@ -162,7 +171,7 @@ test('a sweeper stopped during a poll proposes nothing, and stop waits for the p
 });
 
 test('a command that changes nothing is repeated ever more slowly, until the work is done', async () => {
-  const { clock, node, proposed } = makeSweeper(expirySweep);
+  const { clock, node, proposed } = makeSweeper(100);
   let settled = 0;
   const run = async (ms: number) => {
     const before = proposed.length;

@@ -57,7 +57,7 @@ export class DrivenMachine {
       await this.machine.sweeps.findBlobRemoval(wall, term),
       await this.machine.sweeps.findClearing(term),
     ];
-    return found.filter((command) => command !== undefined);
+    return found.flatMap((work) => work?.commands ?? []);
   }
 
   /** Applies cleanup commands until there are none. */

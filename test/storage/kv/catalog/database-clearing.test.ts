@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { asTerm } from '../../../../base/brand.ts';
-import { silentLogger } from '../../../../base/logger.ts';
+import { Scheduler } from '../../../../base/scheduler.ts';
 import { MemoryEngine } from '../../../../storage/engine/memory-engine.ts';
 import { ViewEndedError } from '../../../../storage/errors.ts';
 import { decodeCommand } from '../../../../storage/kv/command-codec.ts';
@@ -8,7 +8,8 @@ import { DatabaseClearing } from '../../../../storage/kv/catalog/database-cleari
 import { userDataPrefix } from '../../../../storage/kv/model/keyspace.ts';
 import type { RangeScan, Span } from '../../../../storage/kv/read/range-scan.ts';
 import type { StateView } from '../../../../storage/kv/read/reader.ts';
-import { clearingSweep, Sweeper } from '../../../../storage/kv/sweeper.ts';
+import { diskBudget } from '../../../../storage/disk-budget.ts';
+import { startSweepers } from '../../../../storage/kv/sweepers.ts';
 import { immediateClock } from '../../../support/immediate-clock.ts';
 import {
   atomic,
@@ -32,10 +33,9 @@ test('a leader clears a database in steps, each after the previous one settles',
   const clock = new ManualClock();
   const proposed: (() => void)[] = [];
   let term: number | undefined;
-  const sweeper = Sweeper.start(clearingSweep, {
+  const sweeper = startSweepers(machine, {
     clock,
-    logger: silentLogger,
-    findWork: async (_, leading) => await machine.sweeps.findClearing(leading),
+    budget: () => diskBudget(Infinity),
     leaderTerm: () => (term === undefined ? undefined : asTerm(term)),
     propose: (_, bytes, settle) => {
       proposed.push(() => {
@@ -43,9 +43,12 @@ test('a leader clears a database in steps, each after the previous one settles',
         settle();
       });
     },
-    onFatal: (error) => {
-      throw error;
-    },
+    scheduler: new Scheduler({
+      clock,
+      onFatal: (error) => {
+        throw error;
+      },
+    }),
   });
   const advance = async (ms: number): Promise<void> => {
     await clock.advance(ms);

@@ -19,13 +19,17 @@ test('an idle node shrinks its change log with the state, but keeps the last min
   }
   await machine.checkpoint();
   const fileCount = async () => (await directory.files.disk.list(directory.files.directory)).length;
+  const shrink = async (stateBytes: number) => {
+    machine.history.shrink(stateBytes, time.wall());
+    await machine.trimHistory();
+  };
   const before = await fileCount();
-  await machine.shrinkChangeLog(mib);
+  await shrink(mib);
   expect(machine.changes.oldest).toBe(0);
   time.jump(61_000);
-  await machine.shrinkChangeLog(1024 * mib);
+  await shrink(1024 * mib);
   expect(machine.changes.oldest).toBe(0);
-  await machine.shrinkChangeLog(mib);
+  await shrink(mib);
   const { oldest } = machine.changes;
   expect(oldest).toBeGreaterThan(300);
   expect(await fileCount()).toBeLessThan(before);
@@ -33,4 +37,20 @@ test('an idle node shrinks its change log with the state, but keeps the last min
   const reopened = await openMachine(directory.reopen(), clock);
   expect([reopened.changes.oldest, reopened.changes.newest]).toEqual([oldest, 600]);
   await reopened.close();
+});
+
+test('a long history is trimmed in bounded steps', async () => {
+  const machine = await openMachine(new MemoryDirectory(), immediateClock);
+  // Each of these commits takes a chunk.
+  const value = { bytes: new Uint8Array(33_000), encoding: 'bytes' } as const;
+  for (let index = 1; index <= 2100; index += 1)
+    machine.apply([entryOf(index, atomic({ mutations: [setOf(['k'], value)] }))]);
+  await machine.checkpoint();
+  machine.history.shrinkTo(0);
+  await machine.trimHistory();
+  expect(machine.changes.oldest).toBe(2048);
+  expect(machine.history.excessBytes).toBeGreaterThan(0);
+  await machine.trimHistory();
+  expect([machine.changes.oldest, machine.history.excessBytes]).toEqual([2100, 0]);
+  await machine.close();
 });

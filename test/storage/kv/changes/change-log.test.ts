@@ -148,7 +148,7 @@ async function live(seed: number, changeLogBytesMax: number) {
       if (random.next() < 0.4) history.applyTo(second.machine);
     } else if (dice < 0.6) {
       const wall = asWallMs(1001 + history.entries.length);
-      const expiry = await first.machine.sweeps.findExpiry(wall, asTerm(1));
+      const expiry = (await first.machine.sweeps.findExpiry(wall, asTerm(1)))?.commands[0];
       if (expiry !== undefined) {
         history.add(expiry);
         history.applyTo(first.machine);

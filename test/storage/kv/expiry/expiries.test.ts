@@ -12,7 +12,8 @@ import type {
   Expiry,
   Mutation,
 } from '../../../../storage/kv/model/command.ts';
-import { expiredMax, Expiries } from '../../../../storage/kv/expiry/expiries.ts';
+import { expiredMax } from '../../../../storage/kv/expiry/due-keys.ts';
+import { Expiries } from '../../../../storage/kv/expiry/expiries.ts';
 import { decodeExpiryKey, expiryKeyOfWire } from '../../../../storage/kv/expiry/expiry-key.ts';
 import { encodeKey } from '../../../../storage/kv/model/key-codec.ts';
 import { metaExpiringKey } from '../../../../storage/kv/model/keyspace.ts';
@@ -83,8 +84,8 @@ class Leader {
     this.write({ kind: 'delete', key: encodeKey(['never there']) });
   }
 
-  async find(term = 1): ReturnType<KvStateMachine['sweeps']['findExpiry']> {
-    return await this.machine.sweeps.findExpiry(asWallMs(this.now), asTerm(term));
+  async find(term = 1) {
+    return (await this.machine.sweeps.findExpiry(asWallMs(this.now), asTerm(term)))?.commands[0];
   }
 
   /** Expires all due keys. Returns how many each command deleted. */
@@ -308,6 +309,20 @@ describe('a leader', () => {
     expect(await leader.sweep()).toEqual([200, 1000, 900, 250, 60]);
     expect(expiredMax).toBe(1000);
     await checkIndex(leader);
+  });
+
+  test("gives other databases a turn during one database's backlog", async () => {
+    const leader = await Leader.open();
+    leader.apply({ kind: 'createDatabase', id: '01234567-89ab-4cde-8f01-000000000001', name: 'b' });
+    for (let from = 0; from < 10_000; from += 250)
+      leader.write(...names(from, 250).map((name) => set(name, at(1500))));
+    leader.apply(atomic({ database: 1, mutations: [set('other', at(1600))] }));
+    leader.now = 2000;
+    const work = await leader.machine.sweeps.findExpiry(asWallMs(2000), asTerm(1), 4);
+    expect(work).toMatchObject({ count: 1001, isLast: false, lateMs: 500 });
+    expect(leader.apply(work!.commands.at(-1)!)).toEqual({ kind: 'entriesExpired', count: 1 });
+    expect(await leader.sweep()).toHaveLength(40);
+    expect(leader.machine.expiringCount).toBe(0);
   });
 
   test('builds no command that is too large for the log, however long the keys are', async () => {

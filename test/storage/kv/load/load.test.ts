@@ -179,7 +179,8 @@ test('the leader drops a silent load, and nothing of it remains', async () => {
   expect(
     target.machine.sweeps.findAbandonedLoad(asWallMs(target.now + loadIdleMs - 1), term),
   ).toBeUndefined();
-  const command = target.machine.sweeps.findAbandonedLoad(asWallMs(target.now + loadIdleMs), term);
+  const command = target.machine.sweeps.findAbandonedLoad(asWallMs(target.now + loadIdleMs), term)
+    ?.commands[0];
   if (command === undefined) throw new Error('the load was not found');
   // Only log time decides.
   expect(target.apply(command)).toMatchObject({ outcome: 'notFound' });

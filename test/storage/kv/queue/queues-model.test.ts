@@ -304,10 +304,9 @@ async function runSeed(seed: number, steps: number): Promise<{ readonly dead: nu
       case 7: {
         subject.now += chance(0.05) ? deadLetterMs : upTo(2000);
         for (;;) {
-          const command = await subject.machine.sweeps.findQueueTimers(
-            asWallMs(subject.now),
-            asTerm(1),
-          );
+          const command = (
+            await subject.machine.sweeps.findQueueTimers(asWallMs(subject.now), asTerm(1))
+          )?.commands[0];
           if (command === undefined) break;
           subject.apply(command);
         }

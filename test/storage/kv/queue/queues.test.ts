@@ -100,7 +100,7 @@ test('dropping a database deletes its messages, dead letters and deduplication k
     apply({ kind: 'settleMessages', database: 1, acknowledge: [last()], reject: [] }),
   ).toMatchObject({ failedAcknowledge: [0] });
   for (;;) {
-    const step = await machine.sweeps.findClearing(asTerm(1));
+    const step = (await machine.sweeps.findClearing(asTerm(1)))?.commands[0];
     if (step === undefined) break;
     apply(step);
   }

@@ -1,0 +1,42 @@
+/** What a write adds to the backlog of each background task, in the unit of the task's steps. */
+import type { TaskName } from '../../base/scheduler.ts';
+import type { ClientCommand, Mutation } from '../../storage/index.ts';
+import { keysPerRange } from '../../storage/index.ts';
+
+type Cost = (command: ClientCommand) => number;
+
+const none: Cost = () => 0;
+
+export const writeCosts: Record<TaskName, Cost> = {
+  expiry: (command) =>
+    sumOf(command, (each) => Number('expiry' in each && each.expiry !== undefined)),
+  sessions: ({ kind }) => Number(kind === 'openSession'),
+  queue_timers: (command) => (command.kind === 'atomic' ? (command.enqueues?.length ?? 0) : 0),
+  dropped_databases: (command) => sumOf(command, (each) => Number('value' in each)),
+  ranges: (command) =>
+    sumOf(command, (each) =>
+      each.kind === 'deleteRange' ? keysPerRange : Number('value' in each),
+    ),
+  blobs: (command) => (command.kind === 'writeBlob' ? command.data.length : 0),
+  values: storedBytes,
+  log: storedBytes,
+  // LevelDB slows its own writes, and each checkpoint trims more history than it adds.
+  tables: none,
+  history: none,
+  scrub: none,
+};
+
+function storedBytes(command: ClientCommand): number {
+  if (command.kind === 'writeBlob') return command.data.length;
+  if (command.kind !== 'atomic') return 0;
+  let bytes = sumOf(command, (each) =>
+    'value' in each ? each.key.length + each.value.bytes.length : 0,
+  );
+  for (const { payload } of command.enqueues ?? []) bytes += payload.length;
+  return bytes;
+}
+
+function sumOf(command: ClientCommand, costOf: (mutation: Mutation) => number): number {
+  if (command.kind !== 'atomic') return 0;
+  return command.mutations.reduce((sum, each) => sum + costOf(each), 0);
+}

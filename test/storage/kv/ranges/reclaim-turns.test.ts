@@ -1,0 +1,16 @@
+import { expect, test } from 'vitest';
+import { encodeKey } from '../../../../storage/index.ts';
+import { DrivenMachine } from '../../../support/storage/driven-machine.ts';
+import { bytesValue, setOf } from '../../../support/storage/kv-fixture.ts';
+
+test('a long range does not hold up the ranges after it', async () => {
+  const driven = await DrivenMachine.open();
+  for (let number = 0; number < 3000; number += 1) driven.commit(setOf([0, number], bytesValue(1)));
+  for (let first = 0; first <= 100; first += 1)
+    driven.commit({ kind: 'deleteRange', key: encodeKey([first]), end: encodeKey([first, true]) });
+  for (let step = 0; step < 3; step += 1)
+    for (const command of await driven.findCleanup()) driven.apply(command);
+  expect(driven.machine.tombstoneCount).toBe(1);
+  await driven.cleanUp();
+  expect(await driven.storedKeys('ur')).toEqual([]);
+});
