@@ -146,7 +146,7 @@ export const nodeSettings: readonly {
     name: 'change-log-size',
     argument: '<size>',
     description:
-      'size of the change history kept for range watches; 0 disables it (default: 256MiB, less after a mass deletion)',
+      'size of the change history kept for range watches; 0 disables it (default: 256MiB, less on a small volume)',
   },
   {
     name: 'change-log-age',

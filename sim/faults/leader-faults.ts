@@ -16,7 +16,16 @@ const awayMsMax = 4000;
 export const leaderFaults: readonly FaultKind[] = [
   { name: 'succession', weight: 6, inject: (context) => deposeInARow(context) },
   { name: 'slow-voters', weight: 3, inject: (context) => slowNextTerm(context) },
+  { name: 'backlog', weight: 3, inject: (context) => slowWrites(context) },
 ];
+
+/** The simulated data is too small for a real backlog. The task's next step, within a second, ends this one. */
+function slowWrites({ cluster }: FaultContext): string | undefined {
+  const { leader } = cluster;
+  if (leader === undefined) return undefined;
+  cluster.processOn(leader.number)?.throttle.allow('dropped_databases', 0);
+  return `${leader.name} holds writes back for its background work`;
+}
 
 function deposeInARow(context: FaultContext): string {
   const { cluster, random } = context;

@@ -270,6 +270,10 @@ export class NodeProcess {
     return this.#parts.gateway.writesInFlight + this.#parts.node.pendingCount;
   }
 
+  get throttle(): NodeParts['gateway']['throttle'] {
+    return this.#parts.gateway.throttle;
+  }
+
   leadership(): ReturnType<NodeParts['node']['leadership']> {
     return this.#parts.node.leadership();
   }
