@@ -19,6 +19,10 @@ await runScenario('soak', {
     'client errors and latency in a rolling restart',
     () => import('./soak/rolling-restart.ts'),
   ],
+  endurance: [
+    'an hour of churn on small disks, then a restore',
+    () => import('./soak/endurance.ts'),
+  ],
   partition: ['kvorum chaos with network faults only', () => Promise.resolve(networkChaos)],
   'core-walk': ['random walks over the Raft core', () => import('./soak/core-walk.ts')],
   'http2-fuzz': ['random frames against the HTTP/2 server', () => import('./soak/http2-fuzz.ts')],
