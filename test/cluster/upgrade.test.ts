@@ -1,15 +1,16 @@
-/** A cluster of the release, with every kind of data, is upgraded node by node under load, as docs/operations/upgrade.md describes. */
+/** A cluster of each release, with every kind of data, is upgraded node by node under load, as docs/operations/upgrade.md describes. */
 /* oxlint-disable vitest/no-standalone-expect -- the methods run inside a test. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { beforeAll, expect, onTestFailed, onTestFinished, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { judgeHashes } from '../../chaos/checks/hashes.ts';
 import { openKv } from '../../client/index.ts';
 import type { Kv } from '../../client/index.ts';
 import { AdminClient } from '../../client/core/admin-client.ts';
 import { KvorumClient } from '../../client/core/client.ts';
 import type { NodeStatus } from '../../api/gateway.ts';
+import { latestClusterVersion } from '../../storage/index.ts';
 import {
   program as current,
   TestCluster,
@@ -19,16 +20,25 @@ import {
 import type { TestNode } from '../support/cluster/cluster-process.ts';
 import { systemClock as clock } from '../support/rpc/peer-nodes.ts';
 import { loadReleasedBuild } from '../support/cluster/released-build.ts';
-import type { ReleasedBuild } from '../support/cluster/released-build.ts';
 import { adminToken, ReleasedData } from '../support/cluster/released-data.ts';
 
 const stepMs = 60_000;
 /** A long election timeout keeps the leader where the test has put it. */
 const nodeOptions = ['--compact-after', '300', '--election-timeout', '2s'];
 
-let release: ReleasedBuild;
+/** `refusal` is what the release says about an upgraded directory. */
+const releases = [
+  {
+    version: '0.1.0',
+    supported: 1,
+    refusal: /has format version \d+, this version of Kvorum knows/,
+  },
+  { version: '0.2.0', supported: 2, refusal: /this build of Kvorum supports at most 2/ },
+] as const;
+
+// A build blocks the process, so none may run beside a test.
 beforeAll(async () => {
-  release = await loadReleasedBuild();
+  for (const { version } of releases) await loadReleasedBuild(version);
 }, 600_000);
 
 /** What an operator does to the cluster. */
@@ -43,10 +53,11 @@ class Operator {
     const options = { endpoints, timeoutMs: 10_000, token: adminToken };
     this.#client = new KvorumClient(options, { clock });
     this.#admin = new AdminClient(options, { clock });
-    onTestFinished(() => {
-      this.#client.close();
-      this.#admin.close();
-    });
+  }
+
+  [Symbol.dispose](): void {
+    this.#client.close();
+    this.#admin.close();
   }
 
   async statuses(): Promise<readonly NodeStatus[]> {
@@ -158,10 +169,12 @@ function startLoad(kvs: readonly Kv[]) {
   return { stop, [Symbol.asyncDispose]: async () => void (await stop()) };
 }
 
-test(
-  'a rolling upgrade from the release keeps all data and every acknowledged write',
+// Both mostly wait for timers, so they run side by side.
+test.concurrent.for(releases)(
+  'a rolling upgrade from $version keeps all data and every acknowledged write',
   { timeout: 900_000 },
-  async () => {
+  async ({ version, supported, refusal }, { onTestFailed, onTestFinished }) => {
+    const release = await loadReleasedBuild(version);
     const cluster = await TestCluster.prepare(3, { nodeOptions });
     onTestFinished(async () => await cluster.close());
     onTestFailed(() => {
@@ -176,7 +189,7 @@ test(
     for (const node of nodes) await cluster.waitForCatchUp(node);
     const data = new ReleasedData(release, endpoints);
     await data.fill();
-    const operator = new Operator(nodes);
+    using operator = new Operator(nodes);
     await using kv = await data.open();
     await using newKv = await openKv({ endpoints, token: adminToken, timeoutMs: 30_000 });
     await using load = startLoad([kv, newKv]);
@@ -186,7 +199,7 @@ test(
     await operator.restartLate(n3, current, kv);
     await data.verify(n3.endpoint);
     await operator.restart(n2, current);
-    await operator.expectSameState(1);
+    await operator.expectSameState(supported);
 
     // Under a new leader, a node goes back: on the state that the new build wrote, and then with a snapshot from the new build.
     await operator.lead(n2);
@@ -195,32 +208,33 @@ test(
     await operator.restartLate(n3, released, kv);
     await data.verify(n3.endpoint);
     await operator.restart(n3, current);
-    await operator.expectSameState(1);
+    await operator.expectSameState(supported);
 
     // The last node is upgraded while it leads.
     await operator.lead(n1);
     await kv.set(['short-lived'], true, { expireIn: 5000 });
     await operator.restart(n1, current);
-    await operator.until('cluster version 2', (all) =>
-      all.every(({ clusterVersion }) => clusterVersion === 2),
+    await operator.until('the latest cluster version', (all) =>
+      all.every(({ clusterVersion }) => clusterVersion === latestClusterVersion),
     );
-    await waitFor(
-      'the migration',
-      () => nodes.every((node) => isMigrated(node)) || undefined,
-      stepMs,
-    );
-    await operator.expectSameState(2);
+    if (supported === 1)
+      await waitFor(
+        'the migration',
+        () => nodes.every((node) => isMigrated(node)) || undefined,
+        stepMs,
+      );
+    await operator.expectSameState(latestClusterVersion);
 
     // Now the release refuses a data directory, and leaves it usable.
     await operator.stop(n3);
     const refused = n3.start([], { program: released });
     await waitFor('the release to exit', () => !refused.isRunning || undefined, stepMs);
     expect(await refused.exited).toEqual({ code: 9, signal: null });
-    expect(refused.output).toContain('has format version 5, this version of Kvorum knows 4');
+    expect(refused.output).toMatch(refusal);
     await operator.start(n3, current);
     const n4 = await cluster.prepareJoining('n4', n1, nodeOptions);
     n4.start([], { program: released });
-    const reason = 'the cluster version is 2, and the node supports at most 1';
+    const reason = `the cluster version is ${latestClusterVersion}, and the node supports at most ${supported}`;
     await waitFor(
       'n4 to be refused',
       () => n4.process.output.includes(reason) || undefined,

@@ -15,6 +15,7 @@ import {
 } from '../../../rpc/peer/codec/forward-codec.ts';
 import type { Handshake } from '../../../rpc/peer/handshake.ts';
 import { encodeExchangeHandshake } from '../../../rpc/peer/codec/raft-codec.ts';
+import { latestClusterVersion } from '../../../storage/index.ts';
 import { framed, RawClient, readResponse } from '../../support/rpc/raw-client.ts';
 import { http2Preface, sendUntilGoAway } from '../../support/rpc/raw-socket.ts';
 import { BadInputTarget } from '../../support/cluster/bad-input-target.ts';
@@ -275,7 +276,7 @@ function handshake(change: Partial<Handshake> = {}): Handshake {
   if (clusterId === undefined) throw new Error('no cluster');
   const protocol = {
     protocol: 1,
-    maxClusterVersion: 2,
+    maxClusterVersion: latestClusterVersion,
     electionTimeoutMs: 500,
     incarnation: 1,
     peerAddress: '127.0.0.1:9',

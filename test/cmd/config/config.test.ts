@@ -6,6 +6,7 @@ import { nodeSettings } from '../../../cmd/config/settings.ts';
 import { resolveNodeConfig } from '../../../cmd/config/config.ts';
 import type { NodeConfig, ResolvedConfig } from '../../../cmd/config/config.ts';
 import { planChange } from '../../../raft/core/membership/membership-change.ts';
+import { latestClusterVersion } from '../../../storage/index.ts';
 import { idOf, memberOf } from '../../support/raft/core-cluster.ts';
 
 type Flags = Readonly<Record<string, string>>;
@@ -54,7 +55,7 @@ test('the defaults match the documentation, and the result is frozen', () => {
     compactAfterEntries: 100_000,
     changeLogBytesMax: 268_435_456,
     changeLogAgeMsMax: 86_400_000,
-    maxClusterVersion: 2,
+    maxClusterVersion: latestClusterVersion,
     slowRequestMs: 500,
     logLevel: 'info',
   });

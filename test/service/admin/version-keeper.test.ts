@@ -123,6 +123,20 @@ test.each<[string, (world: World) => unknown]>([
   expect(world.proposals).toHaveLength(1);
 });
 
+test('the version rises in steps, to what the oldest member supports', async () => {
+  const { world, round } = leader();
+  world.allowed = 3;
+  world.peers.set('b', { nodeId: idOf('b'), maxClusterVersion: 3 });
+  await round();
+  world.current = 2;
+  world.proposals[0]?.settle({ kind: 'committed' });
+  await round();
+  expect(world.proposals).toMatchObject([{ command: { version: 2 } }]);
+  world.peers.set('c', { nodeId: idOf('c'), maxClusterVersion: 3 });
+  await round();
+  expect(world.proposals[1]).toMatchObject({ command: { version: 3 } });
+});
+
 test('a proposal that was not applied is repeated', async () => {
   const { world, round } = leader();
   await round();

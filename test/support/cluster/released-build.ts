@@ -1,4 +1,4 @@
-/** The last release, built from git history with its own packages, for tests of upgrades and of old clients. */
+/** The releases, built from git history with their own packages, for tests of upgrades and of old clients. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -6,8 +6,10 @@ import type * as Client from '../../../client/index.ts';
 import type * as Rpc from '../../../client/core/index.ts';
 import { buildCommit } from '../../../scripts/bench/earlier-build.ts';
 
-/** Release 0.1.0. */
-const releasedCommit = '5da8aa4d3054f60a33368d96c61687311c1b774b';
+const commits = {
+  '0.1.0': '5da8aa4d3054f60a33368d96c61687311c1b774b',
+  '0.2.0': '2da3e29e525ad0b8103a3ec3fa243e99cbc490e3',
+};
 const root = join(import.meta.dirname, '../../..');
 
 /** The types are today's, which stay compatible with the release. */
@@ -18,9 +20,10 @@ export type ReleasedBuild = {
 };
 
 /** The first call builds it; the result is kept in `node_modules/.cache`. */
-export async function loadReleasedBuild(): Promise<ReleasedBuild> {
-  const folder = join(root, 'node_modules', '.cache', `kvorum-${releasedCommit}`);
-  if (!existsSync(folder)) build(folder);
+export async function loadReleasedBuild(version: keyof typeof commits): Promise<ReleasedBuild> {
+  const commit = commits[version];
+  const folder = join(root, 'node_modules', '.cache', `kvorum-${commit}`);
+  if (!existsSync(folder)) build(commit, folder);
   return {
     program: join(folder, 'dist/cmd/kvorum.js'),
     client: (await import(join(folder, 'dist/client/index.js'))) as typeof Client,
@@ -28,16 +31,16 @@ export async function loadReleasedBuild(): Promise<ReleasedBuild> {
   };
 }
 
-function build(folder: string): void {
-  if (spawnSync('git', ['cat-file', '-e', releasedCommit], { cwd: root }).status !== 0) {
+function build(commit: string, folder: string): void {
+  if (spawnSync('git', ['cat-file', '-e', commit], { cwd: root }).status !== 0) {
     throw new Error(
-      `this test builds commit ${releasedCommit}, which git cannot find; run it in a full clone, or run git fetch --unshallow`,
+      `this test builds commit ${commit}, which git cannot find; run it in a full clone, or run git fetch --unshallow`,
     );
   }
   mkdirSync(join(root, '.tmp'), { recursive: true });
   const staging = mkdtempSync(join(root, '.tmp', 'release-'));
   try {
-    buildCommit(root, releasedCommit, staging);
+    buildCommit(root, commit, staging);
     // An interrupted build must not look like a finished one.
     mkdirSync(dirname(folder), { recursive: true });
     renameSync(staging, folder);
