@@ -3,7 +3,21 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readVersion } from '../../cmd/version.ts';
 
+const read = (path: string): string =>
+  readFileSync(join(import.meta.dirname, '../..', path), 'utf8');
+
 test('the version comes from package.json', () => {
-  const description = readFileSync(join(import.meta.dirname, '../../package.json'), 'utf8');
-  expect(JSON.parse(description)).toMatchObject({ version: readVersion() });
+  expect(JSON.parse(read('package.json'))).toMatchObject({ version: readVersion() });
+});
+
+const artifact = /(?<=kvorum[-:])\d+\.\d+\.\d+/g;
+test.each([
+  ['package-lock.json', /(?<="name": "kvorum",\s+"version": ")[^"]+/g],
+  ['deploy/helm/kvorum/Chart.yaml', /(?<=^version: ).+/m],
+  ['CHANGELOG.md', /(?<=^## )\d.+/m],
+  ['README.md', artifact],
+  ['docs/operations/deploy.md', artifact],
+  ['docs/operations/kubernetes.md', artifact],
+])('%s names the same version', (path, pattern) => {
+  expect(new Set(read(path).match(pattern))).toEqual(new Set([readVersion()]));
 });
