@@ -56,7 +56,7 @@ export async function openFile(given: string, options: SourceOptions): Promise<S
   if (format === 'sqlite') return await openSqlite(path, path, options);
   const read = async function* (): Pages {
     const { head, bytes } = await unpack(createReadStream(path));
-    yield* select(readNdjson(head, bytes), options);
+    yield* select(readNdjson(head, bytes, options.notes), options);
   };
   return { name: path, isRepeatable: true, read, close: () => undefined };
 }
@@ -69,7 +69,7 @@ export async function openStream(
   const content = await unpack(stream);
   if (detectFormat(content.head, options) === 'sqlite')
     return await openSqliteCopy(name, content, options);
-  const read = (): Pages => select(readNdjson(content.head, content.bytes), options);
+  const read = (): Pages => select(readNdjson(content.head, content.bytes, options.notes), options);
   return { name, isRepeatable: false, read, close: () => undefined };
 }
 
@@ -107,7 +107,7 @@ export async function openUrl(url: URL, options: ConnectOptions): Promise<Source
 
 async function openSqlite(name: string, path: string, options: SourceOptions): Promise<Source> {
   const { SqliteReader } = await import('./sqlite/reader.ts');
-  const reader = new SqliteReader(path);
+  const reader = new SqliteReader(path, options.notes);
   const read = (): Pages => select(reader.read(options.prefix), options);
   return { name, isRepeatable: true, read, close: () => reader.close() };
 }

@@ -74,10 +74,10 @@ test("Deno's file comes back the same, also by way of NDJSON", async () => {
   expect(files()).toEqual(before);
   expect(await kvorum('direct', ['export', at('all.ndjson.gz')])).toContain(`exported ${counts}`);
   expect(await kvorum('detour', ['import', at('all.ndjson.gz')])).toBe(`imported ${counts}`);
-  const original = await collect(new SqliteReader(at('deno.db')).read(all));
+  const original = await collect(new SqliteReader(at('deno.db'), new Set()).read(all));
   for (const name of ['direct', 'detour']) {
     expect(await kvorum(name, ['export', at(`${name}.db`)])).toBe(`exported ${counts}`);
-    const items = await collect(new SqliteReader(at(`${name}.db`)).read(all));
+    const items = await collect(new SqliteReader(at(`${name}.db`), new Set()).read(all));
     expect(items).toContainEqual(
       expect.objectContaining({ expireAtMs: expect.any(Number) as number }),
     );

@@ -130,3 +130,40 @@ test.each([
     'rm"\u0001ms"\u0001scT.',
   );
 });
+
+const one = { type: 'number', value: 1 };
+const linesWith = (...values: object[]) => values.map((value) => typedLine(1, { value })).join('');
+const valuesIn = async (content: string) =>
+  (await read(content)).map(({ value }) => deserialize(value.bytes)?.value);
+
+test.each([
+  ['object', { a: [1], b: null }, { a: [1], b: null }],
+  ['Array', [{ type: 'email', value: 'a' }], [{ type: 'email', value: 'a' }]],
+  ['object', { name: { type: 'string' } }, { name: { type: 'string' } }],
+  ['Map', [['a', [1]]], new Map([['a', [1]]])],
+  ['Set', [1], new Set([1])],
+  ['json_object', { a: { type: 'json_array', value: [one] } }, { a: [1] }],
+  ['json_map', [[one, { type: 'json_set', value: [one] }]], new Map([[1, new Set([1])]])],
+])('reads the %s %j of an older kv-toolbox', async (type, value, expected) => {
+  expect(await valuesIn(linesWith({ type, value }))).toEqual([expected]);
+});
+
+test('any plain JSON in a collection reads back', async () => {
+  await fc.assert(
+    fc.asyncProperty(fc.json(), async (json) => {
+      const value: unknown = JSON.parse(`[${json}]`);
+      expect(await valuesIn(linesWith({ type: 'Array', value }))).toEqual([value]);
+    }),
+    { seed: 1 },
+  );
+});
+
+test('members that may be plain or typed are not guessed', async () => {
+  const [plain = {}, typed = {}, mixed = {}] = [[1], [one], [1, one]].map((value) => ({
+    type: 'Array',
+    value,
+  }));
+  for (const values of [[mixed], [typed, mixed], [typed, plain], [plain, typed]])
+    await expect(read(linesWith(...values))).rejects.toThrow('kv-toolbox up to 0.19');
+  expect(await valuesIn(linesWith(plain, mixed))).toEqual([[1], [1, one]]);
+});

@@ -5,17 +5,10 @@ import { decodeKey, encodeKey, type Value } from '../../storage/kv/model/index.t
 import { JsonError, keyFromJson, parseJson, valueFromJson } from '../../tagged-json/index.ts';
 import { requireNoDanglingBlob } from '../blobs.ts';
 import { invalidSource, reasonOf } from '../errors.ts';
-import { shorten, type Entry, type Item, type Message, type Pages } from '../item.ts';
+import { shorten, type Entry, type Item, type Message, type Notes, type Pages } from '../item.ts';
+import { Dialect } from './dialect.ts';
 import { readLines } from './lines.ts';
-import {
-  fromBase64,
-  isFields,
-  keyFromTyped,
-  listOf,
-  readTime,
-  valueFromTyped,
-  wrong,
-} from './typed-reader.ts';
+import { fromBase64, isFields, keyFromTyped, listOf, readTime, wrong } from './typed-reader.ts';
 import type { Fields } from './typed-reader.ts';
 import { keyToTyped, opaque, valueToTyped } from './typed-writer.ts';
 
@@ -23,21 +16,26 @@ import { keyToTyped, opaque, valueToTyped } from './typed-writer.ts';
 const unixMsMin = 1e11;
 
 /** `head` is the start of `bytes`. */
-export async function* readNdjson(head: Buffer, bytes: AsyncIterable<Uint8Array>): Pages {
+export async function* readNdjson(
+  head: Buffer,
+  bytes: AsyncIterable<Uint8Array>,
+  notes: Notes,
+): Pages {
+  const dialect = new Dialect(notes);
   for await (const { firstNumber, lines } of readLines(head, bytes)) {
     const page: Item[] = [];
     for (const [at, line] of lines.entries()) {
       // Also drops a byte order mark: files that were joined with `cat` have one each.
       const text = line.trim();
-      if (text !== '') page.push(readLine(text, firstNumber + at));
+      if (text !== '') page.push(readLine(text, firstNumber + at, dialect));
     }
     yield page;
   }
 }
 
-function readLine(text: string, line: number): Item {
+function readLine(text: string, line: number, dialect: Dialect): Item {
   try {
-    return toItem(text, line);
+    return toItem(text, line, dialect);
   } catch (error) {
     if (error instanceof JsonError)
       throw invalidSource(error.message.replace('line 1', `line ${line}`));
@@ -49,7 +47,7 @@ function readLine(text: string, line: number): Item {
   }
 }
 
-function toItem(text: string, line: number): Item {
+function toItem(text: string, line: number, dialect: Dialect): Item {
   const json = parse(text);
   if (!isFields(json) || !Array.isArray(json['key'])) {
     throw wrong(
@@ -68,7 +66,7 @@ function toItem(text: string, line: number): Item {
   const [first] = listOf(json['key']);
   const isTyped = isFields(first) && 'type' in first;
   const { key, value } = isTyped
-    ? { key: readKey(json), value: readValue(json) }
+    ? { key: readKey(json), value: readValue(json, line, dialect) }
     : readTagged(text);
   if (isTyped && json['message'] !== undefined) return toMessage(json['message'], value, line);
   const expireAt = json['expireAt'] ?? undefined;
@@ -109,8 +107,8 @@ function readKey({ key, rawKey }: Fields): Uint8Array {
   throw edited('key', 'rawKey');
 }
 
-function readValue({ value, rawValue }: Fields): Value {
-  if (rawValue === undefined) return valueFromTyped(value);
+function readValue({ value, rawValue }: Fields, line: number, dialect: Dialect): Value {
+  if (rawValue === undefined) return dialect.read(value, line);
   const raw = { encoding: 'v8', bytes: fromBase64(rawValue) } as const;
   // Another version of Node.js may have written the line, and decodes other types.
   if (JSON.stringify(value) === opaque) return raw;

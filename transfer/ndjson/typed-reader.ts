@@ -99,6 +99,11 @@ function read(json: unknown): unknown {
       if (Number.isFinite(value)) return value;
       if (value === 'NaN') return Number.NaN;
       if (value === 'Infinity' || value === '-Infinity') return Number(value);
+      if (value === null)
+        throw wrong(
+          value,
+          'a number; an older kv-toolbox wrote it for "NaN", "Infinity" and "-Infinity"',
+        );
       throw typeof value === 'number'
         ? new RangeError('a number is too large')
         : wrong(value, 'a number');
@@ -108,12 +113,17 @@ function read(json: unknown): unknown {
     case 'undefined':
       if (value !== undefined && value !== null) throw wrong(value, type);
       return type === 'null' ? null : undefined;
+    // kv-toolbox 0.20 to 0.22 wrote the names with `json_`.
+    case 'json_array':
     case 'Array':
       return readAll(value);
+    case 'json_set':
     case 'Set':
       return new Set(readAll(value));
+    case 'json_map':
     case 'Map':
       return new Map(listOf(value).map(readPair));
+    case 'json_object':
     case 'object':
       return readObject(value);
     case 'Date':

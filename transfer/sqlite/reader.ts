@@ -6,7 +6,8 @@ import Sqlite from 'libsql';
 import { isCount } from '../../base/brand.ts';
 import { invalidSource, reasonOf, TransferError } from '../errors.ts';
 import { describe, encodings, rangeOf } from '../item.ts';
-import type { Entry, Item, Message, Pages } from '../item.ts';
+import type { Entry, Item, Message, Notes, Pages } from '../item.ts';
+import { checkReplica } from './replica.ts';
 import { namedQueues, schemaVersion } from './schema.ts';
 
 /** At most 17 MB. */
@@ -26,7 +27,7 @@ export class SqliteReader {
   readonly #modified: string | undefined;
 
   /** Throws `TransferError`. */
-  constructor(path: string) {
+  constructor(path: string, notes: Notes) {
     try {
       this.#path = realpathSync(path);
       // Without a log, no program has the file open. Locking it would create a log and leave that behind.
@@ -35,7 +36,7 @@ export class SqliteReader {
       const url = `${pathToFileURL(this.#path).href}?mode=ro${hasLog ? '' : '&immutable=1'}`;
       this.#database = new Sqlite(url);
       this.#database.exec(`pragma busy_timeout = ${busyTimeoutMs}; begin`);
-      const tables = this.#rows(`select name from sqlite_master where type = 'table'`);
+      const tables = this.#rows(`select name from sqlite_master where type in ('table', 'view')`);
       this.#tables = new Set(Array.from(tables, ([name]) => name));
       if (!this.#tables.has('kv') || !this.#tables.has('migration_state')) {
         throw invalidSource(
@@ -44,6 +45,7 @@ export class SqliteReader {
       }
       const [[version] = []] = this.#rows('select version from migration_state where k = 0');
       this.#version = Number(version);
+      checkReplica(this.#tables, (query) => [...this.#rows(query)][0]?.[0], notes);
     } catch (error) {
       throw explain(error);
     }
