@@ -1,15 +1,21 @@
 /** Reads `--at`: a versionstamp, or a moment as people name it soon after a mistake. */
 import type { Goal } from '../../../backup/restore/index.ts';
 import { parseDuration } from '../../input/duration.ts';
+import { localOffsetAt, parseMoment } from '../../input/moment.ts';
+import type { Moment } from '../../input/moment.ts';
 import type { Parsed } from '../../input/parsed.ts';
 import { parseTime } from '../../input/time.ts';
 
-const timeOfDay = /^(\d\d?):(\d\d)(?::(\d\d)(?:[.,](\d+))?)?\s*([ap]m)?\s*(z|utc)?$/i;
-const localDateTime = /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?$/i;
-const forms = 'a versionstamp, or a time such as 14:03, "10m ago" or 2030-01-31T14:03:00Z';
+const dateAlone = /^(?:19|20)\d\d[-/]?\d\d[-/]?\d\d$/;
+const forms =
+  'a versionstamp, or a time such as 14:03, "yesterday 2pm", "10m ago" or 2030-01-31T14:03:00Z';
 
-/** A time without a zone is local. A time of day is the latest such moment up to `now`. */
-export function parseGoal(given: string | undefined, now: number): Parsed<Goal> {
+/** Calls `warn` if the user may have meant another moment. */
+export function parseGoal(
+  given: string | undefined,
+  now: number,
+  warn?: (text: string) => void,
+): Parsed<Goal> {
   if (given === undefined) return { value: { kind: 'end' } };
   const text = given.trim();
   if (/^[\da-f]{20}$/i.test(text)) {
@@ -20,42 +26,40 @@ export function parseGoal(given: string | undefined, now: number): Parsed<Goal> 
       return { problem: `"${text}" is not a versionstamp of a Kvorum cluster` };
     return { value: { kind: 'versionstamp', index, order } };
   }
-  const time = parseMoment(text, now);
-  if ('problem' in time) return time;
+  const moment = parseAnyTime(text, now);
+  if ('problem' in moment) return moment;
+  const { time, doubt } = moment.value;
   // Beyond this, `Date` cannot print it.
-  if (Math.abs(time.value) > 8e15) return { problem: `"${text}" is not ${forms}` };
-  return { value: { kind: 'time', time: time.value } };
+  if (Math.abs(time) > 8e15) return { problem: `"${text}" is not ${forms}` };
+  if (doubt !== undefined) {
+    warn?.(
+      `--at "${text}" ${doubt}; using ${new Date(time).toISOString()}. For another moment, give a time with a zone`,
+    );
+  }
+  return { value: { kind: 'time', time } };
 }
 
-function parseMoment(text: string, now: number): Parsed<number> {
+function parseAnyTime(text: string, now: number): Parsed<Moment> {
   const [, ago] = /^(.+?)\s+ago$/i.exec(text) ?? [];
   if (ago !== undefined) {
     const duration = parseDuration(ago);
-    return 'problem' in duration ? duration : { value: now - duration.value };
+    return 'problem' in duration ? duration : { value: { time: now - duration.value } };
   }
-  if (timeOfDay.test(text)) return parseTimeOfDay(text, now);
-  if (localDateTime.test(text)) {
-    const exists = 'value' in parseTime(`${text}Z`);
-    if (exists) return { value: Date.parse(text.replace(/[t ]/, 'T')) };
-    return { problem: `"${text}" is not a date or time that exists` };
+  const moment = parseMoment(text, now);
+  if (moment !== undefined) return moment;
+  if (/:\d\d\s*(?:[ap]m\s+)?(?!gmt)[a-z]{2,3}t$/i.test(text))
+    return {
+      problem: `"${text}" has a zone name, which can be ambiguous; use an offset such as +01:00`,
+    };
+  if (/^\d{4}[-/]|^\d\d?[-/.]\d\d?[-/.]\d|^@?\d{8,13}(?:\.\d+|T.*)?$/i.test(text)) {
+    const parsed = parseTime(text);
+    if ('problem' in parsed) return parsed;
+    const time = parsed.value;
+    const differs = dateAlone.test(text) && localOffsetAt(time) !== 0;
+    return {
+      value: differs ? { time, doubt: 'means midnight in UTC, not in local time' } : { time },
+    };
   }
-  if (/^\d{4}[-/]|^@?\d{8,13}(?:\.\d+|T.*)?$/i.test(text)) return parseTime(text);
   const isDuration = 'value' in parseDuration(text);
   return { problem: isDuration ? `write "${text} ago"` : `"${text}" is not ${forms}` };
-}
-
-function parseTimeOfDay(text: string, now: number): Parsed<number> {
-  const [, hours, minutes, seconds = '0', fraction = '', half, utc] = timeOfDay.exec(text) ?? [];
-  const [given, minute, second] = [Number(hours), Number(minutes), Number(seconds)];
-  if (given > (half === undefined ? 23 : 12) || minute > 59 || second > 59)
-    return { problem: `"${text}" is not a time that exists` };
-  const hour = half === undefined ? given : (given % 12) + (half.toLowerCase() === 'pm' ? 12 : 0);
-  const clock = [hour, minute, second, Number(fraction.padEnd(3, '0').slice(0, 3))] as const;
-  const daysAgo = (days: number): number => {
-    const date = new Date(now);
-    if (utc === undefined) date.setDate(date.getDate() - days);
-    else date.setUTCDate(date.getUTCDate() - days);
-    return utc === undefined ? date.setHours(...clock) : date.setUTCHours(...clock);
-  };
-  return { value: daysAgo(0) <= now ? daysAgo(0) : daysAgo(1) };
 }
