@@ -53,7 +53,10 @@ export async function restore(
   raw: RawRestoreOptions,
 ): Promise<ExitCode> {
   const { io, clock, options, signal } = context;
-  const goal = valueOf('--at', parseGoal(raw.at, clock.wall()));
+  const goal = valueOf(
+    '--at',
+    parseGoal(raw.at, clock.wall(), (text) => io.writeError(`warning: ${text}\n`)),
+  );
   const target = readTarget(raw, options.database);
   const identities = await readIdentities(raw.identity ?? [], io);
   if ('name' in target) await requireFreeName(context, target.name);
