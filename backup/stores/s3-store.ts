@@ -2,13 +2,13 @@
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { S3, S3ServiceException } from '@aws-sdk/client-s3';
-import type { CompletedPart, ListObjectsV2Request, S3ClientConfig } from '@aws-sdk/client-s3';
+import type { CompletedPart, ListObjectsV2Request } from '@aws-sdk/client-s3';
 import { BackupError, reasonOf } from '../errors.ts';
 import { ByteReader } from '../format/byte-reader.ts';
 import type { Bytes } from '../format/byte-reader.ts';
+import { attemptsDefault, configOf } from './s3-config.ts';
+import type { Environment } from './s3-config.ts';
 import type { ListOptions, Store, StoredObject } from './store.ts';
-
-export type Environment = Readonly<Record<string, string | undefined>>;
 
 const s3Defaults = {
   /** Some stores need parts of equal size. With `partsMax`, an object has at most 156 GiB. */
@@ -18,8 +18,6 @@ const s3Defaults = {
   silenceMs: 30_000,
 };
 const partsMax = 10_000;
-const attemptsDefault = 5;
-const connectMs = 10_000;
 /** How long the abort of a failed upload may take. */
 const abortMs = 5000;
 
@@ -43,7 +41,7 @@ export class S3Store implements Store {
     changedLimits: Partial<Limits> = {},
   ): Promise<S3Store> {
     const limits = { ...s3Defaults, ...changedLimits };
-    const config = configOf(environment, limits);
+    const config = await configOf(environment, limits.silenceMs);
     const client = new S3(config);
     const hasRegion = await client.config.region().then(Boolean, () => false);
     // Other stores than AWS seldom need a region, and AWS redirects to the right one.
@@ -124,9 +122,9 @@ export class S3Store implements Store {
 
   async *list(folder: string, options: ListOptions = {}): AsyncGenerator<StoredObject> {
     const { bucket, prefix } = this.#place;
-    const { startAfter, signal } = options;
+    const { startAfter, signal, pageSize = this.#limits.pageSize } = options;
     const send = this.#sender('list', folder, signal);
-    const range = { Bucket: bucket, Prefix: prefix + folder, MaxKeys: this.#limits.pageSize };
+    const range = { Bucket: bucket, Prefix: prefix + folder, MaxKeys: pageSize };
     let start: Partial<ListObjectsV2Request> | undefined =
       startAfter === undefined ? {} : { StartAfter: prefix + startAfter };
     while (start !== undefined) {
@@ -164,40 +162,6 @@ export class S3Store implements Store {
       }
     };
   }
-}
-
-/** What `environment` does not set, the client finds as AWS tools do: in profiles, or from the machine's role. */
-function configOf(environment: Environment, { silenceMs }: Limits): S3ClientConfig {
-  const find = (...names: readonly string[]): string | undefined =>
-    names.map((name) => environment[`AWS_${name}`]).find(Boolean);
-  const endpoint = find('ENDPOINT_URL_S3', 'ENDPOINT_URL');
-  if (endpoint !== undefined && !(/^https?:\/\//i.test(endpoint) && URL.canParse(endpoint)))
-    throw new BackupError(
-      'INVALID_ARGUMENT',
-      'AWS_ENDPOINT_URL must be an http:// or https:// URL',
-    );
-  const region = find('REGION', 'DEFAULT_REGION');
-  const [accessKeyId, secretAccessKey] = [find('ACCESS_KEY_ID'), find('SECRET_ACCESS_KEY')];
-  const sessionToken = find('SESSION_TOKEN');
-  return {
-    // Few other stores than AWS have a host name for each bucket.
-    ...(endpoint !== undefined && { endpoint, forcePathStyle: true }),
-    ...(region !== undefined && { region }),
-    ...(accessKeyId !== undefined &&
-      secretAccessKey !== undefined && {
-        credentials: {
-          accessKeyId,
-          secretAccessKey,
-          ...(sessionToken !== undefined && { sessionToken }),
-        },
-      }),
-    followRegionRedirects: true,
-    maxAttempts: Number(find('MAX_ATTEMPTS')) || attemptsDefault,
-    // Not every store knows the newer checksums. All know Content-MD5.
-    requestChecksumCalculation: 'WHEN_REQUIRED',
-    responseChecksumValidation: 'WHEN_REQUIRED',
-    requestHandler: { connectionTimeout: connectMs, socketTimeout: silenceMs },
-  };
 }
 
 function bodyOf(Body: Buffer): { readonly Body: Buffer; readonly ContentMD5: string } {
