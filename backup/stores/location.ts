@@ -6,8 +6,11 @@ import { ByteReader } from '../format/byte-reader.ts';
 import { ageMagic } from '../format/encryption.ts';
 import { magic } from '../format/frames.ts';
 import { DirectoryStore, explain, ignoreMissing } from './directory-store.ts';
-import type { Environment } from './s3-store.ts';
+import type { Environment } from './s3-config.ts';
 import type { Store } from './store.ts';
+
+/** Includes the type of an age file's first recipient. */
+const headBytes = 64;
 
 /** A repository, or one archive. The caller closes the store. */
 export type Location =
@@ -48,8 +51,8 @@ export async function openLocation(text: string, environment: Environment): Prom
   }
 }
 
-/** Throws if a save to `text` would replace something other than an archive or an empty file. */
-export async function requireReplaceable(text: string): Promise<void> {
+/** Throws if a save to `text` would replace something other than an archive or an empty file, or drop its encryption. */
+export async function requireReplaceable(text: string, encrypts: boolean): Promise<void> {
   const found = isUrl(text) ? undefined : await stat(text).catch(() => undefined);
   if (found === undefined || found.isDirectory()) return;
   if (!found.isFile())
@@ -58,15 +61,23 @@ export async function requireReplaceable(text: string): Promise<void> {
       `${text} is not a regular file; use - and redirect it`,
     );
   const input = new ByteReader(new DirectoryStore(dirname(text)).get(basename(text)));
-  const start = await input.read(ageMagic.length);
+  const start = await input.read(headBytes);
   await input.close();
-  if (start.length === 0 || start.equals(ageMagic) || start.indexOf(magic) === 0) return;
+  if (start.length === 0 || start.indexOf(magic) === 0) return;
+  // No backup is encrypted to a passphrase or an SSH key. Without the key, nothing more can be known.
+  if (start.indexOf(ageMagic) === 0 && !/\n-> (?:scrypt|ssh-)/.test(start.toString('latin1'))) {
+    if (encrypts) return;
+    throw new BackupError(
+      'INVALID_ARGUMENT',
+      `${text} is encrypted, and this backup would not be; pass --encrypt-to, or choose another name`,
+    );
+  }
   throw new BackupError(
     'INVALID_ARGUMENT',
     `${text} exists and is not a backup; choose another name`,
   );
 }
 
-function isUrl(text: string): boolean {
+export function isUrl(text: string): boolean {
   return /^(?:[a-z][a-z0-9+]+:\/\/|s3:)/i.test(text);
 }

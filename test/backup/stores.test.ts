@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { DirectoryStore } from '../../backup/stores/directory-store.ts';
 import { openLocation, requireReplaceable } from '../../backup/stores/location.ts';
+import { findStoreRisks } from '../../backup/stores/risks.ts';
 import { S3Store } from '../../backup/stores/s3-store.ts';
 import type { Store } from '../../backup/stores/store.ts';
 import { freePorts } from '../support/free-ports.ts';
@@ -55,6 +56,12 @@ describe.each([
     await store.delete('a/b/c');
     await store.delete('a/b/c');
     await expect(bytesOf(store.get('a/b/c'))).rejects.toMatchObject({ code: 'NOT_FOUND' });
+  });
+
+  test.skipIf(isSkipped)('passes the probe, which leaves nothing behind', async () => {
+    const store = await open();
+    expect(await findStoreRisks(store, 'a/', new AbortController().signal)).toEqual([]);
+    expect(await namesIn(store, '')).toEqual([]);
   });
 
   test.skipIf(isSkipped)('lists a folder in order, over several pages', async () => {
@@ -117,13 +124,15 @@ test('a save may replace only an archive or an empty file', async () => {
     empty: '',
     plain: 'kvorum-backup\nH',
     age: 'age-encryption.org/v1',
+    passphrase: 'age-encryption.org/v1\n-> scrypt a 18',
     notes: 'mine',
   };
   for (const [name, content] of Object.entries(files)) writeFileSync(join(root, name), content);
   mkdirSync(join(root, 'folder'));
   for (const name of ['empty', 'plain', 'age', 'folder', 'new'])
-    await requireReplaceable(join(root, name));
-  await expect(requireReplaceable(join(root, 'notes'))).rejects.toThrow('is not a backup');
+    await requireReplaceable(join(root, name), true);
+  for (const name of ['notes', 'passphrase'])
+    await expect(requireReplaceable(join(root, name), true)).rejects.toThrow('is not a backup');
 });
 
 /** Starts a proxy whose `fault` decides the outcome of each request. Returns the settings that lead to it. */

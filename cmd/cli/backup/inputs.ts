@@ -2,8 +2,10 @@
 import { once } from 'node:events';
 import {
   BackupError,
+  findDirectoryRisks,
   isIdentity,
   isRecipient,
+  isSharedByRoot,
   openLocation,
   requireReplaceable,
 } from '../../../backup/index.ts';
@@ -20,11 +22,24 @@ export async function openSource(text: string, io: CommandIo): Promise<Location>
   return { kind: 'archive', store: standardStreams('standard input', io), name: text };
 }
 
-/** Like `openSource`, with `-` for standard output. */
-export async function openTarget(text: string, io: CommandIo): Promise<Location> {
+/** Like `openSource`, with `-` for standard output. Warns of a doubtful target. */
+export async function openTarget(
+  text: string,
+  io: CommandIo,
+  encrypts: boolean,
+): Promise<Location> {
   if (text !== '-') {
-    await requireReplaceable(expandHome(text));
-    return await openLocation(expandHome(text), io.environment);
+    const path = expandHome(text);
+    await requireReplaceable(path, encrypts);
+    const warnings = [...(await findDirectoryRisks(path))];
+    if (!encrypts && /\.(?:age|enc|gpg)$/i.test(text))
+      warnings.push(`${text} is not encrypted, despite its name; pass --encrypt-to`);
+    if (process.geteuid?.() === 0 && (await isSharedByRoot(path)))
+      warnings.push(
+        `only root can use the folders that this save creates in ${text}; if nodes back up there, save as their user`,
+      );
+    for (const warning of warnings) io.writeError(`warning: ${warning}\n`);
+    return await openLocation(path, io.environment);
   }
   if (io.stdoutIsTerminal) throw new UsageError('"-" writes a backup to a pipe, not a terminal');
   return { kind: 'archive', store: standardStreams('standard output', io), name: text };

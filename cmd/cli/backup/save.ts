@@ -39,7 +39,7 @@ export async function saveBackup(
   if (text === '-' && options.format.endsWith('json'))
     throw new UsageError('--output: standard output carries the backup; save to a file instead');
   const recipients = await readRecipients(encryptTo, io);
-  const target = await openTarget(text, io);
+  const target = await openTarget(text, io, recipients.length > 0);
   const progress = new Progress('saving', context);
   const job = { target, recipients, progress };
   const { header, location, endpoint } = await saveFromAnyNode(context, job, text !== '-').finally(

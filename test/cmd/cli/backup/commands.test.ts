@@ -119,6 +119,16 @@ test.each([
   expect(readdirSync(directory)).toEqual(['x.kvbackup']);
 });
 
+test('a save without a key warns of the name .age, and keeps an encrypted file', async () => {
+  expect(await backup('save', `${file}.age`, '--quiet')).toMatchObject({
+    code: 0,
+    error: containing('is not encrypted'),
+  });
+  writeFileSync(file, 'age-encryption.org/v1\n');
+  expect(await backup('save', file)).toMatchObject({ code: 2, error: containing('--encrypt-to') });
+  expect(readFileSync(file, 'utf8')).toBe('age-encryption.org/v1\n');
+});
+
 test('standard output gets the archive alone', async () => {
   expect(await backup('save', '-')).toMatchObject({ code: 0, error: containing('saved cluster') });
   expect(io.stdoutBytes).toEqual(archive);
