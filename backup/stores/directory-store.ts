@@ -1,10 +1,11 @@
 /** A store in a local directory. An object is written under a temporary name, synced, and renamed. */
 import { randomBytes } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { mkdir, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { lchown, mkdir, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { BackupError, reasonOf } from '../errors.ts';
 import type { Bytes } from '../format/byte-reader.ts';
+import { inheritOwner } from './owner.ts';
 import type { ListOptions, Store, StoredObject } from './store.ts';
 
 /** Only a killed process leaves such a file behind. */
@@ -31,6 +32,8 @@ export class DirectoryStore implements Store {
       await makeDirectory(resolve(dirname(path)));
       const file = await open(partial, 'wx', 0o600);
       try {
+        // A single file outside a repository stays the caller's.
+        if (name.includes('/')) await inheritOwner(file, dirname(path));
         await writeFile(file, content, { signal });
         await file.sync();
       } finally {
@@ -93,8 +96,10 @@ export class DirectoryStore implements Store {
 async function makeDirectory(path: string): Promise<void> {
   const first = await mkdir(path, { recursive: true, mode: 0o700 });
   if (first === undefined) return;
-  for (let made = path; made.length >= first.length; made = dirname(made))
+  for (let made = path; made.length >= first.length; made = dirname(made)) {
+    await inheritOwner({ chown: async (uid, gid) => await lchown(made, uid, gid) }, dirname(first));
     await syncDirectory(dirname(made));
+  }
 }
 
 async function syncDirectory(path: string): Promise<void> {
