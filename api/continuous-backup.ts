@@ -15,6 +15,8 @@ export type BackupStatus = {
   readonly everyMs: number;
   readonly keepMs: number;
   readonly isEncrypted: boolean;
+  /** Release 0.2.0 does not report them. */
+  readonly recipients?: readonly string[];
   /** The newest point that the target is known to hold. */
   readonly restorable: BackupPoint | undefined;
   readonly lastFull: BackupPoint | undefined;
@@ -31,10 +33,26 @@ export type BackupProbe = {
   readonly removes: boolean;
 };
 
+/** What a node finds in a target. */
+export type TargetReport = {
+  readonly warnings: readonly string[];
+  /** The cluster's continuous backups there were kept for at least this long. */
+  readonly keptMs: number;
+  /** The newest of them is encrypted. */
+  readonly isEncrypted: boolean;
+};
+
+export type ProbeResult = {
+  /** The nodes whose probes this node sees. */
+  readonly nodeIds: readonly string[];
+  /** Absent if the probe is removed, and from release 0.2.0. */
+  readonly report?: TargetReport | undefined;
+};
+
 /** Every method throws `KvorumError`. */
 export interface ContinuousBackupPort {
-  /** Writes this node's probe. Returns the ids of the nodes whose probes it sees. */
-  probe(probe: BackupProbe, deadline: MonotonicMs): Promise<readonly string[]>;
+  /** Writes this node's probe. */
+  probe(probe: BackupProbe, deadline: MonotonicMs): Promise<ProbeResult>;
   /** Tries the target from this node, then commits the setting. */
   start(setting: BackupSetting, deadline: MonotonicMs): Promise<void>;
   stop(deadline: MonotonicMs): Promise<void>;

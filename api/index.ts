@@ -27,7 +27,13 @@ export type {
   ChangeStreamEvent,
 } from './changes.ts';
 export { backupLimits } from './continuous-backup.ts';
-export type { BackupProbe, BackupStatus, ContinuousBackupPort } from './continuous-backup.ts';
+export type {
+  BackupProbe,
+  BackupStatus,
+  ContinuousBackupPort,
+  ProbeResult,
+  TargetReport,
+} from './continuous-backup.ts';
 export type {
   ConsumerEnd,
   DispatchEvent,

@@ -19,5 +19,6 @@ export { byCluster, listRepository, nameOfArchive } from './repository.ts';
 export type { RepositoryObject } from './repository.ts';
 export { openLocation, requireReplaceable } from './stores/location.ts';
 export type { Location } from './stores/location.ts';
+export { findDirectoryRisks, isSharedByRoot } from './stores/risks.ts';
 export type { Store } from './stores/store.ts';
 export { verifyArchive, verifyRepository } from './verify.ts';

@@ -18,6 +18,7 @@ import { openFullBackup } from '../full-backup.ts';
 import { nameOfArchive, nameOfGap, parseName } from '../repository.ts';
 import { openStore } from '../stores/location.ts';
 import type { Store } from '../stores/store.ts';
+import { inspectTarget } from './inspect-target.ts';
 
 export async function openBackupRepository(
   place: RepositoryPlace,
@@ -110,6 +111,10 @@ class StoreRepository implements BackupRepository {
     }
     if (probe.removes) await this.#store.delete(folder + probe.name, signal);
     return names;
+  }
+
+  async inspect(signal: AbortSignal): ReturnType<typeof inspectTarget> {
+    return await inspectTarget(this, this.#store, this.#place, signal);
   }
 
   close(): void {

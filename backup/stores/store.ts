@@ -5,6 +5,8 @@ export type StoredObject = { readonly name: string; readonly bytes: number };
 export type ListOptions = {
   /** Skips the names up to this one. */
   readonly startAfter?: string | undefined;
+  /** The objects per request, if the store lists in pages. */
+  readonly pageSize?: number;
   readonly signal?: AbortSignal | undefined;
 };
 

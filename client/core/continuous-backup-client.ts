@@ -1,5 +1,5 @@
 /** Admin calls for continuous backup. All are idempotent, and reject with `KvorumCallError`. */
-import type { BackupProbe } from '../../api/index.ts';
+import type { BackupProbe, ProbeResult } from '../../api/index.ts';
 import { kvorum } from '../../protos/gen/admin.js';
 import { grpcCodes } from '../../rpc/codec/index.ts';
 import type { BackupSetting } from '../../storage/index.ts';
@@ -17,11 +17,17 @@ export class ContinuousBackupClient {
     this.#open = open;
   }
 
-  /** Makes the node at `endpoint` write its probe. Returns the ids of the nodes whose probes it sees. */
-  async probe(endpoint: string, { target, id, removes }: BackupProbe): Promise<readonly string[]> {
+  /** Makes the node at `endpoint` write its probe. */
+  async probe(endpoint: string, { target, id, removes }: BackupProbe): Promise<ProbeResult> {
     const request = wire.ProbeBackupTargetRequest.encode({ target, probeId: id, remove: removes });
     const response = await this.#call('ProbeBackupTarget', request.finish(), endpoint);
-    return wire.ProbeBackupTargetResponse.decode(response).nodeIds;
+    const { nodeIds, report } = wire.ProbeBackupTargetResponse.decode(response);
+    if (!report) return { nodeIds };
+    const { warnings, keptMs, isEncrypted } = report;
+    return {
+      nodeIds,
+      report: { warnings: warnings ?? [], keptMs: keptMs ?? 0, isEncrypted: isEncrypted ?? false },
+    };
   }
 
   async start(setting: BackupSetting): Promise<void> {

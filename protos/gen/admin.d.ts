@@ -932,6 +932,9 @@ export namespace kvorum {
 
                 /** ContinuousBackup gaps */
                 gaps?: (kvorum.admin.v1.IRestoreGap[]|null);
+
+                /** ContinuousBackup recipients */
+                recipients?: (string[]|null);
             }
 
             /** Represents a ContinuousBackup. */
@@ -969,6 +972,9 @@ export namespace kvorum {
 
                 /** ContinuousBackup gaps. */
                 public gaps: kvorum.admin.v1.IRestoreGap[];
+
+                /** ContinuousBackup recipients. */
+                public recipients: string[];
 
                 /**
                  * Encodes the specified ContinuousBackup message. Does not implicitly {@link kvorum.admin.v1.ContinuousBackup.verify|verify} messages.
@@ -1132,6 +1138,9 @@ export namespace kvorum {
 
                 /** ProbeBackupTargetResponse nodeIds */
                 nodeIds?: (string[]|null);
+
+                /** ProbeBackupTargetResponse report */
+                report?: (kvorum.admin.v1.IBackupTargetReport|null);
             }
 
             /** Represents a ProbeBackupTargetResponse. */
@@ -1145,6 +1154,9 @@ export namespace kvorum {
 
                 /** ProbeBackupTargetResponse nodeIds. */
                 public nodeIds: string[];
+
+                /** ProbeBackupTargetResponse report. */
+                public report?: (kvorum.admin.v1.IBackupTargetReport|null);
 
                 /**
                  * Encodes the specified ProbeBackupTargetResponse message. Does not implicitly {@link kvorum.admin.v1.ProbeBackupTargetResponse.verify|verify} messages.
@@ -1163,6 +1175,56 @@ export namespace kvorum {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.ProbeBackupTargetResponse;
+            }
+
+            /** Properties of a BackupTargetReport. */
+            interface IBackupTargetReport {
+
+                /** BackupTargetReport warnings */
+                warnings?: (string[]|null);
+
+                /** BackupTargetReport keptMs */
+                keptMs?: (number|null);
+
+                /** BackupTargetReport isEncrypted */
+                isEncrypted?: (boolean|null);
+            }
+
+            /** Represents a BackupTargetReport. */
+            class BackupTargetReport implements IBackupTargetReport {
+
+                /**
+                 * Constructs a new BackupTargetReport.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.IBackupTargetReport);
+
+                /** BackupTargetReport warnings. */
+                public warnings: string[];
+
+                /** BackupTargetReport keptMs. */
+                public keptMs: number;
+
+                /** BackupTargetReport isEncrypted. */
+                public isEncrypted: boolean;
+
+                /**
+                 * Encodes the specified BackupTargetReport message. Does not implicitly {@link kvorum.admin.v1.BackupTargetReport.verify|verify} messages.
+                 * @param message BackupTargetReport message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.IBackupTargetReport, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a BackupTargetReport message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns BackupTargetReport
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.BackupTargetReport;
             }
 
             /** Properties of a StartBackupRequest. */

@@ -2483,6 +2483,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {string|null} [problem] ContinuousBackup problem
                  * @property {number|null} [problemSinceMs] ContinuousBackup problemSinceMs
                  * @property {Array.<kvorum.admin.v1.IRestoreGap>|null} [gaps] ContinuousBackup gaps
+                 * @property {Array.<string>|null} [recipients] ContinuousBackup recipients
                  */
 
                 /**
@@ -2495,6 +2496,7 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 function ContinuousBackup(properties) {
                     this.gaps = [];
+                    this.recipients = [];
                     if (properties)
                         for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                             if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -2574,6 +2576,14 @@ export const kvorum = $root.kvorum = (() => {
                 ContinuousBackup.prototype.gaps = $util.emptyArray;
 
                 /**
+                 * ContinuousBackup recipients.
+                 * @member {Array.<string>} recipients
+                 * @memberof kvorum.admin.v1.ContinuousBackup
+                 * @instance
+                 */
+                ContinuousBackup.prototype.recipients = $util.emptyArray;
+
+                /**
                  * Encodes the specified ContinuousBackup message. Does not implicitly {@link kvorum.admin.v1.ContinuousBackup.verify|verify} messages.
                  * @function encode
                  * @memberof kvorum.admin.v1.ContinuousBackup
@@ -2608,6 +2618,9 @@ export const kvorum = $root.kvorum = (() => {
                     if (message.gaps != null && message.gaps.length)
                         for (let i = 0; i < message.gaps.length; ++i)
                             $root.kvorum.admin.v1.RestoreGap.encode(message.gaps[i], writer.uint32(/* id 9, wireType 2 =*/74).fork(), q + 1).ldelim();
+                    if (message.recipients != null && message.recipients.length)
+                        for (let i = 0; i < message.recipients.length; ++i)
+                            writer.uint32(/* id 20, wireType 2 =*/162).string(message.recipients[i]);
                     return writer;
                 };
 
@@ -2681,6 +2694,12 @@ export const kvorum = $root.kvorum = (() => {
                                 if (!(message.gaps && message.gaps.length))
                                     message.gaps = [];
                                 message.gaps.push($root.kvorum.admin.v1.RestoreGap.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
+                        case 20: {
+                                if (!(message.recipients && message.recipients.length))
+                                    message.recipients = [];
+                                message.recipients.push(reader.string());
                                 break;
                             }
                         default:
@@ -3087,6 +3106,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @memberof kvorum.admin.v1
                  * @interface IProbeBackupTargetResponse
                  * @property {Array.<string>|null} [nodeIds] ProbeBackupTargetResponse nodeIds
+                 * @property {kvorum.admin.v1.IBackupTargetReport|null} [report] ProbeBackupTargetResponse report
                  */
 
                 /**
@@ -3114,6 +3134,14 @@ export const kvorum = $root.kvorum = (() => {
                 ProbeBackupTargetResponse.prototype.nodeIds = $util.emptyArray;
 
                 /**
+                 * ProbeBackupTargetResponse report.
+                 * @member {kvorum.admin.v1.IBackupTargetReport|null|undefined} report
+                 * @memberof kvorum.admin.v1.ProbeBackupTargetResponse
+                 * @instance
+                 */
+                ProbeBackupTargetResponse.prototype.report = null;
+
+                /**
                  * Encodes the specified ProbeBackupTargetResponse message. Does not implicitly {@link kvorum.admin.v1.ProbeBackupTargetResponse.verify|verify} messages.
                  * @function encode
                  * @memberof kvorum.admin.v1.ProbeBackupTargetResponse
@@ -3132,6 +3160,8 @@ export const kvorum = $root.kvorum = (() => {
                     if (message.nodeIds != null && message.nodeIds.length)
                         for (let i = 0; i < message.nodeIds.length; ++i)
                             writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeIds[i]);
+                    if (message.report != null && Object.hasOwnProperty.call(message, "report"))
+                        $root.kvorum.admin.v1.BackupTargetReport.encode(message.report, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
                     return writer;
                 };
 
@@ -3175,6 +3205,10 @@ export const kvorum = $root.kvorum = (() => {
                                 message.nodeIds.push(reader.string());
                                 break;
                             }
+                        case 2: {
+                                message.report = $root.kvorum.admin.v1.BackupTargetReport.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
                         default:
                             reader.skipType(tag & 7, long);
                             break;
@@ -3189,6 +3223,147 @@ export const kvorum = $root.kvorum = (() => {
                 };
 
                 return ProbeBackupTargetResponse;
+            })();
+
+            v1.BackupTargetReport = (function() {
+
+                /**
+                 * Properties of a BackupTargetReport.
+                 * @memberof kvorum.admin.v1
+                 * @interface IBackupTargetReport
+                 * @property {Array.<string>|null} [warnings] BackupTargetReport warnings
+                 * @property {number|null} [keptMs] BackupTargetReport keptMs
+                 * @property {boolean|null} [isEncrypted] BackupTargetReport isEncrypted
+                 */
+
+                /**
+                 * Constructs a new BackupTargetReport.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a BackupTargetReport.
+                 * @implements IBackupTargetReport
+                 * @constructor
+                 * @param {kvorum.admin.v1.IBackupTargetReport=} [properties] Properties to set
+                 */
+                function BackupTargetReport(properties) {
+                    this.warnings = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * BackupTargetReport warnings.
+                 * @member {Array.<string>} warnings
+                 * @memberof kvorum.admin.v1.BackupTargetReport
+                 * @instance
+                 */
+                BackupTargetReport.prototype.warnings = $util.emptyArray;
+
+                /**
+                 * BackupTargetReport keptMs.
+                 * @member {number} keptMs
+                 * @memberof kvorum.admin.v1.BackupTargetReport
+                 * @instance
+                 */
+                BackupTargetReport.prototype.keptMs = 0;
+
+                /**
+                 * BackupTargetReport isEncrypted.
+                 * @member {boolean} isEncrypted
+                 * @memberof kvorum.admin.v1.BackupTargetReport
+                 * @instance
+                 */
+                BackupTargetReport.prototype.isEncrypted = false;
+
+                /**
+                 * Encodes the specified BackupTargetReport message. Does not implicitly {@link kvorum.admin.v1.BackupTargetReport.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.BackupTargetReport
+                 * @static
+                 * @param {kvorum.admin.v1.IBackupTargetReport} message BackupTargetReport message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                BackupTargetReport.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.warnings != null && message.warnings.length)
+                        for (let i = 0; i < message.warnings.length; ++i)
+                            writer.uint32(/* id 1, wireType 2 =*/10).string(message.warnings[i]);
+                    if (message.keptMs != null && Object.hasOwnProperty.call(message, "keptMs"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.keptMs);
+                    if (message.isEncrypted != null && Object.hasOwnProperty.call(message, "isEncrypted"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).bool(message.isEncrypted);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a BackupTargetReport message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.BackupTargetReport
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.BackupTargetReport} BackupTargetReport
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                BackupTargetReport.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.BackupTargetReport();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                if (!(message.warnings && message.warnings.length))
+                                    message.warnings = [];
+                                message.warnings.push(reader.string());
+                                break;
+                            }
+                        case 2: {
+                                message.keptMs = $number(reader.uint64());
+                                break;
+                            }
+                        case 3: {
+                                message.isEncrypted = reader.bool();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return BackupTargetReport;
             })();
 
             v1.StartBackupRequest = (function() {

@@ -105,6 +105,7 @@ function encodeBackup(backup: BackupStatus): kvorum.admin.v1.IContinuousBackup {
   return {
     ...same,
     encrypted: isEncrypted,
+    recipients: [...(backup.recipients ?? [])],
     restorable: restorable ?? null,
     lastFull: lastFull ?? null,
     problem: problem?.message ?? '',

@@ -20,8 +20,11 @@ export function continuousBackupMethods(
   if (backup === undefined) return {};
   return {
     ProbeBackupTarget: authorized(async (request, deadline) => {
-      const nodeIds = [...(await backup.probe(decodeProbe(request), deadline))];
-      return wire.ProbeBackupTargetResponse.encode({ nodeIds }).finish();
+      const { nodeIds, report } = await backup.probe(decodeProbe(request), deadline);
+      return wire.ProbeBackupTargetResponse.encode({
+        nodeIds: [...nodeIds],
+        report: report ? { ...report, warnings: [...report.warnings] } : null,
+      }).finish();
     }),
     StartBackup: authorized(async (request, deadline) => {
       await backup.start(decodeSetting(request), deadline);

@@ -4,6 +4,7 @@
  */
 import { BackupTargetError } from '../../api/index.ts';
 import type { BackupProbe, BackupStatus, ContinuousBackupPort, Gateway } from '../../api/index.ts';
+import type { ProbeResult, TargetReport } from '../../api/index.ts';
 import type { ClusterId, LogIndex, MonotonicMs, NodeId, Term } from '../../base/brand.ts';
 import type { LogStore, RaftNode } from '../../raft/index.ts';
 import type { BackupSetting, DiskStatus, KvStateMachine } from '../../storage/index.ts';
@@ -123,10 +124,17 @@ export class ContinuousBackup implements ContinuousBackupPort {
     this.update();
   }
 
-  async probe({ target, id, removes }: BackupProbe, deadline: MonotonicMs): Promise<string[]> {
+  async probe({ target, id, removes }: BackupProbe, deadline: MonotonicMs): Promise<ProbeResult> {
     const name = `${id}-${this.#deps.nodeId}`;
-    const names = await this.#probe({ target, recipients: [] }, { name, removes }, deadline);
-    return names.flatMap((each) => (each.startsWith(`${id}-`) ? each.slice(id.length + 1) : []));
+    const { names, report } = await this.#probe(
+      { target, recipients: [] },
+      { name, removes },
+      deadline,
+    );
+    const nodeIds = names.flatMap((each) =>
+      each.startsWith(`${id}-`) ? each.slice(id.length + 1) : [],
+    );
+    return { nodeIds, report };
   }
 
   async start(setting: BackupSetting, deadline: MonotonicMs): Promise<void> {
@@ -143,12 +151,13 @@ export class ContinuousBackup implements ContinuousBackupPort {
     place: Place,
     probe: { readonly name: string; readonly removes: boolean },
     deadline: MonotonicMs,
-  ): Promise<readonly string[]> {
+  ): Promise<{ readonly names: readonly string[]; readonly report: TargetReport | undefined }> {
     const timeoutMs = Math.max(0, deadline - this.#deps.clock.monotonic() - responseMs);
     return await this.#calls.run(place.target, { timeoutMs }, async (signal) => {
       const repository = await this.#open(place);
       try {
-        return await repository.probe(probe, signal);
+        const report = probe.removes ? undefined : await repository.inspect?.(signal);
+        return { names: await repository.probe(probe, signal), report };
       } finally {
         repository.close();
       }

@@ -33,6 +33,7 @@ export function describeBackup(state: BackupState, clusterId: string): BackupSta
     everyMs,
     keepMs,
     isEncrypted: recipients.length > 0,
+    recipients,
     restorable: logEnd.index > (full?.index ?? 0) ? logEnd : full,
     lastFull: full,
     problem,

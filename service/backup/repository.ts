@@ -1,4 +1,5 @@
 /** The port through which a node reaches this cluster's folder of a backup repository. */
+import type { TargetReport } from '../../api/index.ts';
 import type { ClusterId } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Entry } from '../../raft/index.ts';
@@ -46,6 +47,8 @@ export interface BackupRepository {
     probe: { readonly name: string; readonly removes: boolean },
     signal: AbortSignal,
   ): Promise<readonly string[]>;
+  /** Absent if the target is simulated. */
+  inspect?(signal: AbortSignal): Promise<TargetReport>;
   close(): void;
 }
 

@@ -127,6 +127,7 @@ const packages: Readonly<Record<string, Allowed>> = {
     'playwright-core',
     'commander',
     'fast-check',
+    'libsql',
     'classic-level',
     '@deno/kv',
     '@peculiar/x509',
@@ -152,7 +153,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   'storage/engine': ['zlib'],
   // crypto only to hash: applying must be deterministic.
   'storage/kv': ['buffer', 'crypto', 'zlib'],
-  backup: ['crypto', 'fs', 'path', 'stream', 'util', 'zlib'],
+  backup: ['crypto', 'fs', 'path', 'stream', 'tls', 'util', 'zlib'],
   net: ['crypto', 'dns', 'events', 'net', 'tls'],
   service: ['crypto'],
   rpc: ['crypto', 'net', 'tls'],

@@ -134,6 +134,7 @@ function decodeBackup(backup: kvorum.admin.v1.IContinuousBackup): BackupStatus {
     everyMs: requireCount(backup.everyMs ?? 0),
     keepMs: requireCount(backup.keepMs ?? 0),
     isEncrypted: backup.encrypted ?? false,
+    recipients: backup.recipients ?? [],
     restorable: restorable ? decodePoint(restorable) : undefined,
     lastFull: lastFull ? decodePoint(lastFull) : undefined,
     problem: problem ? { message: problem, sinceMs: requireCount(problemSinceMs ?? 0) } : undefined,

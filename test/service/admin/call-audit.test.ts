@@ -63,7 +63,7 @@ function setUp() {
     continuousBackup: {
       start: succeed,
       stop: succeed,
-      probe: async () => await Promise.resolve([]),
+      probe: async () => await Promise.resolve({ nodeIds: [] }),
     },
     compaction: {
       request: () => undefined,
