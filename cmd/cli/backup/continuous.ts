@@ -1,25 +1,20 @@
 /** Actions of `backup start` and `backup stop`. */
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
-import { backupLimits } from '../../../api/index.ts';
+import type { ProbeResult, TargetReport } from '../../../api/index.ts';
 import { KvorumError } from '../../../base/errors.ts';
+import { encodeKey } from '../../../storage/kv/model/index.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import type { ExitCode } from '../../exit-codes.ts';
-import { parseDuration } from '../../input/duration.ts';
-import { valuesOf } from '../../input/parsed.ts';
 import { expandHome } from '../../input/path.ts';
 import { findCluster } from '../cluster/status.ts';
 import { CommandError, UsageError } from '../errors.ts';
 import type { BackupContext } from './context.ts';
 import { backupToJson, describePoint, describeSetting } from './continuous-status.ts';
-import { readRecipients } from './inputs.ts';
+import { completeSetting, readGiven } from './start-setting.ts';
+import type { SettingOptions } from './start-setting.ts';
 
-export type StartOptions = {
-  readonly every: string;
-  readonly keep: string;
-  readonly encryptTo?: readonly string[];
-  readonly dryRun?: boolean;
-};
+export type StartOptions = SettingOptions & { readonly dryRun?: boolean };
 
 type ReachedNode = { readonly id: string; readonly name: string; readonly endpoint: string };
 
@@ -31,12 +26,9 @@ export async function startBackup(
   const { client, output, options, io, signal, onSending } = context;
   requireWholeCluster(context);
   const target = readTarget(text);
-  const range = { min: backupLimits.periodMsMin };
-  const { every: everyMs, keep: keepMs } = valuesOf({
-    every: parseDuration(raw.every, range),
-    keep: parseDuration(raw.keep, range),
-  });
-  const recipients = await readRecipients(raw.encryptTo ?? [], io);
+  const given = await readGiven(raw, io);
+  // After a strong read, some node has applied the current setting, even if all have just restarted.
+  if (raw.dryRun !== true) await client.read([encodeKey([''])], { consistency: 'strong' });
 
   const endpoints = new Map<string, string>();
   const status: typeof client.status = async (endpoint) => {
@@ -52,8 +44,20 @@ export async function startBackup(
       output.note(`${name} does not respond, so it could not try the target`);
     } else if (standing !== undefined) nodes.push({ id: own.nodeId, name, endpoint });
   }
-  await tryTarget(context, target, nodes);
+  const reports = await tryTarget(context, target, nodes);
+  const before = view.members
+    .flatMap((member) => member.status ?? [])
+    .toSorted((a, b) => b.appliedIndex - a.appliedIndex)[0]?.backup;
+  const { setting, missing } = completeSetting(
+    given,
+    before,
+    before?.target === target ? undefined : reports[0],
+  );
+  if (missing.length > 0 && raw.dryRun !== true) throw new UsageError(missing.join('; '));
+  for (const warning of new Set([...reports.flatMap(({ warnings }) => warnings), ...missing]))
+    io.writeError(`warning: ${warning}\n`);
 
+  const { everyMs, keepMs, recipients } = setting;
   const shown = { target, everyMs, keepMs, isEncrypted: recipients.length > 0 };
   const triedOn = nodes.map(({ name }) => name);
   const json = { ok: true, target, everyMs, keepMs, encrypted: shown.isEncrypted, triedOn };
@@ -65,12 +69,8 @@ export async function startBackup(
   signal.throwIfAborted();
   onSending('backup');
   await client.continuousBackup.start({ target, everyMs, keepMs, recipients });
-  const before = view.leader?.backup;
   if (before !== undefined && before.target !== target) {
     output.note(`the backups in ${before.target} stay there, and no longer expire`);
-  }
-  if (before?.isEncrypted === true && !shown.isEncrypted) {
-    output.note('backups were encrypted until now; pass --encrypt-to to keep it so');
   }
   await output.printResult(`backing up to ${describeSetting(shown)}`, json);
   return exitCodes.done;
@@ -116,20 +116,22 @@ async function tryTarget(
   { client, signal }: BackupContext,
   target: string,
   nodes: readonly ReachedNode[],
-): Promise<void> {
+): Promise<readonly TargetReport[]> {
   const id = randomBytes(8).toString('hex');
-  const probe = async ({ endpoint }: ReachedNode, removes: boolean): Promise<readonly string[]> =>
+  const probe = async ({ endpoint }: ReachedNode, removes: boolean): Promise<ProbeResult> =>
     await client.continuousBackup.probe(endpoint, { target, id, removes });
   const written: ReachedNode[] = [];
+  const reports: TargetReport[] = [];
   try {
     for (const node of nodes) {
       signal.throwIfAborted();
-      const seen = await probe(node, false).catch((error: unknown) => {
+      const { nodeIds: seen, report } = await probe(node, false).catch((error: unknown) => {
         if (!(error instanceof KvorumError) || error.code !== 'BACKUP_TARGET') throw error;
         throw refusal(`${node.name} cannot use the target: ${error.message}`);
       });
       const unseen = written.find((other) => !seen.includes(other.id));
       written.push(node);
+      if (report !== undefined) reports.push(report);
       if (unseen === undefined) continue;
       const advice = target.startsWith('/')
         ? 'mount one network file system there on every node, or use s3://'
@@ -138,6 +140,7 @@ async function tryTarget(
         `the nodes do not share ${target}: ${node.name} does not see what ${unseen.name} wrote there; ${advice}`,
       );
     }
+    return reports;
   } finally {
     // A probe that stays is empty and harmless.
     await Promise.allSettled(written.map(async (node) => await probe(node, true)));

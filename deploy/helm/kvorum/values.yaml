@@ -54,8 +54,9 @@ tls:
 backup:
   # s3://BUCKET/PREFIX, or a directory under /backups.
   target: ''
-  every: 24h
-  keep: 7d
+  # These three keep the cluster's setting while they are empty. At first that is 24h, 7d and no encryption.
+  every: ''
+  keep: ''
   # Public age keys.
   encryptTo: []
   # For S3: a Secret whose keys become the nodes' AWS_* variables.

@@ -39,8 +39,12 @@ spec:
             - start-backup
           args:
             - {{ quote $backup.target }}
-            - {{ printf "--every=%s" $backup.every | quote }}
-            - {{ printf "--keep=%s" $backup.keep | quote }}
+            {{- with $backup.every }}
+            - {{ printf "--every=%s" . | quote }}
+            {{- end }}
+            {{- with $backup.keep }}
+            - {{ printf "--keep=%s" . | quote }}
+            {{- end }}
             {{- range $backup.encryptTo }}
             - --encrypt-to={{ . }}
             {{- end }}

@@ -31,7 +31,7 @@ function cluster(): FakeClient {
   const client = new FakeClient();
   for (const name of names) client.statuses.set(addressOf(name), sampleStatus(name));
   client.statuses.set(addressOf('n1'), sampleLeader());
-  client.continuousBackup.probe.mockResolvedValue(names.map(idOf));
+  client.continuousBackup.probe.mockResolvedValue({ nodeIds: names.map(idOf) });
   return client;
 }
 
@@ -75,7 +75,9 @@ test('start tries the target on every node that responds, and stores it in one f
 test('start refuses a directory that each node has for itself', async () => {
   const client = cluster();
   const { probe, start } = client.continuousBackup;
-  probe.mockImplementation(async (endpoint) => await Promise.resolve([idOf(endpoint.slice(0, 2))]));
+  probe.mockImplementation(
+    async (endpoint) => await Promise.resolve({ nodeIds: [idOf(endpoint.slice(0, 2))] }),
+  );
   const { code, stderr } = await run('backup start /var/backups', client);
   expect(stderr).toContain('do not share /var/backups: n2 does not see what n1 wrote there');
   expect([code, start.mock.calls]).toEqual([1, []]);
@@ -85,7 +87,9 @@ test('start names the node that cannot write, and a dry run changes nothing', as
   const client = cluster();
   const { probe, start } = client.continuousBackup;
   expect((await run('backup start /b --dry-run', client)).stdout).toMatch(/^n1, n2, n3 can write/);
-  probe.mockResolvedValueOnce([]).mockRejectedValueOnce(new BackupTargetError('it is read-only'));
+  probe
+    .mockResolvedValueOnce({ nodeIds: [] })
+    .mockRejectedValueOnce(new BackupTargetError('it is read-only'));
   const { stderr } = await run('backup start /b', client);
   expect(stderr).toContain('n2 cannot use the target: it is read-only');
   expect(start).not.toHaveBeenCalled();
@@ -98,6 +102,7 @@ test.each([
   ['/b --encrypt-to AGE-SECRET-KEY-1hunter2', 'private key'],
   ['/b --every 24', 'needs a unit'],
   ['/b --keep 0', 'at least 1s'],
+  ['/b --no-encrypt --encrypt-to k', 'exclude each other'],
   ['/b --db shop', 'every database'],
   ['-', 'must be a directory'],
 ])('start %s is a usage error that shows no secret', async (args, message) => {
@@ -142,4 +147,43 @@ test('status without a leader shows what a follower knows, and stop says what is
   client.statuses.set(addressOf('n1'), { ...sampleLeader(), backup });
   expect((await run('backup stop', client)).stdout).toMatch(/is off; s3:..b.p restores up to 2023/);
   expect(client.continuousBackup.stop).toHaveBeenCalledOnce();
+});
+
+test.each([
+  ['s3://b/p --every 1h', { everyMs: 3_600_000 }],
+  ['s3://b/p --keep 1h', { keepMs: 3_600_000 }],
+  ['s3://b/p --no-encrypt', { recipients: [] }],
+  ['/other', { target: '/other' }],
+])('start %s keeps the rest of the newest setting', async (args, change) => {
+  const client = cluster();
+  const setting = { target: 's3://b/p', everyMs: 5000, keepMs: 9e9, recipients: ['age1a'] };
+  const status = sampleStatus('n2', {
+    backup: { ...backup, ...setting },
+    appliedIndex: asLogIndex(101),
+  });
+  client.statuses.set(addressOf('n2'), decodeStatusResponse(encodeStatus(status)));
+  await run(`backup start ${args}`, client);
+  expect(client.readOptions).toEqual([{ consistency: 'strong' }]);
+  expect(client.continuousBackup.start.mock.calls).toEqual([[{ ...setting, ...change }]]);
+});
+
+test('start asks for the keys if a node of 0.2.0 does not report them', async () => {
+  const client = cluster();
+  client.statuses.set(addressOf('n1'), { ...sampleLeader(), backup });
+  const { code, stderr } = await run('backup start s3://b/p', client);
+  expect([code, stderr]).toEqual([2, expect.stringContaining('--encrypt-to or --no-encrypt')]);
+  expect(client.continuousBackup.start).not.toHaveBeenCalled();
+});
+
+test.each([
+  ['--no-encrypt', 2, /pass --keep/],
+  ['--keep 1d', 2, /pass --encrypt-to/],
+  ['--dry-run', 0, /risky.*pass --keep.*pass --encrypt-to/s],
+  ['--keep 1d --no-encrypt', 0, /^warning: risky\n$/],
+])('after a stop, start %s heeds what the target shows', async (args, expected, message) => {
+  const client = cluster();
+  const report = { warnings: ['risky'], keptMs: 9e9, isEncrypted: true };
+  client.continuousBackup.probe.mockResolvedValue({ nodeIds: names.map(idOf), report });
+  const { code, stderr } = await run(`backup start /b ${args}`, client);
+  expect([code, stderr]).toEqual([expected, expect.stringMatching(message)]);
 });
