@@ -51,6 +51,15 @@ export function encodeCatalogCommand(command: CatalogCommand | ClearDatabaseComm
       return { createDatabase: { id: bytesOfUuid(command.id), name: command.name } };
     case 'dropDatabase':
       return { dropDatabase: { id: bytesOfUuid(command.id) } };
+    case 'replaceDatabase':
+      return {
+        replaceDatabase: {
+          id: command.id === '' ? null : bytesOfUuid(command.id),
+          copyId: bytesOfUuid(command.copyId),
+          keptId: bytesOfUuid(command.keptId),
+          keptName: command.keptName,
+        },
+      };
     case 'clearDatabase': {
       const { term, database, keys, isLast } = command;
       return { clearDatabase: { term, database, keys: keys.map(bytesOfText), last: isLast } };
@@ -84,6 +93,16 @@ export function decodeCatalogCommand(
     return { kind: 'createDatabase', id: uuidOf(id), name: name ?? '' };
   }
   if (dropDatabase) return { kind: 'dropDatabase', id: uuidOf(dropDatabase.id) };
+  if (message.replaceDatabase) {
+    const { id, copyId, keptId, keptName } = message.replaceDatabase;
+    return {
+      kind: 'replaceDatabase',
+      id: id?.length ? uuidOf(id) : '',
+      copyId: uuidOf(copyId),
+      keptId: uuidOf(keptId),
+      keptName: keptName ?? '',
+    };
+  }
   if (clearDatabase) {
     const { term, database, keys, last } = clearDatabase;
     if (!isCount(term ?? 0)) throw malformed('a term that is not a safe integer');

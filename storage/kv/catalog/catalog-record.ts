@@ -5,6 +5,7 @@
  *     staged database:   uuid  "staged"  createdAt  name  beganAt  nextStep  activeAt
  *     token:             "a" | "f" | "r"  database  createdAt  SHA-256 in hex  label in base64url (may be empty)
  *     retired token id:  log time of retirement
+ *     slot assignment:   slot  since
  *     counter:           number of the newest database
  */
 import { createHash } from 'node:crypto';
@@ -13,9 +14,16 @@ import { asWallMs, isCount } from '../../../base/brand.ts';
 import { CorruptionError } from '../../errors.ts';
 import type { TokenKind } from '../model/catalog-command.ts';
 import { isUuid } from './catalog-codec.ts';
-import { asBuffer, bytesOfText, databasesPrefix, idOfTokenKey } from '../model/keyspace.ts';
+import {
+  asBuffer,
+  bytesOfText,
+  databasesPrefix,
+  idOfTokenKey,
+  slotsPrefix,
+} from '../model/keyspace.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
+import type { Assignment } from './slots.ts';
 
 export type Database = {
   /** Starts at 1; never reused. */
@@ -87,6 +95,18 @@ export function decodeDatabase(key: KeyText, text: RecordText): Database {
     isDropped: state === 'dropped',
     ...(state === 'staged' && { load: { beganAt, nextStep, activeAt } }),
   };
+}
+
+export function encodeAssignment({ slot, since }: Assignment): RecordText {
+  return `${slot} ${since}`;
+}
+
+/** Returns the database's number too. */
+export function decodeAssignment(key: KeyText, text: RecordText): readonly [number, Assignment] {
+  const bytes = asBuffer(bytesOfText(key.slice(slotsPrefix.length)));
+  const [slot, since, ...rest] = text.split(' ');
+  if (bytes.length !== 4 || rest.length > 0) throw malformed('slot assignment');
+  return [bytes.readUInt32BE(), { slot: decodeNumber(slot), since: decodeNumber(since) }];
 }
 
 export function encodeToken({ tokenKind, database, createdAt, hash, label }: Token): RecordText {

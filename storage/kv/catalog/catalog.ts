@@ -16,11 +16,14 @@ import type {
   CatalogCommand,
   CatalogResult,
   ClearDatabaseCommand,
+  Replacement,
 } from '../model/catalog-command.ts';
 import {
+  decodeAssignment,
   decodeCounter,
   decodeDatabase,
   decodeToken,
+  encodeAssignment,
   encodeCounter,
   encodeDatabase,
   encodeToken,
@@ -38,6 +41,8 @@ import {
   idOfTokenKey,
   metaCatalogKey,
   retiredTokenKey,
+  slotKey,
+  slotsPrefix,
   tokenKey,
   tokensPrefix,
 } from '../model/keyspace.ts';
@@ -45,6 +50,8 @@ import type { RecordText } from '../model/record.ts';
 import { forEachRecord } from '../read/engine-scan.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { pageAfter } from '../search.ts';
+import { Slots } from './slots.ts';
+import type { Assignment } from './slots.ts';
 
 /** Excludes the default database; includes dropped ones that are not yet cleared. */
 const databasesMax = 10_000;
@@ -58,6 +65,7 @@ export interface CatalogReads {
   /** Increases with every change. */
   readonly version: number;
   readonly hasAdminToken: boolean;
+  readonly slots: Slots;
   /** Returns up to `countMax` live databases after `name`, sorted by name. Excludes the default database. */
   databasesAfter(name: string, countMax: number): readonly Database[];
   /** Finds a live database other than the default. */
@@ -89,6 +97,7 @@ export class Catalog implements CatalogReads {
   readonly #tokens = new Map<string, Token>();
   readonly #tokenByHash = new Map<string, Token>();
   readonly #limits: { readonly databasesMax: number; readonly tokensMax: number };
+  #slots = new Slots();
   #adminCount = 0;
   #newest = 0;
   #version = 0;
@@ -107,7 +116,16 @@ export class Catalog implements CatalogReads {
     await forEachRecord(engine, tokensPrefix, (key, text) => {
       catalog.#putToken(decodeToken(key, text));
     });
+    const assignments = new Map<number, Assignment>();
+    await forEachRecord(engine, slotsPrefix, (key, text) => {
+      assignments.set(...decodeAssignment(key, text));
+    });
+    catalog.#slots = new Slots(assignments);
     return catalog;
+  }
+
+  get slots(): Slots {
+    return this.#slots;
   }
 
   get version(): number {
@@ -218,6 +236,8 @@ export class Catalog implements CatalogReads {
         return this.#createDatabase(command, at);
       case 'dropDatabase':
         return this.#dropDatabase(command.id);
+      case 'replaceDatabase':
+        return this.#replaceDatabase(command, at);
       case 'clearDatabase':
         return this.#clearDatabase(command, at);
       case 'createToken':
@@ -257,6 +277,36 @@ export class Catalog implements CatalogReads {
     return effectsOf('done', id, this.#store({ ...database, isDropped: true, load: undefined }));
   }
 
+  #replaceDatabase({ id, copyId, keptId, keptName }: Replacement, at: ApplyPosition): Effects {
+    const target = id === '' ? 0 : this.findById(id)?.number;
+    const copy = this.findById(copyId)?.number;
+    const same = this.#databases.get(this.#byId.get(keptId) ?? 0);
+    if (same !== undefined) {
+      const isRetry =
+        copy === undefined && same.name === keptName && this.#slots.replacedAt(same.number) > 0;
+      return effectsOf(isRetry ? 'done' : 'exists', keptId);
+    }
+    if (target === undefined) return effectsOf('notFound', id);
+    if (copy === undefined || copy === target) return effectsOf('notFound', copyId);
+    const created = this.#createDatabase({ id: keptId, name: keptName }, at);
+    const kept = this.#byId.get(keptId);
+    if (kept === undefined) return created;
+    const from = (database: number): Assignment => ({
+      slot: this.#slots.of(database),
+      since: at.index,
+    });
+    // The copy takes the new database's slot, which is empty, so dropping it deletes only its tokens.
+    const moves = new Map([
+      [target, from(copy)],
+      [kept, from(target)],
+      [copy, from(kept)],
+    ]);
+    this.#slots = this.#slots.with(moves);
+    const writes = new Map([...created.writes, ...this.#dropDatabase(copyId).writes]);
+    for (const [database, moved] of moves) writes.set(slotKey(database), encodeAssignment(moved));
+    return effectsOf('done', keptId, writes);
+  }
+
   #clearDatabase(
     { term, database, keys, isLast }: ClearDatabaseCommand,
     at: ApplyPosition,
@@ -266,7 +316,7 @@ export class Catalog implements CatalogReads {
       return this.#dropDatabase(found.id);
     if (term !== at.term || found?.isDropped !== true) return effectsOf('notFound', '');
     const writes = new Map<KeyText, RecordText | undefined>();
-    const prefixes = databasePrefixes(database);
+    const prefixes = databasePrefixes(this.#slots.of(database));
     for (const key of keys) {
       const token = key.startsWith(tokensPrefix) ? this.#tokens.get(idOfTokenKey(key)) : undefined;
       if (token?.database === database) this.#removeToken(token);
@@ -277,6 +327,10 @@ export class Catalog implements CatalogReads {
       this.#databases.delete(database);
       this.#byId.delete(found.id);
       writes.set(databaseKey(database), undefined);
+      if (this.#slots.replacedAt(database) > 0) {
+        this.#slots = this.#slots.with(new Map([[database, undefined]]));
+        writes.set(slotKey(database), undefined);
+      }
     }
     return effectsOf('done', found.id, writes);
   }

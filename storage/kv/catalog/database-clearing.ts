@@ -20,6 +20,7 @@ export type ClearingStep = {
 };
 
 type Source = {
+  readonly slot: number;
   readonly view: Pick<StateView, 'scanStored'>;
   readonly find: FindRecord;
   readonly tokenKeysOf: (countMax: number) => readonly KeyText[];
@@ -40,7 +41,7 @@ export class DatabaseClearing {
     const resumed = this.#resumeAfter(database, source.find);
     try {
       for (const after of new Set([resumed, ''])) {
-        const keys = await findKeys(database, after, source.view);
+        const keys = await findKeys(source.slot, after, source.view);
         const last = keys.at(-1);
         this.#previous = last === undefined ? undefined : { database, after, last };
         if (last !== undefined) return { database, keys, isLast: false };
@@ -62,11 +63,11 @@ export class DatabaseClearing {
 }
 
 async function findKeys(
-  database: number,
+  slot: number,
   after: KeyText,
   view: Source['view'],
 ): Promise<readonly KeyText[]> {
-  for (const prefix of databasePrefixes(database)) {
+  for (const prefix of databasePrefixes(slot)) {
     // The prefix is never a key itself, and keys are latin1.
     const span = { start: `${after > prefix ? after : prefix}\0`, end: `${prefix}\u0100` };
     if (span.start >= span.end) continue;

@@ -37,7 +37,8 @@ export async function* readForLoad(
       yield { action: { kind: 'records', chunk }, entries: page.length };
     }
     for await (const action of readBlobs(machine, view, database)) yield { action, entries: 0 };
-    const queues = { start: queuesPrefix(database), end: queuesPrefix(database + 1) };
+    const slot = machine.catalog.slots.of(database);
+    const queues = { start: queuesPrefix(slot), end: queuesPrefix(slot + 1) };
     for await (const page of pagesOf(view.scanStored(queues))) {
       const chunk = encodeRecords(
         page.map(({ key, record }) => [queuesPrefix(0) + key.slice(queuesPrefixBytes), record]),
@@ -62,7 +63,7 @@ export async function countOverdue(
     for await (const page of pagesOf(view.scanStored({ start: expiryPrefix, end }))) {
       for (const { key } of page) {
         const dataKey = asBuffer(bytesOfText(decodeExpiryKey(key).dataKey));
-        const database = dataKey.readUInt32BE(1);
+        const database = machine.catalog.slots.ownerOf(dataKey.readUInt32BE(1));
         const isLive = database === 0 || machine.catalog.find(database) !== undefined;
         if (!isLive || database !== (only ?? database)) continue;
         if (machine.get(database, dataKey.subarray(userDataPrefixBytes)) !== undefined) count += 1;
@@ -79,7 +80,8 @@ async function* readBlobs(
   view: ReadView,
   database: number,
 ): AsyncGenerator<LoadAction> {
-  const [start, end] = [ownerKey(userDataPrefix(database)), ownerKey(userDataPrefix(database + 1))];
+  const slot = machine.catalog.slots.of(database);
+  const [start, end] = [ownerKey(userDataPrefix(slot)), ownerKey(userDataPrefix(slot + 1))];
   for await (const page of pagesOf(view.scanStored({ start, end }))) {
     for (const owner of page) {
       const key = bytesOfText(owner.key.slice(start.length));

@@ -15,6 +15,7 @@ const mutationVersions = {
 /** Returns the lowest cluster version at which `command` may be proposed. An older member would stop on it (N-7). */
 export function clusterVersionOf(command: ClientCommand): number {
   const { kind } = command;
+  if (kind === 'replaceDatabase') return 3;
   if (kind === 'beginBlob' || kind === 'writeBlob' || kind === 'abortBlob') return 2;
   if (kind !== 'atomic') return kind === 'setBackup' || kind === 'loadDatabase' ? 2 : 1;
   let version = 1;

@@ -12,6 +12,17 @@ export function uuidOf(n: number): string {
   return `01234567-89ab-4cde-8f01-${String(n).padStart(12, '0')}`;
 }
 
+/** Databases are given as for `uuidOf`, with 0 for the default one. */
+export function replacementOf(
+  target: number,
+  copy: number,
+  kept: number,
+  keptName = `old-${kept}`,
+): CatalogCommand {
+  const id = target === 0 ? '' : uuidOf(target);
+  return { kind: 'replaceDatabase', id, copyId: uuidOf(copy), keptId: uuidOf(kept), keptName };
+}
+
 export function tokenIdOf(n: number): string {
   return String(n).padStart(16, '0');
 }

@@ -21,6 +21,8 @@ describe('a catalog command', () => {
   test.each<Command>([
     { kind: 'createDatabase', id: uuid, name: 'shop', origin },
     { kind: 'dropDatabase', id: uuid },
+    { kind: 'replaceDatabase', id: uuid, copyId: uuid, keptId: uuid, keptName: 'old' },
+    { kind: 'replaceDatabase', id: '', copyId: uuid, keptId: uuid, keptName: 'old' },
     {
       kind: 'clearDatabase',
       term: asTerm(3),

@@ -77,7 +77,7 @@ test('a view that ends during the scan yields no step', async () => {
       throw new ViewEndedError('a snapshot was installed');
     },
   };
-  const found = { view, find: () => undefined, tokenKeysOf: () => [] };
+  const found = { view, find: () => undefined, slot: 1, tokenKeysOf: () => [] };
   expect(await new DatabaseClearing().findStep(1, found)).toBeUndefined();
 });
 
@@ -95,7 +95,7 @@ test('each step resumes after the last one that was applied', async () => {
     close: async () => await Promise.resolve(),
   });
   const find = (key: string) => (live.has(key) ? '' : undefined);
-  const source = { view: { scanStored }, find, tokenKeysOf: () => [] };
+  const source = { view: { scanStored }, find, slot: 1, tokenKeysOf: () => [] };
   const clearing = new DatabaseClearing();
   for (;;) {
     const step = await clearing.findStep(1, source);

@@ -1,0 +1,52 @@
+/**
+ * Says where each database's data is stored. Tokens, sessions and clients' commands name a database by its number, while
+ * the storage keys of its entries, blobs and queues carry its *slot*. The two are equal until a replacement
+ * (model/catalog-command.ts) moves slots between databases. A command finds its slot when it is applied, and a read in
+ * the state that it reads, so neither can reach replaced data.
+ */
+
+/** `since` is the log index of the replacement. */
+export type Assignment = { readonly slot: number; readonly since: number };
+
+/** Never assigned, as a slot or as a number. */
+const none = 0xff_ff_ff_fe;
+
+/** Immutable, so a view can keep it. It has at most one assignment per database of the catalog. */
+export class Slots {
+  readonly #assignments = new Map<number, Assignment>();
+  readonly #owners = new Map<number, number>();
+
+  constructor(assignments: ReadonlyMap<number, Assignment | undefined> = new Map()) {
+    for (const [database, assignment] of assignments) {
+      if (assignment === undefined) continue;
+      this.#assignments.set(database, assignment);
+      this.#owners.set(assignment.slot, database);
+    }
+  }
+
+  /** A database that no longer exists gets an empty slot, since another may hold its first one. */
+  of(database: number): number {
+    if (this.#owners.size === 0) return database;
+    return this.#assignments.get(database)?.slot ?? (this.#owners.has(database) ? none : database);
+  }
+
+  ownerOf(slot: number): number {
+    return this.#owners.get(slot) ?? (this.#assignments.has(slot) ? none : slot);
+  }
+
+  /** Returns the log index at which the database last got other data; 0 if it never did. */
+  replacedAt(database: number): number {
+    return this.#assignments.get(database)?.since ?? 0;
+  }
+
+  /** Returns a command or range with the slot in place of the database's number. */
+  resolve<Target extends { readonly database: number }>(target: Target): Target {
+    const slot = this.of(target.database);
+    return slot === target.database ? target : { ...target, database: slot };
+  }
+
+  /** Undefined removes an assignment. */
+  with(changes: ReadonlyMap<number, Assignment | undefined>): Slots {
+    return new Slots(new Map([...this.#assignments, ...changes]));
+  }
+}
