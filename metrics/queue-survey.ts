@@ -104,7 +104,8 @@ export class QueueSurvey {
 
   async #readDatabase(view: ReadView, database: number, countMax: number): Promise<QueueDepth[]> {
     const { state, clock } = this.#deps;
-    const name = database === 0 ? defaultDatabaseName : state.catalog.find(database)?.name;
+    const owner = state.catalog.slots.ownerOf(database);
+    const name = owner === 0 ? defaultDatabaseName : state.catalog.find(owner)?.name;
     // A dropped database keeps its records until they are cleared.
     if (name === undefined) return [];
     const { items } = await readSummaries(view, { database }, { countMax, bytesMax: Infinity });

@@ -83,12 +83,13 @@ export type {
   BackupSetting,
   BackupState,
 } from './kv/model/backup.ts';
-export type { TokenKind } from './kv/model/catalog-command.ts';
+export type { Replacement, TokenKind } from './kv/model/catalog-command.ts';
 export { isUuid } from './kv/catalog/catalog-codec.ts';
 export { defaultDatabaseId, formatUuid } from './kv/model/database-id.ts';
 export type { Token } from './kv/catalog/catalog-record.ts';
 export { defaultDatabaseName } from './kv/catalog/catalog.ts';
 export type { CatalogReads } from './kv/catalog/catalog.ts';
+export type { Slots } from './kv/catalog/slots.ts';
 export type { ChangeReads, ChangesRead } from './kv/changes/change-log.ts';
 export type { ChangeRange, CommittedChanges } from './kv/changes/change-range.ts';
 export {
@@ -103,6 +104,8 @@ export { encodeCursor, resolveSelector, selectorOfRange } from './kv/model/selec
 export type { SelectorOutcome } from './kv/model/selector.ts';
 export { KvStateMachine, stateMachineDefaults } from './kv/state-machine.ts';
 export { detachState, foundState, writeState } from './kv/seeded-state.ts';
+export { isNoSpace } from './disk/no-space.ts';
+export { shiftDeadlines } from './kv/load/shift-deadlines.ts';
 export { findLoadProblem } from './kv/load/load-checks.ts';
 export { decodeLoadAction } from './kv/load/load-codec.ts';
 export { countOverdue, readForLoad } from './kv/load/load-source.ts';

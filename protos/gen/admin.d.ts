@@ -2513,6 +2513,94 @@ export namespace kvorum {
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.DropDatabaseResponse;
             }
 
+            /** Properties of a ReplaceDatabaseRequest. */
+            interface IReplaceDatabaseRequest {
+
+                /** ReplaceDatabaseRequest databaseId */
+                databaseId?: (string|null);
+
+                /** ReplaceDatabaseRequest copyId */
+                copyId?: (string|null);
+
+                /** ReplaceDatabaseRequest keptId */
+                keptId?: (string|null);
+
+                /** ReplaceDatabaseRequest keptName */
+                keptName?: (string|null);
+            }
+
+            /** Represents a ReplaceDatabaseRequest. */
+            class ReplaceDatabaseRequest implements IReplaceDatabaseRequest {
+
+                /**
+                 * Constructs a new ReplaceDatabaseRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.IReplaceDatabaseRequest);
+
+                /** ReplaceDatabaseRequest databaseId. */
+                public databaseId: string;
+
+                /** ReplaceDatabaseRequest copyId. */
+                public copyId: string;
+
+                /** ReplaceDatabaseRequest keptId. */
+                public keptId: string;
+
+                /** ReplaceDatabaseRequest keptName. */
+                public keptName: string;
+
+                /**
+                 * Encodes the specified ReplaceDatabaseRequest message. Does not implicitly {@link kvorum.admin.v1.ReplaceDatabaseRequest.verify|verify} messages.
+                 * @param message ReplaceDatabaseRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.IReplaceDatabaseRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ReplaceDatabaseRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ReplaceDatabaseRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.ReplaceDatabaseRequest;
+            }
+
+            /** Properties of a ReplaceDatabaseResponse. */
+            interface IReplaceDatabaseResponse {
+            }
+
+            /** Represents a ReplaceDatabaseResponse. */
+            class ReplaceDatabaseResponse implements IReplaceDatabaseResponse {
+
+                /**
+                 * Constructs a new ReplaceDatabaseResponse.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.IReplaceDatabaseResponse);
+
+                /**
+                 * Encodes the specified ReplaceDatabaseResponse message. Does not implicitly {@link kvorum.admin.v1.ReplaceDatabaseResponse.verify|verify} messages.
+                 * @param message ReplaceDatabaseResponse message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.IReplaceDatabaseResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ReplaceDatabaseResponse message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ReplaceDatabaseResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.ReplaceDatabaseResponse;
+            }
+
             /** Properties of a LoadDatabaseRequest. */
             interface ILoadDatabaseRequest {
 

@@ -6945,6 +6945,250 @@ export const kvorum = $root.kvorum = (() => {
                 return DropDatabaseResponse;
             })();
 
+            v1.ReplaceDatabaseRequest = (function() {
+
+                /**
+                 * Properties of a ReplaceDatabaseRequest.
+                 * @memberof kvorum.admin.v1
+                 * @interface IReplaceDatabaseRequest
+                 * @property {string|null} [databaseId] ReplaceDatabaseRequest databaseId
+                 * @property {string|null} [copyId] ReplaceDatabaseRequest copyId
+                 * @property {string|null} [keptId] ReplaceDatabaseRequest keptId
+                 * @property {string|null} [keptName] ReplaceDatabaseRequest keptName
+                 */
+
+                /**
+                 * Constructs a new ReplaceDatabaseRequest.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a ReplaceDatabaseRequest.
+                 * @implements IReplaceDatabaseRequest
+                 * @constructor
+                 * @param {kvorum.admin.v1.IReplaceDatabaseRequest=} [properties] Properties to set
+                 */
+                function ReplaceDatabaseRequest(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ReplaceDatabaseRequest databaseId.
+                 * @member {string} databaseId
+                 * @memberof kvorum.admin.v1.ReplaceDatabaseRequest
+                 * @instance
+                 */
+                ReplaceDatabaseRequest.prototype.databaseId = "";
+
+                /**
+                 * ReplaceDatabaseRequest copyId.
+                 * @member {string} copyId
+                 * @memberof kvorum.admin.v1.ReplaceDatabaseRequest
+                 * @instance
+                 */
+                ReplaceDatabaseRequest.prototype.copyId = "";
+
+                /**
+                 * ReplaceDatabaseRequest keptId.
+                 * @member {string} keptId
+                 * @memberof kvorum.admin.v1.ReplaceDatabaseRequest
+                 * @instance
+                 */
+                ReplaceDatabaseRequest.prototype.keptId = "";
+
+                /**
+                 * ReplaceDatabaseRequest keptName.
+                 * @member {string} keptName
+                 * @memberof kvorum.admin.v1.ReplaceDatabaseRequest
+                 * @instance
+                 */
+                ReplaceDatabaseRequest.prototype.keptName = "";
+
+                /**
+                 * Encodes the specified ReplaceDatabaseRequest message. Does not implicitly {@link kvorum.admin.v1.ReplaceDatabaseRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.ReplaceDatabaseRequest
+                 * @static
+                 * @param {kvorum.admin.v1.IReplaceDatabaseRequest} message ReplaceDatabaseRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ReplaceDatabaseRequest.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.databaseId != null && Object.hasOwnProperty.call(message, "databaseId"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.databaseId);
+                    if (message.copyId != null && Object.hasOwnProperty.call(message, "copyId"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.copyId);
+                    if (message.keptId != null && Object.hasOwnProperty.call(message, "keptId"))
+                        writer.uint32(/* id 3, wireType 2 =*/26).string(message.keptId);
+                    if (message.keptName != null && Object.hasOwnProperty.call(message, "keptName"))
+                        writer.uint32(/* id 4, wireType 2 =*/34).string(message.keptName);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ReplaceDatabaseRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.ReplaceDatabaseRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.ReplaceDatabaseRequest} ReplaceDatabaseRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ReplaceDatabaseRequest.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.ReplaceDatabaseRequest();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.databaseId = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.copyId = reader.string();
+                                break;
+                            }
+                        case 3: {
+                                message.keptId = reader.string();
+                                break;
+                            }
+                        case 4: {
+                                message.keptName = reader.string();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ReplaceDatabaseRequest;
+            })();
+
+            v1.ReplaceDatabaseResponse = (function() {
+
+                /**
+                 * Properties of a ReplaceDatabaseResponse.
+                 * @memberof kvorum.admin.v1
+                 * @interface IReplaceDatabaseResponse
+                 */
+
+                /**
+                 * Constructs a new ReplaceDatabaseResponse.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a ReplaceDatabaseResponse.
+                 * @implements IReplaceDatabaseResponse
+                 * @constructor
+                 * @param {kvorum.admin.v1.IReplaceDatabaseResponse=} [properties] Properties to set
+                 */
+                function ReplaceDatabaseResponse(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Encodes the specified ReplaceDatabaseResponse message. Does not implicitly {@link kvorum.admin.v1.ReplaceDatabaseResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.ReplaceDatabaseResponse
+                 * @static
+                 * @param {kvorum.admin.v1.IReplaceDatabaseResponse} message ReplaceDatabaseResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ReplaceDatabaseResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ReplaceDatabaseResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.ReplaceDatabaseResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.ReplaceDatabaseResponse} ReplaceDatabaseResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ReplaceDatabaseResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.ReplaceDatabaseResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ReplaceDatabaseResponse;
+            })();
+
             v1.LoadDatabaseRequest = (function() {
 
                 /**

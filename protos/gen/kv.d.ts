@@ -1121,7 +1121,8 @@ export namespace kvorum {
                 RESYNC_REASON_UNSPECIFIED = 0,
                 RESYNC_REASON_WINDOW_PASSED = 1,
                 RESYNC_REASON_NEVER_REACHED = 2,
-                RESYNC_REASON_RANGE_DELETED = 3
+                RESYNC_REASON_RANGE_DELETED = 3,
+                RESYNC_REASON_REPLACED = 4
             }
 
             /** Properties of a Commit. */

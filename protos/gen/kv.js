@@ -3220,6 +3220,7 @@ export const kvorum = $root.kvorum = (() => {
              * @property {number} RESYNC_REASON_WINDOW_PASSED=1 RESYNC_REASON_WINDOW_PASSED value
              * @property {number} RESYNC_REASON_NEVER_REACHED=2 RESYNC_REASON_NEVER_REACHED value
              * @property {number} RESYNC_REASON_RANGE_DELETED=3 RESYNC_REASON_RANGE_DELETED value
+             * @property {number} RESYNC_REASON_REPLACED=4 RESYNC_REASON_REPLACED value
              */
             v1.ResyncReason = (function() {
                 const valuesById = {}, values = Object.create(valuesById);
@@ -3227,6 +3228,7 @@ export const kvorum = $root.kvorum = (() => {
                 values[valuesById[1] = "RESYNC_REASON_WINDOW_PASSED"] = 1;
                 values[valuesById[2] = "RESYNC_REASON_NEVER_REACHED"] = 2;
                 values[valuesById[3] = "RESYNC_REASON_RANGE_DELETED"] = 3;
+                values[valuesById[4] = "RESYNC_REASON_REPLACED"] = 4;
                 return values;
             })();
 

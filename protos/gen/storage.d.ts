@@ -95,6 +95,9 @@ export namespace kvorum {
 
                 /** Command loadDatabase */
                 loadDatabase?: (kvorum.storage.v1.ILoadDatabase|null);
+
+                /** Command replaceDatabase */
+                replaceDatabase?: (kvorum.storage.v1.IReplaceDatabase|null);
             }
 
             /** Represents a Command. */
@@ -190,8 +193,11 @@ export namespace kvorum {
                 /** Command loadDatabase. */
                 public loadDatabase?: (kvorum.storage.v1.ILoadDatabase|null);
 
+                /** Command replaceDatabase. */
+                public replaceDatabase?: (kvorum.storage.v1.IReplaceDatabase|null);
+
                 /** Command kind. */
-                public kind?: ("atomic"|"openSession"|"closeSession"|"sweepSessions"|"expireEntries"|"enqueuingAtomic"|"createDatabase"|"dropDatabase"|"clearDatabase"|"createToken"|"revokeToken"|"queueAtomic"|"settleMessages"|"changeDeadLetters"|"rejectMessages"|"endQueueTimers"|"reportingAtomic"|"separateCommits"|"raiseClusterVersion"|"reclaimRanges"|"beginBlob"|"writeBlob"|"abortBlob"|"removeBlobs"|"setBackup"|"recordBackup"|"loadDatabase");
+                public kind?: ("atomic"|"openSession"|"closeSession"|"sweepSessions"|"expireEntries"|"enqueuingAtomic"|"createDatabase"|"dropDatabase"|"clearDatabase"|"createToken"|"revokeToken"|"queueAtomic"|"settleMessages"|"changeDeadLetters"|"rejectMessages"|"endQueueTimers"|"reportingAtomic"|"separateCommits"|"raiseClusterVersion"|"reclaimRanges"|"beginBlob"|"writeBlob"|"abortBlob"|"removeBlobs"|"setBackup"|"recordBackup"|"loadDatabase"|"replaceDatabase");
 
                 /**
                  * Encodes the specified Command message. Does not implicitly {@link kvorum.storage.v1.Command.verify|verify} messages.
@@ -2739,6 +2745,62 @@ export namespace kvorum {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.DropDatabase;
+            }
+
+            /** Properties of a ReplaceDatabase. */
+            interface IReplaceDatabase {
+
+                /** ReplaceDatabase id */
+                id?: (Uint8Array|null);
+
+                /** ReplaceDatabase copyId */
+                copyId?: (Uint8Array|null);
+
+                /** ReplaceDatabase keptId */
+                keptId?: (Uint8Array|null);
+
+                /** ReplaceDatabase keptName */
+                keptName?: (string|null);
+            }
+
+            /** Represents a ReplaceDatabase. */
+            class ReplaceDatabase implements IReplaceDatabase {
+
+                /**
+                 * Constructs a new ReplaceDatabase.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.storage.v1.IReplaceDatabase);
+
+                /** ReplaceDatabase id. */
+                public id: Uint8Array;
+
+                /** ReplaceDatabase copyId. */
+                public copyId: Uint8Array;
+
+                /** ReplaceDatabase keptId. */
+                public keptId: Uint8Array;
+
+                /** ReplaceDatabase keptName. */
+                public keptName: string;
+
+                /**
+                 * Encodes the specified ReplaceDatabase message. Does not implicitly {@link kvorum.storage.v1.ReplaceDatabase.verify|verify} messages.
+                 * @param message ReplaceDatabase message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.storage.v1.IReplaceDatabase, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ReplaceDatabase message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ReplaceDatabase
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.storage.v1.ReplaceDatabase;
             }
 
             /** Properties of a ClearDatabase. */

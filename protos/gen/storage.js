@@ -72,6 +72,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {kvorum.storage.v1.ISetBackup|null} [setBackup] Command setBackup
                  * @property {kvorum.storage.v1.IRecordBackup|null} [recordBackup] Command recordBackup
                  * @property {kvorum.storage.v1.ILoadDatabase|null} [loadDatabase] Command loadDatabase
+                 * @property {kvorum.storage.v1.IReplaceDatabase|null} [replaceDatabase] Command replaceDatabase
                  */
 
                 /**
@@ -313,17 +314,25 @@ export const kvorum = $root.kvorum = (() => {
                  */
                 Command.prototype.loadDatabase = null;
 
+                /**
+                 * Command replaceDatabase.
+                 * @member {kvorum.storage.v1.IReplaceDatabase|null|undefined} replaceDatabase
+                 * @memberof kvorum.storage.v1.Command
+                 * @instance
+                 */
+                Command.prototype.replaceDatabase = null;
+
                 // OneOf field names bound to virtual getters and setters
                 let $oneOfFields;
 
                 /**
                  * Command kind.
-                 * @member {"atomic"|"openSession"|"closeSession"|"sweepSessions"|"expireEntries"|"enqueuingAtomic"|"createDatabase"|"dropDatabase"|"clearDatabase"|"createToken"|"revokeToken"|"queueAtomic"|"settleMessages"|"changeDeadLetters"|"rejectMessages"|"endQueueTimers"|"reportingAtomic"|"separateCommits"|"raiseClusterVersion"|"reclaimRanges"|"beginBlob"|"writeBlob"|"abortBlob"|"removeBlobs"|"setBackup"|"recordBackup"|"loadDatabase"|undefined} kind
+                 * @member {"atomic"|"openSession"|"closeSession"|"sweepSessions"|"expireEntries"|"enqueuingAtomic"|"createDatabase"|"dropDatabase"|"clearDatabase"|"createToken"|"revokeToken"|"queueAtomic"|"settleMessages"|"changeDeadLetters"|"rejectMessages"|"endQueueTimers"|"reportingAtomic"|"separateCommits"|"raiseClusterVersion"|"reclaimRanges"|"beginBlob"|"writeBlob"|"abortBlob"|"removeBlobs"|"setBackup"|"recordBackup"|"loadDatabase"|"replaceDatabase"|undefined} kind
                  * @memberof kvorum.storage.v1.Command
                  * @instance
                  */
                 Object.defineProperty(Command.prototype, "kind", {
-                    get: $util.oneOfGetter($oneOfFields = ["atomic", "openSession", "closeSession", "sweepSessions", "expireEntries", "enqueuingAtomic", "createDatabase", "dropDatabase", "clearDatabase", "createToken", "revokeToken", "queueAtomic", "settleMessages", "changeDeadLetters", "rejectMessages", "endQueueTimers", "reportingAtomic", "separateCommits", "raiseClusterVersion", "reclaimRanges", "beginBlob", "writeBlob", "abortBlob", "removeBlobs", "setBackup", "recordBackup", "loadDatabase"]),
+                    get: $util.oneOfGetter($oneOfFields = ["atomic", "openSession", "closeSession", "sweepSessions", "expireEntries", "enqueuingAtomic", "createDatabase", "dropDatabase", "clearDatabase", "createToken", "revokeToken", "queueAtomic", "settleMessages", "changeDeadLetters", "rejectMessages", "endQueueTimers", "reportingAtomic", "separateCommits", "raiseClusterVersion", "reclaimRanges", "beginBlob", "writeBlob", "abortBlob", "removeBlobs", "setBackup", "recordBackup", "loadDatabase", "replaceDatabase"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
 
@@ -399,6 +408,8 @@ export const kvorum = $root.kvorum = (() => {
                         $root.kvorum.storage.v1.RecordBackup.encode(message.recordBackup, writer.uint32(/* id 121, wireType 2 =*/970).fork(), q + 1).ldelim();
                     if (message.loadDatabase != null && Object.hasOwnProperty.call(message, "loadDatabase"))
                         $root.kvorum.storage.v1.LoadDatabase.encode(message.loadDatabase, writer.uint32(/* id 130, wireType 2 =*/1042).fork(), q + 1).ldelim();
+                    if (message.replaceDatabase != null && Object.hasOwnProperty.call(message, "replaceDatabase"))
+                        $root.kvorum.storage.v1.ReplaceDatabase.encode(message.replaceDatabase, writer.uint32(/* id 170, wireType 2 =*/1362).fork(), q + 1).ldelim();
                     return writer;
                 };
 
@@ -546,6 +557,10 @@ export const kvorum = $root.kvorum = (() => {
                             }
                         case 130: {
                                 message.loadDatabase = $root.kvorum.storage.v1.LoadDatabase.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 170: {
+                                message.replaceDatabase = $root.kvorum.storage.v1.ReplaceDatabase.decode(reader, reader.uint32(), undefined, long + 1);
                                 break;
                             }
                         default:
@@ -7694,6 +7709,158 @@ export const kvorum = $root.kvorum = (() => {
                 };
 
                 return DropDatabase;
+            })();
+
+            v1.ReplaceDatabase = (function() {
+
+                /**
+                 * Properties of a ReplaceDatabase.
+                 * @memberof kvorum.storage.v1
+                 * @interface IReplaceDatabase
+                 * @property {Uint8Array|null} [id] ReplaceDatabase id
+                 * @property {Uint8Array|null} [copyId] ReplaceDatabase copyId
+                 * @property {Uint8Array|null} [keptId] ReplaceDatabase keptId
+                 * @property {string|null} [keptName] ReplaceDatabase keptName
+                 */
+
+                /**
+                 * Constructs a new ReplaceDatabase.
+                 * @memberof kvorum.storage.v1
+                 * @classdesc Represents a ReplaceDatabase.
+                 * @implements IReplaceDatabase
+                 * @constructor
+                 * @param {kvorum.storage.v1.IReplaceDatabase=} [properties] Properties to set
+                 */
+                function ReplaceDatabase(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ReplaceDatabase id.
+                 * @member {Uint8Array} id
+                 * @memberof kvorum.storage.v1.ReplaceDatabase
+                 * @instance
+                 */
+                ReplaceDatabase.prototype.id = $util.newBuffer([]);
+
+                /**
+                 * ReplaceDatabase copyId.
+                 * @member {Uint8Array} copyId
+                 * @memberof kvorum.storage.v1.ReplaceDatabase
+                 * @instance
+                 */
+                ReplaceDatabase.prototype.copyId = $util.newBuffer([]);
+
+                /**
+                 * ReplaceDatabase keptId.
+                 * @member {Uint8Array} keptId
+                 * @memberof kvorum.storage.v1.ReplaceDatabase
+                 * @instance
+                 */
+                ReplaceDatabase.prototype.keptId = $util.newBuffer([]);
+
+                /**
+                 * ReplaceDatabase keptName.
+                 * @member {string} keptName
+                 * @memberof kvorum.storage.v1.ReplaceDatabase
+                 * @instance
+                 */
+                ReplaceDatabase.prototype.keptName = "";
+
+                /**
+                 * Encodes the specified ReplaceDatabase message. Does not implicitly {@link kvorum.storage.v1.ReplaceDatabase.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.storage.v1.ReplaceDatabase
+                 * @static
+                 * @param {kvorum.storage.v1.IReplaceDatabase} message ReplaceDatabase message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ReplaceDatabase.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.id != null && Object.hasOwnProperty.call(message, "id"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.id);
+                    if (message.copyId != null && Object.hasOwnProperty.call(message, "copyId"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.copyId);
+                    if (message.keptId != null && Object.hasOwnProperty.call(message, "keptId"))
+                        writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.keptId);
+                    if (message.keptName != null && Object.hasOwnProperty.call(message, "keptName"))
+                        writer.uint32(/* id 4, wireType 2 =*/34).string(message.keptName);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ReplaceDatabase message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.storage.v1.ReplaceDatabase
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.storage.v1.ReplaceDatabase} ReplaceDatabase
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ReplaceDatabase.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.storage.v1.ReplaceDatabase();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.id = reader.bytes();
+                                break;
+                            }
+                        case 2: {
+                                message.copyId = reader.bytes();
+                                break;
+                            }
+                        case 3: {
+                                message.keptId = reader.bytes();
+                                break;
+                            }
+                        case 4: {
+                                message.keptName = reader.string();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ReplaceDatabase;
             })();
 
             v1.ClearDatabase = (function() {

@@ -27,6 +27,7 @@ export function storesMore(command: ClientCommand): boolean {
     case 'changeDeadLetters':
     case 'setBackup':
     case 'dropDatabase':
+    case 'replaceDatabase':
     case 'revokeToken':
       return false;
     default:

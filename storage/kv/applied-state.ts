@@ -301,14 +301,16 @@ export class AppliedState {
 
   /** Returns a user key's entry unless it has expired by log time. Blocks for one lookup. */
   get(database: number, key: Uint8Array): StoredEntry | undefined {
-    const record = this.executor.findVisible(userDataPrefix(database) + textOfBytes(key));
+    const slot = this.executor.catalog.slots.of(database);
+    const record = this.executor.findVisible(userDataPrefix(slot) + textOfBytes(key));
     if (record === undefined || isExpired(record, this.#applied.now)) return undefined;
     return decodeRecord(record);
   }
 
   /** Returns the first entries of `range` if the list cache for its encoding has them all. */
   findList(range: EncodedRange, limit: ListLimit): EncodedList | undefined {
-    return this.#listCacheFor(range.encoding).find(spanOf(range), limit, this.#applied.now);
+    const span = spanOf(this.executor.catalog.slots.resolve(range));
+    return this.#listCacheFor(range.encoding).find(span, limit, this.#applied.now);
   }
 
   openView(): StateView {
@@ -392,6 +394,7 @@ export class AppliedState {
       appliedIndex: this.#applied.index,
       now: this.#applied.now,
       tombstones: this.executor.deletedRanges.tombstones,
+      slots: this.executor.catalog.slots,
       memtables: this.#memtables,
       epoch: this.#epoch,
       cacheWriterFor: this.#cacheWriterFor,

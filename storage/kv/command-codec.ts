@@ -93,6 +93,7 @@ export function encodeCommand(command: Command): Uint8Array {
       return encode(command.origin, { loadDatabase: encodeLoad(command) });
     case 'createDatabase':
     case 'dropDatabase':
+    case 'replaceDatabase':
     case 'clearDatabase':
     case 'createToken':
     case 'revokeToken':

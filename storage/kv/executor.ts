@@ -105,15 +105,22 @@ export class Executor {
       case 'beginBlob':
       case 'writeBlob':
       case 'abortBlob':
-        return this.blobs.execute(command, at, this.catalog.isLive(command.database));
+        return this.blobs.execute(
+          this.catalog.slots.resolve(command),
+          at,
+          this.catalog.isLive(command.database),
+        );
       case 'removeBlobs':
         return this.blobs.removeDue(command, at);
       case 'settleMessages':
       case 'rejectMessages':
       case 'changeDeadLetters':
       case 'endQueueTimers': {
-        const isLive = (database: number): boolean => this.catalog.isLive(database);
-        const { result, writes } = executeQueueCommand(command, at, {
+        const { slots } = this.catalog;
+        const isLive = (slot: number): boolean => this.catalog.isLive(slots.ownerOf(slot));
+        // The leader's dispatcher knows only slots, so its commands already name one.
+        const resolved = 'term' in command ? command : slots.resolve(command);
+        const { result, writes } = executeQueueCommand(resolved, at, {
           find: this.findVisible,
           isLive,
         });
@@ -125,6 +132,7 @@ export class Executor {
       }
       case 'createDatabase':
       case 'dropDatabase':
+      case 'replaceDatabase':
       case 'clearDatabase':
       case 'createToken':
       case 'revokeToken': {
@@ -139,13 +147,14 @@ export class Executor {
 
   #commit(command: AtomicCommand, { index, now }: ApplyPosition): AtomicOutcome {
     if (!this.catalog.isLive(command.database)) return databaseNotFound;
+    const resolved = this.catalog.slots.resolve(command);
     const versionstamp = versionstampAt(index);
     if (command.areSeparate === true) {
-      commitSeparately(command, index, this.#separateWrites);
+      commitSeparately(resolved, index, this.#separateWrites);
       return { result: { kind: 'committed', versionstamp }, writes: this.#trackSeparate(now) };
     }
     const { hasRawValues } = this.#separateWrites;
-    const outcome = executeAtomic(command, { versionstamp, now, hasRawValues }, this.findVisible);
+    const outcome = executeAtomic(resolved, { versionstamp, now, hasRawValues }, this.findVisible);
     const { result, deletedRanges, blobOwners } = outcome;
     if (deletedRanges === undefined)
       return { result, writes: this.#track(outcome.writes, now, blobOwners) };

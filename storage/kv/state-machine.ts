@@ -233,8 +233,8 @@ export class KvStateMachine implements StateMachine<Applied> {
   /** Returns the uploaded blob under a key; undefined if it holds nothing or anything else. Sees the same state as `get`. */
   findBlob(database: number, key: Uint8Array): StoredBlob | undefined {
     const entry = this.get(database, key);
-    const id =
-      entry && findOwnedBlob(userDataPrefix(database) + textOfBytes(key), this.#state.find);
+    const slot = this.catalog.slots.of(database);
+    const id = entry && findOwnedBlob(userDataPrefix(slot) + textOfBytes(key), this.#state.find);
     const blob = id === undefined ? undefined : findBlobRecord(id, this.#state.find);
     return (
       entry && blob && { blob: blob.id, bytes: blob.bytes, chunkCount: blob.chunkCount, entry }
@@ -244,7 +244,8 @@ export class KvStateMachine implements StateMachine<Applied> {
   /** Returns a chunk of a blob that a key of `database` owns, or did within the grace period. Blocks for two lookups. */
   readBlobChunk(database: number, id: number, chunk: number): Uint8Array | undefined {
     const blob = findBlobRecord(id, this.#state.find);
-    if (blob?.database !== database || blob.state === 'uploading' || chunk >= blob.chunkEnd)
+    const slot = this.catalog.slots.of(database);
+    if (blob?.database !== slot || blob.state === 'uploading' || chunk >= blob.chunkEnd)
       return undefined;
     const text = this.#state.findUncached(chunkKey(id, chunk));
     return text === undefined ? undefined : bytesOfText(text);
@@ -416,7 +417,7 @@ export class KvStateMachine implements StateMachine<Applied> {
     if (this.#closing !== undefined) throw new ViewEndedError('the node is stopping');
     const state = this.#state;
     const options = { mark: state.mark, hasFormat5: state.hasFormat5, tables: state.checkTables() };
-    return new StateRecords(state.openViewForPeer(), options);
+    return new StateRecords(state.openViewForPeer(), { ...options, slots: this.catalog.slots });
   }
 
   async receiveSnapshot(meta: SnapshotMeta): Promise<StagedSnapshotSink> {

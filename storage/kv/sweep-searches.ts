@@ -111,6 +111,7 @@ export class SweepSearches {
     return await this.#search(
       async (view) =>
         await this.#databaseClearing.findStep(dropped, {
+          slot: this.#executor.catalog.slots.of(dropped),
           view,
           tokenKeysOf: (countMax) => this.#executor.catalog.tokenKeysOf(dropped, countMax),
           find: this.#deps.state().find,

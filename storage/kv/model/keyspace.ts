@@ -1,5 +1,5 @@
 /**
- * The layout of storage keys: one byte for the key space, then, for per-database data, the database number (4 bytes,
+ * The layout of storage keys: one byte for the key space, then, for per-database data, the database's slot (4 bytes,
  * big-endian). docs/internals/formats.md has the table.
  *
  * Keys are latin1 strings, one character per byte: they compare like the bytes and can be `Map` keys.
@@ -97,6 +97,13 @@ export const tokensPrefix = `${prefix.meta}t`;
 
 export function databaseKey(database: number): KeyText {
   return databasesPrefix + textOfWord(database);
+}
+
+/** Followed by the database number; see catalog/slots.ts. */
+export const slotsPrefix = `${prefix.meta}slot`;
+
+export function slotKey(database: number): KeyText {
+  return slotsPrefix + textOfWord(database);
 }
 
 /** `id` is 16 hex digits. */

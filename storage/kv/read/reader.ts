@@ -15,6 +15,7 @@ import {
   userDataPrefix,
   userDataPrefixBytes,
 } from '../model/keyspace.ts';
+import type { Slots } from '../catalog/slots.ts';
 import type { ListEncoding } from './list-page.ts';
 import type { Memtable } from '../memtable/memtable.ts';
 import type { CacheWriter } from './caching-scan.ts';
@@ -85,6 +86,7 @@ export type ViewSource = {
   /** Log time at `appliedIndex`. Records that expired by then are hidden (N-3). */
   readonly now: WallMs;
   readonly tombstones?: Tombstones;
+  readonly slots?: Slots;
   readonly memtables: readonly Memtable[];
   readonly epoch: EngineEpoch;
   /** Returns the callback, if any, that caches the results of one scan. */
@@ -144,7 +146,7 @@ class OpenView implements StateView {
   }
 
   scan(range: KeyRange): RangeScan {
-    const span = spanOf(range);
+    const span = spanOf(this.#source?.slots?.resolve(range) ?? range);
     const scan = this.#scanVisible(span);
     const cacheWriter =
       range.encoding && this.#source?.cacheWriterFor?.(range.encoding, this.appliedIndex);

@@ -2,7 +2,8 @@
 import type { TablesCheck } from '../../engine/table-check.ts';
 import { ViewEndedError } from '../../errors.ts';
 import { blobKey, chunkKey, findBlobRecord, idOfTimerKey, ownerKey } from '../blobs/blob-record.ts';
-import { decodeToken, encodeCounter } from '../catalog/catalog-record.ts';
+import { decodeToken, encodeAssignment, encodeCounter } from '../catalog/catalog-record.ts';
+import type { Slots } from '../catalog/slots.ts';
 import { decodeExpiryKey } from '../expiry/expiry-key.ts';
 import type { CheckpointMark } from '../memtable/checkpoint-mark.ts';
 import type { KeyText } from '../model/keyspace.ts';
@@ -18,6 +19,7 @@ import {
   queuesPrefix,
   queueTimersPrefix,
   retiredTokenKey,
+  slotKey,
   textOfWord,
   tokensPrefix,
   tombstonesPrefix,
@@ -40,6 +42,7 @@ export class StateRecords {
   readonly #view: StateView;
   readonly #tables: TablesCheck;
   readonly #isRaw: boolean;
+  readonly #slots: Slots;
 
   /** Takes ownership of `view` and `tables`. */
   constructor(
@@ -48,10 +51,12 @@ export class StateRecords {
       readonly mark: CheckpointMark;
       readonly hasFormat5: boolean;
       readonly tables: TablesCheck;
+      readonly slots: Slots;
     },
   ) {
     this.mark = state.mark;
     this.#view = view;
+    this.#slots = state.slots;
     this.#tables = state.tables;
     this.#isRaw = state.hasFormat5;
   }
@@ -68,7 +73,7 @@ export class StateRecords {
     const scan: Scan = (span, keep) => this.#scan(span, keep, batchBytes);
     yield* database === undefined
       ? scan({ start: '\0', end: changeLogPrefix }, ([key]) => isReplicatedKey(key))
-      : databaseRecords(database, scan);
+      : databaseRecords(database, this.#slots, scan);
     while (!(await this.#tables.advance(tableCheckRatio * batchBytes))) yield [];
     this.#requireOpen();
   }
@@ -108,12 +113,13 @@ export class StateRecords {
 }
 
 /** Leaves out sessions, admin tokens, and blobs that no key owns: nothing can refer to them after a restore. */
-async function* databaseRecords(database: number, scan: Scan): Batches {
-  const dataPrefix = userDataPrefix(database);
+async function* databaseRecords(database: number, slots: Slots, scan: Scan): Batches {
+  const slot = slots.of(database);
+  const dataPrefix = userDataPrefix(slot);
   const blobs = (): Batches =>
     scan(spanOf(blobKey(0).slice(0, -8)), ([key, record]) => {
       const blob = findBlobRecord(idOfTimerKey(key), () => record);
-      return blob?.database === database && blob.state === 'owned';
+      return blob?.database === slot && blob.state === 'owned';
     });
   yield* blobs();
   let blobCount = 0;
@@ -131,20 +137,25 @@ async function* databaseRecords(database: number, scan: Scan): Batches {
   yield* scan(spanOf(expiryPrefix), ([key]) => decodeExpiryKey(key).dataKey.startsWith(dataPrefix));
 
   if (blobCount > 0) yield [[metaBlobsKey, String(blobCount)]];
-  if (database > 0) yield [[metaCatalogKey, encodeCounter(database)]];
+  const newest = Math.max(database, slot);
+  if (newest > 0) yield [[metaCatalogKey, encodeCounter(newest)]];
   yield* scan(spanOf(databaseKey(database)));
   if (expiringCount > 0) yield [[metaExpiringKey, String(expiringCount)]];
   // They keep a token file from reviving a revoked token, and token files are for the default database.
   if (database === 0) yield* scan(spanOf(retiredTokenKey('')));
+  // The default database exists in every state, and needs another slot if this one has taken its first.
+  if (slot === 0 && database > 0)
+    yield [[slotKey(0), encodeAssignment({ slot: database, since: slots.replacedAt(0) })]];
+  yield* scan(spanOf(slotKey(database)));
   yield* scan(spanOf(tokensPrefix), ([key, record]) => {
     const token = decodeToken(key, record);
     return token.database === database && token.tokenKind !== 'admin';
   });
   yield* scan(spanOf(metaVersionKey));
 
-  const queues = queuesPrefix(database);
+  const queues = queuesPrefix(slot);
   yield* scan(spanOf(queues));
-  yield* scan(spanOf(tombstonesPrefix + textOfWord(database)));
+  yield* scan(spanOf(tombstonesPrefix + textOfWord(slot)));
   yield* scan(spanOf(queueTimersPrefix), ([key]) => decodeTimerKey(key).key.startsWith(queues));
 }
 

@@ -18,13 +18,17 @@ import { decodeDelivery } from '../queue/queue-keys.ts';
 import { decodeQueuedMessage } from '../queue/queued-message.ts';
 import type { Span } from '../read/range-scan.ts';
 
-/** Storage keys and ranges of them. */
-export type Touches = { readonly keys: readonly KeyText[]; readonly spans: readonly Span[] };
+/** Storage keys and ranges of them, with the database's number in place of its slot, as in a footprint. */
+export type Touches = {
+  readonly keys: readonly KeyText[];
+  readonly spans: readonly Span[];
+  readonly movesSlots?: true;
+};
 
 /** Any applied state before the entry. */
 type EarlierState = {
   readonly find: FindRecord;
-  readonly catalog: Pick<CatalogReads, 'findById'>;
+  readonly catalog: Pick<CatalogReads, 'findById' | 'slots'>;
 };
 
 const nothing: Touches = { keys: [], spans: [] };
@@ -48,13 +52,19 @@ function touchesOfCommand(command: Command, entry: Entry, state: EarlierState): 
     case 'settleMessages':
       return touchesOfRejections(command.database, command.reject, state);
     case 'rejectMessages':
-      return touchesOfRejections(command.database, command.deliveries, state);
+      return touchesOfRejections(
+        state.catalog.slots.ownerOf(command.database),
+        command.deliveries,
+        state,
+      );
     case 'dropDatabase': {
       const database = state.catalog.findById(command.id);
       return database === undefined ? everything : wholeDatabase(database.number);
     }
     case 'clearDatabase':
       return wholeDatabase(command.database);
+    case 'replaceDatabase':
+      return { ...everything, movesSlots: true };
     // These change who may read. The first admin token closes the gRPC port to callers without a token.
     case 'revokeToken':
       return everything;
@@ -121,12 +131,12 @@ function touchesOfAtomic({ database, mutations }: AtomicCommand, { index }: Entr
 function touchesOfRejections(
   database: number,
   deliveries: readonly Uint8Array[],
-  { find }: EarlierState,
+  { find, catalog }: EarlierState,
 ): Touches {
   const prefix = userDataPrefix(database);
   const keys: KeyText[] = [];
   for (const bytes of deliveries) {
-    const delivery = decodeDelivery(database, bytes);
+    const delivery = decodeDelivery(catalog.slots.of(database), bytes);
     if (delivery === undefined) continue;
     const record = find(delivery.key);
     // An entry between that state and this one may store the message.

@@ -65,7 +65,9 @@ export class UnappliedEntries {
     if (index.weight + (upTo - index.last) > unappliedWeightMax) return false;
     for (const entry of this.#deps.entries(asLogIndex(index.last), upTo) ?? []) {
       if (index.weight >= unappliedWeightMax) break;
-      const { keys, spans } = this.#deps.touchesOf(entry);
+      const { keys, spans, movesSlots } = this.#deps.touchesOf(entry);
+      // The applied state cannot say what the entries after it touch.
+      if (movesSlots === true) break;
       const logTime = Math.max(entry.stampedAt, index.logTime);
       const weight = 1 + keys.length + spans.length + (entry.command.length >> 10);
       index.add({ keys, spans, logTime, weight });

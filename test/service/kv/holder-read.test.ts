@@ -17,7 +17,7 @@ import {
   token,
 } from '../../rpc/kvconnect/connect-client.ts';
 import { decodeReadOutput, encodeRead } from '../../rpc/kvconnect/datapath-reference.ts';
-import { uuidOf } from '../../support/rpc/catalog-fixture.ts';
+import { replacementOf, uuidOf } from '../../support/rpc/catalog-fixture.ts';
 import { term } from '../../support/storage/driven-machine.ts';
 import { atomic, bytesValue } from '../../support/storage/kv-fixture.ts';
 import { deadline, LeaseHolder } from './lease-holder.ts';
@@ -233,6 +233,14 @@ describe('entries other than writes (G-7)', () => {
     expect(await valuesOf('a')).toEqual([1]);
     expect(await holder.list({ prefix })).toHaveLength(3);
     expect(holder.waits).toEqual([]);
+  });
+
+  test('a replacement is awaited, and the read gets the new data', async () => {
+    holder.append({ kind: 'createDatabase', id: uuidOf(7), name: 'copy' });
+    holder.append(replacementOf(0, 7, 8));
+    holder.append(atomic({ mutations: [set('b', 5)] }));
+    expect(await valuesOf('a')).toEqual([undefined]);
+    expect(await valuesOf('b')).toEqual([5]);
   });
 
   test('a rejected message touches only its keysIfUndelivered', async () => {
