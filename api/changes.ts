@@ -15,7 +15,7 @@ export type ChangesParams = {
 };
 
 /** Why the stream cannot continue: the changes have expired, `since` comes from another cluster, or see `rangeDeletes`. */
-export type ResyncReason = 'windowPassed' | 'neverReached' | 'rangeDeleted';
+export type ResyncReason = 'windowPassed' | 'neverReached' | 'rangeDeleted' | 'replaced';
 
 export type ChangeStreamEvent =
   /** The remaining commits up to `upTo`. An empty list only reports progress. */

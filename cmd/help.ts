@@ -34,6 +34,13 @@ Examples:
   kvorum kv set users/ada '"Ada"' --db shop
   kvorum db drop shop --dry-run`;
 
+export const databaseReplaceHelp = `
+The change is atomic. The database keeps its name and tokens, and its clients go on. The copy is dropped.
+
+Examples:
+  kvorum db replace shop --with rescue
+  kvorum db replace shop --with shop-old`;
+
 export const dropHelp = `
 The name can be reused immediately. The tokens stop working, and the data is deleted in the background.
 

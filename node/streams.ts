@@ -58,6 +58,7 @@ export class NodeStreams {
       clock,
       gateway,
       hub: this.#queueHub,
+      slots: () => catalog().slots,
       findMessage: (delivery) => {
         onDelivery?.(delivery);
         return stateMachine.findMessage(delivery);

@@ -24,7 +24,13 @@ import type {
   PlacementResult,
   TokenRequest,
 } from '../../api/index.ts';
-import type { AtomicResult, Check, LoadCommand, Mutation } from '../../storage/index.ts';
+import type {
+  AtomicResult,
+  Check,
+  LoadCommand,
+  Mutation,
+  Replacement,
+} from '../../storage/index.ts';
 
 export type { ChangesEvent, ClientEntry };
 
@@ -127,6 +133,7 @@ export interface AdminCalls {
 export interface CatalogCalls {
   createDatabase(database: Pick<DatabaseEntry, 'name' | 'id'>): Promise<void>;
   dropDatabase(id: string): Promise<void>;
+  replaceDatabase(replacement: Replacement): Promise<void>;
   loadDatabase(step: Omit<LoadCommand, 'kind'>): Promise<void>;
   databases(): Promise<readonly DatabaseEntry[]>;
   /** Resolves to the token's id. If the token already exists, that is its existing id. */

@@ -1,7 +1,7 @@
 /** The Admin messages about databases and tokens. Decoders throw `InvalidRequestError`. */
 import { kvorum } from '../../protos/gen/admin.js';
 import { decodeLoadAction, findLoadProblem, isUuid } from '../../storage/index.ts';
-import type { LoadCommand, Token, TokenKind } from '../../storage/index.ts';
+import type { LoadCommand, Replacement, Token, TokenKind } from '../../storage/index.ts';
 import { decodeAdminMessage } from './admin-codec.ts';
 import { decodeMessage, requireValid } from './wire.ts';
 import { tokenLabelCharactersMax } from '../../api/index.ts';
@@ -45,6 +45,23 @@ export function decodeDropDatabase(bytes: Uint8Array): string {
 
 export function encodeDatabaseDropped(): Uint8Array {
   return wire.DropDatabaseResponse.encode({}).finish();
+}
+
+export function decodeReplaceDatabase(bytes: Uint8Array): Replacement {
+  const {
+    databaseId: id,
+    copyId,
+    keptId,
+    keptName,
+  } = decodeAdminMessage(bytes, (source) => wire.ReplaceDatabaseRequest.decode(source));
+  const ids = new Set([id, copyId, keptId].map((each) => requireUuid(each)));
+  requireValid(ids.size === 3, 'The three databases of a replacement must differ.');
+  requireDatabaseName(keptName);
+  return { id, copyId, keptId, keptName };
+}
+
+export function encodeDatabaseReplaced(): Uint8Array {
+  return wire.ReplaceDatabaseResponse.encode({}).finish();
 }
 
 export function decodeLoadDatabase(bytes: Uint8Array): LoadCommand {

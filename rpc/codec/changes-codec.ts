@@ -51,6 +51,7 @@ const numberByReason = {
   windowPassed: reasons.RESYNC_REASON_WINDOW_PASSED,
   neverReached: reasons.RESYNC_REASON_NEVER_REACHED,
   rangeDeleted: reasons.RESYNC_REASON_RANGE_DELETED,
+  replaced: reasons.RESYNC_REASON_REPLACED,
 } as const satisfies Record<ResyncReason, number>;
 
 /** The last message that began with a commit. Readers that share their commits share it too. */

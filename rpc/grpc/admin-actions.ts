@@ -14,6 +14,7 @@ import {
   decodeCreateToken,
   decodeDropDatabase,
   decodeLoadDatabase,
+  decodeReplaceDatabase,
   decodeRevokeToken,
 } from '../codec/catalog-codec.ts';
 import { decodeChangeDeadLetters } from '../codec/queue-codec.ts';
@@ -29,7 +30,11 @@ export type AdminAction = {
   /** Picks what may be logged. Throws a `KvorumError` for an invalid request. */
   readonly describe: (
     request: Uint8Array,
-    context: { readonly catalog: CatalogReads; readonly database: string | undefined },
+    context: {
+      readonly catalog: CatalogReads;
+      readonly database: string | undefined;
+      readonly defaultId: string;
+    },
   ) => Arguments;
   /** True for a poll or an intermediate step, whose success is not recorded. */
   readonly isRoutine?: (args: Arguments) => boolean;
@@ -84,6 +89,15 @@ export const adminActions: Readonly<Record<string, AdminAction | 'read'>> = {
     describe: (request, { catalog }) => {
       const id = decodeDropDatabase(request);
       return { name: catalog.findById(id)?.name, id };
+    },
+  },
+  '/kvorum.admin.v1.Admin/ReplaceDatabase': {
+    action: 'database.replace',
+    describe: (request, { catalog, defaultId }) => {
+      const replacement = decodeReplaceDatabase(request);
+      const name =
+        replacement.id === defaultId ? defaultDatabaseName : catalog.findById(replacement.id)?.name;
+      return { name, copyName: catalog.findById(replacement.copyId)?.name, ...replacement };
     },
   },
   '/kvorum.admin.v1.Admin/LoadDatabase': {

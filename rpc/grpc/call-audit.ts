@@ -24,7 +24,7 @@ export type Caller = Pick<ServerCall, 'head' | 'remoteAddress'>;
 
 export type CallAuditDeps = {
   readonly log: Pick<AuditLog, 'record'>;
-  readonly access: Pick<CatalogAccess, 'tokenOf'>;
+  readonly access: Pick<CatalogAccess, 'tokenOf' | 'defaultId'>;
   readonly catalog: () => CatalogReads;
 };
 
@@ -114,7 +114,9 @@ export class CallAudit {
     const isKnown =
       number !== undefined || (head.database ?? defaultDatabaseName) === defaultDatabaseName;
     const database = isKnown ? this.#nameOf(number ?? 0) : undefined;
-    return unlessInvalid(() => describe(request, { catalog: catalog(), database }));
+    return unlessInvalid(() =>
+      describe(request, { catalog: catalog(), database, defaultId: access.defaultId }),
+    );
   }
 
   #actorOf({ head, remoteAddress: address }: Caller): Actor {

@@ -17,9 +17,11 @@ import {
   decodeListDatabases,
   decodeListTokens,
   decodeLoadDatabase,
+  decodeReplaceDatabase,
   decodeRevokeToken,
   encodeDatabaseCreated,
   encodeDatabaseDropped,
+  encodeDatabaseReplaced,
   encodeDatabases,
   encodeStepLoaded,
   encodeTokenCreated,
@@ -90,6 +92,31 @@ export class CatalogService {
     const { outcome } = await this.#write({ kind: 'dropDatabase', id }, deadline);
     if (outcome === 'done') return encodeDatabaseDropped();
     throw new DatabaseNotFoundError(`there is no database with the id ${id}`);
+  }
+
+  async replaceDatabase(request: Uint8Array, deadline: MonotonicMs): Promise<Uint8Array> {
+    const replacement = decodeReplaceDatabase(request);
+    const { copyId, keptId, keptName } = replacement;
+    if (copyId === this.#defaultId)
+      throw new InvalidRequestError('The default database cannot be the copy, which is dropped.');
+    if (keptId === this.#defaultId)
+      throw new AlreadyExistsError('the id belongs to another database');
+    const id = replacement.id === this.#defaultId ? '' : replacement.id;
+    const result = await this.#write({ kind: 'replaceDatabase', ...replacement, id }, deadline);
+    switch (result.outcome) {
+      case 'done':
+        return encodeDatabaseReplaced();
+      case 'exists':
+        throw new AlreadyExistsError(
+          `a database with the name "${keptName}" or the id ${keptId} already exists`,
+        );
+      case 'notFound':
+        throw new DatabaseNotFoundError(`there is no database with the id ${result.id}`);
+      case 'limit':
+        throw new CatalogFullError('the maximum number of databases is reached; drop some first');
+      default:
+        return assertNever(result.outcome);
+    }
   }
 
   async loadDatabase(request: Uint8Array, deadline: MonotonicMs): Promise<Uint8Array> {

@@ -316,6 +316,7 @@ export class ClientServices {
       CreateDatabase: strict(async (...call) => await catalog.createDatabase(...call)),
       DropDatabase: strict(async (...call) => await catalog.dropDatabase(...call)),
       LoadDatabase: strict(async (...call) => await catalog.loadDatabase(...call)),
+      ReplaceDatabase: strict(async (...call) => await catalog.replaceDatabase(...call)),
       ListDatabases: strict(async (...call) => await catalog.listDatabases(...call)),
       CreateToken: strict(async (...call) => await catalog.createToken(...call)),
       RevokeToken: strict(async (...call) => await catalog.revokeToken(...call)),

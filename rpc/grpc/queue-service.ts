@@ -10,6 +10,7 @@ import type {
   QueuedMessage,
   QueueName,
   ReadView,
+  Slots,
 } from '../../storage/index.ts';
 import {
   attemptsOfMessage,
@@ -20,6 +21,7 @@ import {
   readDeadLetters,
   readMessages,
   readSummaries,
+  ViewEndedError,
 } from '../../storage/index.ts';
 import type { CallAccess, SizeOfRejection, QueueHub } from '../../service/index.ts';
 import { OutcomeUnknownError, queueLimits } from '../../api/index.ts';
@@ -47,6 +49,8 @@ export type QueueServiceDeps = {
   readonly clock: Clock;
   readonly gateway: Gateway;
   readonly hub: QueueHub;
+  /** The hub and the queues' records know a database only by its slot. */
+  readonly slots: () => Slots;
   /** Reads this node's applied state; undefined if the delivery is no longer current. */
   readonly findMessage: (delivery: Delivery) => QueuedMessage | undefined;
   readonly sizeOfRejection: SizeOfRejection;
@@ -64,15 +68,34 @@ export class QueueService {
 
   listen(call: ListenCall, access: CallAccess): ListenSession {
     requireWriting(access);
-    return new ListenSession(call, {
-      ...this.#deps,
-      settle: async (settlement, deadline) => await this.#settle(settlement, deadline),
-    });
+    const { database } = call;
+    const slot = this.#deps.slots().of(database);
+    const checkAccess = (): void => {
+      call.checkAccess();
+      this.#requireSlot(database, slot);
+    };
+    return new ListenSession(
+      { ...call, database: slot, checkAccess },
+      {
+        ...this.#deps,
+        settle: async (settlement, deadline) =>
+          await this.#settle({ ...settlement, database }, deadline),
+      },
+    );
   }
 
   async poll(request: Uint8Array, deadline: MonotonicMs, access: CallAccess): Promise<Uint8Array> {
     requireWriting(access);
-    return await poll(request, { database: access.database, deadline }, this.#deps);
+    const slot = this.#deps.slots().of(access.database);
+    const response = await poll(request, { database: slot, deadline }, this.#deps);
+    this.#requireSlot(access.database, slot);
+    return response;
+  }
+
+  /** The error is retryable, so the consumer subscribes again. */
+  #requireSlot(database: number, slot: number): void {
+    if (this.#deps.slots().of(database) !== slot)
+      throw new ViewEndedError('the data of the database was replaced; listen again');
   }
 
   async settle(
@@ -93,7 +116,11 @@ export class QueueService {
   ): Promise<Uint8Array> {
     requireWriting(access);
     const deliveries = decodeExtendRequest(request);
-    const failed = await this.#deps.hub.extend(access.database, deliveries, deadline);
+    const failed = await this.#deps.hub.extend(
+      this.#deps.slots().of(access.database),
+      deliveries,
+      deadline,
+    );
     return wire.ExtendResponse.encode({ failed: [...failed] }).finish();
   }
 
@@ -103,12 +130,12 @@ export class QueueService {
     { database }: CallAccess,
   ): Promise<Uint8Array> {
     const { topic, limit, after } = decodePeekRequest(request);
-    const last = after.length === 0 ? undefined : decodeDelivery(database, after);
-    const found = await this.#read(deadline, async (view) => {
+    const found = await this.#read(database, deadline, async (view, slot) => {
+      const last = after.length === 0 ? undefined : decodeDelivery(slot, after);
       const page = { countMax: limit, bytesMax: queueLimits.queuePageBytesMax };
       return await readMessages(
         view,
-        { database, topic },
+        { database: slot, topic },
         {
           ...page,
           ...(last !== undefined && { from: `${last.key}\0` }),
@@ -135,13 +162,13 @@ export class QueueService {
   ): Promise<Uint8Array> {
     const after = decodeStatsRequest(request);
     const page = { countMax: queueLimits.queuePageMax, bytesMax: queueLimits.queuePageBytesMax };
-    const { more, queues } = await this.#read(deadline, async (view) => {
-      const summaries = await readSummaries(view, { database, after }, page);
+    const { more, queues } = await this.#read(database, deadline, async (view, slot) => {
+      const summaries = await readSummaries(view, { database: slot, after }, page);
       const stats: kvorum.queue.v1.IQueueStats[] = [];
       for (const { topic, summary } of summaries.items) {
         const { messages, deadLetters } = summary;
         const one = { countMax: 1, bytesMax: 1 };
-        const [first] = (await readMessages(view, { database, topic }, one)).items;
+        const [first] = (await readMessages(view, { database: slot, topic }, one)).items;
         stats.push({
           topic,
           messages,
@@ -162,8 +189,10 @@ export class QueueService {
     const { topic, limit, after } = decodeListDeadLetters(request);
     const page = { countMax: limit, bytesMax: queueLimits.queuePageBytesMax };
     const found = await this.#read(
+      database,
       deadline,
-      async (view) => await readDeadLetters(view, { queue: { database, topic }, after }, page),
+      async (view, slot) =>
+        await readDeadLetters(view, { queue: { database: slot, topic }, after }, page),
     );
     const deadLetters = found.items.map(({ number, diedAt, id, message }) => ({
       number,
@@ -210,8 +239,10 @@ export class QueueService {
     const page = { countMax: queueLimits.queuePageMax, bytesMax: queueLimits.queuePageBytesMax };
     const after = Math.max(0, first - 1);
     const { items, hasMore } = await this.#read(
+      queue.database,
       deadline,
-      async (view) => await readDeadLetters(view, { queue, after }, page),
+      async (view, slot) =>
+        await readDeadLetters(view, { queue: { ...queue, database: slot }, after }, page),
     );
     return hasMore ? (items.at(-1)?.number ?? Infinity) : Infinity;
   }
@@ -221,7 +252,7 @@ export class QueueService {
     { database, acknowledge, reject }: Settlement & { readonly database: number },
     deadline: MonotonicMs,
   ): Promise<kvorum.queue.v1.ISettled> {
-    const rejected = reject.map((bytes) => decodeDelivery(database, bytes));
+    const rejected = reject.map((bytes) => decodeDelivery(this.#deps.slots().of(database), bytes));
     const failedAcknowledge: number[] = [];
     const failedReject: number[] = [];
     let start = 0;
@@ -249,13 +280,21 @@ export class QueueService {
   }
 
   /** A strong read from a view. */
-  async #read<T>(deadline: MonotonicMs, read: (view: ReadView) => Promise<T>): Promise<T> {
-    const { result: view } = await this.#reads.run({ kind: 'strong' }, deadline, {
-      read: () => this.#deps.gateway.state.view(),
-      discard: (unusable) => unusable.close(),
+  async #read<T>(
+    database: number,
+    deadline: MonotonicMs,
+    read: (view: ReadView, slot: number) => Promise<T>,
+  ): Promise<T> {
+    const { result } = await this.#reads.run({ kind: 'strong' }, deadline, {
+      read: () => ({
+        view: this.#deps.gateway.state.view(),
+        slot: this.#deps.slots().of(database),
+      }),
+      discard: ({ view }) => view.close(),
     });
+    const { view, slot } = result;
     try {
-      return await read(view);
+      return await read(view, slot);
     } finally {
       view.close();
     }

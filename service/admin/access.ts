@@ -81,7 +81,7 @@ type Decision = {
 
 export class CatalogAccess implements AccessControl, CallGuard {
   readonly #deps: CatalogAccessDeps;
-  readonly #defaultId: string;
+  readonly defaultId: string;
   readonly #decisionCache = new WeakMap<CallHead, Decision>();
   /** The valid tokens presented since the catalog last changed, so at most one entry per token. */
   readonly #tokenCache = new Map<string, Access>();
@@ -93,7 +93,7 @@ export class CatalogAccess implements AccessControl, CallGuard {
   constructor(deps: CatalogAccessDeps) {
     this.#deps = deps;
     this.#hasState = deps.hasState;
-    this.#defaultId = defaultDatabaseId(deps.clusterId);
+    this.defaultId = defaultDatabaseId(deps.clusterId);
   }
 
   get isCurrent(): boolean {
@@ -188,8 +188,8 @@ export class CatalogAccess implements AccessControl, CallGuard {
   ): { readonly number: number; readonly id: string } | undefined {
     const catalog = this.#deps.catalog();
     const isDefault =
-      'name' in choice ? choice.name === defaultDatabaseName : choice.id === this.#defaultId;
-    if (isDefault) return { number: 0, id: this.#defaultId };
+      'name' in choice ? choice.name === defaultDatabaseName : choice.id === this.defaultId;
+    if (isDefault) return { number: 0, id: this.defaultId };
     return 'name' in choice ? catalog.findByName(choice.name) : catalog.findById(choice.id);
   }
 
@@ -197,7 +197,7 @@ export class CatalogAccess implements AccessControl, CallGuard {
     const found = this.#findToken(token);
     if (found === undefined) return undefined;
     const { database } = found;
-    const databaseId = database === 0 ? this.#defaultId : this.#deps.catalog().find(database)?.id;
+    const databaseId = database === 0 ? this.defaultId : this.#deps.catalog().find(database)?.id;
     if (databaseId === undefined) return undefined;
     return { database, databaseId, isReadOnly: found.tokenKind === 'readOnly' };
   }

@@ -6,6 +6,7 @@
  *   inside the range           the reader becomes due, waits for its turn, and reads from its position
  *   the reader is far behind   it reads chunk by chunk at its own pace, and yields to other work in between
  *   its position has expired   it gets a resync event, which ends the stream
+ *   its database is replaced   likewise
  *   a range is deleted         likewise, after all earlier commits, unless it has asked for range deletions
  *
  * A reader is only a position in the log. It buffers nothing, so a slow one costs no extra memory, and it can neither
@@ -52,10 +53,11 @@ export type ChangesHubDeps = {
   readonly gateway: Pick<Gateway, 'isFenced' | 'lacksState'>;
   readonly watchedRanges: WatchedRanges;
   readonly changes: () => ChangeReads;
-  readonly catalog: () => Pick<CatalogReads, 'version'>;
+  readonly catalog: () => Pick<CatalogReads, 'version' | 'slots'>;
 };
 
 type Reader = {
+  readonly database: number;
   readonly waiter: Waiter;
   /** The log has been read up to this index. */
   position: LogIndex;
@@ -127,9 +129,10 @@ export class ChangesHub implements ChangesPort {
   }
 
   async *#stream(
-    params: ChangesParams,
+    asked: ChangesParams,
     onOpen: (reader: Reader) => void,
   ): AsyncGenerator<ChangeStreamEvent, void, undefined> {
+    const params = { ...asked, range: this.#deps.catalog().slots.resolve(asked.range) };
     const { signal, checkAccess, since, isCaughtUp } = params;
     const begin = this.#requireChangeLog();
     if (since !== undefined && since > begin.newest) {
@@ -138,7 +141,7 @@ export class ChangesHub implements ChangesPort {
       yield resyncOf('neverReached', begin);
       return;
     }
-    const { reader, close } = this.#open(params, since ?? begin.newest);
+    const { reader, close } = this.#open(asked, since ?? begin.newest);
     const { waiter } = reader;
     onOpen(reader);
     const recheckAccess = (): void => {
@@ -150,6 +153,10 @@ export class ChangesHub implements ChangesPort {
       recheckAccess();
       // Release 0.1.0's client accepts a resync only if it is the first message of every other node. Progress before
       // it would make that client go round the nodes forever.
+      if (this.#isReplaced(reader)) {
+        yield resyncOf('replaced', begin);
+        return;
+      }
       const first = findUnwantedAtStart(params, begin);
       if (first !== undefined) {
         yield resyncAfter(first, begin);
@@ -161,7 +168,7 @@ export class ChangesHub implements ChangesPort {
       while (!signal.aborted && (await this.#whenCalled(reader))) {
         if (waiter.needsAccessCheck) {
           recheckAccess();
-          if (!waiter.isDue) continue;
+          if (!waiter.isDue && !this.#isReplaced(reader)) continue;
         }
         // Cleared before the read, in the same turn, so that any later write makes the reader due again.
         waiter.isDue = false;
@@ -211,6 +218,7 @@ export class ChangesHub implements ChangesPort {
     for (;;) {
       const changes = this.#requireChangeLog();
       if (reader.position > changes.newest) throw TooStaleError.stateIsLost();
+      if (this.#isReplaced(reader)) return resyncOf('replaced', changes);
       const startedAt = clock.monotonic();
       const found = this.#readShared(changes, range, reader.position);
       reader.readMs = clock.monotonic() - startedAt;
@@ -248,9 +256,14 @@ export class ChangesHub implements ChangesPort {
     return found;
   }
 
+  /** A position never passes a replacement, so a client that resumes on another node learns of it too. */
+  #isReplaced({ database, position }: Reader): boolean {
+    return position < this.#deps.catalog().slots.replacedAt(database);
+  }
+
   #deliveredUpTo(reader: Reader): LogIndex {
     const { isDue, callee } = reader.waiter;
-    const isIdle = callee !== undefined && !isDue;
+    const isIdle = callee !== undefined && !isDue && !this.#isReplaced(reader);
     return isIdle && this.#matchedUpTo > reader.delivered ? this.#matchedUpTo : reader.delivered;
   }
 
@@ -273,12 +286,14 @@ export class ChangesHub implements ChangesPort {
       );
     }
     const reader: Reader = {
+      database: range.database,
       waiter: this.#queue.join(0),
       position,
       delivered: position,
       readMs: 0,
     };
-    const marks = this.#deps.watchedRanges.watch(range, () => {
+    const stored = this.#deps.catalog().slots.resolve(range);
+    const marks = this.#deps.watchedRanges.watch(stored, () => {
       // An idle reader has missed nothing before this write, so it skips ahead.
       reader.delivered = this.#deliveredUpTo(reader);
       if (reader.delivered > reader.position) reader.position = reader.delivered;

@@ -44,7 +44,7 @@ type WatchGroup = {
   readonly keys: readonly Uint8Array[];
   readonly keyBytes: number;
   readonly waiters: Set<Waiter>;
-  readonly marks: KeyWatch;
+  marks: KeyWatch;
 };
 
 /** A read made for one watch, which the rest of its group may reuse. */
@@ -68,7 +68,7 @@ export type WatchHubDeps = {
   readonly clock: Clock;
   readonly gateway: Pick<Gateway, 'state' | 'isFenced' | 'lacksState'>;
   readonly watchedKeys: WatchedKeys;
-  readonly catalog: () => Pick<CatalogReads, 'version'>;
+  readonly catalog: () => Pick<CatalogReads, 'version' | 'slots'>;
 };
 
 export class WatchHub implements WatchPort {
@@ -76,6 +76,8 @@ export class WatchHub implements WatchPort {
   readonly #queue: WaitQueue;
   readonly #shared: Shared;
   readonly #groups = new Map<string, WatchGroup>();
+  /** Those under which the groups' keys are marked. */
+  #slots: CatalogReads['slots'];
   #keyCount = 0;
   #keyBytes = 0;
   /** Valid for the current turn only. */
@@ -84,6 +86,7 @@ export class WatchHub implements WatchPort {
   constructor(deps: WatchHubDeps) {
     const { clock, catalog, watchedKeys } = deps;
     this.#deps = deps;
+    this.#slots = catalog().slots;
     const onTurn = (): void => {
       this.#lastRead = undefined;
       watchedKeys.takeMarks();
@@ -121,9 +124,18 @@ export class WatchHub implements WatchPort {
     if (this.#deps.gateway.isFenced) this.#queue.makeAllDue();
   }
 
-  /** Call after each apply. If tokens or databases have changed, every watch rechecks its access. */
+  /** Call after each apply. If the catalog has changed, watches recheck their access, and follow replaced data. */
   onApplied(): void {
     this.#queue.onApplied();
+    const before = this.#slots;
+    this.#slots = this.#deps.catalog().slots;
+    if (this.#slots === before) return;
+    for (const group of this.#groups.values()) {
+      if (this.#slots.replacedAt(group.database) === before.replacedAt(group.database)) continue;
+      group.marks.close();
+      group.marks = this.#mark(group);
+      for (const waiter of group.waiters) this.#queue.makeDue(waiter);
+    }
   }
 
   /** Ends all current and future watches. Idempotent. */
@@ -150,12 +162,16 @@ export class WatchHub implements WatchPort {
     const known = this.#groups.get(name);
     if (known !== undefined) return known;
     const waiters = new Set<Waiter>();
-    const marks = this.#deps.watchedKeys.watch(database, keys, () => {
-      for (const waiter of waiters) this.#queue.makeDue(waiter);
-    });
+    const marks = this.#mark({ database, keys, waiters });
     const group = { name, database, keys, keyBytes, waiters, marks };
     this.#groups.set(name, group);
     return group;
+  }
+
+  #mark({ database, keys, waiters }: Pick<WatchGroup, 'database' | 'keys' | 'waiters'>): KeyWatch {
+    return this.#deps.watchedKeys.watch(this.#slots.of(database), keys, () => {
+      for (const waiter of waiters) this.#queue.makeDue(waiter);
+    });
   }
 
   /** Idempotent. */

@@ -151,6 +151,10 @@ export class ClusterClient implements KvClient, AdminCalls, CatalogCalls {
     await this.#catalog.loadDatabase(...step);
   }
 
+  async replaceDatabase(...args: Parameters<CatalogCalls['replaceDatabase']>): Promise<void> {
+    await this.#catalog.replaceDatabase(...args);
+  }
+
   async dropDatabase(id: string): ReturnType<CatalogCalls['dropDatabase']> {
     await this.#catalog.dropDatabase(id);
   }

@@ -4,6 +4,7 @@ import {
   decodeCreateDatabase,
   decodeCreateToken,
   decodeDropDatabase,
+  decodeReplaceDatabase,
   decodeListDatabases,
   decodeListTokens,
   decodeRevokeToken,
@@ -80,6 +81,7 @@ test('malformed and oversized requests are rejected', () => {
   for (const decode of [
     decodeCreateDatabase,
     decodeDropDatabase,
+    decodeReplaceDatabase,
     decodeListDatabases,
     decodeCreateToken,
     decodeRevokeToken,

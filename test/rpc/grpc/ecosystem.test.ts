@@ -55,7 +55,7 @@ beforeEach(async () => {
     clock: systemClock,
     gateway,
     watchedKeys: new WatchedKeys(),
-    catalog: () => ({ version: 0 }),
+    catalog: () => new CatalogFixture().catalog,
   });
   const fixture = new CatalogFixture();
   const onWrite = gateway.onWrite;

@@ -20,6 +20,7 @@ import {
   setOf,
 } from '../../support/storage/kv-fixture.ts';
 import { applyUpTo, metaOf, readAll, receive } from '../../support/storage/machine-snapshots.ts';
+import { replacementOf, uuidOf } from '../../support/rpc/catalog-fixture.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { MemoryDirectory } from '../../support/storage/memory-directory.ts';
 
@@ -305,4 +306,22 @@ describe('a range deletion', () => {
     expect(await open(3).next()).toEqual(resync);
     expect(await open(4).next()).toEqual([4]);
   });
+});
+
+test('no reader passes a replacement without a resync', async () => {
+  const { clock, machine, hub, write, open } = await setUp();
+  machine.apply([entryOf(1, { kind: 'createDatabase', id: uuidOf(1), name: 'copy' })]);
+  const idle = open();
+  expect([await idle.next(), await idle.next()]).toEqual([[1], 'nothing']);
+  machine.apply([entryOf(2, replacementOf(0, 1, 2))]);
+  write('a');
+  await clock.advance(watchGapMs);
+  expect(idle.reader.deliveredUpTo).toBe(1);
+  hub.onApplied();
+  for (const { next } of [idle, open(1)])
+    expect(await next()).toMatchObject({ kind: 'resync', reason: 'replaced' });
+  const { next } = open(2);
+  expect([await next(), await next(), await next()]).toEqual([[2], [3, [3, 1]], 'nothing']);
+  write('b');
+  expect(await next()).toEqual([4, [4, 1]]);
 });

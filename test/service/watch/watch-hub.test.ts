@@ -16,6 +16,7 @@ import { indexOfVersionstamp, modelValue, textOf } from '../../../sim/oracle/mod
 import { WatchChecker } from '../../../sim/oracle/watch-checker.ts';
 import { Findings } from '../../../sim/world/findings.ts';
 import type { Mutation } from '../../../storage/index.ts';
+import { Slots } from '../../../storage/kv/catalog/slots.ts';
 import { WatchedKeys } from '../../../storage/index.ts';
 import type { CatalogCommand } from '../../../storage/kv/model/catalog-command.ts';
 import { encodeKey } from '../../../storage/kv/model/key-codec.ts';
@@ -236,7 +237,7 @@ describe("a watch's access", () => {
 
   test('is rechecked when a snapshot installs another catalog of the same version', async () => {
     const { gateway, clock, settled } = await setUp();
-    let catalog = { version: 1 };
+    let catalog = { version: 1, slots: new Slots() };
     const watchedKeys = new WatchedKeys();
     const hub = new WatchHub({ clock, gateway, watchedKeys, catalog: () => catalog });
     let requests = 0;
@@ -248,7 +249,7 @@ describe("a watch's access", () => {
     hub.onApplied();
     await settled(new Promise(() => undefined));
     expect(requests).toBe(1);
-    catalog = { version: 1 };
+    catalog = { version: 1, slots: new Slots() };
     hub.onApplied();
     await settled(new Promise(() => undefined));
     expect(requests).toBe(2);

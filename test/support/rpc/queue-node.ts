@@ -121,6 +121,7 @@ export class QueueNode {
       clock,
       gateway,
       hub,
+      slots: () => machine.catalog.slots,
       findMessage: (delivery) => machine.findMessage(delivery),
       sizeOfRejection: (delivery) => machine.sizeOfRejection(delivery),
     });
