@@ -387,7 +387,10 @@ export class Recovery {
     );
     for (const key of oracle.model.keys) {
       const { database, key: own } = splitModelKey(key);
-      const entry = machine?.get(database, new Uint8Array(Buffer.from(own, 'latin1')));
+      const entry = machine?.get(
+        oracle.catalog.ownerOf(database),
+        new Uint8Array(Buffer.from(own, 'latin1')),
+      );
       const value = entry === undefined ? undefined : modelValue(entry.value);
       const expected = oracle.model.latest(key);
       findings.require(

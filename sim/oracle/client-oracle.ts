@@ -138,7 +138,7 @@ export class ClientOracle {
     entry: Entry,
     { applied, result }: { readonly applied: Applied; readonly result: string },
   ): void {
-    const command = findCommand(entry);
+    const command = this.catalog.resolve(findCommand(entry));
     if (command !== undefined) this.#gate.onApplied(entry, command);
     this.model.advance(entry);
     const at = { index: entry.index, term: entry.term, now: this.model.now };
@@ -164,8 +164,8 @@ export class ClientOracle {
     const dropped =
       command?.kind === 'dropDatabase' ? this.catalog.numberOf(command.id) : undefined;
     if (dropped !== undefined && this.catalog.isLive(dropped))
-      this.access.onLost(entry.index, dropped);
-    const blob = this.model.blobs.apply(command, at, (database) => this.catalog.isLive(database));
+      this.access.onLost(entry.index, this.catalog.slotOf(dropped));
+    const blob = this.model.blobs.apply(command, at, (slot) => this.catalog.isSlotLive(slot));
     this.#findings.require(
       blob === undefined || result === `blob ${blob}`,
       'blobs',
@@ -174,13 +174,21 @@ export class ClientOracle {
     const cleared = this.catalog.apply(command, entry.term);
     if (cleared !== undefined) this.model.clear(entry.index, clearedKeys(cleared));
     this.catalog.dropIdleLoad(command, at);
+    if (command?.kind === 'replaceDatabase') {
+      const outcome = this.catalog.replace(command, entry.index);
+      this.#findings.require(
+        result.startsWith(`catalog ${outcome} `),
+        'I-5',
+        () => `entry ${entry.index} returns ${result} on ${where}, but ${outcome} in the model`,
+      );
+    }
     if (command?.kind === 'loadDatabase') {
       const deps = { catalog: this.catalog, model: this.model, findings: this.#findings };
       checkLoadStep(command, { at, where, result }, deps);
     }
     const executed =
       verdict.kind === 'executed' && command?.kind === 'atomic' ? command : undefined;
-    if (executed !== undefined && !this.catalog.isLive(executed.database)) {
+    if (executed !== undefined && !this.catalog.isSlotLive(executed.database)) {
       this.model.apply(entry.index, undefined);
       this.#findings.require(
         applied.result?.kind === 'rejected',

@@ -33,6 +33,8 @@ export class VersionGate {
     if (command.kind === 'raiseClusterVersion' && command.term === term) {
       this.version = Math.max(this.version, command.version);
     }
+    if (command.kind === 'replaceDatabase' && this.version < 3)
+      this.#findings.report('N-6', `entry ${index} replaces a database before cluster version 3`);
     if (this.version >= 2) return;
     const parts: readonly { readonly kind: string }[] =
       command.kind === 'atomic' ? command.mutations : [command];

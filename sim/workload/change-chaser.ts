@@ -9,6 +9,7 @@ import { splitModelKey } from '../oracle/model/model-key.ts';
 import { between, chance, pick, streamOf } from '../seeded-random.ts';
 import { Client } from './client.ts';
 import type { User } from './client.ts';
+import { replacesDatabases } from './database-owner.ts';
 import type { Read } from './operation.ts';
 
 /** Above the numbers of all other clients. */
@@ -26,6 +27,8 @@ export class ChangeChaser implements User {
   readonly #deps: ChaserDeps;
   readonly #random: Random;
   readonly #clients: readonly Client[];
+  /** The model's keys name slots, and a client cannot ask for one that moves. */
+  readonly #readsOnlyDefault: boolean;
   #isRunning = false;
 
   constructor(seed: number, deps: ChaserDeps) {
@@ -33,6 +36,7 @@ export class ChangeChaser implements User {
     const script = { next: () => this.#readOf(deps.oracle.model.keys), onResult: () => undefined };
     const clientDeps = { ...deps, random, script, onCompleted: () => undefined };
     this.#deps = deps;
+    this.#readsOnlyDefault = replacesDatabases(seed);
     this.#random = random;
     this.#clients = Array.from(
       { length: clientCount },
@@ -73,7 +77,9 @@ export class ChangeChaser implements User {
     const client = this.#clients.find(({ isIdle }) => isIdle);
     const { holders } = cluster;
     if (!this.#isRunning || client === undefined || holders.length === 0) return;
-    const keys = chance(this.#random, otherKeyShare) ? oracle.model.keys : changedKeys;
+    const all = chance(this.#random, otherKeyShare) ? oracle.model.keys : changedKeys;
+    const keys = all.filter((key) => !this.#readsOnlyDefault || splitModelKey(key).database === 0);
+    if (keys.length === 0) return;
     client.call(pick(this.#random, holders), this.#readOf(keys), () => undefined);
   }
 

@@ -64,7 +64,7 @@ function drawRecords({ random, now }: LoaderDeps): LoadCommand['action'] {
 }
 
 /** A wall clock that jumps ahead makes the leader drop a load that is still going on. */
-function ignoreDropped(error: unknown): void {
+export function ignoreDropped(error: unknown): void {
   const code = error instanceof KvorumCallError ? error.code : undefined;
   if (code !== 'DATABASE_NOT_FOUND' && code !== 'ALREADY_EXISTS') throw error;
 }

@@ -1,6 +1,6 @@
 /**
- * Repeatedly creates or loads a database, writes the keys that other clients use in theirs, and drops it. Databases must stay
- * isolated through expiry and clearing. The oracle and the slow reader check the results.
+ * Repeatedly creates or loads a database, writes the keys that other clients use in theirs, may replace it, and drops it.
+ * Databases must stay isolated through expiry and clearing. The oracle and the slow reader check the results.
  */
 import type { Random } from '../../base/random.ts';
 import { CatalogClient, encodeAtomicRequest, KvorumCallError } from '../../client/core/index.ts';
@@ -9,7 +9,7 @@ import type { Mutation } from '../../storage/index.ts';
 import type { Cluster } from '../cluster.ts';
 import type { CatalogModel } from '../oracle/model/catalog-model.ts';
 import { between, chance, pick, streamOf, isWorkloadEnabled } from '../seeded-random.ts';
-import { loadDatabase } from './database-loader.ts';
+import { ignoreDropped, loadDatabase } from './database-loader.ts';
 import { callOnce, ignoreCallError } from './single-call.ts';
 import type { NodeCall } from './single-call.ts';
 
@@ -26,6 +26,10 @@ export type DatabaseOwnerDeps = {
   /** The cluster's log time. */
   readonly now: () => number;
 };
+
+export function replacesDatabases(seed: number): boolean {
+  return seed % 3 === 1;
+}
 
 export class DatabaseOwner {
   readonly #seed: number;
@@ -45,6 +49,8 @@ export class DatabaseOwner {
       call: async (path, request) =>
         await this.#call(async ({ catalog }, deadline) => {
           if (path.endsWith('/LoadDatabase')) return await catalog.loadDatabase(request, deadline);
+          if (path.endsWith('/ReplaceDatabase'))
+            return await catalog.replaceDatabase(request, deadline);
           return path.endsWith('/CreateDatabase')
             ? await catalog.createDatabase(request, deadline)
             : await catalog.dropDatabase(request, deadline);
@@ -77,12 +83,47 @@ export class DatabaseOwner {
 
   /** Creates, fills and drops one database. */
   async #runOneDatabase(): Promise<void> {
+    const id = await this.#create();
+    if (id === undefined) return;
+    if (replacesDatabases(this.#seed) && this.#clusterVersion >= 3 && !this.#isStopped)
+      await this.#replace(id);
+    await this.#drop(id);
+  }
+
+  #nextDatabase(): { readonly name: string; readonly id: string } {
     this.#number += 1;
-    const name = `db${this.#number}`;
     const id = `00000000-0000-4000-8000-${String(this.#number).padStart(12, '0')}`;
+    return { name: `db${this.#number}`, id };
+  }
+
+  /** Returns undefined if it abandons a load. */
+  async #create(): Promise<string | undefined> {
+    const database = this.#nextDatabase();
     if (!this.#mayLoad()) {
-      await this.#retry(async () => await this.#client.createDatabase({ name, id }));
-    } else if (!(await this.#load({ name, id }))) return;
+      await this.#retry(async () => await this.#client.createDatabase(database));
+    } else if (!(await this.#load(database))) return undefined;
+    await this.#fill(database.id);
+    return database.id;
+  }
+
+  /** Replaces the database while a write is in flight, and repeats the request later. */
+  async #replace(id: string): Promise<void> {
+    const copyId = await this.#create();
+    if (copyId === undefined) return;
+    const { id: keptId, name: keptName } = this.#nextDatabase();
+    const replace = async (): Promise<void> =>
+      await this.#client.replaceDatabase({ id, copyId, keptId, keptName }).catch(ignoreDropped);
+    await Promise.all([
+      this.#retry(replace),
+      this.#write(this.#deps.catalog.numberOf(id) ?? 0).catch(ignoreCallError),
+    ]);
+    await this.#fill(id);
+    await replace().catch(ignoreCallError);
+    const left = this.#deps.catalog.numberOf(keptId) === undefined ? copyId : keptId;
+    await this.#drop(left);
+  }
+
+  async #fill(id: string): Promise<void> {
     const database = this.#deps.catalog.numberOf(id);
     const writes = Math.floor(between(this.#random, 0, writesMax));
     for (let written = 0; written < writes && !this.#isStopped; written += 1) {
@@ -90,6 +131,10 @@ export class DatabaseOwner {
       // The oracle learns the outcome from the log.
       await this.#write(database ?? 0).catch(ignoreCallError);
     }
+  }
+
+  async #drop(id: string): Promise<void> {
+    const database = this.#deps.catalog.numberOf(id);
     let isTried = false;
     await this.#retry(async () => {
       try {
@@ -108,11 +153,15 @@ export class DatabaseOwner {
 
   /** Half of the runs load their databases, once the cluster version allows it. */
   #mayLoad(): boolean {
+    return this.#clusterVersion >= 2 && chance(streamOf(this.#seed, 'database loader'), 0.5);
+  }
+
+  get #clusterVersion(): number {
     const { cluster } = this.#deps;
     const versions = cluster.hosts.map(
       ({ number }) => cluster.processOn(number)?.stateMachine.clusterVersion ?? 1,
     );
-    return Math.max(...versions) >= 2 && chance(streamOf(this.#seed, 'database loader'), 0.5);
+    return Math.max(...versions);
   }
 
   async #load(database: { readonly name: string; readonly id: string }): Promise<boolean> {

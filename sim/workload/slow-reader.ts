@@ -91,7 +91,8 @@ export class SlowReader {
         if (process.isClosing) return;
       }
       await scan.close();
-      this.#check({ host, index: appliedIndex, database }, found);
+      const slot = this.#deps.catalog.slotOf(database, appliedIndex);
+      this.#check({ host, index: appliedIndex, database: slot }, found);
     } catch (error) {
       if (!(error instanceof ViewEndedError) && !process.isClosing) throw error;
     } finally {

@@ -3,7 +3,7 @@
  * at once, and is deleted when the leader's commands have cleared its keys. A staged database rejects writes too. It
  * takes load steps in order until it is published, or dropped after a minute without one.
  */
-import type { Command, LoadCommand } from '../../../storage/index.ts';
+import type { Command, LoadCommand, Replacement } from '../../../storage/index.ts';
 
 export const loadIdleMs = 60_000;
 
@@ -19,6 +19,9 @@ export type LoadOutcome = {
 
 export class CatalogModel {
   readonly #databases = new Map<number, Database>();
+  /** Every change of a slot, in log order. The other models know a database by its slot. */
+  readonly #moves: { readonly index: number; readonly database: number; readonly slot: number }[] =
+    [];
   #newest = 0;
 
   /** Applies the next entry, of `term`. Returns the keys that it clears from a dropped database. */
@@ -39,7 +42,44 @@ export class CatalogModel {
     const isDropped = this.#databases.get(database)?.isDropped === true;
     if (command.term !== term || !isDropped) return undefined;
     if (isLast) this.#databases.delete(database);
-    return { database, keys };
+    return { database: this.slotOf(database), keys };
+  }
+
+  /** Applies a replacement, and returns its outcome. */
+  replace({ id, copyId, keptId }: Replacement, index: number): 'done' | 'notFound' {
+    if (this.numberOf(keptId) !== undefined) return 'done';
+    const [target = -1, copy = -1] = [this.numberOf(id), this.numberOf(copyId)];
+    if (!this.isLive(target) || !this.isLive(copy)) return 'notFound';
+    this.apply({ kind: 'createDatabase', id: keptId, name: '' }, 0);
+    this.apply({ kind: 'dropDatabase', id: copyId }, 0);
+    this.#moves.push(
+      { index, database: target, slot: this.slotOf(copy) },
+      { index, database: this.#newest, slot: this.slotOf(target) },
+      { index, database: copy, slot: this.#newest },
+    );
+    return 'done';
+  }
+
+  /** Returns the database's slot after the entry at `index`. */
+  slotOf(database: number, index = Infinity): number {
+    return (
+      this.#moves.findLast((move) => move.database === database && move.index <= index)?.slot ??
+      database
+    );
+  }
+
+  ownerOf(slot: number): number {
+    return this.#moves.findLast((move) => move.slot === slot)?.database ?? slot;
+  }
+
+  /** Returns a client's write with the slot in place of its database. */
+  resolve(command: Command | undefined): Command | undefined {
+    if (command === undefined || 'term' in command || !('database' in command)) return command;
+    return { ...command, database: this.slotOf(command.database) };
+  }
+
+  isSlotLive(slot: number): boolean {
+    return this.isLive(this.ownerOf(slot));
   }
 
   /** Applies a load step. */

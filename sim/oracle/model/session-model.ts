@@ -64,6 +64,7 @@ export class SessionModel {
       case 'createDatabase':
       case 'loadDatabase':
       case 'dropDatabase':
+      case 'replaceDatabase':
       case 'clearDatabase':
       case 'createToken':
       case 'revokeToken':

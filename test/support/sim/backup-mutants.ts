@@ -38,6 +38,13 @@ export const backupMutants: readonly SimMutant[] = [
     seedsMax: 80,
   },
   {
+    rule: 'replace: a write goes to the replaced data',
+    file: 'storage/kv/executor',
+    find: `executeAtomic(resolved,`,
+    replace: `executeAtomic(command,`,
+    seedsMax: 80,
+  },
+  {
     rule: 'load: a step is applied out of order',
     file: 'storage/kv/load/load',
     find: `step !== database.load.nextStep`,

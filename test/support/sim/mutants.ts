@@ -464,8 +464,8 @@ export const simMutants: readonly SimMutant[] = [
   {
     rule: 'changes: a reader with pending changes is notified that it missed nothing',
     file: 'service/watch/changes-hub',
-    find: `const isIdle = callee !== undefined && !isDue;`,
-    replace: `const isIdle = callee !== undefined || isDue;`,
+    find: `const isIdle = callee !== undefined && !isDue`,
+    replace: `const isIdle = callee !== undefined || isDue`,
     seedsMax: 40,
   },
   {
