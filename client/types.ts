@@ -131,10 +131,14 @@ export type KvChangesEvent<T> = { versionstamp: string } & (
   | { kind: 'progress' }
   /**
    * Changes up to `versionstamp` may be missing: no node retains them (`windowPassed`), the cluster never reached
-   * `since` (`neverReached`), a diverged node sent wrong ones (`diverged`), or a range was deleted (`rangeDeleted`).
+   * `since` (`neverReached`), a diverged node sent wrong ones (`diverged`), a range was deleted (`rangeDeleted`), or
+   * the database's data was replaced (`replaced`).
    * Read the range again, then continue with the following events.
    */
-  | { kind: 'resync'; reason: 'windowPassed' | 'neverReached' | 'diverged' | 'rangeDeleted' }
+  | {
+      kind: 'resync';
+      reason: 'windowPassed' | 'neverReached' | 'diverged' | 'rangeDeleted' | 'replaced';
+    }
 );
 
 export type KvSetOptions = {

@@ -2,7 +2,7 @@
 import { kvorum } from '../../protos/gen/admin.js';
 import { grpcCodes } from '../../rpc/codec/index.ts';
 import { encodeLoadAction } from '../../storage/kv/model/index.ts';
-import type { LoadCommand, TokenKind } from '../../storage/index.ts';
+import type { LoadCommand, Replacement, TokenKind } from '../../storage/index.ts';
 import type { AdminClient } from './admin-client.ts';
 import { KvorumCallError } from './errors.ts';
 import { explainOlderNode } from './older-nodes.ts';
@@ -64,9 +64,22 @@ export class CatalogClient {
     try {
       await this.#callIdempotent('LoadDatabase', wire.LoadDatabaseRequest.encode(request).finish());
     } catch (error) {
-      const isUnknown =
-        error instanceof KvorumCallError && error.grpcCode === grpcCodes.UNIMPLEMENTED;
-      throw isUnknown ? explainOlderNode(error, 'restore a database') : error;
+      throw explainUnimplemented(error, 'restore a database');
+    }
+  }
+
+  /** Gives a database the data of a copy. `keptId` is a random UUID. */
+  async replaceDatabase({ id, ...others }: Replacement): Promise<void> {
+    const request = wire.ReplaceDatabaseRequest.encode({ databaseId: id, ...others }).finish();
+    const failures: KvorumCallError[] = [];
+    try {
+      await this.#callIdempotent('ReplaceDatabase', request, (error) => {
+        failures.push(error);
+      });
+    } catch (error) {
+      // A later refusal does not disprove an earlier attempt.
+      const unknown = failures.find(({ outcome }) => outcome === 'unknown');
+      throw unknown ?? explainUnimplemented(error, 'replace a database');
     }
   }
 
@@ -151,4 +164,9 @@ export class CatalogClient {
       return error.retryable || error.code === 'OUTCOME_UNKNOWN';
     });
   }
+}
+
+function explainUnimplemented(error: unknown, what: string): unknown {
+  const isUnknown = error instanceof KvorumCallError && error.grpcCode === grpcCodes.UNIMPLEMENTED;
+  return isUnknown ? explainOlderNode(error, what) : error;
 }

@@ -11,9 +11,10 @@ import type { SeenCommits } from './seen-commits.ts';
 
 const { ChangeKind, ChangesRequest, ChangesResponse, ResyncReason } = kvorum.kv.v1;
 
-const reasonByNumber: Readonly<Record<number, 'neverReached' | 'rangeDeleted'>> = {
+const reasonByNumber: Readonly<Record<number, 'neverReached' | 'rangeDeleted' | 'replaced'>> = {
   [ResyncReason.RESYNC_REASON_NEVER_REACHED]: 'neverReached',
   [ResyncReason.RESYNC_REASON_RANGE_DELETED]: 'rangeDeleted',
+  [ResyncReason.RESYNC_REASON_REPLACED]: 'replaced',
 };
 
 /** Encoded keys: `prefix`, or `start` (inclusive) and `end` (exclusive), or `prefix` with one of them. */
@@ -55,7 +56,7 @@ export type ChangesEvent =
    */
   | {
       readonly kind: 'resync';
-      readonly reason: 'windowPassed' | 'neverReached' | 'diverged' | 'rangeDeleted';
+      readonly reason: 'windowPassed' | 'neverReached' | 'diverged' | 'rangeDeleted' | 'replaced';
       readonly versionstamp: Uint8Array | undefined;
     };
 
@@ -89,8 +90,9 @@ export function followChanges(
       read: (message, node) => {
         const { event, stalenessMs } = decodeChangesResponse(message);
         if (event.kind === 'progress') requireFresh(stalenessMs, node);
-        // A range deletion is the same on every node.
-        const isLocal = event.kind === 'resync' && event.reason !== 'rangeDeleted';
+        // A range deletion or a replacement is the same on every node.
+        const isLocal =
+          event.kind === 'resync' && event.reason !== 'rangeDeleted' && event.reason !== 'replaced';
         if (isLocal && node.failoverCount < node.endpointCount - 1) {
           miss = failureAt(node.channel, 'no longer has the requested changes');
           throw miss;

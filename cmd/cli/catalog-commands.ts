@@ -1,15 +1,22 @@
 /** Declares the `db` and `token` commands. Their actions are in `catalog.ts`. */
 import { Command } from 'commander';
-import { databaseHelp, dropHelp, tokenCreateHelp, tokenHelp } from '../help.ts';
+import {
+  databaseHelp,
+  databaseReplaceHelp,
+  dropHelp,
+  tokenCreateHelp,
+  tokenHelp,
+} from '../help.ts';
 import {
   createDatabase,
   createToken,
   dropDatabase,
   listDatabases,
   listTokens,
+  replaceDatabase,
   revokeToken,
 } from './catalog.ts';
-import type { CatalogContext } from './catalog.ts';
+import type { CatalogContext, ReplaceOptions } from './catalog.ts';
 
 /** Opens a client and runs `action`, whose result becomes the exit code. */
 export type RunWithCatalog = (
@@ -21,7 +28,7 @@ export type RunWithCatalog = (
 
 export function databaseCommand(runWithCatalog: RunWithCatalog): Command {
   const database = new Command('db')
-    .description('create, list and drop databases')
+    .description('create, list, replace and drop databases')
     .addHelpText('after', databaseHelp);
   database.addCommand(
     new Command('create')
@@ -36,6 +43,19 @@ export function databaseCommand(runWithCatalog: RunWithCatalog): Command {
       .description('list the databases')
       .action(async (_: unknown, command: Command) => {
         await runWithCatalog(command, listDatabases);
+      }),
+  );
+  database.addCommand(
+    new Command('replace')
+      .description('give a database the data of a copy, and keep its old data')
+      .argument('<name>')
+      .requiredOption('--with <copy>', 'the database whose data takes its place')
+      .option('--keep-as <name>', 'the new database for the old data (default: NAME-old)')
+      .option('--dry-run', 'show what would happen without doing it')
+      .option('--yes', 'skip the confirmation prompt for a copy that has tokens')
+      .addHelpText('after', databaseReplaceHelp)
+      .action(async (name: string, raw: ReplaceOptions, command: Command) => {
+        await runWithCatalog(command, async (context) => await replaceDatabase(context, name, raw));
       }),
   );
   database.addCommand(

@@ -6,6 +6,7 @@ import type { RandomBytes } from '../access-token.ts';
 import type { CatalogCalls } from './client-port.ts';
 import type { CommandIo } from './command-io.ts';
 import { requireConfirmation } from './confirm.ts';
+import { adviceAfterReplacement, chooseKeptName, requireDatabase } from './database-names.ts';
 import { CommandError, UsageError } from './errors.ts';
 import type { GlobalOptions } from './global-options.ts';
 import type { Output } from './output.ts';
@@ -54,13 +55,7 @@ export async function dropDatabase(
   { yes, dryRun }: { readonly yes: boolean; readonly dryRun: boolean },
 ): Promise<ExitCode> {
   const { client, output, io, onSending } = context;
-  const database = (await client.databases()).find((candidate) => candidate.name === name);
-  if (database === undefined) {
-    throw new CommandError(`database "${name}" does not exist; see kvorum db list`, {
-      exitCode: exitCodes.notFound,
-      code: 'DATABASE_NOT_FOUND',
-    });
-  }
+  const database = requireDatabase(await client.databases(), name);
   const tokens = await client.tokens();
   const tokenCount = tokens.filter((token) => token.database === name).length;
   const preview = `permanently drop database ${name} (${database.id}) with all its data and ${tokenCount} ${tokenCount === 1 ? 'token' : 'tokens'}`;
@@ -76,6 +71,49 @@ export async function dropDatabase(
     name,
     id: database.id,
   });
+  return exitCodes.done;
+}
+
+export type ReplaceOptions = {
+  readonly with: string;
+  readonly keepAs?: string;
+  readonly dryRun?: boolean;
+  readonly yes?: boolean;
+};
+
+/** Asks for confirmation only if the copy has tokens: all else can be undone. */
+export async function replaceDatabase(
+  context: CatalogContext,
+  name: string,
+  raw: ReplaceOptions,
+): Promise<ExitCode> {
+  const { client, output, io, randomBytes, onSending } = context;
+  if (raw.with === name) throw new UsageError('--with: a database cannot replace itself');
+  if (raw.with === 'default')
+    throw new UsageError('--with: the copy is dropped, and the default database cannot be');
+  const databases = await client.databases();
+  const { id } = requireDatabase(databases, name);
+  const copy = requireDatabase(databases, raw.with);
+  const keptName = chooseKeptName(databases, name, raw.keepAs);
+  const hasTokens = (await client.tokens()).some(({ database }) => database === copy.name);
+  const preview = `move the data of ${name} to ${keptName}, move that of ${copy.name} to ${name}, and drop ${copy.name}${hasTokens ? ' with its tokens' : ''}`;
+  if (raw.dryRun === true) {
+    await output.printResult(`would ${preview}`, { dryRun: true, preview });
+    return exitCodes.done;
+  }
+  if (hasTokens && raw.yes !== true)
+    await requireConfirmation(io, { preview, effect: `revokes the tokens of ${copy.name}` });
+  const keptId = uuidFrom(randomBytes(16));
+  onSending();
+  await client.replaceDatabase({ id, copyId: copy.id, keptId, keptName });
+  await output.printResult(`replaced ${name} with ${copy.name}; its old data is in ${keptName}`, {
+    ok: true,
+    name,
+    id,
+    keptName,
+    keptId,
+  });
+  output.note(adviceAfterReplacement(name, keptName));
   return exitCodes.done;
 }
 

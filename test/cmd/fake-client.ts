@@ -236,6 +236,10 @@ export class FakeClient implements KvClient, AdminCalls, CatalogCalls {
     await this.#hangOrFail();
   }
 
+  async replaceDatabase(): Promise<void> {
+    await this.#hangOrFail();
+  }
+
   async dropDatabase(id: string): Promise<void> {
     await this.#hangOrFail();
     this.databaseList = this.databaseList.filter((database) => database.id !== id);

@@ -7,15 +7,18 @@ import type { RawRestoreOptions } from './restore.ts';
 const examples = `
 Examples:
   kvorum backup restore s3://backups/kv --at 14:03 --as before-the-mistake
+  kvorum backup restore s3://backups/kv --at 14:03 --replace shop
   kvorum backup restore monday.kvbackup --data /var/lib/kvorum
 
-With --as, --db names the database in the backup. A restore overwrites nothing.`;
+With --as or --replace, --db names the database in the backup. A restore deletes nothing.`;
 
 export function restoreCommand(run: RunBackup): Command {
   return new Command('restore')
-    .description('restore a backup as a new database, or into a new cluster')
+    .description('restore a backup as a new database, in place of one, or into a new cluster')
     .argument('<source>', 'a file, a directory, s3://BUCKET/PREFIX, or - for standard input')
     .option('--as <name>', 'restore one database into the running cluster, under this new name')
+    .option('--replace <name>', 'restore one database in place of this one, which keeps its tokens')
+    .option('--keep-as <name>', 'with --replace: the database for the old data (default: NAME-old)')
     .option(
       '--data <directory>',
       'restore everything into this empty data directory of a new cluster',
@@ -24,9 +27,13 @@ export function restoreCommand(run: RunBackup): Command {
       '--at <point>',
       'stop at a versionstamp or a time: 14:03, "10m ago", 2030-01-31T14:03Z (default: the end)',
     )
+    .option(
+      '--expiries <change>',
+      'keep, clear, shift (by the time since the point), or a delay such as 7d (default: keep)',
+    )
     .option('--cluster <id>', 'the cluster to restore, if the repository holds several')
     .addOption(identityOption())
-    .option('--force', "with --as: accept another cluster's backup, whose versionstamps may recur")
+    .option('--force', "accept another cluster's backup, whose versionstamps may recur")
     .option('--dry-run', 'read and verify the backup, and change nothing')
     .addHelpText('after', examples)
     .action(async (source: string, options: RawRestoreOptions, command: Command) => {

@@ -1,37 +1,33 @@
 /** The action of `backup restore`. */
 import { randomUUID } from 'node:crypto';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import type { NodeStatus } from '../../../api/index.ts';
 import { BackupError } from '../../../backup/index.ts';
 import { loadDatabase } from '../../../backup/restore/index.ts';
 import type { Goal, RestoredState } from '../../../backup/restore/index.ts';
-import { requireEmptyDirectory, seedDataDirectory } from '../../../node/index.ts';
+import { seedDataDirectory } from '../../../node/index.ts';
 import { countOverdue, defaultDatabaseName, NodeDisk } from '../../../storage/index.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import type { ExitCode } from '../../exit-codes.ts';
 import { valueOf } from '../../input/parsed.ts';
-import { expandHome } from '../../input/path.ts';
-import { CommandError, UsageError } from '../errors.ts';
-import { parseDatabase } from '../global-options.ts';
+import { adviceAfterReplacement } from '../database-names.ts';
 import { formatTime } from '../kv/expiry-syntax.ts';
 import type { BackupContext } from './context.ts';
 import { counted } from './describe.ts';
 import { openSource, readIdentities } from './inputs.ts';
 import { Progress } from './progress.ts';
+import { inDataDirectory, inTemporaryDirectory } from './restore-directories.ts';
+import { changeExpiries, readExpiryChange } from './restore-expiries.ts';
 import { parseGoal } from './restore-goal.ts';
 import { findSource } from './restore-source.ts';
 import { buildState } from './restore-state.ts';
+import { findStatus, findTarget } from './restore-target.ts';
+import type { DatabaseTarget, RawTarget } from './restore-target.ts';
 
-export type RawRestoreOptions = {
-  readonly data?: string;
-  readonly as?: string;
+export type RawRestoreOptions = RawTarget & {
+  readonly expiries?: string;
   readonly at?: string;
   readonly cluster?: string;
   readonly identity?: readonly string[];
   readonly dryRun?: boolean;
-  readonly force?: boolean;
 };
 
 /** Builds the state in the directory `path`, passes it to `use`, and closes it. */
@@ -47,6 +43,9 @@ type Outcome = {
   readonly json: Readonly<Record<string, unknown>>;
 };
 
+const noAdminToken =
+  'the backup of one database has no admin token, so the new cluster serves gRPC without a token. To require one, start it with --admin-token-file';
+
 export async function restore(
   context: BackupContext,
   sourceText: string,
@@ -57,16 +56,18 @@ export async function restore(
     '--at',
     parseGoal(raw.at, clock.wall(), (text) => io.writeError(`warning: ${text}\n`)),
   );
-  const target = readTarget(raw, options.database);
+  const change = readExpiryChange(raw.expiries);
   const identities = await readIdentities(raw.identity ?? [], io);
-  if ('name' in target) await requireFreeName(context, target.name);
-  else await requireEmptyDirectory(target.directory, new NodeDisk());
+  const target = await findTarget(context, raw);
   const into = 'name' in target && raw.force !== true ? await findStatus(context) : undefined;
 
   const location = await openSource(sourceText, io);
   const { store } = location;
   const progress = new Progress('read', context);
-  const database = 'name' in target ? (options.database ?? defaultDatabaseName) : undefined;
+  const database =
+    'name' in target
+      ? (options.database ?? target.replaces?.name ?? defaultDatabaseName)
+      : undefined;
   const onFallback = ({ message }: BackupError): void => {
     progress.clear();
     io.writeError(`warning: ${message}. Using another full backup and the log instead\n`);
@@ -75,7 +76,8 @@ export async function restore(
     const choice = { goal, cluster: raw.cluster, database, into };
     const reading = { store, identities, signal, onRead: progress.add };
     const source = await findSource(location, choice, reading);
-    const state = await buildState(source, { goal, path, onFallback }, context);
+    const built = await buildState(source, { goal, path, onFallback }, context);
+    const state = await changeExpiries(built, { path, change }, context);
     progress.clear();
     try {
       return await use(state);
@@ -96,44 +98,8 @@ export async function restore(
   }
 }
 
-function readTarget(
-  { as, data, force }: RawRestoreOptions,
-  sourceDatabase: string | undefined,
-): { readonly name: string } | { readonly directory: string } {
-  const name = valueOf('--as', parseDatabase(as));
-  if (name !== undefined && data === undefined) return { name };
-  if (name !== undefined || data === undefined) {
-    throw new UsageError(
-      'choose one of --as NAME, for a new database in the running cluster, and --data DIRECTORY, for a new cluster',
-    );
-  }
-  if (data === '') throw new UsageError('--data: must not be empty');
-  if (force === true) throw new UsageError('--force needs --as: --data overwrites nothing');
-  if (sourceDatabase !== undefined)
-    throw new UsageError('--db needs --as: --data restores every database of the backup');
-  return { directory: resolve(expandHome(data)) };
-}
-
-/** Fails before the backup is read. The cluster checks the name again. */
-async function requireFreeName({ client }: BackupContext, name: string): Promise<void> {
-  if (!(await client.databases()).some((database) => database.name === name)) return;
-  throw new CommandError(
-    `the database "${name}" already exists, and a restore overwrites nothing; choose a new name`,
-    { exitCode: exitCodes.otherError, code: 'ALREADY_EXISTS' },
-  );
-}
-
-/** Any node will do: its commit index is a lower bound of the cluster's. */
-async function findStatus({ client, options }: BackupContext): Promise<NodeStatus> {
-  try {
-    return await Promise.any(options.endpoints.map(async (each) => await client.status(each)));
-  } catch (error) {
-    throw error instanceof AggregateError ? error.errors[0] : error;
-  }
-}
-
 async function intoDirectory(
-  { clock, signal }: BackupContext,
+  { clock, signal, io }: BackupContext,
   withState: WithState,
   { directory, isDryRun }: { readonly directory: string; readonly isDryRun: boolean },
 ): Promise<Outcome> {
@@ -142,6 +108,7 @@ async function intoDirectory(
       const overdue = await countOverdue(state.machine, clock.wall());
       signal.throwIfAborted();
       const only = state.header.database;
+      if (only !== undefined) io.writeError(`warning: ${noAdminToken}\n`);
       return {
         state,
         overdue,
@@ -152,13 +119,14 @@ async function intoDirectory(
     });
   if (isDryRun) return await inTemporaryDirectory(build);
   const seed = { directory, build, stopsBackup: true };
-  return (await seedDataDirectory(seed, { disk: new NodeDisk(), clock })).built;
+  const deps = { disk: new NodeDisk(), clock };
+  return (await inDataDirectory(directory, async () => await seedDataDirectory(seed, deps))).built;
 }
 
 async function intoDatabase(
   context: BackupContext,
   withState: WithState,
-  { name, isDryRun }: { readonly name: string; readonly isDryRun: boolean },
+  { name, replaces, isDryRun }: DatabaseTarget & { readonly isDryRun: boolean },
 ): Promise<Outcome> {
   const { client, clock, options, signal, onSending } = context;
   const progress = new Progress('sent', context);
@@ -166,7 +134,7 @@ async function intoDatabase(
   const deps = { client, clock, signal, onSent: progress.add, onPublishing };
   const load = async (state: RestoredState): Promise<Outcome> => {
     const { machine, header } = state;
-    const from = options.database ?? header.database?.name ?? defaultDatabaseName;
+    const from = options.database ?? replaces?.name ?? header.database?.name ?? defaultDatabaseName;
     const database = findDatabase(state, from);
     const id = randomUUID();
     const overdue = await countOverdue(machine, clock.wall(), database);
@@ -174,6 +142,16 @@ async function intoDatabase(
       ? undefined
       : await loadDatabase({ machine, database }, { id, name }, deps);
     const size = entries === undefined ? '' : `, with ${counted(entries, 'entry', 'entries')}`;
+    if (replaces !== undefined) {
+      const keptId = isDryRun ? undefined : await replaceWith({ id, name }, replaces, context);
+      return {
+        state,
+        overdue,
+        what: `database "${from}" in place of "${replaces.name}"${size}, keeping the old data as "${replaces.keptName}"`,
+        next: adviceAfterReplacement(replaces.name, replaces.keptName),
+        json: { sourceDatabase: from, ...replaces, ...(!isDryRun && { keptId, entries }) },
+      };
+    }
     return {
       state,
       overdue,
@@ -186,6 +164,25 @@ async function intoDatabase(
     return await inTemporaryDirectory(async (path) => await withState(path, load));
   } finally {
     progress.clear();
+  }
+}
+
+/** Returns the id of the database that keeps the old data. */
+async function replaceWith(
+  copy: { readonly id: string; readonly name: string },
+  { id, name, keptName }: NonNullable<DatabaseTarget['replaces']>,
+  { client, io, signal }: BackupContext,
+): Promise<string> {
+  const keptId = randomUUID();
+  try {
+    signal.throwIfAborted();
+    await client.replaceDatabase({ id, copyId: copy.id, keptId, keptName });
+    return keptId;
+  } catch (error) {
+    io.writeError(
+      `warning: the backup was loaded as "${copy.name}". If that still exists, finish with: kvorum db replace ${name} --with ${copy.name}\n`,
+    );
+    throw error;
   }
 }
 
@@ -203,15 +200,6 @@ function findDatabase({ machine, header }: RestoredState, name: string): number 
   );
 }
 
-async function inTemporaryDirectory<T>(use: (path: string) => Promise<T>): Promise<T> {
-  const path = await mkdtemp(join(tmpdir(), 'kvorum-restore-'));
-  try {
-    return await use(path);
-  } finally {
-    await rm(path, { recursive: true, force: true });
-  }
-}
-
 async function report(
   { output }: BackupContext,
   { state, overdue, what, next, json }: Outcome,
@@ -226,7 +214,7 @@ async function report(
   ];
   if (overdue > 0)
     lines.push(
-      `${counted(overdue, 'entry', 'entries')} will expire at once: the deadline has passed since`,
+      `${counted(overdue, 'entry', 'entries')} will expire at once: the deadline has passed since; see --expiries`,
     );
   await output.printResult(lines.join('\n'), {
     ...(isDryRun ? { dryRun: true } : { ok: true }),

@@ -18,6 +18,7 @@ beforeEach(() => {
   const root = temporaryDirectory();
   [client, repository, target] = [new FakeClient(), join(root, 'backups/'), join(root, 'new')];
   client.statuses.set(addressOf('n2'), sampleStatus('n2', { clusterId }));
+  client.databaseList = [{ name: 'default', id: 'id', createdMs: 0 }];
 });
 
 /**
@@ -108,4 +109,25 @@ test.each([
 
 test('--force is refused with --data', async () => {
   expect((await restore(repository, '--data', target, '--force')).code).toBe(2);
+});
+
+test.each([
+  [['--replace', 'missing'], 'does not exist'],
+  [['--replace', 'default', '--keep-as', 'default'], 'already exists'],
+  [['--replace', 'default', '--as', 'copy'], 'choose one of'],
+  [['--as', 'copy', '--keep-as', 'old'], 'needs --replace'],
+  [['--replace', 'default'], 'version 3'],
+])('%j is refused before the backup is read', async (args, text) => {
+  client.statuses.set(addressOf('n2'), sampleStatus('n2', { clusterId, clusterVersion: 2 }));
+  expect((await restore(repository, ...args)).error).toContain(text);
+});
+
+test('--replace says how to finish if only its last step fails', async () => {
+  await store([4], []);
+  client.statuses.set(addressOf('n2'), sampleStatus('n2', { clusterId, clusterVersion: 3 }));
+  vi.spyOn(client, 'replaceDatabase').mockRejectedValue(new Error('no leader'));
+  expect((await restore(repository, '--replace', 'default', '--dry-run')).code).toBe(0);
+  expect((await restore(repository, '--replace', 'default')).error).toContain(
+    'kvorum db replace default --with default-restored',
+  );
 });
