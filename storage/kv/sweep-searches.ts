@@ -24,7 +24,9 @@ export class SweepSearches {
   readonly #reclaimKeysMax: number;
   readonly #deps: Deps;
   readonly #databaseClearing = new DatabaseClearing();
+  /** Who had the last turn. */
   #lastRange: KeyText = '';
+  #lastDropped = 0;
 
   constructor(options: { readonly reclaimKeysMax: number }, deps: Deps) {
     this.#reclaimKeysMax = options.reclaimKeysMax;
@@ -106,8 +108,9 @@ export class SweepSearches {
 
   /** Returns the next keys to delete from a dropped database, if there is one. */
   async findClearingStep(): Promise<ClearingStep | undefined> {
-    const dropped = this.#executor.catalog.findDropped();
+    const dropped = this.#executor.catalog.findDropped(this.#lastDropped);
     if (dropped === undefined) return undefined;
+    this.#lastDropped = dropped;
     return await this.#search(
       async (view) =>
         await this.#databaseClearing.findStep(dropped, {

@@ -204,14 +204,13 @@ export class Catalog implements CatalogReads {
     return effectsOf('done', database.id, this.#store({ ...database, load: undefined }));
   }
 
-  /** Returns the lowest number of a dropped database that is not yet cleared. */
-  findDropped(): number | undefined {
-    let lowest: number | undefined;
+  /** Returns the number of the next dropped database above `after`, or else of the first. */
+  findDropped(after: number): number | undefined {
     if (this.#databases.size === this.#live.size) return undefined;
-    for (const { number, isDropped } of this.#databases.values()) {
-      if (isDropped && (lowest === undefined || number < lowest)) lowest = number;
-    }
-    return lowest;
+    const dropped = [...this.#databases.values()]
+      .flatMap(({ number, isDropped }) => (isDropped ? [number] : []))
+      .toSorted((a, b) => a - b);
+    return dropped.find((number) => number > after) ?? dropped[0];
   }
 
   /** Returns the storage keys of up to `countMax` of the database's tokens. */

@@ -27,10 +27,8 @@ type Source = {
 };
 
 export class DatabaseClearing {
-  /** The last step's scan began after `after` and ended with `last`. */
-  #previous:
-    | { readonly database: number; readonly after: KeyText; readonly last: KeyText }
-    | undefined;
+  /** By database: its last step's scan began after `after` and ended with `last`. */
+  readonly #previous = new Map<number, { readonly after: KeyText; readonly last: KeyText }>();
 
   /**
    * Returns the next step for `database`, which was dropped before `view` was opened. Returns undefined if the view
@@ -43,8 +41,10 @@ export class DatabaseClearing {
       for (const after of new Set([resumed, ''])) {
         const keys = await findKeys(source.slot, after, source.view);
         const last = keys.at(-1);
-        this.#previous = last === undefined ? undefined : { database, after, last };
-        if (last !== undefined) return { database, keys, isLast: false };
+        this.#previous.delete(database);
+        if (last === undefined) continue;
+        this.#previous.set(database, { after, last });
+        return { database, keys, isLast: false };
       }
     } catch (error) {
       if (error instanceof ViewEndedError) return undefined;
@@ -56,8 +56,9 @@ export class DatabaseClearing {
 
   /** Repeats the last step unless it was applied. */
   #resumeAfter(database: number, find: FindRecord): KeyText {
-    if (this.#previous?.database !== database) return '';
-    const { after, last } = this.#previous;
+    const previous = this.#previous.get(database);
+    if (previous === undefined) return '';
+    const { after, last } = previous;
     return find(last) === undefined ? last : after;
   }
 }

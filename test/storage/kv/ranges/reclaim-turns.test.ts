@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { encodeKey } from '../../../../storage/index.ts';
 import { DrivenMachine } from '../../../support/storage/driven-machine.ts';
-import { bytesValue, setOf } from '../../../support/storage/kv-fixture.ts';
+import { atomic, bytesValue, setOf } from '../../../support/storage/kv-fixture.ts';
 
 test('a long range does not hold up the ranges after it', async () => {
   const driven = await DrivenMachine.open();
@@ -13,4 +13,21 @@ test('a long range does not hold up the ranges after it', async () => {
   expect(driven.machine.tombstoneCount).toBe(1);
   await driven.cleanUp();
   expect(await driven.storedKeys('ur')).toEqual([]);
+});
+
+test('dropped databases take turns too', async () => {
+  const driven = await DrivenMachine.open();
+  const mutations = Array.from({ length: 1500 }, (_, number) => setOf([number], bytesValue(1)));
+  for (const database of [1, 2]) {
+    const id = `01234567-89ab-4cde-8f01-00000000000${database}`;
+    driven.apply({ kind: 'createDatabase', id, name: `d${database}` });
+    driven.apply(atomic({ database, mutations }));
+    driven.apply({ kind: 'dropDatabase', id });
+  }
+  for (const database of [1, 2, 1, 2]) {
+    const commands = await driven.findCleanup();
+    expect(commands).toMatchObject([{ database }]);
+    for (const command of commands) driven.apply(command);
+  }
+  expect(await driven.storedKeys('u')).toEqual([]);
 });
