@@ -29,6 +29,11 @@ export interface Disk {
   open(path: string, options: { readonly create: boolean }): Promise<DiskFile>;
   /** Returns the whole file, or undefined if it does not exist. */
   read(path: string): Promise<Uint8Array | undefined>;
+  /**
+   * Reads from a file without keeping it open; undefined if it does not exist. A disk that has no limit on open files
+   * may omit it.
+   */
+  readSync?(path: string, position: number, length: number): Uint8Array | undefined;
   /** Returns the sorted entry names; none if the directory does not exist. */
   list(directory: string): Promise<readonly string[]>;
   /** Durably creates a directory and its parents, unless it exists. */

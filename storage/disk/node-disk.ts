@@ -7,6 +7,7 @@
  */
 import {
   close,
+  closeSync,
   constants,
   fdatasync,
   fstat,
@@ -14,6 +15,7 @@ import {
   link,
   mkdir,
   open,
+  openSync,
   readFile,
   readSync,
   readdir,
@@ -58,6 +60,21 @@ export class NodeDisk implements Disk {
         }
       });
     });
+  }
+
+  readSync(path: string, position: number, length: number): Uint8Array | undefined {
+    let descriptor: number;
+    try {
+      descriptor = openSync(path, constants.O_RDONLY);
+    } catch (error) {
+      if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
+      throw ioError('open', path, error);
+    }
+    try {
+      return new NodeFile(path, descriptor, false).readSync(position, length);
+    } finally {
+      closeSync(descriptor);
+    }
   }
 
   async list(directory: string): Promise<readonly string[]> {

@@ -14,6 +14,7 @@ export function retryingDisk(disk: Disk, retry: Retry): Disk {
     makeDirectory: (path) => retry(path, () => disk.makeDirectory(path)),
     rename: (source, target) => retry(target, () => disk.rename(source, target)),
     read: (path) => disk.read(path),
+    ...(disk.readSync && { readSync: disk.readSync.bind(disk) }),
     list: (directory) => disk.list(directory),
     remove: (path) => disk.remove(path),
     removeDirectory: (path) => disk.removeDirectory(path),
