@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 
-/** The peer port accepts 256 connections; the rest is for outgoing peer connections, the WAL and Node.js itself. */
+/** The peer port accepts 256 connections; the rest is for outgoing ones, the WAL, 32 value files and Node.js itself. */
 const fixedReserve = 384;
 /** LevelDB memory-maps most tables. For the others it uses up to a fifth of the limit, and at most this many. */
 const tablesMax = 1000;

@@ -1,28 +1,22 @@
 /** Collects value garbage where no `Compactor` gets to it: in a restore, and in a process that lives only for seconds. */
 import type { Engine } from '../engine/engine.ts';
 import { ValueLogEngine } from '../engine/value-log/value-log-engine.ts';
-import { ValueSurvey } from './value-survey.ts';
+import { garbageBytesOf, withGarbage, worthBytes } from './garbage-share.ts';
 
 /** Collecting a file then copies no more than it frees. */
-export const cheapShare = 0.5;
-const worthBytes = 1024 * 1024;
+const cheapShare = 0.5;
 
-async function noPause(): Promise<void> {
-  await Promise.resolve();
-}
-
-/** Collects the files that are mostly garbage, of those that `choose` picks from the ascending numbers. Does not pause. */
+/** Collects the files that are mostly garbage, of those that `choose` picks from the ascending numbers. */
 export async function collectValueGarbage(
   engine: Engine,
   choose: (files: readonly number[]) => readonly number[] = (files) => files,
 ): Promise<void> {
   if (!(engine instanceof ValueLogEngine) || engine.valueBytes < worthBytes) return;
-  const files = await new ValueSurvey(engine, noPause).estimate(
-    choose([...engine.fileLengths.keys()]),
+  const chosen = choose([...engine.fileLengths.keys()]);
+  await engine.survey(chosen);
+  const due = withGarbage(engine.garbage.files, cheapShare).filter(({ number }) =>
+    chosen.includes(number),
   );
-  for (const { number, sizeBytes, garbageShare } of files) {
-    if (garbageShare < cheapShare || sizeBytes * garbageShare < worthBytes) continue;
-    await engine.collect(number, noPause);
-    await engine.removeObsolete();
-  }
+  if (garbageBytesOf(due) < worthBytes) return;
+  for (const { number } of due) await engine.collect(number);
 }

@@ -106,9 +106,7 @@ export class Replica {
     if (!(engine instanceof ValueLogEngine)) return false;
     const [oldest] = engine.fileLengths.keys();
     if (oldest === undefined) return false;
-    const isCollected = await engine.collect(oldest, async () => await Promise.resolve());
-    await engine.removeObsolete();
-    return isCollected;
+    return await engine.collect(oldest);
   }
 
   /** A crash loses what was applied since the last one. */

@@ -1,4 +1,4 @@
-/** The large values of one batch: replaces them with pointers, and packs them for one append. */
+/** The large values of one batch: replaces them with pointers, and packs them for one append to each file. */
 import { invariant } from '../../../base/invariant.ts';
 import type { EngineWrite } from '../engine.ts';
 import { PutOfBytes } from '../put-of-bytes.ts';
@@ -10,25 +10,34 @@ type Put = Extract<EngineWrite, { readonly kind: 'put' }>;
 /** A position has eight hex digits. */
 const fileBytesLimit = 2 ** 32;
 
-export class ValueBatch {
+/** The values that go to one file. */
+export type ValueRun = {
   readonly file: number;
   readonly start: number;
-  #end: number;
-  readonly #puts: Put[] = [];
+  end: number;
+  readonly puts: Put[];
+};
 
-  /** The values will be appended to `file` at `position`. */
-  constructor({ file, position }: { readonly file: number; readonly position: number }) {
-    this.file = file;
-    this.start = position;
-    this.#end = position;
+export class ValueBatch {
+  readonly #runs: ValueRun[] = [];
+  readonly #fileBytesMax: number;
+  #run: ValueRun;
+
+  /** The values will be appended to `file` at `position`, and to the following files once that is full. */
+  constructor(
+    { file, position }: { readonly file: number; readonly position: number },
+    fileBytesMax: number,
+  ) {
+    this.#run = { file, start: position, end: position, puts: [] };
+    this.#fileBytesMax = fileBytesMax;
   }
 
-  get end(): number {
-    return this.#end;
+  get runs(): readonly ValueRun[] {
+    return this.#runs;
   }
 
-  get isEmpty(): boolean {
-    return this.#puts.length === 0;
+  get bytes(): number {
+    return this.#runs.reduce((sum, { start, end }) => sum + end - start, 0);
   }
 
   /** Yields what LevelDB stores for `writes`. Call it once. */
@@ -39,36 +48,40 @@ export class ValueBatch {
         yield write;
         continue;
       }
-      const value = {
-        key: write.key,
-        file: this.file,
-        position: this.#end,
-        length: lengthOf(write),
-      };
-      this.#end += value.length;
-      invariant(value.length > 0 && this.#end < fileBytesLimit, 'a value does not fit its file');
-      this.#puts.push(write);
+      const value = this.#place(write);
       values.push(value);
       yield { kind: 'put', key: value.key, value: pointerTo(value) };
     }
     for (const value of values) yield putValueRecord(value);
-    if (values.length > 0) yield putFileRecord(this.file, this.#end);
+    for (const { file, end } of this.#runs) yield putFileRecord(file, end);
   }
 
-  /** Yields the values back to back, in chunks that reuse `scratch`. */
-  *chunks(scratch: Buffer): Generator<Uint8Array> {
-    let used = 0;
-    for (const put of this.#puts) {
-      const length = lengthOf(put);
-      if (used > 0 && used + length > scratch.length) {
-        yield scratch.subarray(0, used);
-        used = 0;
-      }
-      if (length > scratch.length) yield Buffer.from(put.value, 'latin1');
-      else used = copy(put, scratch, used);
-    }
-    if (used > 0) yield scratch.subarray(0, used);
+  #place(put: Put): PlacedValue {
+    if (this.#run.end >= this.#fileBytesMax)
+      this.#run = { file: this.#run.file + 1, start: 0, end: 0, puts: [] };
+    const run = this.#run;
+    if (run.puts.length === 0) this.#runs.push(run);
+    const value = { key: put.key, file: run.file, position: run.end, length: lengthOf(put) };
+    run.puts.push(put);
+    run.end += value.length;
+    invariant(value.length > 0 && run.end < fileBytesLimit, 'a value does not fit its file');
+    return value;
   }
+}
+
+/** Yields the values back to back, in chunks that reuse `scratch`. */
+export function* chunksOf({ puts }: ValueRun, scratch: Buffer): Generator<Uint8Array> {
+  let used = 0;
+  for (const put of puts) {
+    const length = lengthOf(put);
+    if (used > 0 && used + length > scratch.length) {
+      yield scratch.subarray(0, used);
+      used = 0;
+    }
+    if (length > scratch.length) yield Buffer.from(put.value, 'latin1');
+    else used = copy(put, scratch, used);
+  }
+  if (used > 0) yield scratch.subarray(0, used);
 }
 
 function lengthOf(put: Put): number {

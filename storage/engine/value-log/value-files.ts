@@ -5,6 +5,7 @@
 import type { Disk, DiskFile } from '../../disk/disk.ts';
 import { CorruptionError } from '../../errors.ts';
 import type { Engine } from '../engine.ts';
+import { chunksOf } from './value-batch.ts';
 import type { ValueBatch } from './value-batch.ts';
 import { readFileLengths, readValues } from './value-index.ts';
 import type { ValuePlace } from './value-index.ts';
@@ -12,14 +13,12 @@ import type { ValuePlace } from './value-index.ts';
 export type ValueFilesOptions = {
   /** LevelDB's directory. */
   readonly path: string;
-  /** A file takes no further batch once it has this size. */
-  readonly fileBytesMax?: number;
   /** Ignores LevelDB's records of the files, and reads missing values as empty. */
   readonly isSalvaged?: boolean;
 };
 
-/** Every file stays open, because a lookup cannot wait for that. */
-const fileBytesMaxDefault = 64 * 1024 * 1024;
+/** The newest files stay open. Any other is opened for each read, which costs a few microseconds. */
+const openFilesMax = 32;
 /** Bytes per sync. The WAL's writes, and so all clients, wait for the disk meanwhile. */
 const syncBytes = 1024 * 1024;
 const suffix = '.values';
@@ -33,6 +32,7 @@ export class ValueFiles {
   readonly #options: ValueFilesOptions;
   readonly #disk: Disk;
   /** Includes obsolete files that a snapshot may still read. */
+  readonly #present = new Set<number>();
   readonly #open = new Map<number, DiskFile>();
   /** The files that LevelDB knows. */
   #lengths = new Map<number, number>();
@@ -52,7 +52,7 @@ export class ValueFiles {
   }
 
   get isEmpty(): boolean {
-    return this.#open.size === 0;
+    return this.#present.size === 0;
   }
 
   /** Where the next batch goes. */
@@ -61,15 +61,16 @@ export class ValueFiles {
   }
 
   /**
-   * Opens the files that `engine` knows, and removes the others. No earlier snapshot may be open. Throws `CorruptionError` if
+   * Checks the files that `engine` knows, and removes the others. No earlier snapshot may be open. Throws `CorruptionError` if
    * one is missing or short.
    */
   async load(engine: Engine): Promise<void> {
     const names = (await this.#disk.list(this.#options.path)).filter(isValueFile);
-    const found = names.map((name) => Number.parseInt(name, 10));
+    const found = names.map((name) => Number.parseInt(name, 10)).toSorted((a, b) => a - b);
+    const sizes = new Map<number, number>();
     for (const number of found) {
-      if (this.#open.has(number)) continue;
-      this.#open.set(number, await this.#disk.open(this.#pathOf(number), { create: false }));
+      const file = this.#open.get(number) ?? (await this.#openReader(number, { create: false }));
+      sizes.set(number, await file.size());
     }
     if (this.#options.isSalvaged === true) {
       // Pointers may lead to files that are gone, so leave a gap.
@@ -78,11 +79,10 @@ export class ValueFiles {
     }
     this.#lengths = new Map(await readFileLengths(engine));
     for (const [number, length] of this.#lengths) {
-      const size = (await this.#open.get(number)?.size()) ?? 0;
+      const size = sizes.get(number) ?? 0;
       if (size < length)
         throw damage(`${this.#pathOf(number)} has ${size} bytes instead of ${length}`);
       this.#active = Math.max(this.#active, number);
-      if (length >= this.#fileBytesMax) this.seal(number);
     }
     for (const number of found) {
       if (this.#lengths.has(number)) continue;
@@ -94,7 +94,7 @@ export class ValueFiles {
 
   /** Blocks. Returns a latin1 string. `place` is undefined for a damaged pointer. */
   read(place: ValuePlace | undefined): string {
-    const bytes = place && this.#open.get(place.file)?.readSync(place.position, place.length);
+    const bytes = place && this.#readBytes(place);
     if (bytes !== undefined && bytes.length === place?.length)
       return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
     if (this.#options.isSalvaged === true) return '';
@@ -104,21 +104,28 @@ export class ValueFiles {
 
   /** Makes the values durable. They count once `onCommitted` is called. Calls must not overlap. */
   async append(batch: ValueBatch): Promise<void> {
-    if (batch.isEmpty) return;
-    const file = await this.#openWriter(batch.file);
-    this.#scratch ??= Buffer.allocUnsafeSlow(syncBytes);
-    let position = batch.start;
-    for (const chunk of batch.chunks(this.#scratch)) {
-      await file.write(chunk, position);
-      await file.sync();
-      position += chunk.length;
+    for (const run of batch.runs) {
+      const file = await this.#openWriter(run.file);
+      this.#scratch ??= Buffer.allocUnsafeSlow(syncBytes);
+      let position = run.start;
+      for (const chunk of chunksOf(run, this.#scratch)) {
+        await file.write(chunk, position);
+        await file.sync();
+        position += chunk.length;
+      }
     }
   }
 
   onCommitted(batch: ValueBatch): void {
-    if (batch.isEmpty) return;
-    this.#lengths.set(batch.file, batch.end);
-    if (batch.end >= this.#fileBytesMax) this.seal(batch.file);
+    for (const { file, end } of batch.runs) {
+      this.#lengths.set(file, end);
+      this.#active = file;
+    }
+  }
+
+  /** The highest file to which a pointer may lead, even one of the batch that is being written. */
+  get newest(): number {
+    return Math.max(this.#active, this.#writer?.number ?? 0);
   }
 
   /** Sends later batches to another file. */
@@ -137,6 +144,7 @@ export class ValueFiles {
     await this.#disk.syncDirectory(this.#options.path);
     const file = this.#open.get(number);
     this.#open.delete(number);
+    this.#present.delete(number);
     await file?.close();
     if (this.#writer?.number === number) await this.#closeWriter();
     await this.#disk.remove(this.#pathOf(number));
@@ -148,12 +156,30 @@ export class ValueFiles {
     for (const file of this.#open.values()) await file.close();
   }
 
+  #readBytes({ file, position, length }: ValuePlace): Uint8Array | undefined {
+    return (
+      this.#open.get(file)?.readSync(position, length) ??
+      this.#disk.readSync?.(this.#pathOf(file), position, length)
+    );
+  }
+
+  async #openReader(number: number, options: { readonly create: boolean }): Promise<DiskFile> {
+    for (const [oldest, file] of this.#open) {
+      if (this.#open.size < openFilesMax || this.#disk.readSync === undefined) break;
+      this.#open.delete(oldest);
+      await file.close();
+    }
+    const file = await this.#disk.open(this.#pathOf(number), options);
+    this.#open.set(number, file);
+    this.#present.add(number);
+    return file;
+  }
+
   async #openWriter(number: number): Promise<DiskFile> {
     if (this.#writer?.number === number) return this.#writer.file;
     await this.#closeWriter();
     const path = this.#pathOf(number);
-    if (!this.#open.has(number))
-      this.#open.set(number, await this.#disk.open(path, { create: true }));
+    if (!this.#present.has(number)) await this.#openReader(number, { create: true });
     // A crash loses a synced file whose directory entry is not durable (D-5).
     await this.#disk.syncDirectory(this.#options.path);
     this.#writer = { number, file: await this.#disk.open(path, { create: false }) };
@@ -164,10 +190,6 @@ export class ValueFiles {
     const file = this.#writer?.file;
     this.#writer = undefined;
     await file?.close();
-  }
-
-  get #fileBytesMax(): number {
-    return this.#options.fileBytesMax ?? fileBytesMaxDefault;
   }
 
   #pathOf(number: number): string {

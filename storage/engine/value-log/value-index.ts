@@ -41,6 +41,11 @@ export function pointerTo({ file, position, length }: ValuePlace): string {
   return String.fromCharCode(pointerByte) + hex(file) + hex(position) + hex(length) + check;
 }
 
+/** Returns false if the value was replaced or deleted. Blocks for one lookup. */
+export function isLive(engine: Engine, value: PlacedValue): boolean {
+  return engine.get(value.key) === pointerTo(value);
+}
+
 /** Returns undefined if the pointer is damaged. */
 export function placeOf(pointer: string): ValuePlace | undefined {
   const file = numberAt(pointer, 1);

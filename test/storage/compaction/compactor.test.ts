@@ -2,6 +2,8 @@ import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { silentLogger } from '../../../base/logger.ts';
+import type { Task } from '../../../base/scheduler.ts';
+import { diskBudget } from '../../../storage/disk-budget.ts';
 import { Compactor } from '../../../storage/compaction/compactor.ts';
 import { NodeDisk } from '../../../storage/disk/node-disk.ts';
 import type { EngineWrite } from '../../../storage/engine/engine.ts';
@@ -34,12 +36,22 @@ async function setUp({ isRaw = false } = {}) {
   const path = mkdtempSync(`${tmpdir()}/kvorum-compactor-`);
   const clock = new HurriedClock();
   const options = { path, writeBufferBytes: mib, tableBytesMax: mib, fileBytesMax: mib };
-  const deps = { disk: new NodeDisk(), clock };
+  const room = {
+    disk: new NodeDisk(),
+    budget: diskBudget(Infinity),
+    freeBytes: Infinity,
+    hasRoom: async (): Promise<boolean> => await Promise.resolve(room.freeBytes > 32 * mib),
+  };
+  room.disk.space = async () =>
+    await Promise.resolve({ freeBytes: room.freeBytes, totalBytes: Infinity });
+  const deps = { disk: room.disk, clock };
+  const tasks: Task[] = [];
   const world = {
     engine: await openDiskEngine(options, deps),
     writes: 0,
     ticks: 0,
-    hasRoom: true,
+    room,
+    tasks,
   };
   const failures: unknown[] = [];
   const rounds: unknown[] = [];
@@ -80,13 +92,22 @@ async function setUp({ isRaw = false } = {}) {
         world.ticks += await Promise.resolve(1);
       },
       measureState: async () => await Promise.resolve(tableBytes()),
-      room: { disk: new NodeDisk(), hasRoom: async () => await Promise.resolve(world.hasRoom) },
+      room,
+      scheduler: {
+        start: (task) => {
+          tasks.push(task);
+          return { wake: () => undefined, stop: async () => await Promise.resolve() };
+        },
+      },
       clock,
       logger: { ...silentLogger, info: (fields) => rounds.push(fields) },
       onFatal: (error) => failures.push(error),
     }));
   const until = async (isDone: () => boolean) => {
-    while (!isDone() && failures.length === 0) await new Promise(setImmediate);
+    while (!isDone() && failures.length === 0) {
+      for (const task of tasks) while ((await task.step()).idleMs === undefined);
+      clock.jump(3000);
+    }
   };
   const tick = async (ticks = 10) => {
     start();
@@ -140,10 +161,10 @@ test('overwritten values leave the value log, once there is room to move the liv
   const { world, write, tick } = await setUp({ isRaw: true });
   const before = world.engine.valueBytes;
   await write((number) => (number % 4 === 0 ? 'keep' : 'w\u00e8'.repeat(400)));
-  world.hasRoom = false;
+  world.room.freeBytes = 0;
   await tick();
   expect(world.engine.valueBytes).toBe(1.75 * before);
-  world.hasRoom = true;
+  world.room.freeBytes = Infinity;
   await tick();
   expect(world.engine.valueBytes).toBeLessThan(1.1 * before);
   expect(world.engine.get(keyOf(0))).toBe(value);
@@ -184,6 +205,60 @@ test('a view keeps its data, and its tables go when it closes', async () => {
   expect(tableBytes()).toBeLessThan(mib / 10);
 });
 
+test('a table that LevelDB itself replaced during a read goes too', async () => {
+  const { world, write, tableBytes, tick } = await setUp();
+  const snapshot = world.engine.snapshot();
+  await write(() => undefined);
+  await world.engine.compact({ first: '', last: 'z' });
+  snapshot.close();
+  await tick();
+  expect(tableBytes()).toBeLessThan(mib / 10);
+});
+
+test('a compactor that is closed at once still compacts tables', async () => {
+  const { write, start, tableBytes } = await setUp();
+  await write(() => undefined);
+  await start().close();
+  expect(tableBytes()).toBeLessThan(mib);
+});
+
+test('values are collected on a disk that is too full for a checkpoint, and show as a backlog', async () => {
+  const { world, write, tick } = await setUp({ isRaw: true });
+  const before = world.engine.valueBytes;
+  await write((number) => (number < count / 8 ? undefined : 'keep'));
+  world.room.freeBytes = 0;
+  await tick();
+  expect((world.tasks[0]?.backlog().amount ?? 0) / before).toBeCloseTo(1 / 8, 1);
+  world.room.freeBytes = 12 * mib;
+  await tick();
+  expect([world.engine.valueBytes / before, world.tasks[0]?.backlog().amount]).toEqual([7 / 8, 0]);
+});
+
+test.each([
+  ['overwritten records', false, () => 'w\u00e8'.repeat(400)],
+  [
+    'small shares of value garbage',
+    true,
+    (number: number) => (number % 6 === 0 ? undefined : 'keep'),
+  ],
+])('under the alarm, %s go too', async (_, isRaw, valueOf) => {
+  const { world, write, tick, tableBytes } = await setUp({ isRaw });
+  const before = tableBytes();
+  await write(valueOf);
+  world.room.budget = diskBudget(Infinity, 'full');
+  await tick();
+  expect(tableBytes()).toBeLessThan((isRaw ? 0.95 : 1.05) * before);
+});
+
+test('a request collects value files with little garbage', async () => {
+  const { world, write, start, until } = await setUp({ isRaw: true });
+  const before = world.engine.valueBytes;
+  await write((number) => (number < count / 50 ? undefined : 'keep'));
+  start().request();
+  await until(() => !start().progress.isRunning);
+  expect(world.engine.valueBytes).toBe(0.98 * before);
+});
+
 test('a damaged table is reported, not rewritten', async () => {
   const { world, write, tick, failures } = await setUp();
   const [table] = world.engine.tables();
@@ -203,10 +278,10 @@ test('a request reports that the disk has no room, and later the sizes', async (
     await until(() => !compactor.progress.isRunning);
     return compactor.progress;
   };
-  world.hasRoom = false;
+  world.room.freeBytes = 0;
   const refused = await request();
   expect(refused).toMatchObject({ lacksSpace: true, afterBytes: refused.beforeBytes });
-  world.hasRoom = true;
+  world.room.freeBytes = Infinity;
   const { beforeBytes, afterBytes, lacksSpace } = await request();
   expect([lacksSpace, afterBytes / beforeBytes]).toEqual([false, expect.closeTo(0.9, 1)]);
 });

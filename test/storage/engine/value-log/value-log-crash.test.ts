@@ -46,8 +46,7 @@ async function run(seed: number, weaken: (disk: Disk) => Disk = (disk) => disk) 
     disk.crashAtNth(Math.floor(between(random, 1, 60)));
     const step = async () => {
       if (engine.fileLengths.size > 0 && chance(random, 0.3)) {
-        if (await engine.collect(pick(random, [...engine.fileLengths.keys()]), noPause))
-          collectedCount += 1;
+        if (await engine.collect(pick(random, [...engine.fileLengths.keys()]))) collectedCount += 1;
         return await engine.removeObsolete();
       }
       attempted = new Map(acknowledged);

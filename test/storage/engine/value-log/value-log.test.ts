@@ -13,8 +13,6 @@ import { openDiskEngine } from '../../../../storage/engine/value-log/value-log-e
 import { CorruptionError, IoError, ViewEndedError } from '../../../../storage/errors.ts';
 import { immediateClock } from '../../../support/immediate-clock.ts';
 
-const noPause = async () => await Promise.resolve();
-
 /** Contains every byte value. */
 function valueOf(number: number, length = 3000) {
   return Buffer.from(Array.from({ length }, (_, at) => number + 7 * at)).toString('latin1');
@@ -119,7 +117,7 @@ test('a collection keeps live values, and its file stays while a snapshot can re
     large('b', valueOf(9)),
     { kind: 'put', key: 'c', value: 'x' },
   ]);
-  expect(await engine.collect(1, noPause)).toBe(true);
+  expect(await engine.collect(1)).toBe(true);
   const after = engine.snapshot();
   await engine.removeObsolete();
   expect((await pagesOf(before)).flat()).toEqual(contents);
@@ -135,12 +133,10 @@ test('a collection keeps live values, and its file stays while a snapshot can re
 
 test('a write during a collection wins over the moved value', async () => {
   const { world } = await setUp();
-  let writing: Promise<void> | undefined;
-  await world.engine.collect(1, async () => {
-    writing ??= world.engine.write([large('a', valueOf(9)), { kind: 'delete', key: 'd' }]);
-    await noPause();
-  });
-  await writing;
+  await Promise.all([
+    world.engine.collect(1),
+    world.engine.write([large('a', valueOf(9)), { kind: 'delete', key: 'd' }]),
+  ]);
   expect(['a', 'b', 'd'].map((key) => world.engine.get(key))).toEqual([
     valueOf(9),
     valueOf(1),
@@ -153,13 +149,13 @@ test.each(['a write', 'a collection'])('%s on a full disk loses nothing', async 
   const { engine } = world;
   const write = async () => await engine.write([large('g', valueOf(5))]);
   faults.isFull = true;
-  if (what === 'a collection') await engine.collect(2, noPause);
+  if (what === 'a collection') await engine.collect(2);
   expect(isNoSpace(await write().catch((error: unknown) => error))).toBe(true);
-  expect([await engine.collect(1, noPause), engine.get('e')]).toEqual([false, valueOf(4)]);
+  expect([await engine.collect(1), engine.get('e')]).toEqual([false, valueOf(4)]);
   faults.isFull = false;
   await engine.reopen(() => undefined);
   await write();
-  for (const file of [1, 2]) expect(await engine.collect(file, noPause)).toBe(true);
+  for (const file of [1, 2]) expect(await engine.collect(file)).toBe(true);
   await restart();
   const snapshot = world.engine.snapshot();
   expect((await pagesOf(snapshot)).flat()).toEqual([...contents, ['g', valueOf(5)]]);
@@ -195,7 +191,7 @@ test.each<[string, (stored: string) => EngineWrite]>([
   const { world } = await setUp();
   const { engine } = world;
   await engine.host.write([damage(engine.host.get(recordOfB) ?? '')]);
-  await expect(engine.collect(1, noPause)).rejects.toThrow(CorruptionError);
+  expect([await engine.collectSome(1), await engine.collect(2)]).toEqual(['damaged', true]);
   await engine.removeObsolete();
   expect(engine.get('b')).toBe(valueOf(1));
 });

@@ -1,0 +1,223 @@
+/**
+ * Collects the garbage of the value log by file: its live values are written again, byte for byte and so with their
+ * checksums, and it is removed when no snapshot can read it. The file with the largest share of garbage goes first.
+ *
+ * Background work normally does that. Over the limit, each write also collects in proportion to its size, so no load
+ * outruns the collection, whether on a leader, on a follower or in a restore.
+ *
+ * Asynchronous calls must overlap neither each other nor a write, so that no step moves a value that was replaced.
+ */
+import type { Clock } from '../../../base/clock.ts';
+import { CorruptionError, IoError } from '../../errors.ts';
+import type { Engine, EngineWrite } from '../engine.ts';
+import type { ValueFiles } from './value-files.ts';
+import { deleteRecords, isLive, readValues } from './value-index.ts';
+import type { PlacedValue } from './value-index.ts';
+import type { ValueReaders } from './value-readers.ts';
+import type { ValueSpace } from './value-space.ts';
+import { ValueSurvey } from './value-survey.ts';
+
+const mib = 1024 * 1024;
+/** The limits of one step, for which a checkpoint may have to wait. */
+const stepBytesMax = 4 * mib;
+const stepValuesMax = 4096;
+const turnMs = 2;
+/** Smaller writes add up to this before they do their part. */
+const unpaidBytesMax = mib;
+/** Bytes of files per written byte. The estimate then lags by at most a sixteenth of the log. */
+const surveyFactor = 16;
+/** Over the limit some file is at least a fifth garbage, so this frees more than the write adds. */
+const collectFactor = 6;
+/** A file that could not be read is left alone for this long. A repair may replace its damaged value meanwhile. */
+const damageRestMs = 60_000;
+
+export type SurveyedValueFile = {
+  readonly number: number;
+  readonly sizeBytes: number;
+  /** From 0 to 1. */
+  readonly garbageShare: number;
+};
+
+/** An estimate. It leaves out the files that are damaged, or that a held snapshot keeps on disk anyway. */
+export type ValueGarbage = {
+  readonly bytes: number;
+  readonly limitBytes: number;
+  /** Those with garbage, in the order in which to collect them. */
+  readonly files: readonly SurveyedValueFile[];
+};
+
+export type StepOutcome = 'moved' | 'collected' | 'lacksSpace' | 'damaged';
+
+type Deps = {
+  readonly host: Engine;
+  readonly files: ValueFiles;
+  readonly readers: ValueReaders;
+  readonly space: ValueSpace;
+  readonly clock: Clock;
+  /** Returns false on a full disk. */
+  readonly commit: (writes: Iterable<EngineWrite>) => Promise<boolean>;
+  readonly onDamage: (error: Error) => void;
+};
+
+type Job = { readonly file: number; readonly values: readonly PlacedValue[]; next: number };
+
+export class ValueCollector {
+  readonly #deps: Deps;
+  readonly #survey: ValueSurvey;
+  readonly #restsUntil = new Map<number, number>();
+  #job: Job | undefined;
+  #unpaidBytes = 0;
+  /** The size of all values that steps have moved or dropped. */
+  #passedBytes = 0;
+  #lastSurveyed = 0;
+  #turnEndsAt = 0;
+
+  constructor(deps: Deps) {
+    this.#deps = deps;
+    this.#survey = new ValueSurvey(deps.host);
+  }
+
+  get garbage(): ValueGarbage {
+    const { lastHeldFile } = this.#deps.readers;
+    const now = this.#deps.clock.monotonic();
+    const files: SurveyedValueFile[] = [];
+    let [bytes, liveBytes] = [0, 0];
+    for (const [number, sizeBytes] of this.#deps.files.lengths) {
+      if (number <= lastHeldFile || now < (this.#restsUntil.get(number) ?? now)) continue;
+      const garbageBytes = this.#survey.garbageBytesOf(number);
+      bytes += garbageBytes;
+      liveBytes += sizeBytes - garbageBytes;
+      if (garbageBytes > 0)
+        files.push({ number, sizeBytes, garbageShare: garbageBytes / sizeBytes });
+    }
+    // A file that is partly moved takes space twice, so only one with nothing to move goes before it.
+    const rank = ({ number, garbageShare }: SurveyedValueFile): number =>
+      number === this.#job?.file ? Math.max(garbageShare, 0.99) : garbageShare;
+    files.sort((a, b) => rank(b) - rank(a));
+    return { bytes, limitBytes: this.#deps.space.garbageLimitFor(liveBytes), files };
+  }
+
+  /** Must follow a failed write, after which the file of the current job may take values again. */
+  abandonJob(): void {
+    this.#job = undefined;
+  }
+
+  /** Does the part of a write that has appended `bytes`. */
+  async keepUp(bytes: number): Promise<void> {
+    this.#unpaidBytes += bytes;
+    const dueBytes = this.#unpaidBytes;
+    if (dueBytes < unpaidBytesMax) return;
+    this.#unpaidBytes = 0;
+    await this.removeObsolete();
+    await this.survey(this.#nextToSurvey(surveyFactor * dueBytes));
+    const goal = this.#passedBytes + collectFactor * dueBytes;
+    while (this.#passedBytes < goal) {
+      const { garbage } = this;
+      const [file] = garbage.files;
+      if (file === undefined || garbage.bytes <= garbage.limitBytes) return;
+      const outcome = await this.step(file.number);
+      if (outcome === 'lacksSpace' || outcome === 'damaged') return;
+    }
+  }
+
+  async survey(numbers: Iterable<number>): Promise<void> {
+    await this.#deps.space.measure();
+    for (const file of numbers) {
+      const sizeBytes = this.#deps.files.lengths.get(file);
+      if (sizeBytes === undefined) continue;
+      await this.#breathe();
+      await this.#unlessDamaged(file, this.#survey.update(file, sizeBytes));
+    }
+  }
+
+  /** Moves some live values out of a file, and drops the file after the last. */
+  async step(file: number): Promise<StepOutcome> {
+    const { files, readers, space, commit } = this.#deps;
+    const sizeBytes = files.lengths.get(file);
+    if (sizeBytes === undefined) return 'collected';
+    let job = this.#job;
+    if (job?.file !== file) {
+      await space.measure();
+      if (!space.canMove(sizeBytes - this.#survey.garbageBytesOf(file))) return 'lacksSpace';
+      job = await this.#unlessDamaged(file, this.#begin(file, sizeBytes));
+    }
+    this.#job = undefined;
+    const puts = job && (await this.#unlessDamaged(file, this.#takeLive(job)));
+    if (job === undefined || puts === undefined) return 'damaged';
+    const isLast = job.next === job.values.length;
+    const writes = isLast ? [...puts, ...deleteRecords(file, job.values)] : puts;
+    if (writes.length > 0 && !(await commit(writes))) return 'lacksSpace';
+    if (!isLast) {
+      this.#job = job;
+      return 'moved';
+    }
+    files.forget(file);
+    this.#survey.forget(file);
+    this.#restsUntil.delete(file);
+    readers.onCollected(file);
+    await this.removeObsolete();
+    return 'collected';
+  }
+
+  async removeObsolete(): Promise<void> {
+    for (const file of this.#deps.readers.takeUnread()) await this.#deps.files.remove(file);
+  }
+
+  /** Goes round the files, at most once. */
+  *#nextToSurvey(bytes: number): Generator<number> {
+    const all = [...this.#deps.files.lengths];
+    const first = Math.max(
+      0,
+      all.findIndex(([file]) => file > this.#lastSurveyed),
+    );
+    let leftBytes = bytes;
+    for (const [file, sizeBytes] of [...all.slice(first), ...all.slice(0, first)]) {
+      if (leftBytes <= 0) return;
+      leftBytes -= sizeBytes;
+      this.#lastSurveyed = file;
+      yield file;
+    }
+  }
+
+  async #begin(file: number, sizeBytes: number): Promise<Job> {
+    this.#deps.files.seal(file);
+    return { file, values: await readValues(this.#deps.host, file, sizeBytes), next: 0 };
+  }
+
+  async #takeLive(job: Job): Promise<readonly EngineWrite[]> {
+    const { host, files } = this.#deps;
+    const puts: EngineWrite[] = [];
+    let bytes = 0;
+    for (const value of job.values.slice(job.next, job.next + stepValuesMax)) {
+      if (bytes >= stepBytesMax) break;
+      job.next += 1;
+      this.#passedBytes += value.length;
+      await this.#breathe();
+      if (!isLive(host, value)) continue;
+      puts.push({ kind: 'put', key: value.key, value: files.read(value), isRaw: true });
+      bytes += value.length;
+    }
+    return puts;
+  }
+
+  async #unlessDamaged<Result>(
+    file: number,
+    reading: Promise<Result>,
+  ): Promise<Result | undefined> {
+    try {
+      return await reading;
+    } catch (error) {
+      if (!(error instanceof CorruptionError || error instanceof IoError)) throw error;
+      if (!this.#restsUntil.has(file)) this.#deps.onDamage(error);
+      this.#restsUntil.set(file, this.#deps.clock.monotonic() + damageRestMs);
+      return undefined;
+    }
+  }
+
+  async #breathe(): Promise<void> {
+    const { clock } = this.#deps;
+    if (clock.monotonic() < this.#turnEndsAt) return;
+    await new Promise<void>((resolve) => clock.soon(resolve));
+    this.#turnEndsAt = clock.monotonic() + turnMs;
+  }
+}

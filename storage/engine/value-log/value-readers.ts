@@ -1,0 +1,58 @@
+/** Knows which value files the open snapshots can read: those that existed when they were taken. */
+import type { Clock } from '../../../base/clock.ts';
+
+/** A snapshot of this age is likely to stay: it serves a backup, a transfer or a slow list. */
+const heldMs = 5000;
+
+export type ValueReader = { readonly lastFile: number; readonly openedAt: number };
+
+export class ValueReaders {
+  readonly #clock: Clock;
+  readonly #open = new Set<ValueReader>();
+  /** For each collected file, the snapshots that may read it. */
+  readonly #obsolete = new Map<number, readonly ValueReader[]>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Collecting a file up to this one would free nothing soon. */
+  get lastHeldFile(): number {
+    const now = this.#clock.monotonic();
+    return [...this.#open].findLast(({ openedAt }) => now - openedAt >= heldMs)?.lastFile ?? 0;
+  }
+
+  open(lastFile: number): ValueReader {
+    const reader = { lastFile, openedAt: this.#clock.monotonic() };
+    this.#open.add(reader);
+    return reader;
+  }
+
+  isOpen(reader: ValueReader): boolean {
+    return this.#open.has(reader);
+  }
+
+  close(reader: ValueReader): void {
+    this.#open.delete(reader);
+  }
+
+  closeAll(): void {
+    this.#open.clear();
+  }
+
+  onCollected(file: number): void {
+    this.#obsolete.set(
+      file,
+      [...this.#open].filter(({ lastFile }) => file <= lastFile),
+    );
+  }
+
+  /** Yields, once each, the collected files that no snapshot can read. */
+  *takeUnread(): Generator<number> {
+    for (const [file, readers] of this.#obsolete) {
+      if (readers.some((reader) => this.isOpen(reader))) continue;
+      this.#obsolete.delete(file);
+      yield file;
+    }
+  }
+}
