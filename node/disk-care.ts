@@ -48,6 +48,7 @@ export function startDiskCare(
         stateMachine.history.shrink(bytes, Math.max(clock.wall(), stateMachine.now));
     },
     measureState,
+    scheduler: parts.scheduler,
     room,
     clock,
     logger,
