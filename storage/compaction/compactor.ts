@@ -219,6 +219,8 @@ export class Compactor {
     const now = this.#deps.clock.monotonic();
     if (now < this.#mergedAt + patienceMs || !(await this.#deps.room.hasRoom(0))) return;
     this.#mergedAt = now;
+    await this.#breathe();
+    await this.#engine.compact?.(noKeys);
     const tables = await this.#survey.list();
     const deepest = tables.reduce((max, { level }) => Math.max(max, level), 1);
     yield* this.#compact(tables.filter(({ level }) => level < deepest));

@@ -25,7 +25,7 @@ type Deps = {
 };
 
 /** A request for all garbage. */
-export type ValueRequest = { isDone: boolean; lacksSpace: boolean };
+type ValueRequest = { isDone: boolean; lacksSpace: boolean };
 
 export class ValueTask implements Task {
   readonly name = 'values';

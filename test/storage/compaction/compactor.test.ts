@@ -243,11 +243,12 @@ test.each([
   ],
 ])('under the alarm, %s go too', async (_, isRaw, valueOf) => {
   const { world, write, tick, tableBytes } = await setUp({ isRaw });
-  const before = tableBytes();
+  const measure = () => (isRaw ? world.engine.valueBytes : tableBytes());
+  const before = measure();
   await write(valueOf);
   world.room.budget = diskBudget(Infinity, 'full');
   await tick();
-  expect(tableBytes()).toBeLessThan((isRaw ? 0.95 : 1.05) * before);
+  expect(measure()).toBeLessThan((isRaw ? 0.9 : 1.05) * before);
 });
 
 test('a request collects value files with little garbage', async () => {
