@@ -15,7 +15,16 @@ export type EngineRange = {
   /** Exclusive. */
   readonly end: string;
   readonly reverse: boolean;
+  /** Lets the engine skip the keys outside these parts of the range, which are ascending and disjoint. */
+  readonly parts?: readonly { readonly start: string; readonly end: string }[] | undefined;
+  /** Lets the engine return only the head of a large value; see `isVerifiedHead`. */
+  readonly headsOnly?: boolean | undefined;
 };
+
+/** Returns true for a scanned pair whose value is cut to its head, which the engine has verified with the key. */
+export function isVerifiedHead(pair: readonly [string, string]): boolean {
+  return 'isHead' in pair;
+}
 
 /** A put may compute its strings in getters (`PutOfBytes`): do not spread it, or keep it after its batch settles. */
 export type EngineWrite =

@@ -16,6 +16,7 @@ import { invariant } from '../../base/invariant.ts';
 import { ViewEndedError } from '../errors.ts';
 import type { EngineIterator, EngineRange, EngineSnapshot } from './engine.ts';
 import { readFailure } from './level-errors.ts';
+import { partsIterator } from './parts-iterator.ts';
 import type { ReadMode } from './raw-values.ts';
 import { isMangled } from './raw-values.ts';
 
@@ -46,7 +47,12 @@ export class LevelSnapshot implements EngineSnapshot {
 
   iterate(range: EngineRange): EngineIterator {
     invariant(this.#state.kind !== 'closed', 'iterating over a closed snapshot');
-    if (this.#state.kind === 'pinned' || this.#source.mode.prefersBuffers)
+    if (range.parts === undefined) return this.#iterateWhole(range);
+    return partsIterator(range, (rest) => this.#iterateWhole(rest));
+  }
+
+  #iterateWhole(range: EngineRange): EngineIterator {
+    if (this.#state.kind !== 'registered' || this.#source.mode.prefersBuffers)
       return this.#iterateBuffers(range);
     const strings = new LevelIterator(this.#source, {
       snapshot: this.#state.snapshot,
@@ -203,7 +209,7 @@ class LevelIterator implements EngineIterator {
     });
   }
 
-  /** Blocks for one lookup. */
+  /** Blocks until it has passed the deletion markers at `key`. */
   seek(key: string): void {
     this.#iterator.seek(key);
   }

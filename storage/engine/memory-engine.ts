@@ -5,6 +5,7 @@
  */
 import { invariant } from '../../base/invariant.ts';
 import type { Engine, EngineIterator, EngineRange, EngineSnapshot, EngineWrite } from './engine.ts';
+import { partsIterator } from './parts-iterator.ts';
 
 /** The map is copied on write. */
 export type MemoryEngineContents = { current: ReadonlyMap<string, string> };
@@ -29,8 +30,9 @@ export class MemoryEngine implements Engine {
   snapshot(): EngineSnapshot {
     invariant(this.#isOpen, 'snapshot of a closed engine');
     const current = this.#contents.current;
+    const open = (range: EngineRange): EngineIterator => new MemoryIterator(current, range);
     return {
-      iterate: (range) => new MemoryIterator(current, range),
+      iterate: (range) => (range.parts === undefined ? open(range) : partsIterator(range, open)),
       close: () => undefined,
     };
   }

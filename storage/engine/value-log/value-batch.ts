@@ -2,7 +2,8 @@
 import { invariant } from '../../../base/invariant.ts';
 import type { EngineWrite } from '../engine.ts';
 import { PutOfBytes } from '../put-of-bytes.ts';
-import { pointerTo, putFileRecord, putValueRecord } from './value-index.ts';
+import { headCheckOf, headedBytesMin } from './value-head.ts';
+import { pointerTo, putFileRecord, putHeadRecord, putValueRecord } from './value-index.ts';
 import type { PlacedValue } from './value-index.ts';
 
 type Put = Extract<EngineWrite, { readonly kind: 'put' }>;
@@ -11,7 +12,7 @@ type Put = Extract<EngineWrite, { readonly kind: 'put' }>;
 const fileBytesLimit = 2 ** 32;
 
 /** The values that go to one file. */
-export type ValueRun = {
+type ValueRun = {
   readonly file: number;
   readonly start: number;
   end: number;
@@ -51,6 +52,8 @@ export class ValueBatch {
       const value = this.#place(write);
       values.push(value);
       yield { kind: 'put', key: value.key, value: pointerTo(value) };
+      const check = value.length < headedBytesMin ? '' : headCheckOf(write);
+      if (check !== '') yield putHeadRecord(value, check);
     }
     for (const value of values) yield putValueRecord(value);
     for (const { file, end } of this.#runs) yield putFileRecord(file, end);

@@ -11,7 +11,8 @@ import type { Clock } from '../../../base/clock.ts';
 import { CorruptionError, IoError } from '../../errors.ts';
 import type { Engine, EngineWrite } from '../engine.ts';
 import type { ValueFiles } from './value-files.ts';
-import { deleteRecords, isLive, readValues } from './value-index.ts';
+import type { ValuePut } from './value-head.ts';
+import { deleteRecords, findHeadCheck, isLive, readValues } from './value-index.ts';
 import type { PlacedValue } from './value-index.ts';
 import type { ValueReaders } from './value-readers.ts';
 import type { ValueSpace } from './value-space.ts';
@@ -186,7 +187,7 @@ export class ValueCollector {
 
   async #takeLive(job: Job): Promise<readonly EngineWrite[]> {
     const { host, files } = this.#deps;
-    const puts: EngineWrite[] = [];
+    const puts: ValuePut[] = [];
     let bytes = 0;
     for (const value of job.values.slice(job.next, job.next + stepValuesMax)) {
       if (bytes >= stepBytesMax) break;
@@ -194,7 +195,8 @@ export class ValueCollector {
       this.#passedBytes += value.length;
       await this.#breathe();
       if (!isLive(host, value)) continue;
-      puts.push({ kind: 'put', key: value.key, value: files.read(value), isRaw: true });
+      const headCheck = findHeadCheck(host, value) ?? '';
+      puts.push({ kind: 'put', key: value.key, value: files.read(value), isRaw: true, headCheck });
       bytes += value.length;
     }
     return puts;

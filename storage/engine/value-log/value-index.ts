@@ -4,6 +4,7 @@
  *     pointer        the value's own key   06, file, position, length, check
  *     file record    7f "f", file          CRC, length
  *     value record   7f "v", file, end     CRC, length, key
+ *     head record    7f "h", file, end     CRC of key and head (value-head.ts)
  *
  * Value records list what a file holds, so that its garbage can be told from its live values. Their keys sort after
  * `keysEnd`, so no scan of the state sees them.
@@ -11,6 +12,7 @@
 import { crc32 } from 'node:zlib';
 import { CorruptionError } from '../../errors.ts';
 import type { Engine, EngineRange, EngineSnapshot, EngineWrite } from '../engine.ts';
+import { headedBytesMin } from './value-head.ts';
 
 export type ValuePlace = {
   readonly file: number;
@@ -26,6 +28,7 @@ const pointerByte = 6;
 const digits = 8;
 const filePrefix = '\x7ff';
 const valuePrefix = '\x7fv';
+const headPrefix = '\x7fh';
 /** Sorts after every hex digit. */
 const afterDigits = 'g';
 /** A prime, so that a change of any one digit changes the check. A pointer to an older version would pass its CRC. */
@@ -63,13 +66,24 @@ export function putValueRecord(value: PlacedValue): EngineWrite {
   return putChecked(keyOfValueRecord(value), hex(value.length) + value.key);
 }
 
+export function putHeadRecord(place: ValuePlace, check: string): EngineWrite {
+  return { kind: 'put', key: keyOfHeadRecord(place), value: check };
+}
+
+export function findHeadCheck(engine: Engine, place: ValuePlace): string | undefined {
+  return place.length < headedBytesMin ? undefined : engine.get(keyOfHeadRecord(place));
+}
+
 /** Deletes the records of a file, all of whose values are given. */
 export function* deleteRecords(
   file: number,
   values: readonly ValuePlace[],
 ): Generator<EngineWrite> {
   yield { kind: 'delete', key: filePrefix + hex(file) };
-  for (const value of values) yield { kind: 'delete', key: keyOfValueRecord(value) };
+  for (const value of values) {
+    yield { kind: 'delete', key: keyOfValueRecord(value) };
+    if (value.length >= headedBytesMin) yield { kind: 'delete', key: keyOfHeadRecord(value) };
+  }
 }
 
 /** Returns the durable length of each file, by ascending number. Like all readers here, throws `CorruptionError`. */
@@ -139,6 +153,10 @@ function valuesAfter(file: number, position: number): EngineRange {
 
 function keyOfValueRecord({ file, position, length }: ValuePlace): string {
   return valuePrefix + hex(file) + hex(position + length);
+}
+
+function keyOfHeadRecord({ file, position, length }: ValuePlace): string {
+  return headPrefix + hex(file) + hex(position + length);
 }
 
 function decodeValueRecord(pair: Pair): PlacedValue {

@@ -9,10 +9,10 @@ type Pair = readonly [key: string, value: string];
 const pageBytesMax = 256 * 1024;
 const turnMs = 2;
 
-/** `read` returns the value of a pointer. */
+/** `read` replaces the pointer of a pair. */
 export function resolvingIterator(
   stored: EngineIterator,
-  { read, clock }: { readonly read: (pointer: string) => string; readonly clock: Clock },
+  { read, clock }: { readonly read: (pair: Pair) => Pair; readonly clock: Clock },
 ): EngineIterator {
   let pending: readonly Pair[] = [];
   return {
@@ -28,7 +28,7 @@ export function resolvingIterator(
       let bytes = 0;
       for (const pair of pending) {
         const isLarge = isPointer(pair[1]);
-        const resolved: Pair = isLarge ? [pair[0], read(pair[1])] : pair;
+        const resolved: Pair = isLarge ? read(pair) : pair;
         page.push(resolved);
         bytes += resolved[1].length;
         if (page.length >= countMax || bytes >= pageBytesMax) break;

@@ -19,7 +19,8 @@ import { ValueCollector } from './value-collector.ts';
 import type { StepOutcome, ValueGarbage } from './value-collector.ts';
 import { ValueFiles } from './value-files.ts';
 import type { ValueFilesOptions } from './value-files.ts';
-import { isPointer, placeOf } from './value-index.ts';
+import { checkOfHead, headBytes } from './value-head.ts';
+import { findHeadCheck, isPointer, placeOf } from './value-index.ts';
 import { resolvingIterator } from './value-iterator.ts';
 import { ValueReaders } from './value-readers.ts';
 import { ValueSpace } from './value-space.ts';
@@ -28,6 +29,7 @@ import type { ValueSpaceOptions } from './value-space.ts';
 /** The engine that holds the pointers and all small values. */
 export type HostEngine = Pick<LevelEngine, Exclude<keyof Engine, 'valueBytes'>>;
 
+type Pair = readonly [key: string, value: string];
 type Options = ValueFilesOptions & ValueSpaceOptions;
 type Deps = { readonly disk: Disk; readonly clock: Clock; readonly logger?: Logger };
 
@@ -107,12 +109,16 @@ export class ValueLogEngine implements Engine {
     const snapshot = this.host.snapshot();
     if (this.#files.isEmpty) return snapshot;
     const reader = this.#readers.open(this.#files.newest);
-    const read = (pointer: string): string => {
-      if (this.#readers.isOpen(reader)) return this.#files.read(placeOf(pointer));
-      throw new ViewEndedError('the view was closed while it was read');
-    };
     return {
-      iterate: (range) => resolvingIterator(snapshot.iterate(range), { read, clock: this.#clock }),
+      iterate: (range) => {
+        const read = (pair: Pair): Pair => {
+          if (!this.#readers.isOpen(reader))
+            throw new ViewEndedError('the view was closed while it was read');
+          const head = range.headsOnly === true ? this.#findHead(pair) : undefined;
+          return head ?? [pair[0], this.#files.read(placeOf(pair[1]))];
+        };
+        return resolvingIterator(snapshot.iterate(range), { read, clock: this.#clock });
+      },
       close: () => {
         this.#readers.close(reader);
         snapshot.close();
@@ -197,6 +203,21 @@ export class ValueLogEngine implements Engine {
     await this.#lastTurn;
     await this.host.close();
     await this.#files.close();
+  }
+
+  /** A salvage gets none, so that it lists only the keys whose values are intact. */
+  #findHead([key, pointer]: Pair): Pair | undefined {
+    const place = this.#isSalvaged ? undefined : placeOf(pointer);
+    const check = place && findHeadCheck(this.host, place);
+    if (place === undefined || check === undefined) return undefined;
+    const head = this.#files.read({
+      file: place.file,
+      position: place.position,
+      length: headBytes,
+    });
+    return check === checkOfHead(key, head)
+      ? Object.assign([key, head] as const, { isHead: true })
+      : undefined;
   }
 
   /** Returns false on a full disk. That fails the next `write` too, whose caller knows how to recover. */

@@ -4,7 +4,7 @@ import type { Clock } from '../../../base/clock.ts';
 /** A snapshot of this age is likely to stay: it serves a backup, a transfer or a slow list. */
 const heldMs = 5000;
 
-export type ValueReader = { readonly lastFile: number; readonly openedAt: number };
+type ValueReader = { readonly lastFile: number; readonly openedAt: number };
 
 export class ValueReaders {
   readonly #clock: Clock;

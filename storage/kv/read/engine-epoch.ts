@@ -1,6 +1,7 @@
 /**
- * An epoch is a period in which no checkpoint starts or ends. Views opened in it have the same memtables and share one
- * engine snapshot, which is taken lazily: on the first scan, or when the epoch ends with views open.
+ * An epoch is a period in which no checkpoint starts or ends. Views opened in it have the same memtables, so any engine
+ * snapshot from that period serves them. While it lasts, each scan takes its own: one that a write has passed seeks on
+ * the event loop (level-snapshot.ts). Later scans share the one that is taken when the epoch ends with views open.
  */
 import { invariant } from '../../../base/invariant.ts';
 import type { Engine, EngineIterator, EngineRange, EngineSnapshot } from '../../engine/engine.ts';
@@ -8,6 +9,7 @@ import type { Engine, EngineIterator, EngineRange, EngineSnapshot } from '../../
 export class EngineEpoch {
   readonly #engine: Engine;
   #snapshot: EngineSnapshot | undefined;
+  readonly #ofScans = new Set<EngineSnapshot>();
   #viewCount = 0;
   #isCurrent = true;
 
@@ -25,6 +27,8 @@ export class EngineEpoch {
     this.#viewCount -= 1;
     invariant(this.#viewCount >= 0, 'a view left its epoch twice');
     if (this.#viewCount > 0) return;
+    for (const snapshot of this.#ofScans) snapshot.close();
+    this.#ofScans.clear();
     this.#snapshot?.close();
     this.#snapshot = undefined;
   }
@@ -36,7 +40,17 @@ export class EngineEpoch {
   }
 
   iterate(range: EngineRange): EngineIterator {
-    this.#snapshot ??= this.#engine.snapshot();
-    return this.#snapshot.iterate(range);
+    if (this.#snapshot !== undefined) return this.#snapshot.iterate(range);
+    const snapshot = this.#engine.snapshot();
+    const iterator = snapshot.iterate(range);
+    this.#ofScans.add(snapshot);
+    return {
+      next: (countMax) => iterator.next(countMax),
+      close: async () => {
+        const closing = iterator.close();
+        if (this.#ofScans.delete(snapshot)) snapshot.close();
+        await closing;
+      },
+    };
   }
 }

@@ -5,7 +5,7 @@
 import type { LogIndex, WallMs } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { ViewEndedError } from '../../errors.ts';
-import type { EngineIterator } from '../../engine/engine.ts';
+import type { EngineIterator, EngineRange } from '../../engine/engine.ts';
 import type { EngineEpoch } from './engine-epoch.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import {
@@ -24,11 +24,16 @@ import type { RecordText } from '../model/record.ts';
 import { isExpired } from '../model/record.ts';
 import type { Tombstones } from '../ranges/tombstone.ts';
 import { isHidden, visibleParts } from '../ranges/tombstone.ts';
-import { chainedScan } from './chained-scan.ts';
+import { partitionPoint } from '../search.ts';
 import type { RangeScan, ListedEntry, Span } from './range-scan.ts';
 
+type Detail = {
+  /** The caller needs only keys, versionstamps and deadlines, so a large record may be cut off after its header. */
+  readonly headsOnly?: boolean | undefined;
+};
+
 /** A range of encoded keys in one database. */
-export type KeyRange = {
+export type KeyRange = Detail & {
   readonly database: number;
   /** Inclusive. */
   readonly start: Uint8Array;
@@ -62,7 +67,7 @@ export interface ReadView {
   /** Every scan must be closed before its view. */
   scan(range: KeyRange): RangeScan;
   /** Scans the records in `span`, even expired and hidden ones, returning full storage keys. */
-  scanStored(span: Span): RangeScan;
+  scanStored(span: Span & Detail): RangeScan;
   /** Safe to call twice. */
   close(): void;
 }
@@ -147,14 +152,15 @@ class OpenView implements StateView {
 
   scan(range: KeyRange): RangeScan {
     const span = spanOf(this.#source?.slots?.resolve(range) ?? range);
-    const scan = this.#scanVisible(span);
+    const scan = this.#scanVisible(span, range);
+    if (range.headsOnly === true) return scan;
     const cacheWriter =
       range.encoding && this.#source?.cacheWriterFor?.(range.encoding, this.appliedIndex);
     return cacheWriter === undefined ? scan : cachingScan(scan, span, cacheWriter);
   }
 
-  scanStored({ start, end }: Span): RangeScan {
-    return this.#openScan({ ...wholeKeys, start, end });
+  scanStored({ start, end, headsOnly }: Span & Detail): RangeScan {
+    return this.#openScan({ ...wholeKeys, start, end, headsOnly });
   }
 
   scanAll(after: KeyText): RangeScan {
@@ -182,23 +188,18 @@ class OpenView implements StateView {
     this.#onClose();
   }
 
-  #scanVisible(span: Span & { readonly reverse: boolean }): RangeScan {
+  #scanVisible(span: Span & { readonly reverse: boolean }, { headsOnly }: Detail): RangeScan {
     const { now, tombstones = noTombstones } = this.#requireSource();
-    const { reverse } = span;
-    const open = ({ start, end }: Span): RangeScan =>
-      this.#openScan({
-        start,
-        end,
-        reverse,
-        prefixLength: userDataPrefixBytes,
-        expiredAt: now,
-        tombstones,
-      });
-    if (tombstones.length === 0) return open(span);
-    const parts = visibleParts(tombstones, span);
-    return chainedScan(reverse ? parts.toReversed() : parts, (part) => {
-      this.#requireOpenSource();
-      return open(part);
+    const parts = tombstones.length === 0 ? [span] : visibleParts(tombstones, span);
+    return this.#openScan({
+      start: parts[0]?.start ?? span.end,
+      end: parts.at(-1)?.end ?? span.end,
+      reverse: span.reverse,
+      parts: parts.length > 1 ? parts : undefined,
+      headsOnly,
+      prefixLength: userDataPrefixBytes,
+      expiredAt: now,
+      tombstones,
     });
   }
 
@@ -207,11 +208,7 @@ class OpenView implements StateView {
     invariant(this.#isOpen, 'scan on a closed view');
     const scan = new MergedScan(bounds, {
       requireSource: () => this.#requireOpenSource(),
-      engine: source.epoch.iterate({
-        start: bounds.start,
-        end: bounds.end,
-        reverse: bounds.reverse,
-      }),
+      engine: bounds.start < bounds.end ? source.epoch.iterate(bounds) : noRecords,
       onClose: () => this.#scans.delete(scan),
     });
     this.#scans.add(scan);
@@ -232,10 +229,7 @@ class OpenView implements StateView {
 }
 
 /** A range of storage keys, and the length of the prefix to strip from the results. */
-type ScanRange = {
-  readonly start: KeyText;
-  readonly end: KeyText;
-  readonly reverse: boolean;
+type ScanRange = EngineRange & {
   readonly prefixLength: number;
   /** Hides records that expired by this time. If undefined, nothing is hidden. */
   readonly expiredAt: WallMs | undefined;
@@ -243,6 +237,11 @@ type ScanRange = {
 };
 
 const noTombstones: Tombstones = [];
+
+const noRecords: EngineIterator = {
+  next: async () => await Promise.resolve([]),
+  close: async () => await Promise.resolve(),
+};
 
 const wholeKeys = {
   reverse: false,
@@ -268,6 +267,7 @@ class MergedScan implements RangeScan {
   readonly #reverse: boolean;
   readonly #start: KeyText;
   readonly #end: KeyText;
+  readonly #parts: readonly Span[];
   readonly #prefixLength: number;
   readonly #expiredAt: WallMs | undefined;
   readonly #tombstones: Tombstones;
@@ -289,6 +289,7 @@ class MergedScan implements RangeScan {
     this.#reverse = bounds.reverse;
     this.#start = bounds.start;
     this.#end = bounds.end;
+    this.#parts = bounds.parts ?? [];
     this.#prefixLength = bounds.prefixLength;
     this.#expiredAt = bounds.expiredAt;
     this.#tombstones = bounds.tombstones;
@@ -398,19 +399,24 @@ class MergedScan implements RangeScan {
     return this.#reverse ? left > right : left < right;
   }
 
+  /** The bound of the keys that are left, past any deleted range in which the last one lay. */
+  get #resumeKey(): KeyText {
+    const [last, parts] = [this.#last, this.#parts];
+    if (last === undefined) return this.#reverse ? this.#end : this.#start;
+    if (this.#reverse) {
+      const part = parts[partitionPoint(parts, ({ start }) => start >= last) - 1];
+      return part !== undefined && part.end < last ? part.end : last;
+    }
+    const part = parts[partitionPoint(parts, ({ end }) => end > last)];
+    return part !== undefined && part.start > last ? part.start : `${last}\0`;
+  }
+
   /** Returns the scan's position in `memtable`, valid until the next `await`. */
   #cursor(memtable: Memtable): MemtableCursor {
     const start = this.#start;
     const end = this.#end;
-    const last = this.#last;
     const reverse = this.#reverse;
-    let position: number;
-    if (reverse) {
-      position = memtable.seek(last ?? end) - 1;
-    } else {
-      position = memtable.seek(last ?? start);
-      if (last !== undefined && memtable.keyAt(position) === last) position += 1;
-    }
+    let position = memtable.seek(this.#resumeKey) - (reverse ? 1 : 0);
     const current = (): KeyText | undefined => {
       const key = memtable.keyAt(position);
       return key !== undefined && (reverse ? key >= start : key < end) ? key : undefined;

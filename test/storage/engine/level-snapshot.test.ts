@@ -158,3 +158,44 @@ test('concurrent scans that start after later writes see their snapshot', async 
   });
   await fc.assert(property, { seed: 320, numRuns: 30 });
 });
+
+describe.each([false, true])('a scan of parts, reverse: %s', (reverse) => {
+  const names = Array.from({ length: 1000 }, (_, number) => `k${1000 + number}`);
+  const range = { start: 'k', end: 'l', reverse };
+
+  test('passes deletion markers with one iterator', async () => {
+    const { engine, level } = await openEngine();
+    await engine.write(names.map((name) => writeOf(name, undefined)));
+    const opened = vi.spyOn(level, 'iterator');
+    const snapshot = engine.snapshot();
+    const parts = names.map((name) => ({ start: name, end: `${name}a` }));
+    expect(await drain(snapshot.iterate({ ...range, parts }), 1)).toEqual([]);
+    snapshot.close();
+    expect(opened).toHaveBeenCalledOnce();
+  });
+
+  test('returns exactly their keys, before and after a write', async () => {
+    const { engine } = await openEngine();
+    await engine.write(names.map((name) => writeOf(name, 'v')));
+    const cuts = fc.uniqueArray(fc.constantFrom(...names)).map((all) => all.toSorted());
+    const property = fc.asyncProperty(
+      cuts,
+      fc.integer({ min: 5, max: 200 }),
+      fc.boolean(),
+      async (all, countMax, isPassed) => {
+        const parts = all
+          .map((start, at) => ({ start, end: all[at + 1] ?? 'l' }))
+          .filter((_, at) => at % 2 === 0);
+        const snapshot = engine.snapshot();
+        if (isPassed) await engine.write([writeOf('z', 'v')]);
+        const found = await drain(snapshot.iterate({ ...range, parts }), countMax);
+        snapshot.close();
+        const within = names.filter((name) =>
+          parts.some(({ start, end }) => name >= start && name < end),
+        );
+        expect(found.map(([name]) => name)).toEqual(reverse ? within.toReversed() : within);
+      },
+    );
+    await fc.assert(property, { seed: 3, numRuns: 15 });
+  });
+});

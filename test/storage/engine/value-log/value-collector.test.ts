@@ -132,3 +132,23 @@ test('few files are open, however many there are', async () => {
   await restart();
   expect([wrongKeys(), disk.openCount]).toEqual([[], 32]);
 });
+
+test('a scan of heads reads little, and reports a damaged head even after its value has moved', async () => {
+  const { world, disk, model, firstFile } = await setUp();
+  const heads = async (start: string) => {
+    const snapshot = world.engine.snapshot();
+    const iterator = snapshot.iterate({ start, end: 'e', reverse: false, headsOnly: true });
+    return await iterator.next(2).finally(async () => {
+      await iterator.close();
+      snapshot.close();
+    });
+  };
+  flipBits(firstFile, 10);
+  await world.log.collect(1);
+  disk.readBytes = 0;
+  expect(await heads('d1')).toEqual(
+    ['d1', 'd10'].map((key) => [key, model.get(key)?.slice(0, 42)]),
+  );
+  expect(disk.readBytes).toBe(96);
+  await expect(heads('d0')).rejects.toThrow('the state is damaged');
+});

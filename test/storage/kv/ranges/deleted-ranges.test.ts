@@ -51,6 +51,19 @@ async function filled(count: number) {
   return driven;
 }
 
+test('a list crosses long deleted ranges in the memtable, in both directions', async () => {
+  const driven = await filled(1000);
+  for (const first of [1000, 2000, 3000])
+    driven.commit(...Array.from({ length: 1000 }, (_, at) => set(first + at)));
+  driven.commit(deleteRange(1, 2500), deleteRange(2501, 3999));
+  driven.commit(set(1200));
+  const left = [0, 1200, 2500, 3999].map((number) => [number, 1]);
+  expect([await list(driven), await list(driven, { reverse: true })]).toEqual([
+    left,
+    left.toReversed(),
+  ]);
+});
+
 test('a range is gone for gets, checks and lists at once, and its records after reclamation', async () => {
   const driven = await filled(1000);
   driven.commit(deleteRange(1, 999));
