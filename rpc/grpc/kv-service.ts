@@ -283,7 +283,7 @@ async function* listChunks(
   const readAt = { appliedIndex: view.appliedIndex, stalenessMs };
   const { start, end, reverse } = call;
   const encoding = call.keysOnly || call.withExpiry ? undefined : listEncoding;
-  const scan = view.scan({ database, start, end, reverse, encoding });
+  const scan = view.scan({ database, start, end, reverse, encoding, headsOnly: call.keysOnly });
   let remaining = call.limit;
   const pull = async (): Promise<readonly ListedEntry[]> => {
     const countMax = Math.min(limits.listChunkEntriesMax, remaining);

@@ -9,6 +9,7 @@
  * The header is ASCII, which LevelDB's binding converts fastest. No format 4 value starts with 05.
  */
 import { crc32 } from 'node:zlib';
+import { isVerifiedHead } from '../engine/engine.ts';
 import type { EngineWrite } from '../engine/engine.ts';
 import { PutOfBytes } from '../engine/put-of-bytes.ts';
 
@@ -67,7 +68,9 @@ export function areIntact(pairs: readonly Pair[]): boolean {
     isLatin1 &&= !beyondLatin1.test(text);
   };
   let joined = '';
-  for (const [key, stored] of pairs) {
+  for (const pair of pairs) {
+    if (isVerifiedHead(pair)) continue;
+    const [key, stored] = pair;
     const crc = crcIn(stored);
     if (crc === undefined) return false;
     const value = stored.slice(envelopeLength);
