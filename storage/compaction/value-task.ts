@@ -105,11 +105,14 @@ async function collectSome(
   log: ValueLogEngine,
   due: readonly SurveyedValueFile[],
 ): Promise<number | undefined> {
-  const liveBytesOf = (file: SurveyedValueFile): number => file.sizeBytes * (1 - file.garbageShare);
   const smallest = due.toSorted((a, b) => liveBytesOf(a) - liveBytesOf(b));
   for (const file of [...due.slice(0, 1), ...smallest.slice(0, 1)]) {
     const outcome = await log.collectSome(file.number);
     if (outcome !== 'lacksSpace') return outcome === 'collected' ? garbageBytesOf([file]) : 0;
   }
   return undefined;
+}
+
+function liveBytesOf({ sizeBytes, garbageShare }: SurveyedValueFile): number {
+  return sizeBytes * (1 - garbageShare);
 }

@@ -1,4 +1,5 @@
 /** Picks records from a LevelDB table, each with a chance in proportion to its size. */
+import { crc32 } from 'node:zlib';
 import { invariant } from '../../base/invariant.ts';
 import type { Disk } from '../disk/disk.ts';
 import { rawMarker } from './raw-values.ts';
@@ -13,14 +14,12 @@ export type TableSample = {
   readonly records: readonly { readonly key: string; readonly valueLength: number | undefined }[];
 };
 
-/** Steps by this fraction never fall into the rhythm of the keys. */
-const goldenRatio = 0.618_033_988_75;
-
-/** Returns `count` ascending positions, spread over `bytes`. */
-export function samplePositions(count: number, bytes: number): readonly number[] {
-  return Array.from({ length: count }, (_, at) =>
-    Math.floor(((at + (((at + 1) * goldenRatio) % 1)) / count) * bytes),
-  );
+/** Returns `count` ascending positions, spread over `bytes`. They are hashed, so as to follow no rhythm of the keys. */
+export function samplePositions(count: number, bytes: number, seed: number): readonly number[] {
+  return Array.from({ length: count }, (_, at) => {
+    const fraction = (Math.imul(crc32(`${at} ${seed}`), 0x9e_37_79_b1) >>> 0) / 2 ** 32;
+    return Math.floor(((at + fraction) / count) * bytes);
+  });
 }
 
 /** Returns the records at `count` bytes spread over a table, or undefined if it is gone. Verifies what it reads. */
@@ -40,7 +39,7 @@ export async function sampleTable(
       return findRecord(table.read(block), position - block.position);
     };
     const records = [];
-    for (const position of samplePositions(count, bytes)) {
+    for (const position of samplePositions(count, bytes, bytes)) {
       await deps.breathe();
       records.push(recordAt(position));
     }

@@ -6,7 +6,7 @@ import { measureSpace } from '../../disk/measure-space.ts';
 
 const mib = 1024 * 1024;
 /** Garbage per live byte. With the error of the estimate, the files stay within twice their live values. */
-const garbageRatios: Record<DiskPressure, number> = { none: 0.75, tight: 0.4, full: 0.25 };
+const garbageRatios: Record<DiskPressure, number> = { none: 0.6, tight: 0.4, full: 0.25 };
 /** Room to delete the records of a file. */
 const recordsBytes = mib;
 /** Room for LevelDB to flush its memtable. Checkpoints stop well above it, so that a collection can still run. */

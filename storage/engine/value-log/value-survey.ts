@@ -37,7 +37,7 @@ export class ValueSurvey {
   async #draw(file: number, sizeBytes: number): Promise<readonly PlacedValue[]> {
     const snapshot = this.#host.snapshot();
     // All at once, because each would wait for a turn of a busy event loop.
-    const reads = samplePositions(valuesPerFile, sizeBytes).map(
+    const reads = samplePositions(valuesPerFile, sizeBytes, file).map(
       async (position) => await findValueAt(snapshot, { file, position }),
     );
     await Promise.allSettled(reads);

@@ -138,10 +138,12 @@ test('a scan of heads reads little, and reports a damaged head even after its va
   const heads = async (start: string) => {
     const snapshot = world.engine.snapshot();
     const iterator = snapshot.iterate({ start, end: 'e', reverse: false, headsOnly: true });
-    return await iterator.next(2).finally(async () => {
+    try {
+      return await iterator.next(2);
+    } finally {
       await iterator.close();
       snapshot.close();
-    });
+    }
   };
   flipBits(firstFile, 10);
   await world.log.collect(1);
