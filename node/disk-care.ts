@@ -15,6 +15,7 @@ export function startDiskCare(
   parts: {
     readonly scheduler: Scheduler;
     readonly stores: OpenStores;
+    readonly cutLogs: () => Promise<void>;
     readonly onAlarm: (isLow: boolean) => void;
   },
 ): { readonly status: () => DiskStatus; readonly compaction: CompactionPort } {
@@ -47,6 +48,7 @@ export function startDiskCare(
       if (isChangeLogSizeFixed !== true && massDeletion.isRecent(bytes) && (await room.hasRoom(0)))
         stateMachine.history.shrink(bytes, Math.max(clock.wall(), stateMachine.now));
     },
+    cutLogs: parts.cutLogs,
     measureState,
     scheduler: parts.scheduler,
     room,

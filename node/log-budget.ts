@@ -77,3 +77,21 @@ export function historyTask({ stateMachine, room }: Parts): Task {
     },
   };
 }
+
+/** For `kvorum compact`: keeps only the log that a member or the backup needs, and a short history. */
+export async function cutLogs(
+  { isChangeLogSizeFixed }: NodeSettings,
+  { log, stateMachine, room, node }: Parts,
+): Promise<void> {
+  if (await room.hasRoom(0)) {
+    // The state machine reports its own failure.
+    await stateMachine.checkpoint().catch(() => undefined);
+    if (isChangeLogSizeFixed !== true) stateMachine.history.shrink(0);
+    for (let left = Infinity; stateMachine.history.excessBytes < left;) {
+      left = stateMachine.history.excessBytes;
+      if (left > 0) await stateMachine.trimHistory();
+    }
+  }
+  // Space comes back in whole segments.
+  if (log.segments.length > 1) await node.compactLog({ compactAfterBytes: 0, trailingEntries: 0 });
+}

@@ -48,7 +48,7 @@ import {
 import { startDiskCare } from './disk-care.ts';
 import { DiskUsage } from './disk-usage.ts';
 import { enterCluster, membershipCodec } from './bootstrap.ts';
-import { compactionConfigOf, historyTask, logTask } from './log-budget.ts';
+import { compactionConfigOf, cutLogs, historyTask, logTask } from './log-budget.ts';
 import { logClock } from './log-clock.ts';
 import type { NodePorts, NodeSettings } from './ports.ts';
 import { followRebuild } from './rebuild.ts';
@@ -388,6 +388,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   const diskCare = startDiskCare(settings, ports, {
     scheduler,
     stores,
+    cutLogs: async () => await cutLogs(settings, { ...stores, room, node }),
     onAlarm: (isLow) => node.onDiskSpace(isLow),
   });
   const scrub = Scrub.start({

@@ -15,7 +15,8 @@ const pollMs = 200;
 
 const help = `
 Nodes compact by themselves after deletions. This command rewrites the whole state of each member now, the leader last,
-while the cluster keeps serving. It needs an admin token. After Ctrl-C, the current member finishes in the background.`;
+and cuts back its log and its history for change feeds, while the cluster keeps serving.
+It needs an admin token. After Ctrl-C, the current member finishes in the background.`;
 
 type Outcome = {
   readonly name: string;

@@ -56,6 +56,8 @@ type CompactorDeps = {
   readonly writeMark: () => number;
   /** Is told the size of the tables and value files, at every tick. */
   readonly onTableBytes: (bytes: number) => Promise<void>;
+  /** The first step of a requested compaction. */
+  readonly cutLogs?: () => Promise<void>;
   readonly measureState: () => Promise<number>;
   readonly room: Pick<DiskRoom, 'disk' | 'hasRoom' | 'budget'>;
   readonly scheduler: Pick<Scheduler, 'start'>;
@@ -240,6 +242,7 @@ export class Compactor {
   async *#compactAll(): Steps {
     const { measureState, room } = this.#deps;
     const beforeBytes = await measureState();
+    await this.#deps.cutLogs?.();
     // Values go first, because collecting them leaves garbage in the tables.
     const values = this.#values.request();
     this.#wake();

@@ -72,7 +72,7 @@ async function findKeys(
     // The prefix is never a key itself, and keys are latin1.
     const span = { start: `${after > prefix ? after : prefix}\0`, end: `${prefix}\u0100` };
     if (span.start >= span.end) continue;
-    const scan = view.scanStored(span);
+    const scan = view.scanStored({ ...span, headsOnly: true });
     try {
       const entries = await scan.next({ countMax: stepKeysMax, bytesMax: stepBytesMax });
       if (entries.length > 0) return entries.map(({ key }) => key);

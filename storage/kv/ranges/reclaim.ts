@@ -54,7 +54,7 @@ async function scanStep(
   budget: Budget,
 ): Promise<ReclaimStep> {
   const { versionstamp, next: from, end } = tombstone;
-  const scan = view.scanStored({ start: from, end });
+  const scan = view.scanStored({ start: from, end, headsOnly: true });
   try {
     const entries = await scan.next({ ...budget });
     budget.countMax -= entries.length;
