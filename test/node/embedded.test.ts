@@ -15,6 +15,8 @@ import { NodeDisk } from '../../storage/disk/node-disk.ts';
 import { encodeKey, lockDirectory, logDirectory } from '../../storage/index.ts';
 import { waitFor } from '../support/cluster/cluster-process.ts';
 import { BreakingDisk } from '../support/wal/faulty-disks.ts';
+import { DrivenMachine } from '../support/storage/driven-machine.ts';
+import { openLevelDirectory } from '../support/storage/level-directory.ts';
 import { damageRecord } from '../support/storage/record-damage.ts';
 import { seededRandom } from '../support/seeded-random.ts';
 import { singleNodeConfig } from '../cmd/single-node.ts';
@@ -211,4 +213,19 @@ test('a directory that was removed while open is not shared', async () => {
   await expect(openEmbeddedNode(directory, deps)).rejects.toMatchObject({ code: 'LOCKED' });
   await first.close();
   await (await openEmbeddedNode(directory, deps)).close();
+});
+
+test('a node that is open only for a moment reclaims its deleted ranges when it closes', async () => {
+  const node = await openEmbeddedNode(directory, deps);
+  const client = clientOf(node);
+  await client.atomic(write);
+  await client.atomic({
+    checks: [],
+    mutations: [{ kind: 'deleteRange', key, end: encodeKey(['l']) }],
+  });
+  client.close();
+  await node.close();
+  const driven = await DrivenMachine.open(await openLevelDirectory(join(directory, 'state')));
+  expect(await driven.storedKeys('ur')).toEqual([]);
+  await driven.machine.close();
 });
