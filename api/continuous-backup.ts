@@ -22,6 +22,8 @@ export type BackupStatus = {
   readonly lastFull: BackupPoint | undefined;
   readonly problem: BackupProblem | undefined;
   readonly gaps: readonly BackupGap[];
+  /** The number of the history that the cluster writes. Absent for the first. */
+  readonly history?: number;
 };
 
 /** A small object that a node writes to a target. Nodes that see each other's probes share the target. */

@@ -194,3 +194,4 @@ export type { BlobCommand, BlobOutcome } from './kv/model/blob.ts';
 export { clusterVersionOf } from './kv/model/command-version.ts';
 export type { StoredBlob } from './kv/state-machine.ts';
 export { MassDeletion } from './compaction/mass-deletion.ts';
+export { shippedIndexIn } from './kv/backup/backup-codec.ts';

@@ -935,6 +935,9 @@ export namespace kvorum {
 
                 /** ContinuousBackup recipients */
                 recipients?: (string[]|null);
+
+                /** ContinuousBackup history */
+                history?: (number|null);
             }
 
             /** Represents a ContinuousBackup. */
@@ -975,6 +978,9 @@ export namespace kvorum {
 
                 /** ContinuousBackup recipients. */
                 public recipients: string[];
+
+                /** ContinuousBackup history. */
+                public history: number;
 
                 /**
                  * Encodes the specified ContinuousBackup message. Does not implicitly {@link kvorum.admin.v1.ContinuousBackup.verify|verify} messages.

@@ -2484,6 +2484,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {number|null} [problemSinceMs] ContinuousBackup problemSinceMs
                  * @property {Array.<kvorum.admin.v1.IRestoreGap>|null} [gaps] ContinuousBackup gaps
                  * @property {Array.<string>|null} [recipients] ContinuousBackup recipients
+                 * @property {number|null} [history] ContinuousBackup history
                  */
 
                 /**
@@ -2584,6 +2585,14 @@ export const kvorum = $root.kvorum = (() => {
                 ContinuousBackup.prototype.recipients = $util.emptyArray;
 
                 /**
+                 * ContinuousBackup history.
+                 * @member {number} history
+                 * @memberof kvorum.admin.v1.ContinuousBackup
+                 * @instance
+                 */
+                ContinuousBackup.prototype.history = 0;
+
+                /**
                  * Encodes the specified ContinuousBackup message. Does not implicitly {@link kvorum.admin.v1.ContinuousBackup.verify|verify} messages.
                  * @function encode
                  * @memberof kvorum.admin.v1.ContinuousBackup
@@ -2618,6 +2627,8 @@ export const kvorum = $root.kvorum = (() => {
                     if (message.gaps != null && message.gaps.length)
                         for (let i = 0; i < message.gaps.length; ++i)
                             $root.kvorum.admin.v1.RestoreGap.encode(message.gaps[i], writer.uint32(/* id 9, wireType 2 =*/74).fork(), q + 1).ldelim();
+                    if (message.history != null && Object.hasOwnProperty.call(message, "history"))
+                        writer.uint32(/* id 15, wireType 0 =*/120).uint64(message.history);
                     if (message.recipients != null && message.recipients.length)
                         for (let i = 0; i < message.recipients.length; ++i)
                             writer.uint32(/* id 20, wireType 2 =*/162).string(message.recipients[i]);
@@ -2700,6 +2711,10 @@ export const kvorum = $root.kvorum = (() => {
                                 if (!(message.recipients && message.recipients.length))
                                     message.recipients = [];
                                 message.recipients.push(reader.string());
+                                break;
+                            }
+                        case 15: {
+                                message.history = $number(reader.uint64());
                                 break;
                             }
                         default:

@@ -1257,6 +1257,9 @@ export namespace kvorum {
 
                 /** BackupProgress problem */
                 problem?: (kvorum.storage.v1.IBackupProblem|null);
+
+                /** BackupProgress history */
+                history?: (number|null);
             }
 
             /** Represents a BackupProgress. */
@@ -1291,6 +1294,9 @@ export namespace kvorum {
 
                 /** BackupProgress problem. */
                 public problem?: (kvorum.storage.v1.IBackupProblem|null);
+
+                /** BackupProgress history. */
+                public history: number;
 
                 /**
                  * Encodes the specified BackupProgress message. Does not implicitly {@link kvorum.storage.v1.BackupProgress.verify|verify} messages.

@@ -3420,6 +3420,7 @@ export const kvorum = $root.kvorum = (() => {
                  * @property {Array.<kvorum.storage.v1.IBackupGap>|null} [gaps] BackupProgress gaps
                  * @property {boolean|null} [hasUnstoredGap] BackupProgress hasUnstoredGap
                  * @property {kvorum.storage.v1.IBackupProblem|null} [problem] BackupProgress problem
+                 * @property {number|null} [history] BackupProgress history
                  */
 
                 /**
@@ -3503,6 +3504,14 @@ export const kvorum = $root.kvorum = (() => {
                 BackupProgress.prototype.problem = null;
 
                 /**
+                 * BackupProgress history.
+                 * @member {number} history
+                 * @memberof kvorum.storage.v1.BackupProgress
+                 * @instance
+                 */
+                BackupProgress.prototype.history = 0;
+
+                /**
                  * Encodes the specified BackupProgress message. Does not implicitly {@link kvorum.storage.v1.BackupProgress.verify|verify} messages.
                  * @function encode
                  * @memberof kvorum.storage.v1.BackupProgress
@@ -3535,6 +3544,8 @@ export const kvorum = $root.kvorum = (() => {
                         writer.uint32(/* id 7, wireType 0 =*/56).bool(message.hasUnstoredGap);
                     if (message.problem != null && Object.hasOwnProperty.call(message, "problem"))
                         $root.kvorum.storage.v1.BackupProblem.encode(message.problem, writer.uint32(/* id 8, wireType 2 =*/66).fork(), q + 1).ldelim();
+                    if (message.history != null && Object.hasOwnProperty.call(message, "history"))
+                        writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.history);
                     return writer;
                 };
 
@@ -3604,6 +3615,10 @@ export const kvorum = $root.kvorum = (() => {
                             }
                         case 8: {
                                 message.problem = $root.kvorum.storage.v1.BackupProblem.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 9: {
+                                message.history = $number(reader.uint64());
                                 break;
                             }
                         default:

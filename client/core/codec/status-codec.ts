@@ -129,6 +129,7 @@ function decodeTotals(totals: kvorum.admin.v1.IRequestTotals): RequestTotals {
 
 function decodeBackup(backup: kvorum.admin.v1.IContinuousBackup): BackupStatus {
   const { restorable, lastFull, problem, problemSinceMs, gaps } = backup;
+  const history = requireCount(backup.history ?? 0);
   return {
     target: backup.target ?? '',
     everyMs: requireCount(backup.everyMs ?? 0),
@@ -142,6 +143,7 @@ function decodeBackup(backup: kvorum.admin.v1.IContinuousBackup): BackupStatus {
       after: decodePoint(after ?? {}),
       until: until ? decodePoint(until) : undefined,
     })),
+    ...(history > 0 && { history }),
   };
 }
 

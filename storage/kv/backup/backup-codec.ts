@@ -11,6 +11,7 @@ import type {
   RecordBackupCommand,
   SetBackupCommand,
 } from '../model/backup.ts';
+import { metaBackupKey } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 
 const wire = kvorum.storage.v1;
@@ -69,6 +70,16 @@ export function decodeBackupState(record: RecordText): BackupState {
   }
 }
 
+/** Returns how far the cluster had shipped its log, if these records of its state say so. */
+export function shippedIndexIn(
+  records: readonly (readonly [string, RecordText])[],
+  clusterId: string,
+): number | undefined {
+  const record = records.find(([key]) => key === metaBackupKey)?.[1];
+  const progress = record === undefined ? undefined : decodeBackupState(record).progress;
+  return progress?.clusterId === clusterId ? progress.shipped?.index : undefined;
+}
+
 function encodeSetting(setting: BackupSetting): kvorum.storage.v1.IBackupSetting {
   return {
     target: setting.target,
@@ -100,8 +111,10 @@ function encodeProgress(progress: BackupProgress): kvorum.storage.v1.IBackupProg
 
 function decodeProgress(progress: kvorum.storage.v1.IBackupProgress): BackupProgress {
   const { shipped, full, gaps, problem } = progress;
+  const history = decodeCount(progress.history);
   return {
     clusterId: progress.clusterId ?? '',
+    ...(history > 0 && { history }),
     shipped: shipped ? decodePoint(shipped) : undefined,
     segmentStart: decodeCount(progress.segmentStart),
     full: full ? decodePoint(full) : undefined,

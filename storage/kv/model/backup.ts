@@ -27,6 +27,8 @@ export type BackupProblem = { readonly message: string; readonly sinceMs: number
 export type BackupProgress = {
   /** The cluster that made this progress. A recovered cluster has another id, and starts afresh. */
   readonly clusterId: string;
+  /** The history in the target that the rest describes. Absent for the first; others need cluster version 3. */
+  readonly history?: number;
   /** The end of an unbroken log that starts at a full backup. Undefined before the first one, and during a gap. */
   readonly shipped: BackupPoint | undefined;
   /** The first index of the segment that ends at `shipped`, where a new leader starts its listing. */
