@@ -28,11 +28,12 @@ export function openFullBackup(
   options: {
     readonly clusterId: ClusterId;
     readonly clock: Clock;
+    readonly history?: number | undefined;
     /** Defaults to the whole cluster. */
     readonly database?: string | undefined;
   },
 ): FullBackup {
-  const { clusterId, clock, database: name } = options;
+  const { clusterId, clock, history, database: name } = options;
   const number = name === defaultDatabaseName ? 0 : machine.catalog.findByName(name ?? '')?.number;
   if (name !== undefined && number === undefined)
     throw new BackupError('NOT_FOUND', `there is no database "${name}"`);
@@ -43,6 +44,7 @@ export function openFullBackup(
     clusterVersion: machine.clusterVersion,
     savedAt: clock.wall(),
     mark: records.mark,
+    ...(history !== undefined && { history }),
     ...(name !== undefined && number !== undefined && { database: { name, number } }),
   };
   const paced = async function* (): ReturnType<typeof records.read> {

@@ -105,25 +105,37 @@ function endOf({ last, savedAt }: FullObject): LogPoint {
 }
 
 /**
- * Returns the runs of entries that a later segment needs, and that neither a segment, a full backup nor the record of a
- * gap accounts for. What lies before the oldest full backup is left over from retention, which spares saved
- * backups. So those count as the oldest only if continuous backup took none.
+ * Returns the runs of entries that were shipped, and that neither a segment nor the record of a gap accounts for.
+ * `shipped` tells, by name, how far the log was shipped when a full backup was taken. What lies before the oldest full
+ * backup is left over from retention, which spares saved backups. So those count only if continuous backup took none.
  */
 export function findMissingEntries(
   objects: readonly RepositoryObject[],
+  shipped: ReadonlyMap<string, number> = new Map(),
 ): readonly { readonly first: number; readonly last: number }[] {
+  const hasContinuous = objects.some(isContinuousFull);
   const chain = objects
-    .filter((object) => object.kind !== 'full' || object.database === undefined)
+    .filter(
+      (object) =>
+        object.kind !== 'full' ||
+        (hasContinuous ? object.isContinuous : object.database === undefined),
+    )
     .toSorted((a, b) => startOf(a) - startOf(b));
   const missing: { first: number; last: number }[] = [];
   let reached = 0;
-  let hasBegun = false;
-  const hasContinuous = chain.some(isContinuousFull);
+  let fullIndex = -1;
   for (const object of chain) {
-    if (hasBegun && object.kind === 'log' && object.first.index > reached + 1)
-      missing.push({ first: reached + 1, last: object.first.index - 1 });
-    hasBegun ||= hasContinuous ? isContinuousFull(object) : object.kind === 'full';
-    reached = Math.max(reached, object.last.index);
+    const { kind, name, last } = object;
+    const hasBegun = fullIndex >= 0;
+    // A gap may begin at a full backup that the log had not reached yet.
+    if (kind === 'gap' && object.first.index === fullIndex + 1)
+      reached = Math.max(reached, fullIndex);
+    const needed = kind === 'full' ? (shipped.get(name) ?? 0) : object.first.index - 1;
+    if (hasBegun && needed > reached) missing.push({ first: reached + 1, last: needed });
+    // A full backup in the middle of a log does not replace the entries before it.
+    const isWithinLog = hasBegun && shipped.has(name);
+    reached = Math.max(reached, isWithinLog ? needed : last.index);
+    if (kind === 'full') fullIndex = last.index;
   }
   return missing;
 }

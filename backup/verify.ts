@@ -1,19 +1,20 @@
 /** Verifies archives and repositories, without a cluster. */
-import { formatDigest } from '../storage/index.ts';
+import { formatDigest, shippedIndexIn } from '../storage/index.ts';
 import { BackupError, damaged } from './errors.ts';
-import type { Bytes } from './format/byte-reader.ts';
+import { watched } from './format/byte-reader.ts';
 import type { ArchiveHeader } from './format/header.ts';
 import { openArchive } from './format/read-archive.ts';
 import { findMissingEntries } from './intervals.ts';
-import { byCluster, isNameOf, nameOfArchive } from './repository.ts';
+import { isContinuousFull, isNameOf, nameOfArchive } from './repository.ts';
 import type { RepositoryObject } from './repository.ts';
-import type { Store } from './stores/store.ts';
+import type { ObjectReader } from './stores/store.ts';
 
 /** Most log segments are small, so a store's latency would set the pace. */
 const readersMax = 8;
 
 export type VerifyOptions = {
   readonly identities: readonly string[];
+  readonly signal?: AbortSignal;
   /** Gets the length of each chunk that is read. */
   readonly onRead?: (bytes: number) => void;
 };
@@ -23,49 +24,76 @@ export type VerifiedArchive = {
   readonly isEncrypted: boolean;
   /** Records or log entries. */
   readonly count: number;
+  /** The checksum of a segment's last entry. */
+  readonly lastCrc: number | undefined;
+  /** How far the log was shipped according to the state in a full backup. */
+  readonly shippedIndex: number | undefined;
 };
 
 /** Reads a whole archive. Throws `BackupError` unless it is intact. */
 export async function verifyArchive(
-  store: Store,
+  store: ObjectReader,
   name: string,
-  { identities, onRead }: VerifyOptions,
+  { identities, signal, onRead }: VerifyOptions,
 ): Promise<VerifiedArchive> {
-  const counted = async function* (): Bytes {
-    for await (const chunk of store.get(name)) {
-      onRead?.(chunk.length);
-      yield chunk;
-    }
-  };
-  const archive = await openArchive(counted(), { name: store.locate(name), identities });
+  const bytes = watched(store.get(name, signal), (chunk) => onRead?.(chunk.length));
+  const archive = await openArchive(bytes, { name: store.locate(name), identities });
+  const { header, isEncrypted } = archive;
   let count = 0;
-  for await (const batch of archive.batches) count += batch.length;
-  return { header: archive.header, isEncrypted: archive.isEncrypted, count };
+  let lastCrc: number | undefined;
+  let shippedIndex: number | undefined;
+  if (archive.kind === 'log') {
+    for await (const batch of archive.batches) {
+      count += batch.length;
+      lastCrc = batch.at(-1)?.crc;
+    }
+  } else {
+    for await (const batch of archive.batches) {
+      count += batch.length;
+      shippedIndex ??= shippedIndexIn(batch, header.clusterId);
+    }
+  }
+  return { header, isEncrypted, count, lastCrc, shippedIndex };
 }
 
 /**
- * Reads every archive among `objects`, and checks that they fit together. Returns the problems. Throws `BackupError`
+ * Reads every archive of one history, and checks that they fit together. Returns the problems. Throws `BackupError`
  * if it cannot tell, because the store fails or a key is missing.
  */
 export async function verifyRepository(
-  store: Store,
+  store: ObjectReader,
   objects: readonly RepositoryObject[],
   options: VerifyOptions,
 ): Promise<readonly string[]> {
   const problems: string[] = [];
-  /** The state hash by cluster and index, and the archive that has it. */
-  const hashes = new Map<string, { readonly hash: string; readonly name: string }>();
-  const verify = async ({ name, clusterId, last }: RepositoryObject): Promise<void> => {
-    const { header, isEncrypted } = await verifyArchive(store, name, options);
+  const shipped = new Map<string, number>();
+  /** What the first archive to say so says about an entry or a state. */
+  const claims = new Map<string, { readonly value: unknown; readonly name: string }>();
+  const claim = (name: string, subject: string, value: unknown): void => {
+    const other = claims.get(subject);
+    if (value === undefined || value === other?.value) return;
+    if (other === undefined) claims.set(subject, { value, name });
+    else problems.push(`${name} and ${other.name} disagree on ${subject}`);
+  };
+  const verify = async (object: RepositoryObject): Promise<void> => {
+    const { name, last } = object;
+    const { header, isEncrypted, lastCrc, shippedIndex } = await verifyArchive(
+      store,
+      name,
+      options,
+    );
     if (!isNameOf(name, header, isEncrypted)) {
       const ownName = nameOfArchive(header, isEncrypted);
       throw damaged(store.locate(name), `it has the content of ${ownName}`);
     }
     const hash = header.kind === 'log' ? header.hash : formatDigest(header.mark.hash.chain);
-    const other = hashes.get(`${clusterId} ${last.index}`);
-    if (hash === undefined || hash === other?.hash) return;
-    if (other === undefined) hashes.set(`${clusterId} ${last.index}`, { hash, name });
-    else problems.push(`${name} and ${other.name} disagree on the state at entry ${last.index}`);
+    claim(name, `the state at entry ${last.index}`, hash);
+    claim(name, `entry ${last.index}`, lastCrc);
+    if (header.kind === 'log') {
+      claim(name, `the state at entry ${header.first.index - 1}`, header.previousHash);
+      claim(name, `entry ${header.first.index - 1}`, header.previousCrc);
+    } else if (shippedIndex !== undefined && isContinuousFull(object))
+      shipped.set(name, shippedIndex);
   };
   const waiting = objects.filter(({ kind }) => kind !== 'gap');
   const reader = async (): Promise<void> => {
@@ -82,12 +110,11 @@ export async function verifyRepository(
     }
   };
   await Promise.all(Array.from({ length: readersMax }, reader));
-  for (const [clusterId, own] of byCluster(objects)) {
-    for (const { first, last } of findMissingEntries(own))
-      problems.push(`the log of cluster ${clusterId} lacks the entries ${first} to ${last}`);
-    if (own.some(({ kind }) => kind === 'log') && !own.some(isWholeFull))
-      problems.push(`the log of cluster ${clusterId} has no full backup to start from`);
-  }
+  const log = `the log of cluster ${objects[0]?.clusterId ?? ''}`;
+  for (const { first, last } of findMissingEntries(objects, shipped))
+    problems.push(`${log} lacks the entries ${first} to ${last}`);
+  if (objects.some(({ kind }) => kind === 'log') && !objects.some(isWholeFull))
+    problems.push(`${log} has no full backup to start from`);
   return problems.toSorted();
 }
 

@@ -1,4 +1,5 @@
 /** Implements the port of continuous backup (service/backup/) over a directory or S3, in the repository's format. */
+import { createHash } from 'node:crypto';
 import { asLogIndex, asWallMs } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
 import type {
@@ -10,15 +11,28 @@ import type {
   StoredObject,
 } from '../../service/index.ts';
 import { BackupError } from '../errors.ts';
+import { ByteReader, watched } from '../format/byte-reader.ts';
 import type { Bytes } from '../format/byte-reader.ts';
-import { encrypt, isRecipient } from '../format/encryption.ts';
+import { ageMagic, encrypt, isRecipient } from '../format/encryption.ts';
 import type { ArchiveHeader, LogHeader } from '../format/header.ts';
+import { relayArchive } from '../format/read-archive.ts';
 import { writeLog } from '../format/write-archive.ts';
 import { openFullBackup } from '../full-backup.ts';
-import { nameOfArchive, nameOfGap, parseName } from '../repository.ts';
+import {
+  folderOf,
+  nameOfArchive,
+  nameOfGap,
+  nameOfStart,
+  parseName,
+  parseStart,
+} from '../repository.ts';
+import { DirectoryStore } from '../stores/directory-store.ts';
 import { openStore } from '../stores/location.ts';
 import type { Store } from '../stores/store.ts';
 import { inspectTarget } from './inspect-target.ts';
+
+/** Each write to a file waits for a turn of a busy node's event loop, so small chunks are joined. */
+const writeBytes = 512 * 1024;
 
 export async function openBackupRepository(
   place: RepositoryPlace,
@@ -32,20 +46,67 @@ export async function openBackupRepository(
 }
 
 class StoreRepository implements BackupRepository {
+  readonly medium: 'directory' | 's3';
+  /** The SHA-256 of the encrypted full backups that it has stored and not removed. A node cannot check them otherwise. */
+  readonly #digests = new Map<string, string>();
   readonly #store: Store;
   readonly #place: RepositoryPlace;
 
   constructor(store: Store, place: RepositoryPlace) {
     this.#store = store;
     this.#place = place;
+    this.medium = store instanceof DirectoryStore ? 'directory' : 's3';
   }
 
-  async list({ kind, from, countMax }: Listing, signal: AbortSignal): Promise<StoredObject[]> {
-    const folder = `${this.#place.clusterId}/${kind}/`;
+  async newestHistory(signal: AbortSignal): Promise<number> {
+    let newest = 1;
+    for await (const { name } of this.#store.list(`${this.#place.clusterId}/history/`, { signal }))
+      newest = Math.max(newest, parseStart(name)?.history ?? 1);
+    return newest;
+  }
+
+  async putHistory(signal: AbortSignal): Promise<void> {
+    const { clusterId, history = 1, clock } = this.#place;
+    let since: number = clock.wall();
+    // The clock may have been ahead in the abandoned history.
+    for await (const { name } of this.#store.list(folderOf({ clusterId }, 'full'), { signal })) {
+      const found = parseName(name);
+      if (found?.kind === 'full' && !found.isContinuous) since = Math.max(since, found.savedAt);
+    }
+    await this.#store.put(nameOfStart({ clusterId, history, since }), nothing(), signal);
+  }
+
+  async isDamaged(name: string, signal: AbortSignal, onProgress: () => void): Promise<boolean> {
+    const input = new ByteReader(watched(this.#store.get(name, signal), onProgress));
+    try {
+      const isEncrypted = ageMagic.equals(await input.peek(ageMagic.length));
+      const expected = this.#digests.get(name);
+      if (isEncrypted && expected === undefined) return false;
+      const bytes = isEncrypted ? input.rest() : (await relayArchive(input.rest(), name)).bytes;
+      const digest = createHash('sha256');
+      for await (const chunk of bytes) digest.update(chunk);
+      return isEncrypted && digest.digest('hex') !== expected;
+    } catch (error) {
+      if (error instanceof BackupError && error.code === 'CORRUPTION') return true;
+      // Credentials that may only put, list and delete are enough for continuous backup.
+      if (error instanceof BackupError && error.code === 'PERMISSION_DENIED') return false;
+      throw error;
+    } finally {
+      await input.close();
+    }
+  }
+
+  async list(
+    { kind, from, countMax }: Listing,
+    signal: AbortSignal,
+    onProgress?: () => void,
+  ): Promise<StoredObject[]> {
+    const folder = folderOf(this.#place, kind);
     // Every name begins with its first index, in 16 digits.
     const startAfter = folder + String(from).padStart(16, '0');
     const objects: StoredObject[] = [];
     for await (const { name } of this.#store.list(folder, { startAfter, signal })) {
+      onProgress?.();
       const found = parseName(name);
       if (found === undefined || (found.kind === 'full' && !found.isContinuous)) continue;
       const { index, time: timeMs } = found.last;
@@ -55,8 +116,12 @@ class StoreRepository implements BackupRepository {
     return objects;
   }
 
-  async putSegment({ entries, hash }: LogSegment, signal: AbortSignal): Promise<void> {
-    const { clusterId, stateMachine, clock } = this.#place;
+  async putSegment(
+    { entries, ...proof }: LogSegment,
+    signal: AbortSignal,
+    onProgress?: () => void,
+  ): Promise<void> {
+    const { clusterId, history, stateMachine, clock } = this.#place;
     const [first, last] = [entries[0], entries.at(-1)];
     invariant(first !== undefined && last !== undefined, 'a segment has at least one entry');
     const header: LogHeader = {
@@ -66,24 +131,19 @@ class StoreRepository implements BackupRepository {
       savedAt: clock.wall(),
       first: { index: first.index, time: first.stampedAt },
       last: { index: last.index, term: last.term, time: last.stampedAt },
-      hash,
+      history,
+      ...proof,
     };
-    await this.#put(header, writeLog(header, [entries]), signal);
+    await this.#put(header, writeLog(header, [entries]), signal, onProgress);
   }
 
   async putFull(signal: AbortSignal, onProgress: () => void): Promise<void> {
-    const { clusterId, stateMachine, clock } = this.#place;
-    const full = openFullBackup(stateMachine, { clusterId, clock });
-    const watched = async function* (): Bytes {
-      for await (const chunk of full.bytes) {
-        onProgress();
-        yield chunk;
-      }
-    };
+    const { clusterId, history, stateMachine, clock } = this.#place;
+    const full = openFullBackup(stateMachine, { clusterId, history, clock });
     // A store that hangs must not hold the view.
     signal.addEventListener('abort', () => full.close());
     try {
-      await this.#put(full.header, watched(), signal);
+      await this.#put(full.header, full.bytes, signal, onProgress);
     } finally {
       full.close();
     }
@@ -92,6 +152,7 @@ class StoreRepository implements BackupRepository {
   async putGap({ after, until }: ClosedGap, signal: AbortSignal): Promise<void> {
     const name = nameOfGap({
       clusterId: this.#place.clusterId,
+      history: this.#place.history,
       first: { index: asLogIndex(after.index + 1), time: asWallMs(after.timeMs) },
       last: { index: until.index, time: asWallMs(until.timeMs) },
     });
@@ -100,6 +161,7 @@ class StoreRepository implements BackupRepository {
 
   async remove(name: string, signal: AbortSignal): Promise<void> {
     await this.#store.delete(name, signal);
+    this.#digests.delete(name);
   }
 
   async probe(...[probe, signal]: Parameters<BackupRepository['probe']>): Promise<string[]> {
@@ -121,10 +183,36 @@ class StoreRepository implements BackupRepository {
     this.#store.close();
   }
 
-  async #put(header: ArchiveHeader, plain: Bytes, signal: AbortSignal): Promise<void> {
+  async #put(
+    header: ArchiveHeader,
+    plain: Bytes,
+    signal: AbortSignal,
+    onProgress?: () => void,
+  ): Promise<void> {
     const { recipients } = this.#place;
     const name = nameOfArchive(header, recipients.length > 0, true);
-    await this.#store.put(name, encrypt(plain, recipients), signal);
+    const digest =
+      header.kind === 'full' && recipients.length > 0 ? createHash('sha256') : undefined;
+    const stored = watched(encrypt(plain, recipients), (chunk) => {
+      digest?.update(chunk);
+      onProgress?.();
+    });
+    await this.#store.put(name, joined(stored), signal);
+    if (digest !== undefined) this.#digests.set(name, digest.digest('hex'));
+  }
+}
+
+async function* joined(chunks: Bytes): Bytes {
+  const input = new ByteReader(chunks);
+  try {
+    for (
+      let next = await input.read(writeBytes);
+      next.length > 0;
+      next = await input.read(writeBytes)
+    )
+      yield next;
+  } finally {
+    await input.close();
   }
 }
 

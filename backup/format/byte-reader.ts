@@ -42,3 +42,10 @@ export class ByteReader {
     await this.#chunks.return?.();
   }
 }
+
+export async function* watched(chunks: Bytes, onChunk: (chunk: Uint8Array) => void): Bytes {
+  for await (const chunk of chunks) {
+    onChunk(chunk);
+    yield chunk;
+  }
+}

@@ -13,6 +13,8 @@ type CommonHeader = {
   readonly clusterVersion: number;
   /** The node's wall clock when it began the archive. */
   readonly savedAt: WallMs;
+  /** The history that continuous backup wrote it to. Absent for the first, and in a saved backup. */
+  readonly history?: number | undefined;
 };
 
 /** A full backup: the replicated records at `mark`. */
@@ -33,6 +35,9 @@ export type LogHeader = CommonHeader & {
   readonly last: LogPoint & { readonly term: Term };
   /** The state hash after `last`, as 16 hex digits. Undefined if the node no longer knew it. */
   readonly hash: string | undefined;
+  /** What it continues, as far as the node knew: the checksum of the entry before `first`, and the state hash after it. */
+  readonly previousCrc?: number | undefined;
+  readonly previousHash?: string | undefined;
 };
 
 export type ArchiveHeader = FullHeader | LogHeader;
@@ -41,10 +46,10 @@ export type ArchiveHeader = FullHeader | LogHeader;
 export type Totals = { readonly count: number; readonly bytes: number };
 
 export function encodeHeader(header: ArchiveHeader): Uint8Array {
-  const { kind, clusterId, clusterVersion, savedAt } = header;
-  const common = { version: formatVersion, kind, clusterId, clusterVersion, savedAt };
+  const { kind, clusterId, clusterVersion, savedAt, history } = header;
+  const common = { version: formatVersion, kind, clusterId, clusterVersion, savedAt, history };
   if (header.kind === 'log') {
-    const { first, last, hash } = header;
+    const { first, last, hash, previousCrc, previousHash } = header;
     const start = { firstIndex: first.index, firstTime: first.time };
     return toJson({
       ...common,
@@ -53,6 +58,8 @@ export function encodeHeader(header: ArchiveHeader): Uint8Array {
       term: last.term,
       time: last.time,
       hash,
+      previousCrc,
+      previousHash,
     });
   }
   const { mark, database } = header;
@@ -75,7 +82,12 @@ export function decodeHeader(payload: Uint8Array, name: string): ArchiveHeader {
   requireKnown(name, 'cluster version', clusterVersion, latestClusterVersion);
   const clusterId = fields.text('clusterId');
   if (!isClusterId(clusterId)) throw fields.invalid('clusterId');
-  const common = { clusterId, clusterVersion, savedAt: asWallMs(fields.count('savedAt')) };
+  const common = {
+    clusterId,
+    clusterVersion,
+    savedAt: asWallMs(fields.count('savedAt')),
+    ...(fields.has('history') && { history: fields.count('history') }),
+  };
   const index = asLogIndex(fields.count('index'));
   const term = asTerm(fields.count('term'));
   const time = asWallMs(fields.count('time'));
@@ -86,7 +98,15 @@ export function decodeHeader(payload: Uint8Array, name: string): ArchiveHeader {
       time: asWallMs(fields.count('firstTime')),
     };
     const hash = fields.has('hash') ? fields.text('hash', hashPattern) : undefined;
-    return { kind: 'log', ...common, first, last: { index, term, time }, hash };
+    return {
+      kind: 'log',
+      ...common,
+      first,
+      last: { index, term, time },
+      hash,
+      ...(fields.has('previousCrc') && { previousCrc: fields.count('previousCrc') }),
+      ...(fields.has('previousHash') && { previousHash: fields.text('previousHash', hashPattern) }),
+    };
   }
   const chain = lanesOf(fields.text('hash', hashPattern));
   const compared = lanesOf(fields.text('comparedHash', hashPattern));

@@ -1,6 +1,6 @@
 /** Writes archives as streams. docs/internals/backup-format.md specifies the bytes. */
 import { promisify } from 'node:util';
-import { constants, gzip } from 'node:zlib';
+import { constants, gzip, gzipSync } from 'node:zlib';
 import { invariant } from '../../base/invariant.ts';
 import type { Entry } from '../../raft/index.ts';
 import { encodeRecords } from '../../storage/index.ts';
@@ -14,6 +14,10 @@ import type { ArchiveHeader, FullHeader, LogHeader } from './header.ts';
 
 /** A block exceeds this by less than its last item. */
 export const blockBytes = 256 * 1024;
+
+/** After a block that compression leaves above this part of its size, some blocks are stored without trying. */
+const incompressibleRatio = 0.95;
+const storedBlocksMax = 15;
 
 type Batches<Item> = AsyncIterable<readonly Item[]> | Iterable<readonly Item[]>;
 
@@ -43,16 +47,31 @@ async function* framesOf<Item>(
 ): AsyncGenerator<Frame> {
   yield { type: frameTypes.header, payload: encodeHeader(header) };
   const totals = { count: 0, bytes: 0 };
+  const compress = compressor();
   for await (const items of inBlocks(batches, sizeOf)) {
     const block = encode(items);
     invariant(block.length < payloadBytesMax, 'a block is too large for a backup');
     totals.count += items.length;
     totals.bytes += block.length;
-    // One output buffer means one trip to the thread pool.
-    const options = { level: constants.Z_BEST_SPEED, chunkSize: block.length + 1024 };
-    yield { type: frameTypes.block, payload: await promisify(gzip)(block, options) };
+    yield { type: frameTypes.block, payload: await compress(block) };
   }
   yield { type: frameTypes.totals, payload: encodeTotals(totals) };
+}
+
+/** Random bytes compress slowest of all, and would keep the shipper behind a cluster that is written at full speed. */
+function compressor(): (block: Uint8Array) => Promise<Uint8Array> {
+  let storedLeft = 0;
+  return async (block) => {
+    // One output buffer means one trip to the thread pool.
+    const chunkSize = block.length + 1024;
+    if (storedLeft > 0) {
+      storedLeft -= 1;
+      return gzipSync(block, { level: constants.Z_NO_COMPRESSION, chunkSize });
+    }
+    const payload = await promisify(gzip)(block, { level: constants.Z_BEST_SPEED, chunkSize });
+    if (payload.length > incompressibleRatio * block.length) storedLeft = storedBlocksMax;
+    return payload;
+  };
 }
 
 async function* inBlocks<Item>(

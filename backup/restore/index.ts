@@ -2,6 +2,9 @@
 export { loadDatabase } from './load-database.ts';
 export { planGoal } from './plan.ts';
 export type { Goal } from './plan.ts';
+export { findClockLead } from './clock-lead.ts';
+export { rehearse } from './rehearse.ts';
+export type { ReplayHash } from './rehearse.ts';
 export { replay } from './replay.ts';
 export type { RestoredState } from './replay.ts';
 export { openFullArchive, sourceOfArchive, sourceOfPlan } from './source.ts';

@@ -1,4 +1,5 @@
 /** Builds the state at a point: loads a full backup into an empty engine, then applies the log to it. Streams throughout. */
+import { asLogIndex } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/logger.ts';
 import type { Entry } from '../../raft/index.ts';
@@ -15,7 +16,7 @@ import {
 } from '../../storage/index.ts';
 import type { EngineDirectory } from '../../storage/index.ts';
 import { damaged } from '../errors.ts';
-import type { FullHeader } from '../format/header.ts';
+import type { FullHeader, LogHeader } from '../format/header.ts';
 import type { Goal } from './plan.ts';
 import type { RestoreSource } from './source.ts';
 
@@ -73,11 +74,13 @@ async function applySegments(
   { directory: { engine }, signal }: ReplayDeps,
 ): Promise<number | undefined> {
   let commits: number | undefined;
+  let previous: Entry | undefined;
   let collectedBytes = engine.valueBytes ?? 0;
   for await (const { name, header, batches } of source.openSegments()) {
-    if (header.first.index > machine.lastApplied + 1)
+    if (!continues(header, machine, previous))
       throw damaged(name, `it does not continue entry ${machine.lastApplied}`);
     for await (const batch of untilAborted(batches, signal)) {
+      previous = batch.at(-1);
       const fresh = batch.filter(({ index }) => index > machine.lastApplied);
       machine.apply(fresh.filter((entry) => isWithin(entry, goal)));
       if (goal.kind === 'versionstamp' && goal.order > 0) {
@@ -96,6 +99,25 @@ async function applySegments(
       throw damaged(name, `its replay gives the state hash ${hash}, not ${header.hash ?? ''}`);
   }
   return commits;
+}
+
+/** `previous` ends the segment before. A segment that overlaps it is checked by its state hashes alone. */
+function continues(
+  { first, previousCrc, previousHash }: LogHeader,
+  machine: KvStateMachine,
+  previous: Entry | undefined,
+): boolean {
+  const index = asLogIndex(Math.max(0, first.index - 1));
+  const crc = previous?.index === index ? previous.crc : undefined;
+  return (
+    index <= machine.lastApplied &&
+    agree(crc, previousCrc) &&
+    agree(machine.hashAt(index), previousHash)
+  );
+}
+
+function agree<Value>(a: Value | undefined, b: Value | undefined): boolean {
+  return a === undefined || b === undefined || a === b;
 }
 
 function isWithin({ index, stampedAt }: Entry, goal: Goal): boolean {

@@ -1,11 +1,14 @@
 /** The archives that a restore reads, in order. */
 import { BackupError, damaged } from '../errors.ts';
+import { watched } from '../format/byte-reader.ts';
 import type { Bytes } from '../format/byte-reader.ts';
 import { openArchive } from '../format/read-archive.ts';
 import type { Archive } from '../format/read-archive.ts';
 import type { RestorePlan } from '../intervals.ts';
 import { isNameOf } from '../repository.ts';
-import type { Store } from '../stores/store.ts';
+import type { RepositoryObject } from '../repository.ts';
+import type { ObjectReader } from '../stores/store.ts';
+import { readAhead } from './read-ahead.ts';
 
 type FullArchive = Extract<Archive, { readonly kind: 'full' }>;
 type Segment = Extract<Archive, { readonly kind: 'log' }> & { readonly name: string };
@@ -16,11 +19,13 @@ export type RestoreSource = {
 };
 
 export type SourceOptions = {
-  readonly store: Store;
+  readonly store: ObjectReader;
   /** Private age keys. */
   readonly identities: readonly string[];
   readonly signal: AbortSignal;
   readonly onRead?: (bytes: number) => void;
+  /** Gets each object of a plan when its turn comes. */
+  readonly onObject?: (object: RepositoryObject) => void;
 };
 
 /** Opens one full backup, under any name. */
@@ -49,13 +54,16 @@ export function sourceOfPlan(
   };
   return {
     async openFull() {
+      options.onObject?.(full);
       const archive = await open(full.name, options);
       if (archive.kind === 'full' && isNamed(archive, full.name)) return archive;
       throw await misnamed(full.name, archive);
     },
     async *openSegments() {
-      for (const { name } of segments) {
-        const archive = await open(name, options);
+      for await (const { object, content } of readAhead(segments, options.store, options.signal)) {
+        const { name } = object;
+        options.onObject?.(object);
+        const archive = await open(name, options, content);
         if (archive.kind !== 'log' || !isNamed(archive, name)) throw await misnamed(name, archive);
         try {
           yield { ...archive, name: options.store.locate(name) };
@@ -71,13 +79,14 @@ function isNamed({ header, isEncrypted }: Archive, name: string): boolean {
   return isNameOf(name, header, isEncrypted);
 }
 
-async function open(name: string, options: SourceOptions): Promise<Archive> {
+export async function readHeader(name: string, options: SourceOptions): Promise<Archive['header']> {
+  const archive = await open(name, options);
+  await archive.close();
+  return archive.header;
+}
+
+async function open(name: string, options: SourceOptions, fetched?: Bytes): Promise<Archive> {
   const { store, identities, signal, onRead } = options;
-  const counted = async function* (): Bytes {
-    for await (const chunk of store.get(name, signal)) {
-      onRead?.(chunk.length);
-      yield chunk;
-    }
-  };
-  return await openArchive(counted(), { name: store.locate(name), identities });
+  const bytes = watched(fetched ?? store.get(name, signal), (chunk) => onRead?.(chunk.length));
+  return await openArchive(bytes, { name: store.locate(name), identities });
 }

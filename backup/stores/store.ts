@@ -31,3 +31,5 @@ export interface Store {
   /** Closes connections. */
   close(): void;
 }
+
+export type ObjectReader = Pick<Store, 'locate' | 'get'>;

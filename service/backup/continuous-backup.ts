@@ -9,7 +9,7 @@ import type { ClusterId, LogIndex, MonotonicMs, NodeId, Term } from '../../base/
 import type { LogStore, RaftNode } from '../../raft/index.ts';
 import type { BackupSetting, DiskStatus, KvStateMachine } from '../../storage/index.ts';
 import { describeBackup, progressOf } from './progress.ts';
-import type { BackupRepository, OpenBackupRepository } from './repository.ts';
+import type { BackupRepository, OpenBackupRepository, RepositoryPlace } from './repository.ts';
 import { Shipper } from './shipper.ts';
 import type { ShipperDeps, ShipperLimits } from './shipper.ts';
 import { StoreCalls } from './store-calls.ts';
@@ -35,6 +35,8 @@ const defaultLimits: BackupLimits = {
 
 /** A probe ends this long before its caller's deadline, so that the caller learns the cause. */
 const responseMs = 250;
+/** How long a stopping leader waits for the store. */
+const flushMs = 2000;
 
 export type ContinuousBackupDeps = Pick<ShipperDeps, 'clock' | 'logger'> & {
   readonly openRepository: OpenBackupRepository | undefined;
@@ -49,11 +51,12 @@ export type ContinuousBackupDeps = Pick<ShipperDeps, 'clock' | 'logger'> & {
   readonly onFatal: (error: unknown) => void;
 };
 
-type Place = Pick<BackupSetting, 'target' | 'recipients'>;
+type Place = Pick<RepositoryPlace, 'target' | 'recipients' | 'history'>;
 
 type Running = {
   readonly term: Term;
   readonly setAt: LogIndex;
+  readonly history: number | undefined;
   readonly shipper: Shipper;
   readonly abort: AbortController;
 };
@@ -65,6 +68,7 @@ export class ContinuousBackup implements ContinuousBackupPort {
   #running: Running | undefined;
   /** The setting whose libraries are loaded. */
   #loaded: LogIndex | undefined;
+  #leadership: { readonly term: Term; mayHaveStored: boolean } | undefined;
   #isClosed = false;
 
   constructor(deps: ContinuousBackupDeps) {
@@ -94,16 +98,22 @@ export class ContinuousBackup implements ContinuousBackupPort {
 
   /** Starts or ends the shipper. Call when the node's role changes, and after it has applied entries. */
   update(): void {
-    const { stateMachine, node, clusterId, onFatal } = this.#deps;
+    const { stateMachine, node, clusterId, logger, onFatal } = this.#deps;
     this.#loadLibraries();
     const term = this.#isClosed ? undefined : node().leaderTerm;
     // A new leader knows the latest setting and progress only once it has applied an entry of its term.
     const state = term === stateMachine.lastAppliedTerm ? stateMachine.backup : undefined;
-    if (this.#running?.term === term && this.#running?.setAt === state?.setAt) return;
-    this.#running?.abort.abort();
+    const history = state && progressOf(state, clusterId).history;
+    const before = this.#running;
+    if (before?.term === term && before?.setAt === state?.setAt) {
+      if (before?.history === history) return;
+      logger.warn({ history }, 'the backup target holds an abandoned history; writing to another');
+    }
+    before?.abort.abort();
     this.#running = undefined;
     if (term === undefined || state === undefined) return;
     const { setting, setAt } = state;
+    if (this.#leadership?.term !== term) this.#leadership = { term, mayHaveStored: false };
     const abort = new AbortController();
     const shipper = new Shipper(setting, progressOf(state, clusterId), {
       ...this.#deps,
@@ -111,11 +121,29 @@ export class ContinuousBackup implements ContinuousBackupPort {
       setAt,
       limits: this.#limits,
       calls: this.#calls,
-      openRepository: async () => await this.#open(setting),
+      leadership: this.#leadership,
+      openRepository: async () => await this.#open({ ...setting, history }),
       signal: abort.signal,
     });
-    this.#running = { term, setAt, shipper, abort };
+    this.#running = { term, setAt, history, shipper, abort };
     shipper.run().catch(onFatal);
+  }
+
+  /** Ships the last commits of a leader that is about to stop. Waits at most `flushMs`. */
+  async flush(): Promise<void> {
+    const { clock, onFatal } = this.#deps;
+    const shipper = this.#running?.shipper;
+    if (shipper === undefined) return;
+    await new Promise<void>((resolve) => {
+      const timer = clock.after(flushMs, resolve);
+      void shipper
+        .flush()
+        .catch(onFatal)
+        .finally(() => {
+          timer.cancel();
+          resolve();
+        });
+    });
   }
 
   /** Does not wait for the store. The next leader ships what is left. */
@@ -176,11 +204,11 @@ export class ContinuousBackup implements ContinuousBackupPort {
     );
   }
 
-  async #open({ target, recipients }: Place): Promise<BackupRepository> {
+  async #open({ target, recipients, history }: Place): Promise<BackupRepository> {
     const { openRepository, clusterId, stateMachine, clock } = this.#deps;
     if (openRepository === undefined) {
       throw new BackupTargetError('an embedded node takes no backups; start it with kvorum');
     }
-    return await openRepository({ target, recipients, clusterId, stateMachine, clock });
+    return await openRepository({ target, recipients, history, clusterId, stateMachine, clock });
   }
 }

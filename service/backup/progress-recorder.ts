@@ -23,6 +23,7 @@ export class ProgressRecorder {
   #progress: BackupProgress;
   #recorded: BackupProgress;
   #isRecording = false;
+  #isFinal = false;
   /** The cause of the last failure of each task that is failing. */
   readonly #failures = new Map<string, string>();
 
@@ -36,7 +37,18 @@ export class ProgressRecorder {
     return this.#progress;
   }
 
+  get isFinal(): boolean {
+    return this.#isFinal;
+  }
+
+  /** Records `progress`, and ignores later updates. */
+  finish(progress: BackupProgress): void {
+    this.update(progress);
+    this.#isFinal = true;
+  }
+
   update(change: Partial<BackupProgress>): void {
+    if (this.#isFinal) return;
     this.#progress = { ...this.#progress, ...change };
     this.#record();
   }

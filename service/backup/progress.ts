@@ -11,7 +11,10 @@ export const beginning: BackupPoint = { index: asLogIndex(0), timeMs: 0 };
 
 /** Returns the progress that this cluster has made, which is none after a recovery. */
 export function progressOf({ progress }: BackupState, clusterId: string): BackupProgress {
-  if (progress?.clusterId === clusterId) return progress;
+  return progress?.clusterId === clusterId ? progress : noProgress(clusterId);
+}
+
+export function noProgress(clusterId: string): BackupProgress {
   return {
     clusterId,
     shipped: undefined,
@@ -26,7 +29,7 @@ export function progressOf({ progress }: BackupState, clusterId: string): Backup
 
 export function describeBackup(state: BackupState, clusterId: string): BackupStatus {
   const { target, everyMs, keepMs, recipients } = state.setting;
-  const { shipped, full, gaps, problem } = progressOf(state, clusterId);
+  const { shipped, full, gaps, problem, history } = progressOf(state, clusterId);
   const logEnd = shipped ?? gaps.at(-1)?.after ?? beginning;
   return {
     target,
@@ -38,6 +41,7 @@ export function describeBackup(state: BackupState, clusterId: string): BackupSta
     lastFull: full,
     problem,
     gaps,
+    ...(history !== undefined && { history }),
   };
 }
 
@@ -76,7 +80,12 @@ export function reconcile(
     segmentStart = first;
   }
   if (isStored && newestIndex >= (progress.full?.index ?? 0)) {
-    return { ...progress, shipped, segmentStart };
+    const full = holdsFull(stored.fulls, progress.full) ? progress.full : newest;
+    return { ...progress, shipped, segmentStart, full };
   }
   return withOpenGap({ ...progress, full: newest }, newest ?? beginning);
+}
+
+export function holdsFull(fulls: readonly StoredObject[], full: BackupPoint | undefined): boolean {
+  return fulls.some(({ last }) => last.index === full?.index && last.timeMs === full.timeMs);
 }

@@ -5,7 +5,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Entry, LogStore } from '../../raft/index.ts';
 import { decodeCommand } from '../../storage/index.ts';
 
-const sliceBytesMax = 256 * 1024;
+const sliceBytesMax = 1024 * 1024;
 const sliceEntriesMax = 2048;
 
 /**
@@ -34,6 +34,15 @@ export async function readSegment(
     await new Promise<void>((resolve) => clock.soon(resolve));
   }
   return entries;
+}
+
+/** Returns undefined if the log does not hold that entry. */
+export function entryAt(
+  log: Pick<LogStore, 'firstIndex' | 'lastIndex' | 'entries'>,
+  index: LogIndex,
+): Entry | undefined {
+  if (index < log.firstIndex || index > log.lastIndex) return undefined;
+  return log.entries({ start: index, end: asLogIndex(index + 1), bytesMax: 1 })[0];
 }
 
 /** Returns true for an entry that only records the progress of the backup itself. */

@@ -25,19 +25,37 @@ export type Listing = {
 export type ListObjects = (listing: Listing) => Promise<readonly StoredObject[]>;
 
 /** Consecutive committed entries. A node knows only recent state hashes, so a backlog has none. */
-export type LogSegment = { readonly entries: readonly Entry[]; readonly hash: string | undefined };
+export type LogSegment = {
+  readonly entries: readonly Entry[];
+  readonly hash: string | undefined;
+  /** The checksum of the entry before the first, and the state hash after that entry. */
+  readonly previousCrc?: number | undefined;
+  readonly previousHash?: string | undefined;
+};
 
 export type ClosedGap = { readonly after: BackupPoint; readonly until: BackupPoint };
 
 /**
  * An object appears whole or not at all, and is durable once its call resolves. A call rejects with the cause, and
- * should do so soon after its signal aborts.
+ * should do so soon after its signal aborts. It calls `onProgress` whenever the store has taken or given more.
  */
 export interface BackupRepository {
+  /** A directory may be unmounted without any error. The S3 client ends a silent connection by itself. */
+  readonly medium?: 'directory' | 's3';
+  /** Returns the highest number among the cluster's histories, at least 1. */
+  newestHistory(signal: AbortSignal): Promise<number>;
+  /** Records that the history of this repository has begun. */
+  putHistory(signal: AbortSignal): Promise<void>;
   /** Sorted by `first`. */
-  list(listing: Listing, signal: AbortSignal): Promise<readonly StoredObject[]>;
-  putSegment(segment: LogSegment, signal: AbortSignal): Promise<void>;
-  /** Stores the state as it is in this turn. Calls `onProgress` whenever the store has taken more of it. */
+  list(
+    listing: Listing,
+    signal: AbortSignal,
+    onProgress?: () => void,
+  ): Promise<readonly StoredObject[]>;
+  /** Reads a full backup back. Returns true if it finds damage. */
+  isDamaged(name: string, signal: AbortSignal, onProgress: () => void): Promise<boolean>;
+  putSegment(segment: LogSegment, signal: AbortSignal, onProgress?: () => void): Promise<void>;
+  /** Stores the state as it is in this turn. */
   putFull(signal: AbortSignal, onProgress: () => void): Promise<void>;
   putGap(gap: ClosedGap, signal: AbortSignal): Promise<void>;
   /** Succeeds if the object is already gone. */
@@ -54,6 +72,8 @@ export interface BackupRepository {
 
 export type RepositoryPlace = Pick<BackupSetting, 'target' | 'recipients'> & {
   readonly clusterId: ClusterId;
+  /** The history whose objects are listed and written. Defaults to the first. */
+  readonly history?: number | undefined;
   readonly stateMachine: KvStateMachine;
   readonly clock: Clock;
 };

@@ -1,25 +1,20 @@
 /**
- * A leader's work on continuous backup, for one term and one setting. Its tasks run side by side, so that one which is
+ * A leader's work on continuous backup, for one term, setting and history. Its tasks run side by side, so that one which is
  * slow or fails holds up no other: they ship the log, take full backups, remove expired objects, and look for lost ones.
  *
  * Only committed entries are shipped, and progress is recorded only after the store has them. So the segments of a
  * deposed leader may overlap its successor's, but never contradict them.
  */
 import { BackupTargetError } from '../../api/index.ts';
-import { asLogIndex } from '../../base/brand.ts';
 import type { LogIndex } from '../../base/brand.ts';
-import type { LogStore } from '../../raft/index.ts';
-import type {
-  BackupPoint,
-  BackupProgress,
-  BackupSetting,
-  KvStateMachine,
-} from '../../storage/index.ts';
+import type { BackupProgress, BackupSetting, KvStateMachine } from '../../storage/index.ts';
+import { hasDiverged, historiesClusterVersion, readTargetEnd } from './history.ts';
+import type { OwnLog, TargetEnd } from './history.ts';
+import { LogShipper } from './log-shipper.ts';
 import { ProgressRecorder } from './progress-recorder.ts';
 import type { RecorderDeps } from './progress-recorder.ts';
-import { reconcile, withClosedGap, withOpenGap } from './progress.ts';
-import { isProgress, readSegment } from './read-segment.ts';
-import type { BackupRepository, ListObjects, StoredObject } from './repository.ts';
+import { holdsFull, noProgress, reconcile, withClosedGap } from './progress.ts';
+import type { BackupRepository, ListObjects, LogSegment, StoredObject } from './repository.ts';
 import { findExpired } from './retention.ts';
 import type { StoreCalls } from './store-calls.ts';
 import { findLoss, withLoss } from './target-check.ts';
@@ -30,7 +25,7 @@ export type ShipperLimits = {
   readonly backoffMsMax: number;
   readonly segmentBytesMax: number;
   readonly segmentEntriesMax: number;
-  /** A call to the store fails after this long, and a full backup after four times as long without progress. */
+  /** A call to the store fails after this long without progress, and a full backup after a multiple of it. */
   readonly timeoutMs: number;
   /** The time between two checks that the target still has the newest full backup. */
   readonly checkMs: number;
@@ -40,27 +35,29 @@ export type ShipperLimits = {
 
 export type ShipperDeps = RecorderDeps & {
   readonly limits: ShipperLimits;
-  readonly log: Pick<LogStore, 'firstIndex' | 'lastIndex' | 'termAt' | 'entries'>;
-  readonly stateMachine: Pick<KvStateMachine, 'lastApplied' | 'now' | 'hashAt'>;
+  readonly log: OwnLog['log'];
+  readonly stateMachine: Pick<KvStateMachine, 'lastApplied' | 'now' | 'hashAt' | 'clusterVersion'>;
+  /** Shared by the shippers of one term. */
+  readonly leadership: { mayHaveStored: boolean };
   readonly openRepository: () => Promise<BackupRepository>;
   readonly calls: StoreCalls;
 };
 
-/** Where the log is shipped up to, and the first index of the segment that ends there. */
-type Cursor = { readonly shipped: BackupPoint; readonly segmentStart: number };
-
 /** The longest time between two searches for expired objects. */
 const retentionMsMax = 3_600_000;
-/** Segments beyond the recorded progress that a new leader looks for. */
-const unrecordedMax = 1000;
+/** How often a new leader looks whether its first entry is on disk. */
+const logPollMs = 10;
+/** In units of `timeoutMs`. An upload to S3 shows progress only every 16 MiB, and its client detects silence. */
+const fullTimeouts = { directory: 4, s3: 120 };
 
 export class Shipper {
   readonly #setting: BackupSetting;
   readonly #deps: ShipperDeps;
   readonly #recorder: ProgressRecorder;
   #repository: BackupRepository | undefined;
-  /** Equal to the recorded progress, except while the full backup that starts a new log is being taken. */
-  #cursor: Cursor | undefined;
+  readonly #log: LogShipper;
+  /** The names of the full backups in which retention found damage. */
+  readonly #damaged = new Set<string>();
   #expired: StoredObject[] = [];
   /** The monotonic time of the next search for expired objects. */
   #retentionAt = 0;
@@ -72,20 +69,25 @@ export class Shipper {
     this.#setting = setting;
     this.#deps = deps;
     this.#recorder = new ProgressRecorder(progress, deps);
+    this.#log = new LogShipper({
+      ...deps,
+      recorder: this.#recorder,
+      put: async (segment) => await this.#putSegment(segment),
+    });
     this.#checkAt = deps.clock.monotonic() + deps.limits.checkMs;
   }
 
   /** The entries after this index are still to be shipped. */
   get shippedIndex(): LogIndex | undefined {
-    return (this.#cursor ?? this.#recorder.progress).shipped?.index;
+    return (this.#log.cursor ?? this.#recorder.progress).shipped?.index;
   }
 
-  /** Resolves after the signal aborts. Rejects only for a bug, or for damage on this node. */
+  /** Resolves after the signal aborts, or the history ends. Rejects only for a bug, or for damage on this node. */
   async run(): Promise<void> {
     try {
       await this.#repeat('resume', async () => await this.#resume());
       await Promise.all([
-        this.#repeat('log', async () => await this.#shipLog()),
+        this.#repeat('log', async () => await this.#log.step()),
         this.#repeat('full', async () => await this.#keepUp()),
         this.#repeat('retention', async () => await this.#retain()),
         this.#repeat('check', async () => await this.#checkTarget()),
@@ -95,9 +97,16 @@ export class Shipper {
     }
   }
 
+  /** Ships what is applied by now, unless the store fails. */
+  async flush(): Promise<void> {
+    await this.#log.shipUpTo(this.#deps.stateMachine.lastApplied).catch((error: unknown) => {
+      if (!(error instanceof BackupTargetError)) throw error;
+    });
+  }
+
   async #repeat(task: string, step: () => Promise<'again' | 'rest' | 'done'>): Promise<void> {
     const { limits, signal } = this.#deps;
-    const isOver = (): boolean => signal.aborted;
+    const isOver = (): boolean => signal.aborted || this.#recorder.isFinal;
     let backoffMs = limits.intervalMs;
     while (!isOver()) {
       const next = await step().catch((error: unknown) => {
@@ -114,69 +123,87 @@ export class Shipper {
   }
 
   async #resume(): Promise<'done'> {
+    const { log, logger, leadership, signal } = this.#deps;
+    while (!signal.aborted && !this.#log.canReadLog) await this.#pause(logPollMs);
+    const end = await this.#checkHistory();
+    if (end === undefined) return 'done';
+    leadership.mayHaveStored = true;
     const before = this.#recorder.progress;
-    if (before.shipped === undefined) return 'done';
-    const fulls = await this.#list({ kind: 'full', from: 0, countMax: Infinity });
-    const from = before.segmentStart;
-    const segments = await this.#list({ kind: 'log', from, countMax: unrecordedMax });
-    const progress = reconcile(before, { fulls, segments });
-    const { shipped, segmentStart } = progress;
+    const recorded = before.shipped?.index;
+    if (recorded === undefined) return 'done';
+    const progress = reconcile(before, end);
+    // Segments that the log no longer confirms may be of another history.
+    const isConfirmed = (progress.shipped?.index ?? Infinity) >= log.firstIndex;
+    const { shipped, segmentStart } = isConfirmed ? progress : before;
     if (shipped === undefined) {
-      this.#deps.logger.error({}, 'the backup target lacks what was shipped to it; starting over');
-    } else this.#cursor = { shipped, segmentStart };
-    if (shipped?.index !== before.shipped.index) this.#recorder.update(progress);
+      logger.error({}, 'the backup target lacks what was shipped to it; starting over');
+    } else this.#log.cursor = { shipped, segmentStart };
+    if (shipped?.index !== recorded || progress.full !== before.full)
+      this.#recorder.update({ ...progress, shipped, segmentStart });
     return 'done';
   }
 
-  async #shipLog(): Promise<'again' | 'rest'> {
-    const { log, stateMachine, limits, term } = this.#deps;
-    const cursor = this.#cursor;
-    // Until an entry of this term is on disk, the stored log may end with entries that were overwritten.
-    if (cursor === undefined || log.termAt(log.lastIndex) !== term) return 'rest';
-    const first = asLogIndex(cursor.shipped.index + 1);
-    if (first < log.firstIndex) {
-      this.#loseLog();
-      return 'rest';
+  /**
+   * Returns undefined if the cluster must write to another history. A new shipper takes over once that is committed,
+   * so a deposed leader, to which its successor's objects look foreign, begins none.
+   */
+  async #checkHistory(): Promise<TargetEnd | undefined> {
+    const { stateMachine, limits, leadership, term } = this.#deps;
+    const { progress } = this.#recorder;
+    const own = progress.history ?? 1;
+    const newest = await this.#call(
+      async (repository, signal) => await repository.newestHistory(signal),
+    );
+    if (newest <= own) {
+      const end = await readTargetEnd(progress, this.#list, limits.segmentEntriesMax);
+      if (!hasDiverged(end, this.#deps, leadership.mayHaveStored ? undefined : term)) {
+        if (newest < own)
+          await this.#call(async (repository, signal) => await repository.putHistory(signal));
+        return end;
+      }
     }
-    const committed = asLogIndex(Math.min(stateMachine.lastApplied, log.lastIndex));
-    const hash = stateMachine.hashAt(committed);
-    const last = asLogIndex(Math.min(committed, first + limits.segmentEntriesMax - 1));
-    const range = { first, last, bytesMax: limits.segmentBytesMax };
-    let entries = await readSegment(range, this.#deps);
-    const isAll = entries.at(-1)?.index === committed;
-    if (isAll && entries.every(isProgress)) {
-      // Shipping them would cause further ones. Only join the log to the last full backup.
-      const fullIndex = this.#recorder.progress.full?.index ?? 0;
-      entries = entries.filter(({ index }) => index <= fullIndex);
+    if (stateMachine.clusterVersion < historiesClusterVersion) {
+      throw new BackupTargetError(
+        `${this.#setting.target} holds another history of this cluster; upgrade every node, or choose another target`,
+      );
     }
-    const end = entries.at(-1);
-    if (end === undefined) return 'rest';
-    const endHash = end.index === committed ? hash : stateMachine.hashAt(end.index);
-    const segment = { entries, hash: endHash };
-    await this.#call(async (repository, signal) => await repository.putSegment(segment, signal));
-    if (this.#cursor !== cursor) return 'rest';
-    this.#cursor = { shipped: { index: end.index, timeMs: end.stampedAt }, segmentStart: first };
-    if (this.#recorder.progress.shipped !== undefined) this.#recorder.update(this.#cursor);
-    return isAll ? 'rest' : 'again';
+    // After `backup start`, the newest history may still be this cluster's. The next shipper checks that.
+    const history =
+      newest > own && progress.full === undefined ? newest : Math.max(newest, own) + 1;
+    this.#log.cursor = undefined;
+    this.#recorder.finish({ ...noProgress(progress.clusterId), history });
+    return undefined;
   }
 
-  /** The entries to ship next were compacted, or reached this node in a snapshot. */
-  #loseLog(): void {
-    const { progress } = this.#recorder;
-    this.#cursor = undefined;
-    if (progress.shipped === undefined) return;
-    this.#deps.logger.error(
-      { after: progress.shipped.index },
-      'the backup has a gap, because the log no longer reaches back; a full backup will close it',
+  async #putSegment(segment: LogSegment): Promise<void> {
+    await this.#requireMounted();
+    await this.#call(async (repository, signal, onProgress) => {
+      await repository.putSegment(segment, signal, onProgress);
+    });
+    await this.#requireMounted();
+  }
+
+  /** A write below an empty mount point succeeds, and is hidden once the share is back. */
+  async #requireMounted(): Promise<void> {
+    if (this.#repository?.medium !== 'directory' || !(await this.#lacksFull())) return;
+    throw new BackupTargetError(
+      `${this.#setting.target} no longer holds the last full backup; check that it is mounted`,
     );
-    this.#recorder.update(withOpenGap(progress, progress.shipped));
+  }
+
+  async #lacksFull(): Promise<boolean> {
+    const { full, shipped } = this.#recorder.progress;
+    if (full === undefined || shipped === undefined) return false;
+    const fulls = await this.#list({ kind: 'full', from: full.index, countMax: Infinity });
+    return !holdsFull(fulls, full) && this.#recorder.progress.full === full;
   }
 
   async #keepUp(): Promise<'again' | 'rest'> {
     const { clock } = this.#deps;
     const { shipped, full, fullTakenAtMs, hasUnstoredGap } = this.#recorder.progress;
     const hasChanged = (shipped?.index ?? 0) > (full?.index ?? 0);
-    const isDue = hasChanged && clock.wall() >= fullTakenAtMs + this.#setting.everyMs;
+    // A clock that was ahead must not put off the next one.
+    const isDue = hasChanged && Math.abs(clock.wall() - fullTakenAtMs) >= this.#setting.everyMs;
     if (hasUnstoredGap) await this.#storeGap();
     else if (shipped === undefined || fullTakenAtMs === 0 || isDue) await this.#takeFull();
     else return 'rest';
@@ -187,20 +214,26 @@ export class Shipper {
     const { stateMachine, clock, logger, limits } = this.#deps;
     const fullTakenAtMs = Math.floor(clock.wall());
     const startsLog = this.#recorder.progress.shipped === undefined;
+    const timeoutMs = fullTimeouts[this.#repository?.medium ?? 'directory'] * limits.timeoutMs;
     const full = await this.#call(async (repository, signal, onProgress) => {
       const point = { index: stateMachine.lastApplied, timeMs: stateMachine.now };
-      if (startsLog) this.#cursor = { shipped: point, segmentStart: point.index + 1 };
+      const hash = stateMachine.hashAt(point.index);
+      if (startsLog) this.#log.cursor = { shipped: point, segmentStart: point.index + 1, hash };
       await repository.putFull(signal, onProgress);
       return point;
-    }, 4 * limits.timeoutMs).catch((error: unknown) => {
-      if (startsLog) this.#cursor = undefined;
+    }, timeoutMs).catch((error: unknown) => {
+      if (startsLog) this.#log.cursor = undefined;
       throw error;
     });
     logger.info({ index: full.index }, 'took a full backup');
     this.#retentionAt = 0;
     const { progress } = this.#recorder;
-    const cursor = startsLog ? this.#cursor : undefined;
-    const started = cursor && { ...withClosedGap(progress, full), ...cursor };
+    const cursor = startsLog ? this.#log.cursor : undefined;
+    const started = cursor && {
+      ...withClosedGap(progress, full),
+      shipped: cursor.shipped,
+      segmentStart: cursor.segmentStart,
+    };
     this.#recorder.update({ ...started, full, fullTakenAtMs });
   }
 
@@ -217,20 +250,24 @@ export class Shipper {
     const { clock, limits, logger } = this.#deps;
     const now = clock.monotonic();
     if (now < this.#checkAt) return 'rest';
-    const checksLog = now >= this.#logCheckAt;
     const claimed = this.#recorder.progress;
+    const lacksFull = await this.#lacksFull();
+    // Another file system may have appeared at the same path.
+    if (lacksFull && (await this.#checkHistory()) === undefined) return 'rest';
+    const checksLog = now >= this.#logCheckAt;
     const remains = await findLoss(claimed, { ...limits, list: this.#list, checksLog });
     const { progress } = this.#recorder;
     // A full backup or a gap has outdated the listings.
     if (progress.full !== claimed.full || progress.gaps !== claimed.gaps) return 'rest';
     this.#checkAt = now + limits.checkMs;
     if (checksLog) this.#logCheckAt = now + limits.logCheckMs;
+    if (lacksFull && remains === undefined) this.#recorder.update({ fullTakenAtMs: 0 });
     if (remains === undefined) return 'rest';
     logger.error(
       { after: remains.end.index },
       'the backup target has lost objects; a new full backup follows',
     );
-    if (remains.hasGap) this.#cursor = undefined;
+    if (remains.hasGap) this.#log.cursor = undefined;
     this.#recorder.update(withLoss(progress, remains));
     return 'rest';
   }
@@ -246,9 +283,10 @@ export class Shipper {
     const { clock } = this.#deps;
     const { keepMs } = this.#setting;
     const sinceMs = clock.wall() - keepMs;
-    const expired = await findExpired(this.#list, sinceMs);
+    const { full } = this.#recorder.progress;
+    const expired = await findExpired(this.#list, { sinceMs, full, isDamaged: this.#isDamaged });
     this.#expired = expired.toReversed();
-    if (expired.length > 0) return;
+    if (expired.length > 0 || full !== this.#recorder.progress.full) return;
     this.#retentionAt = clock.monotonic() + Math.min(keepMs, retentionMsMax);
     const { gaps, hasUnstoredGap } = this.#recorder.progress;
     if (hasUnstoredGap) return;
@@ -260,10 +298,25 @@ export class Shipper {
     const name = this.#expired.at(-1)?.name ?? '';
     await this.#call(async (repository, signal) => await repository.remove(name, signal));
     this.#expired.pop();
+    this.#damaged.delete(name);
   }
 
+  readonly #isDamaged = async ({ name, last }: StoredObject): Promise<boolean> => {
+    if (this.#damaged.has(name)) return true;
+    if (!(await this.#call(async (repository, ...how) => await repository.isDamaged(name, ...how))))
+      return false;
+    this.#damaged.add(name);
+    this.#deps.logger.error(
+      { object: name },
+      'a full backup is damaged; retention keeps the one before it',
+    );
+    if (last.index === this.#recorder.progress.full?.index)
+      this.#recorder.update({ fullTakenAtMs: 0 });
+    return true;
+  };
+
   readonly #list: ListObjects = async (listing) =>
-    await this.#call(async (repository, signal) => await repository.list(listing, signal));
+    await this.#call(async (repository, ...how) => await repository.list(listing, ...how));
 
   async #call<Result>(
     use: (store: BackupRepository, signal: AbortSignal, onProgress: () => void) => Promise<Result>,

@@ -123,9 +123,10 @@ export class BackupChecker implements StoreWatcher {
       return;
     }
     this.writeCount += 1;
-    const { shipped, full } = command.progress;
+    const { shipped, full, history } = command.progress;
     if (command.setAt !== this.#setting?.setAt || command.term !== entry.term) return;
     this.#progress = command.progress;
+    this.#require(history === undefined, () => 'a new history begins, although none was abandoned');
     if (shipped !== undefined) this.#firstClaim = Math.min(this.#firstClaim, full?.index ?? 0);
     else if (before !== undefined) {
       const after = command.progress.gaps.at(-1)?.after.index ?? 0;

@@ -49,6 +49,10 @@ export class BackupStore {
     const send = async <Result>(act: () => Result, extraMs = 0): Promise<Result> =>
       await this.#send({ host, bootCount, extraMs }, act);
     return {
+      // The checker requires that a cluster which is never put back keeps its first history.
+      newestHistory: async () => await send(() => 1),
+      putHistory: async () => await send(() => undefined),
+      isDamaged: async () => await send(() => false),
       list: async (listing) => await send(() => this.#list(listing)),
       putSegment: async (segment) => {
         const { index = asLogIndex(0), stampedAt = 0 } = segment.entries.at(-1) ?? {};

@@ -1,8 +1,9 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { openBackupRepository } from '../../../backup/continuous/index.ts';
+import { generateKey } from '../../../backup/index.ts';
 import { asClusterId, asLogIndex } from '../../../base/brand.ts';
 import { MemoryEngine } from '../../../storage/index.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
@@ -16,9 +17,12 @@ async function setUp() {
   const clock = new ManualClock();
   const stateMachine = await openMachine(new MemoryEngine(), clock);
   stateMachine.apply([setEntry(1, 'a', 1)]);
-  const open = async (digit: string, recipients: readonly string[] = []) => {
+  const open = async (digit: string, recipients: readonly string[] = [], history?: number) => {
     const clusterId = asClusterId(digit.repeat(32));
-    return await openBackupRepository({ target, recipients, clusterId, stateMachine, clock }, {});
+    return await openBackupRepository(
+      { target, recipients, history, clusterId, stateMachine, clock },
+      {},
+    );
   };
   return { target, open };
 }
@@ -68,3 +72,28 @@ test('a recipient with a wrong checksum is refused before anything is written', 
     'not a valid public age key',
   );
 });
+
+const everyFull = { kind: 'full', from: 0, countMax: Infinity } as const;
+const ignore = () => undefined;
+
+test('a history has its own objects, and the others learn of it', async () => {
+  const { open } = await setUp();
+  const [first, second] = [await open('a'), await open('a', [], 2)];
+  await second.putHistory(signal);
+  await second.putFull(signal, ignore);
+  expect([await first.newestHistory(signal), await first.list(everyFull, signal)]).toEqual([2, []]);
+  expect(await second.list(everyFull, signal)).toHaveLength(1);
+});
+
+test.each([false, true])(
+  'damage to a full backup is found (encrypted: %s)',
+  async (isEncrypted) => {
+    const { target, open } = await setUp();
+    const repository = await open('a', isEncrypted ? [(await generateKey()).recipient] : []);
+    await repository.putFull(signal, ignore);
+    const name = (await repository.list(everyFull, signal))[0]?.name ?? '';
+    expect(await repository.isDamaged(name, signal, ignore)).toBe(false);
+    truncateSync(join(target, name), 300);
+    expect(await repository.isDamaged(name, signal, ignore)).toBe(true);
+  },
+);

@@ -1,9 +1,15 @@
 /** One leading node for tests of continuous backup: a real state machine, with its log and its store in arrays. */
 import { asClusterId, asLogIndex, asNodeId, asTerm } from '../../../base/brand.ts';
+import { pause } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import type { Entry } from '../../../raft/index.ts';
 import { ContinuousBackup } from '../../../service/index.ts';
-import type { BackupLimits, BackupRepository, StoredObject } from '../../../service/index.ts';
+import type {
+  BackupLimits,
+  BackupRepository,
+  LogSegment,
+  StoredObject,
+} from '../../../service/index.ts';
 import { encodeCommand, MemoryEngine } from '../../../storage/index.ts';
 import type { BackupSetting, DiskStatus, KvStateMachine } from '../../../storage/index.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
@@ -18,7 +24,13 @@ export class BackupNode {
   readonly clock: ManualClock;
   readonly machine: KvStateMachine;
   readonly entries: Entry[] = [];
+  /** From the second history on, `kind` ends with its number. */
   objects: (StoredObject & { readonly kind: string; readonly hash?: string | undefined })[] = [];
+  newestHistory = 1;
+  readonly segments: LogSegment[] = [];
+  readonly damaged = new Set<string>();
+  bytesPerMs = Infinity;
+  medium: 'directory' | 's3' = 's3';
   /** `hanging` ignores the abort signal, as a network file system does. */
   store: 'up' | 'down' | 'hanging' = 'up';
   /** The kind of call that fails, or with `slowFull` never ends, while the store is up. */
@@ -36,12 +48,13 @@ export class BackupNode {
   static async start(
     own: Partial<BackupSetting> = {},
     limits: Partial<BackupLimits> = {},
+    version = 3,
   ): Promise<BackupNode> {
     const clock = new ManualClock();
     const node = new BackupNode(clock, await openMachine(new MemoryEngine(), clock), limits);
     node.#commit(
       'internal',
-      encodeCommand({ kind: 'raiseClusterVersion', term: asTerm(1), version: 2 }),
+      encodeCommand({ kind: 'raiseClusterVersion', term: asTerm(1), version }),
     );
     node.set(own);
     await clock.run();
@@ -62,8 +75,9 @@ export class BackupNode {
   }
 
   /** Returns the index of the last write. */
-  write(count = 1): number {
-    const command = encodeCommand(atomic({ mutations: [setOf(['key'], bytesValue(1))] }));
+  write(count = 1, bytes = 1): number {
+    const value = { ...bytesValue(1), bytes: new Uint8Array(bytes) };
+    const command = encodeCommand(atomic({ mutations: [setOf(['key'], value)] }));
     for (let written = 0; written < count; written += 1) this.#commit('normal', command);
     return this.entries.length;
   }
@@ -83,7 +97,7 @@ export class BackupNode {
   #commit(kind: Entry['kind'], command: Uint8Array): void {
     const index = asLogIndex(this.entries.length + 1);
     const term = asTerm(this.#term);
-    const entry = { index, term, kind, stampedAt: this.clock.wall(), command, crc: 0 };
+    const entry = { index, term, kind, stampedAt: this.clock.wall(), command, crc: index };
     this.entries.push(entry);
     this.machine.apply([entry]);
     this.backup.update();
@@ -96,8 +110,12 @@ export class BackupNode {
       lastIndex: zero,
       sizeBytes: 0,
       termAt: (index: number) => this.entries[index - 1]?.term,
-      entries: ({ start, end }: { start: number; end: number }) =>
-        this.entries.slice(start - 1, end - 1),
+      entries: ({ start, end, bytesMax }: { start: number; end: number; bytesMax: number }) => {
+        let bytes = 0;
+        return this.entries
+          .slice(start - 1, end - 1)
+          .filter(({ command }, at) => (bytes += command.length) <= bytesMax || at === 0);
+      },
     };
     return new ContinuousBackup({
       clusterId: asClusterId(clusterDigit.repeat(32)),
@@ -119,7 +137,7 @@ export class BackupNode {
       }),
       gateway: { write: async () => await Promise.reject(new Error('the setting was proposed')) },
       disk: () => this.disk,
-      openRepository: async () => await Promise.resolve(this.#repository()),
+      openRepository: async ({ history }) => await Promise.resolve(this.#repository(history)),
       clock: this.clock,
       logger: silentLogger,
       onFatal: (error) => {
@@ -128,7 +146,8 @@ export class BackupNode {
     });
   }
 
-  #repository(): BackupRepository {
+  #repository(history: number | undefined): BackupRepository {
+    const folder = (kind: string) => `${kind}${history ?? ''}`;
     const reach = async (): Promise<void> => {
       this.callCount += 1;
       if (this.store === 'hanging') await new Promise<void>((resolve) => this.hung.push(resolve));
@@ -136,18 +155,33 @@ export class BackupNode {
     };
     const put = async (kind: string, first: number, last: StoredObject['last'], hash?: string) => {
       await reach();
-      this.objects.push({ kind, name: `${first}-${last.index}`, first, last, hash });
+      this.objects.push({ kind: folder(kind), name: `${first}-${last.index}`, first, last, hash });
     };
     return {
+      medium: this.medium,
+      newestHistory: async () => await reach().then(() => this.newestHistory),
+      putHistory: async () => {
+        await reach();
+        this.newestHistory = history ?? 1;
+      },
+      isDamaged: async (name) => await reach().then(() => this.damaged.has(name)),
       list: async ({ kind, from, countMax }) => {
         await reach();
-        const found = this.objects.filter((each) => each.kind === kind && each.first >= from);
+        const found = this.objects.filter(
+          (each) => each.kind === folder(kind) && each.first >= from,
+        );
         return found
           .toSorted((a, b) => a.first - b.first)
           .slice(0, countMax)
-          .map((each) => ({ ...each, name: `${kind} ${each.name}` }));
+          .map((each) => ({ ...each, name: `${each.kind} ${each.name}` }));
       },
-      putSegment: async ({ entries, hash }) => {
+      putSegment: async (segment, signal) => {
+        const { entries, hash } = segment;
+        for (const { command } of this.bytesPerMs < Infinity ? entries : []) {
+          await pause(this.clock, command.length / this.bytesPerMs);
+          signal.throwIfAborted();
+        }
+        this.segments.push(segment);
         const { index = asLogIndex(0), stampedAt: timeMs = 0 } = entries.at(-1) ?? {};
         await put('log', entries[0]?.index ?? 0, { index, timeMs }, hash);
       },

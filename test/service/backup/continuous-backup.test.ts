@@ -251,3 +251,123 @@ describe('a steady leader', () => {
     expect(node.backup.status?.gaps).toEqual([]);
   });
 });
+
+/** Returns a node whose target also holds five later writes of its own copy. It has not reached the store yet. */
+async function putBack({ version = 3, laterMs = 5000, everyMs = hourMs } = {}) {
+  const start = async () => await BackupNode.start({ everyMs, keepMs: 5000 }, {}, version);
+  const [copy, node] = [await start(), await start()];
+  copy.failOver();
+  copy.write(5);
+  await copy.clock.advance(1000);
+  await node.clock.advance(laterMs);
+  node.objects = [...copy.objects];
+  node.store = 'down';
+  node.failOver();
+  return { node, abandoned: copy.objects };
+}
+
+describe('a cluster that was put back', () => {
+  test.each([
+    ['ahead of the log', 1, 5000, false],
+    ['as long as the log', 5, 5000, false],
+    ['behind the log', 20, 5000, false],
+    ['equal in index, term and time', 5, 0, false],
+    ['first reached in a later term', 20, 5000, true],
+  ])('begins a new history if the target is %s', async (_, writes, laterMs, failsOver) => {
+    const { node, abandoned } = await putBack({ laterMs, everyMs: 3000 });
+    node.write(writes);
+    if (failsOver) node.failOver();
+    node.store = 'up';
+    await writeFor(node, 20);
+    expect(node.backup.status).toMatchObject({ history: 2, problem: undefined, gaps: [] });
+    expect(node.objects.filter(({ kind }) => !kind.endsWith('2'))).toEqual(abandoned);
+    expect(node.objects).toContainEqual(
+      expect.objectContaining({ kind: 'full2', last: node.backup.status?.lastFull }),
+    );
+  });
+
+  test('keeps its new history through a failover, and a stop and start', async () => {
+    const { node } = await putBack();
+    node.store = 'up';
+    for (const step of [() => node.failOver(), () => node.set(undefined), () => node.set({})]) {
+      await writeFor(node, 3);
+      step();
+    }
+    await writeFor(node, 3);
+    expect([node.backup.status?.history, node.newestHistory]).toEqual([2, 2]);
+  });
+
+  test('does not continue a history that another has followed', async () => {
+    const node = await BackupNode.start();
+    node.newestHistory = 2;
+    node.failOver();
+    await writeFor(node, 2);
+    expect([node.backup.status?.history, node.newestHistory]).toEqual([3, 3]);
+  });
+
+  test('reports it and changes nothing before cluster version 3', async () => {
+    const { node, abandoned } = await putBack({ version: 2, everyMs: 3000 });
+    node.store = 'up';
+    await writeFor(node, 40);
+    expect(node.backup.status?.problem?.message).toContain('another history');
+    expect(node.objects).toEqual(abandoned);
+  });
+});
+
+test('each segment names the entry and the state that it continues', async () => {
+  const node = await BackupNode.start();
+  await writeFor(node, 2);
+  const [first, second] = node.segments;
+  expect(second).toMatchObject({
+    previousCrc: first?.entries.at(-1)?.crc,
+    previousHash: first?.hash,
+  });
+});
+
+test('a backlog arrives over a link that is too slow for a whole segment', async () => {
+  const node = await BackupNode.start();
+  node.bytesPerMs = 10;
+  const index = node.write(100, 10_000);
+  await node.clock.advance(140_000);
+  expect(node.backup.status?.restorable?.index).toBeGreaterThanOrEqual(index);
+});
+
+test('nothing is written below an empty mount point, and the log goes on once the share is back', async () => {
+  const node = await BackupNode.start();
+  node.medium = 'directory';
+  node.failOver();
+  await writeFor(node, 2);
+  const share = node.objects.splice(0);
+  await writeFor(node, 5);
+  expect(node.objects).toEqual([]);
+  expect(node.backup.status?.problem?.message).toContain('mounted');
+  node.objects = share;
+  await writeFor(node, 70);
+  expect(node.backup.status).toMatchObject({ problem: undefined, gaps: [] });
+});
+
+test.each(['up', 'hanging'] as const)(
+  'a stop ships what it can to a store that is %s',
+  async (store) => {
+    const node = await BackupNode.start();
+    node.store = store;
+    const index = node.write(3);
+    const flushed = node.backup.flush();
+    await node.clock.advance(store === 'up' ? 1 : 2000);
+    await flushed;
+    expect(node.names('log')).toEqual(store === 'up' ? [`3-${index}`] : []);
+  },
+);
+
+test('retention keeps the last intact full backup until a damaged one is replaced', async () => {
+  const node = await BackupNode.start({ everyMs: 3000, keepMs: 5000 });
+  await writeFor(node, 4);
+  const fulls = node.names('full');
+  node.damaged.add(`full ${fulls[1]}`);
+  node.fault = 'full';
+  await node.clock.advance(20_000);
+  expect(node.names('full')).toEqual(fulls);
+  node.fault = undefined;
+  await node.clock.advance(30_000);
+  expect(node.objects).toMatchObject([{ kind: 'full', last: node.backup.status?.restorable }]);
+});

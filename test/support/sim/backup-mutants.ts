@@ -5,8 +5,8 @@ export const backupMutants: readonly SimMutant[] = [
   {
     rule: 'backup: a segment counts as shipped although the store failed',
     file: 'service/backup/shipper',
-    find: `await repository.putSegment(segment, signal)`,
-    replace: `await repository.putSegment(segment, signal).catch(() => undefined)`,
+    find: `await repository.putSegment(segment, signal, onProgress)`,
+    replace: `await repository.putSegment(segment, signal, onProgress).catch(() => undefined)`,
     seedsMax: 80,
   },
   {
@@ -25,7 +25,7 @@ export const backupMutants: readonly SimMutant[] = [
   },
   {
     rule: 'backup: progress entries are shipped for ever',
-    file: 'service/backup/shipper',
+    file: 'service/backup/log-shipper',
     find: `entries.every(isProgress)`,
     replace: `false`,
     seedsMax: 40,
@@ -42,6 +42,13 @@ export const backupMutants: readonly SimMutant[] = [
     file: 'storage/kv/executor',
     find: `executeAtomic(resolved,`,
     replace: `executeAtomic(command,`,
+    seedsMax: 80,
+  },
+  {
+    rule: 'backup: a leader takes the segments of its predecessor for another history',
+    file: 'service/backup/history',
+    find: `entry.term === unshippedTerm`,
+    replace: `entry.term !== unshippedTerm`,
     seedsMax: 80,
   },
   {
