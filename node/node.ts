@@ -374,8 +374,9 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     versions.stop();
     replicas.stop();
     regions.close();
-    backup.close();
     gateway.stop();
+    await backup.flush();
+    backup.close();
     await node.stop();
   });
   const replica = startReplica(settings, ports, { self: peerIdentity, node, hello });
@@ -472,6 +473,8 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     callerClock: logClock(clock, stateMachine),
     close: async () => {
       replica?.lifecycle.stop();
+      // The next leader may be stopping too.
+      await backup.flush();
       // Writes that are still in flight will be forwarded to the new leader.
       if (node.leaderTerm !== undefined) await forwardClient.connectAll();
       await transferBeforeShutdown(node, { clock, logger });
