@@ -17,7 +17,7 @@ Examples:
 
 const sourceHelp = 'file, directory, s3://BUCKET/PREFIX, or - for standard input';
 
-type Identity = { readonly identity?: readonly string[] };
+type InspectOptions = { readonly identity?: readonly string[]; readonly replay?: boolean };
 
 export function backupCommand(run: RunBackup): Command {
   const backup = new Command('backup').description('save, verify, list and restore backups');
@@ -56,16 +56,16 @@ function listCommand(run: RunBackup): Command {
 }
 
 function verifyCommand(run: RunBackup): Command {
-  return inspectCommand(run, 'verify').description(
-    'check every byte of a backup, without a cluster',
-  );
+  return inspectCommand(run, 'verify')
+    .description('check every byte of a backup, without a cluster')
+    .option('--replay', 'also restore it into TMPDIR, and compare the state hashes');
 }
 
 function inspectCommand(run: RunBackup, name: 'list' | 'verify'): Command {
   return new Command(name)
     .argument('<source>', sourceHelp)
     .addOption(identityOption())
-    .action(async (source: string, raw: Identity, command: Command) => {
+    .action(async (source: string, raw: InspectOptions, command: Command) => {
       const { inspectBackup, list, verify } = await import('./inspect.ts');
       const inspect = name === 'list' ? list : verify;
       await run(

@@ -13,13 +13,18 @@ const units = [
 /** Returns the lines for `kvorum status`; none while continuous backup is off. */
 export function describeBackup(backup: BackupStatus | undefined): readonly string[] {
   if (backup === undefined) return [];
-  const { restorable, lastFull, problem, gaps } = backup;
+  const { restorable, lastFull, problem, gaps, history } = backup;
   const full = lastFull === undefined ? '' : `; last full backup at ${timeOf(lastFull)}`;
   return [
     `backup to ${describeSetting(backup)}`,
     restorable === undefined
       ? '  nothing can be restored until a full backup has finished'
       : `  restores up to ${describePoint(restorable)}${full}`,
+    ...(history === undefined
+      ? []
+      : [
+          `  history ${history}: the cluster was put back to an earlier state; backup list shows what it abandoned`,
+        ]),
     ...gaps.map(({ after, until }) => {
       const start = after.index === 0 ? 'the beginning' : timeOf(after);
       const end = until === undefined ? 'until a full backup has finished' : `to ${timeOf(until)}`;
@@ -51,6 +56,7 @@ export function backupToJson(backup: BackupStatus | undefined): unknown {
     everyMs,
     keepMs,
     encrypted: isEncrypted,
+    history: backup.history ?? 1,
     restorable: pointToJson(restorable),
     lastFull: pointToJson(lastFull),
     error: problem

@@ -2,28 +2,29 @@
 import {
   BackupError,
   byCluster,
-  findIntervals,
-  listRepository,
+  findHistories,
   openArchive,
+  readRepository,
   verifyArchive,
   verifyRepository,
 } from '../../../backup/index.ts';
-import type { ArchiveHeader, Location, RepositoryObject, Store } from '../../../backup/index.ts';
+import type { ArchiveHeader, Location, Repository } from '../../../backup/index.ts';
+import { openFullArchive, rehearse, sourceOfArchive } from '../../../backup/restore/index.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import { formatBytes } from '../../../doctor/index.ts';
-import { formatTime } from '../kv/expiry-syntax.ts';
-import { formatTable } from '../output.ts';
 import type { BackupContext } from './context.ts';
-import { archiveToJson, archiveToText, counted, pointToJson, pointToText } from './describe.ts';
+import { archiveToJson, archiveToText, counted } from './describe.ts';
+import { describeRepository } from './describe-repository.ts';
+import type { ClusterHistories, Result } from './describe-repository.ts';
+import { UsageError } from '../errors.ts';
 import { openSource, readIdentities, untilAborted } from './inputs.ts';
 import { Progress } from './progress.ts';
 
 const problemsShownMax = 20;
 
-type Result = { readonly text: string; readonly json: unknown };
 type Inspect = (
   source: Location,
-  identities: readonly string[],
+  how: { readonly identities: readonly string[]; readonly replay: boolean },
   context: BackupContext,
 ) => Promise<Result>;
 
@@ -33,13 +34,18 @@ export async function inspectBackup(
   {
     source: text,
     identity = [],
-  }: { readonly source: string; readonly identity?: readonly string[] },
+    replay = false,
+  }: { readonly source: string; readonly identity?: readonly string[]; readonly replay?: boolean },
   inspect: Inspect,
 ): Promise<number> {
+  if (replay && text === '-')
+    throw new UsageError('--replay reads the backup twice, so it needs a file or a repository');
   const identities = await readIdentities(identity, context.io);
   const source = await openSource(text, context.io);
   try {
-    const result = await untilAborted(inspect(source, identities, context), context.signal);
+    const work = inspect(source, { identities, replay }, context);
+    // A replay ends by itself, and must remove its files first.
+    const result = await (replay ? work : untilAborted(work, context.signal));
     await context.output.printResult(result.text, result.json);
     return exitCodes.done;
   } finally {
@@ -47,27 +53,54 @@ export async function inspectBackup(
   }
 }
 
-export const verify: Inspect = async (source, identities, context) => {
+export const verify: Inspect = async (source, { identities, replay }, context) => {
   const { store } = source;
   const { database } = context.options;
   const progress = new Progress('verifying', context);
-  const options = { identities, onRead: progress.add };
+  const { signal } = context;
+  const options = { identities, signal, onRead: progress.add };
+  const replayHash = replay
+    ? (await import('./replay-hash.ts')).replayInScratch(context)
+    : undefined;
+  const replayed = replay ? ', replayed' : '';
   try {
     if (source.kind === 'archive') {
       const location = store.locate(source.name);
       const { header, isEncrypted, count } = await verifyArchive(store, source.name, options);
       requireDatabase(location, header, database);
+      await replayHash?.(
+        sourceOfArchive(await openFullArchive(source.name, { store, identities, signal })),
+        { kind: 'end' },
+      );
       const items =
         header.kind === 'full' ? counted(count, 'record') : counted(count, 'entry', 'entries');
       return {
-        text: `${location} is intact: ${archiveToText(header, isEncrypted)}; ${items}, ${formatBytes(progress.bytes)}`,
+        text: `${location} is intact: ${archiveToText(header, isEncrypted)}; ${items}, ${formatBytes(progress.bytes)}${replayed}`,
         json: { location, bytes: progress.bytes, count, ...archiveToJson(header, isEncrypted) },
       };
     }
     const location = store.locate('');
-    const objects = await listObjects(store, database);
-    if (objects.length === 0) throw new BackupError('NOT_FOUND', `${location} holds no backup`);
-    const problems = await verifyRepository(store, objects, options);
+    const repository = await readRepository(store);
+    const clusters = clustersOf(repository, database);
+    if (clusters.length === 0) throw new BackupError('NOT_FOUND', `${location} holds no backup`);
+    let problems: readonly string[] = [];
+    for (const { clusterId, current, abandoned } of clusters) {
+      if (current.objects.length === 0)
+        problems = [
+          ...problems,
+          `history ${current.number} of cluster ${clusterId} has no full backup`,
+        ];
+      for (const { objects } of [current, ...abandoned]) {
+        let found = await verifyRepository(repository.store, objects, options);
+        if (replayHash !== undefined && found.length === 0)
+          found = await rehearse(
+            objects,
+            { store: repository.store, identities, signal },
+            replayHash,
+          );
+        problems = [...problems, ...found];
+      }
+    }
     if (problems.length > 0) {
       const lines = problems.slice(0, problemsShownMax).map((problem) => `\n  ${problem}`);
       throw new BackupError(
@@ -75,18 +108,25 @@ export const verify: Inspect = async (source, identities, context) => {
         `${location} has ${counted(problems.length, 'problem')}:${lines.join('')}`,
       );
     }
-    const { text, json } = describeRepository(location, objects, context);
-    return { text: `${text}\n\n${location} is intact: ${formatBytes(progress.bytes)}`, json };
+    const { text, json } = describeRepository(location, clusters, context);
+    return {
+      text: `${text}\n\n${location} is intact: ${formatBytes(progress.bytes)}${replayed}`,
+      json,
+    };
   } finally {
     progress.clear();
   }
 };
 
-export const list: Inspect = async (source, identities, context) => {
+export const list: Inspect = async (source, { identities }, context) => {
   const { store } = source;
   const { database } = context.options;
   if (source.kind === 'repository')
-    return describeRepository(store.locate(''), await listObjects(store, database), context);
+    return describeRepository(
+      store.locate(''),
+      clustersOf(await readRepository(store), database),
+      context,
+    );
   const location = store.locate(source.name);
   const archive = await openArchive(store.get(source.name), { name: location, identities });
   await archive.close();
@@ -109,78 +149,18 @@ function requireDatabase(
 }
 
 /** With `database`, leaves out the backups of only another one. */
-async function listObjects(
-  store: Store,
+function clustersOf(
+  { objects, starts }: Repository,
   database: string | undefined,
-): Promise<readonly RepositoryObject[]> {
-  const objects = await listRepository(store);
-  if (database === undefined) return objects;
-  return objects.filter(
-    (object) => object.kind !== 'full' || (object.database ?? database) === database,
+): readonly ClusterHistories[] {
+  const wanted = objects.filter(
+    (object) =>
+      database === undefined ||
+      object.kind !== 'full' ||
+      (object.database ?? database) === database,
   );
-}
-
-function describeRepository(
-  location: string,
-  objects: readonly RepositoryObject[],
-  context: BackupContext,
-): Result {
-  const clusters = [...byCluster(objects)].map(([id, own]) => describeCluster(id, own, context));
-  return {
-    text: clusters.map(({ text }) => text).join('\n\n') || `${location} holds no backup`,
-    json: { location, clusters: clusters.map(({ json }) => json) },
-  };
-}
-
-function describeCluster(
-  clusterId: string,
-  objects: readonly RepositoryObject[],
-  { options }: BackupContext,
-): Result {
-  const fulls = objects
-    .filter((object) => object.kind === 'full')
-    .map(({ name, bytes, last, savedAt, database, isEncrypted }) => ({
-      name,
-      bytes,
-      savedAt: formatTime(savedAt),
-      encrypted: isEncrypted,
-      database: database ?? null,
-      ...pointToJson(last),
-    }));
-  const segments = objects.filter((object) => object.kind === 'log');
-  const log = {
-    segments: segments.length,
-    bytes: segments.reduce((sum, { bytes }) => sum + bytes, 0),
-  };
-  const gaps = objects.filter((object) => object.kind === 'gap');
-  const intervals = findIntervals(objects, options.database);
-  const rows = fulls.map(({ savedAt, versionstamp, database, bytes, encrypted }) => [
-    savedAt,
-    versionstamp,
-    database ?? '(all)',
-    formatBytes(bytes),
-    encrypted ? 'yes' : 'no',
-  ]);
-  const lines = [
-    `cluster ${clusterId}`,
-    formatTable(['SAVED', 'VERSIONSTAMP', 'DATABASE', 'SIZE', 'ENCRYPTED'], rows, options),
-    ...(log.segments > 0
-      ? [`log: ${counted(log.segments, 'segment')}, ${formatBytes(log.bytes)}`]
-      : []),
-    ...intervals
-      .filter((interval) => interval.segments.length > 0)
-      .map(
-        ({ first, last }) =>
-          `restorable: any point from ${pointToText(first)} to ${pointToText(last)}`,
-      ),
-    ...gaps.map(({ first, last }) => `gap: from ${pointToText(first)} to ${pointToText(last)}`),
-  ];
-  const toJson = ({ first, last }: (typeof gaps | typeof intervals)[number]): object => ({
-    from: pointToJson(first),
-    to: pointToJson(last),
-  });
-  return {
-    text: lines.join('\n'),
-    json: { clusterId, fulls, log, restorable: intervals.map(toJson), gaps: gaps.map(toJson) },
-  };
+  return Array.from(byCluster(wanted), ([clusterId, own]) => ({
+    clusterId,
+    ...findHistories(own, starts),
+  }));
 }

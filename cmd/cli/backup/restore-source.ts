@@ -1,8 +1,16 @@
 /** Finds the archives for a restore, or explains what can be restored instead. */
 import type { NodeStatus } from '../../../api/index.ts';
-import { BackupError, listRepository } from '../../../backup/index.ts';
-import type { Interval, Location, RepositoryObject, RestorePlan } from '../../../backup/index.ts';
+import { BackupError, findHistories, latestTimeOf, readRepository } from '../../../backup/index.ts';
+import type {
+  Histories,
+  History,
+  Interval,
+  Location,
+  RepositoryObject,
+  RestorePlan,
+} from '../../../backup/index.ts';
 import {
+  findClockLead,
   openFullArchive,
   planGoal,
   sourceOfArchive,
@@ -17,6 +25,8 @@ export type Choice = {
   readonly goal: Goal;
   /** A cluster id, or its beginning. */
   readonly cluster: string | undefined;
+  /** The number of a history. Defaults to the current one. */
+  readonly history?: string | undefined;
   /** Backups of only this database may be used too. */
   readonly database: string | undefined;
   /** The running cluster, if its versionstamps must follow those of the backup. */
@@ -24,7 +34,8 @@ export type Choice = {
 };
 
 export type FoundSource = RestoreSource & {
-  /** Returns a way to the same point without the full backup, which has this damage. Throws if there is none. */
+  readonly warnings?: readonly string[];
+  /** Returns a way to the same point without the archive being read, which has this damage. Throws if there is none. */
   readonly fallBack?: (damage: BackupError) => FoundSource;
 };
 
@@ -40,7 +51,52 @@ export async function findSource(
   options: SourceOptions,
 ): Promise<FoundSource> {
   if (location.kind === 'archive') return await openOne(location.name, choice, options);
-  const objects = chooseCluster(await listRepository(location.store), choice, options);
+  const { store, objects: all, starts } = await readRepository(location.store);
+  const histories = findHistories(chooseCluster(all, choice, options), starts);
+  const { objects } = chooseHistory(histories, choice);
+  const warnings: string[] = [];
+  if (choice.history === undefined && histories.abandoned.length > 0)
+    warnings.push(
+      `the cluster was put back to an earlier state, so this is history ${histories.current.number}; choose another with --history:${listHistories(histories)}`,
+    );
+  const { goal } = choice;
+  const reading = { ...options, store };
+  const lead = goal.kind === 'time' ? await findClockLead(objects, goal.time, reading) : undefined;
+  if (lead !== undefined)
+    warnings.push(
+      `a node's clock was ahead, so commits made before that moment may carry times up to ${formatTime(lead)}, and are then left out. To include them, pass --at with a versionstamp`,
+    );
+  try {
+    return { ...planSource(objects, choice, reading), warnings };
+  } catch (error) {
+    if (!(error instanceof BackupError)) throw error;
+    throw new BackupError(error.code, [error.message, ...warnings].join('\n'));
+  }
+}
+
+function chooseHistory(histories: Histories, { history }: Choice): History {
+  const { current, abandoned } = histories;
+  if (history === undefined) return current;
+  const chosen = [current, ...abandoned].find(({ number }) => String(number) === history);
+  if (chosen !== undefined) return chosen;
+  throw new UsageError(
+    `--history: there is no history "${history}", only:${listHistories(histories)}`,
+  );
+}
+
+function listHistories({ current, abandoned }: Histories): string {
+  const lines = [current, ...abandoned].map(({ number, objects }) => {
+    const end = objects.length === 0 ? 'empty' : `up to ${formatTime(latestTimeOf(objects))}`;
+    return `\n  ${number}, ${number === current.number ? 'current' : 'abandoned'}, ${end}`;
+  });
+  return lines.join('');
+}
+
+function planSource(
+  objects: readonly RepositoryObject[],
+  choice: Choice,
+  options: SourceOptions,
+): FoundSource {
   requireLaterVersionstamps(objects, choice);
   const { plan, intervals } = planGoal(objects, choice.goal, choice.database);
   if (plan !== undefined) {
@@ -53,8 +109,8 @@ export async function findSource(
   throw new BackupError(
     'NOT_FOUND',
     others === ''
-      ? `${location.store.locate('')} holds no full backup`
-      : `${location.store.locate('')} holds only backups of single databases (${others}); choose one with --db, and restore it with --as`,
+      ? `${options.store.locate('')} holds no full backup`
+      : `${options.store.locate('')} holds only backups of single databases (${others}); choose one with --db, and restore it with --as`,
   );
 }
 
@@ -64,9 +120,13 @@ function withFallback(
   choice: Choice,
   options: SourceOptions,
 ): FoundSource {
+  let reading: RepositoryObject = plan.full;
+  const onObject = (object: RepositoryObject): void => {
+    reading = object;
+  };
   const fallBack = (damage: BackupError): FoundSource => {
     const { goal, database } = choice;
-    const others = objects.filter((object) => object !== plan.full);
+    const others = objects.filter((object) => object !== reading);
     const { plan: next, intervals } = planGoal(others, goal, database);
     if (next !== undefined && (goal.kind !== 'end' || endOf(next).index === endOf(plan).index))
       return withFallback(next, others, choice, options);
@@ -77,7 +137,7 @@ function withFallback(
       `${damage.message}. Without it, the backup reaches ${pointToText(earlier)}. To restore up to there, pass --at ${pointToJson(earlier).versionstamp}`,
     );
   };
-  return { ...sourceOfPlan(plan, options), fallBack };
+  return { ...sourceOfPlan(plan, { ...options, onObject }), fallBack };
 }
 
 function endOf({ full, segments }: RestorePlan): RepositoryObject['last'] {
@@ -114,6 +174,8 @@ async function openOne(
   choice: Choice,
   options: SourceOptions,
 ): Promise<RestoreSource> {
+  if (choice.history !== undefined)
+    throw new UsageError('--history needs a repository, not a single backup');
   const archive = await openFullArchive(name, options);
   const { clusterId, mark, savedAt } = archive.header;
   const last = { index: mark.index, time: mark.now };

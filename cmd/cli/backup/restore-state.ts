@@ -1,4 +1,4 @@
-/** Builds the restored state on disk, from another full backup if the first choice is damaged. */
+/** Builds the restored state on disk, from other archives if one of the first choice is damaged or gone. */
 import { BackupError } from '../../../backup/index.ts';
 import { replay } from '../../../backup/restore/index.ts';
 import type { Goal, RestoredState } from '../../../backup/restore/index.ts';
@@ -6,6 +6,9 @@ import { openEngines } from '../../../node/index.ts';
 import { NodeDisk } from '../../../storage/index.ts';
 import type { BackupContext } from './context.ts';
 import type { FoundSource } from './restore-source.ts';
+
+/** These concern one archive, not the whole store. */
+const damageCodes = new Set(['CORRUPTION', 'NOT_FOUND', 'IO']);
 
 type Job = {
   readonly goal: Goal;
@@ -17,22 +20,17 @@ type Job = {
 export async function buildState(
   source: FoundSource,
   job: Job,
-  context: Pick<BackupContext, 'clock' | 'signal'>,
+  context: Pick<BackupContext, 'clock' | 'signal' | 'io'>,
 ): Promise<RestoredState> {
-  const { clock, signal } = context;
+  const { clock, signal, io } = context;
+  for (const warning of source.warnings ?? []) io.writeError(`warning: ${warning}\n`);
   const disk = new NodeDisk();
   const directory = await openEngines(job.path, { disk, clock });
-  const progress = { isPastFull: false };
-  const openSegments: FoundSource['openSegments'] = () => {
-    progress.isPastFull = true;
-    return source.openSegments();
-  };
   try {
-    return await replay({ ...source, openSegments }, job.goal, { directory, clock, signal });
+    return await replay(source, job.goal, { directory, clock, signal });
   } catch (error) {
-    const isDamage = error instanceof BackupError && error.code === 'CORRUPTION';
-    // An older full backup would need a damaged segment too.
-    if (!isDamage || progress.isPastFull || source.fallBack === undefined) throw error;
+    const isDamage = error instanceof BackupError && damageCodes.has(error.code);
+    if (!isDamage || source.fallBack === undefined) throw error;
     const next = source.fallBack(error);
     job.onFallback(error);
     await disk.removeDirectory(job.path);
