@@ -32,6 +32,7 @@ export function restoreCommand(run: RunBackup): Command {
       'keep, clear, shift (by the time since the point), or a delay such as 7d (default: keep)',
     )
     .option('--cluster <id>', 'the cluster to restore, if the repository holds several')
+    .option('--history <number>', 'an abandoned history to restore, as backup list shows it')
     .addOption(identityOption())
     .option('--force', "accept another cluster's backup, whose versionstamps may recur")
     .option('--dry-run', 'read and verify the backup, and change nothing')

@@ -26,6 +26,7 @@ export type RawRestoreOptions = RawTarget & {
   readonly expiries?: string;
   readonly at?: string;
   readonly cluster?: string;
+  readonly history?: string;
   readonly identity?: readonly string[];
   readonly dryRun?: boolean;
 };
@@ -73,7 +74,7 @@ export async function restore(
     io.writeError(`warning: ${message}. Using another full backup and the log instead\n`);
   };
   const withState: WithState = async (path, use) => {
-    const choice = { goal, cluster: raw.cluster, database, into };
+    const choice = { goal, cluster: raw.cluster, history: raw.history, database, into };
     const reading = { store, identities, signal, onRead: progress.add };
     const source = await findSource(location, choice, reading);
     const built = await buildState(source, { goal, path, onFallback }, context);
