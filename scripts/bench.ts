@@ -24,6 +24,10 @@ await runScenario('bench', {
     'reads, writes and outages across three regions, compared with etcd',
     () => import('./bench/scenarios/regions.ts'),
   ],
+  replay: [
+    'a restore of many small segments from a distant store',
+    () => import('./bench/scenarios/replay.ts'),
+  ],
   apply: ['cost of the state machine on LevelDB', () => import('./bench/scenarios/apply.ts')],
   snapshot: [
     'cost of reading and installing a snapshot',

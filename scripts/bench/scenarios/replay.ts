@@ -1,0 +1,108 @@
+/** Compares the replay of many small segments from a distant store with fetching them one by one. */
+import { buffer } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Command } from 'commander';
+
+import { openBackupRepository } from '../../../backup/continuous/index.ts';
+import { listRepository } from '../../../backup/index.ts';
+import { planGoal, replay, sourceOfPlan } from '../../../backup/restore/index.ts';
+import { DirectoryStore } from '../../../backup/stores/directory-store.ts';
+import type { ObjectReader } from '../../../backup/stores/store.ts';
+import { asClusterId, asLogIndex, asTerm } from '../../../base/brand.ts';
+import { invariant } from '../../../base/invariant.ts';
+import { silentLogger } from '../../../base/logger.ts';
+import { openEngines } from '../../../node/index.ts';
+import {
+  encodeCommand,
+  encodeKey,
+  entryChecksum,
+  KvStateMachine,
+  NodeDisk,
+  stateMachineDefaults,
+} from '../../../storage/index.ts';
+import { passOrMiss, print, progress } from '../../lib/report.ts';
+import { duration, integer } from '../../lib/runner.ts';
+import { clock, valueBytes } from '../cluster.ts';
+import { Processes } from '../processes.ts';
+
+type Options = { readonly segments: number; readonly latency: number };
+
+const { signal } = new AbortController();
+const disk = new NodeDisk();
+
+/** Writes a full backup, and segments of one commit each. */
+async function fill(target: string, statePath: string, segments: number): Promise<void> {
+  const directory = await openEngines(statePath, { disk, clock });
+  const stateMachine = await KvStateMachine.open(stateMachineDefaults, {
+    directory,
+    clock,
+    logger: silentLogger,
+    onFatal: () => undefined,
+  });
+  const clusterId = asClusterId('a'.repeat(32));
+  const repository = await openBackupRepository(
+    { target, recipients: [], clusterId, stateMachine, clock },
+    {},
+  );
+  const value = { bytes: new Uint8Array(valueBytes), encoding: 'bytes' } as const;
+  for (let number = 0; number <= segments; number += 1) {
+    const mutations = [{ kind: 'set', key: encodeKey([number]), value }] as const;
+    const command = encodeCommand({ kind: 'atomic', database: 0, checks: [], mutations });
+    const index = asLogIndex(number + 1);
+    const fields = {
+      index,
+      term: asTerm(1),
+      kind: 'normal',
+      stampedAt: clock.wall(),
+      command,
+    } as const;
+    const entries = [{ ...fields, crc: entryChecksum(fields) }];
+    stateMachine.apply(entries);
+    if (number === 0) await repository.putFull(signal, () => undefined);
+    else await repository.putSegment({ entries, hash: stateMachine.hashAt(index) }, signal);
+  }
+  await stateMachine.close();
+}
+
+async function secondsOf(work: () => Promise<void>): Promise<number> {
+  const startedAt = clock.monotonic();
+  await work();
+  return (clock.monotonic() - startedAt) / 1000;
+}
+
+async function main({ segments, latency }: Options): Promise<void> {
+  await using processes = new Processes();
+  const near = new DirectoryStore(processes.folder('backups'));
+  progress(`writing ${segments} segments`);
+  await fill(near.locate(''), processes.folder('state'), segments);
+  const objects = await listRepository(near);
+  const contents = new Map<string, Uint8Array>();
+  for (const { name } of objects) contents.set(name, await buffer(near.get(name)));
+  const store: ObjectReader = {
+    locate: (name) => name,
+    async *get(name) {
+      yield await sleep(latency, contents.get(name) ?? new Uint8Array());
+    },
+  };
+  const goal = { kind: 'end' } as const;
+  const { plan } = planGoal(objects, goal);
+  invariant(plan?.segments.length === segments, 'the plan has every segment');
+  progress('replaying, then fetching one by one');
+  const replayed = await secondsOf(async () => {
+    const directory = await openEngines(processes.folder('restored'), { disk, clock });
+    const source = sourceOfPlan(plan, { store, identities: [], signal });
+    await (await replay(source, goal, { directory, clock, signal })).machine.close();
+  });
+  const fetched = await secondsOf(async () => {
+    for (const { name } of plan.segments) await buffer(store.get(name));
+  });
+  const ratio = fetched / replayed;
+  print(
+    `replay ${replayed.toFixed(1)} s, one by one ${fetched.toFixed(1)} s: ${ratio.toFixed(1)} times as fast (at least 10: ${passOrMiss(ratio >= 10)})`,
+  );
+}
+
+export const command = new Command()
+  .option('--segments <n>', 'of one commit each', integer(), 3600)
+  .option('--latency <time>', 'of each request to the store', duration, 30)
+  .action(main);
