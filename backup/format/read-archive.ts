@@ -1,6 +1,6 @@
 /** Reads and verifies archives as streams. Every function here throws `BackupError` on a bad one. */
 import { promisify } from 'node:util';
-import { gunzip } from 'node:zlib';
+import { gunzip, gunzipSync } from 'node:zlib';
 import type { Entry } from '../../raft/index.ts';
 import { decodeChunk, isReplicatedKey } from '../../storage/index.ts';
 import type { SnapshotRecord } from '../../storage/index.ts';
@@ -14,6 +14,9 @@ import type { Frame } from './frames.ts';
 import { decodeHeader, decodeTotals } from './header.ts';
 import type { ArchiveHeader, FullHeader, LogHeader } from './header.ts';
 import { blockBytes } from './write-archive.ts';
+
+/** Up to this size, a trip to the thread pool costs more than decompressing. */
+const smallPayloadBytes = 16 * 1024;
 
 export type ReadOptions = {
   /** What errors call the archive. */
@@ -109,10 +112,7 @@ async function* readBlocks<Item>(
   for await (const { type, payload } of frames) {
     frameCount += 1;
     if (type === frameTypes.block) {
-      const options = { maxOutputLength: payloadBytesMax, chunkSize: 2 * blockBytes };
-      const block = await promisify(gunzip)(payload, options).catch(() => {
-        throw damaged(name, 'a block cannot be decompressed');
-      });
+      const block = await decompress(payload, name);
       const items = reader.decode(block);
       count += items.length;
       bytes += block.length;
@@ -125,6 +125,16 @@ async function* readBlocks<Item>(
     } else if (frameCount > 1) {
       throw damaged(name, `frame ${frameCount} has an unexpected type`);
     }
+  }
+}
+
+async function decompress(payload: Uint8Array, name: string): Promise<Buffer> {
+  const maxOutputLength = payloadBytesMax;
+  try {
+    if (payload.length <= smallPayloadBytes) return gunzipSync(payload, { maxOutputLength });
+    return await promisify(gunzip)(payload, { maxOutputLength, chunkSize: 2 * blockBytes });
+  } catch {
+    throw damaged(name, 'a block cannot be decompressed');
   }
 }
 
