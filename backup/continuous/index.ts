@@ -176,7 +176,9 @@ class StoreRepository implements BackupRepository {
   }
 
   async inspect(signal: AbortSignal): ReturnType<typeof inspectTarget> {
-    return await inspectTarget(this, this.#store, this.#place, signal);
+    const newest = await this.newestHistory(signal);
+    const place = { ...this.#place, history: newest > 1 ? newest : undefined };
+    return await inspectTarget(new StoreRepository(this.#store, place), this.#store, place, signal);
   }
 
   close(): void {

@@ -78,11 +78,12 @@ const ignore = () => undefined;
 
 test('a history has its own objects, and the others learn of it', async () => {
   const { open } = await setUp();
-  const [first, second] = [await open('a'), await open('a', [], 2)];
+  const [first, second] = [await open('a'), await open('a', [(await generateKey()).recipient], 2)];
   await second.putHistory(signal);
   await second.putFull(signal, ignore);
   expect([await first.newestHistory(signal), await first.list(everyFull, signal)]).toEqual([2, []]);
   expect(await second.list(everyFull, signal)).toHaveLength(1);
+  expect(await first.inspect?.(signal)).toMatchObject({ isEncrypted: true });
 });
 
 test.each([false, true])(
