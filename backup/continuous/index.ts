@@ -1,5 +1,4 @@
 /** Implements the port of continuous backup (service/backup/) over a directory or S3, in the repository's format. */
-import { createHash } from 'node:crypto';
 import { asLogIndex, asWallMs } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
 import type {
@@ -13,11 +12,11 @@ import type {
 import { BackupError } from '../errors.ts';
 import { ByteReader, watched } from '../format/byte-reader.ts';
 import type { Bytes } from '../format/byte-reader.ts';
-import { ageMagic, encrypt, isRecipient } from '../format/encryption.ts';
+import { encrypt, isRecipient } from '../format/encryption.ts';
 import type { ArchiveHeader, LogHeader } from '../format/header.ts';
-import { relayArchive } from '../format/read-archive.ts';
 import { writeLog } from '../format/write-archive.ts';
 import { openFullBackup } from '../full-backup.ts';
+import { ReadBack } from '../read-back.ts';
 import {
   folderOf,
   nameOfArchive,
@@ -47,8 +46,7 @@ export async function openBackupRepository(
 
 class StoreRepository implements BackupRepository {
   readonly medium: 'directory' | 's3';
-  /** The SHA-256 of the encrypted full backups that it has stored and not removed. A node cannot check them otherwise. */
-  readonly #digests = new Map<string, string>();
+  readonly #readBack = new ReadBack();
   readonly #store: Store;
   readonly #place: RepositoryPlace;
 
@@ -77,23 +75,7 @@ class StoreRepository implements BackupRepository {
   }
 
   async isDamaged(name: string, signal: AbortSignal, onProgress: () => void): Promise<boolean> {
-    const input = new ByteReader(watched(this.#store.get(name, signal), onProgress));
-    try {
-      const isEncrypted = ageMagic.equals(await input.peek(ageMagic.length));
-      const expected = this.#digests.get(name);
-      if (isEncrypted && expected === undefined) return false;
-      const bytes = isEncrypted ? input.rest() : (await relayArchive(input.rest(), name)).bytes;
-      const digest = createHash('sha256');
-      for await (const chunk of bytes) digest.update(chunk);
-      return isEncrypted && digest.digest('hex') !== expected;
-    } catch (error) {
-      if (error instanceof BackupError && error.code === 'CORRUPTION') return true;
-      // Credentials that may only put, list and delete are enough for continuous backup.
-      if (error instanceof BackupError && error.code === 'PERMISSION_DENIED') return false;
-      throw error;
-    } finally {
-      await input.close();
-    }
+    return await this.#readBack.isDamaged(name, watched(this.#store.get(name, signal), onProgress));
   }
 
   async list(
@@ -161,7 +143,7 @@ class StoreRepository implements BackupRepository {
 
   async remove(name: string, signal: AbortSignal): Promise<void> {
     await this.#store.delete(name, signal);
-    this.#digests.delete(name);
+    this.#readBack.forget(name);
   }
 
   async probe(...[probe, signal]: Parameters<BackupRepository['probe']>): Promise<string[]> {
@@ -193,14 +175,18 @@ class StoreRepository implements BackupRepository {
   ): Promise<void> {
     const { recipients } = this.#place;
     const name = nameOfArchive(header, recipients.length > 0, true);
-    const digest =
-      header.kind === 'full' && recipients.length > 0 ? createHash('sha256') : undefined;
-    const stored = watched(encrypt(plain, recipients), (chunk) => {
-      digest?.update(chunk);
-      onProgress?.();
-    });
-    await this.#store.put(name, joined(stored), signal);
-    if (digest !== undefined) this.#digests.set(name, digest.digest('hex'));
+    const bytes = joined(watched(encrypt(plain, recipients), () => onProgress?.()));
+    const needsDigest = header.kind === 'full' && recipients.length > 0;
+    try {
+      await this.#store.put(
+        name,
+        needsDigest ? this.#readBack.remember(name, bytes) : bytes,
+        signal,
+      );
+    } catch (error) {
+      this.#readBack.forget(name);
+      throw error;
+    }
   }
 }
 
