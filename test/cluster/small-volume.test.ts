@@ -10,14 +10,16 @@ const mib = 1024 * 1024;
 test('overwrites never fill a small volume, and the node leaves the alarm by itself', async ({
   skip,
 }) => {
-  await using cluster = await TestCluster.prepare(1);
+  await using cluster = await TestCluster.prepare(1, {
+    nodeOptions: ['--change-log-size', '48MiB'],
+  });
   const node = cluster.node('n1');
   const disk = node.dataDirectory;
   mkdirSync(disk, { recursive: true });
   if (spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=256m', 'tmpfs', disk]).status !== 0)
     skip('mounting a tmpfs is not permitted here');
   try {
-    node.start(['--change-log-size', '48MiB']);
+    node.start();
     await cluster.waitForLeader(60_000);
     await using kv = await openKv({ endpoints: [node.endpoint], timeoutMs: 30_000 });
     // Kept whole, the log and the history of these 108 MB would reach the reserve.
