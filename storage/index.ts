@@ -24,6 +24,7 @@ export type { DiskStatus } from './disk-monitor.ts';
 export {
   CorruptionError,
   IoError,
+  isUnderRepair,
   LockedError,
   UnrepairableError,
   ViewEndedError,
@@ -36,7 +37,17 @@ export { openStores } from './open-stores.ts';
 export type { OpenStores } from './open-stores.ts';
 export { readPeerStarts, storePeerStarts } from './peer-starts.ts';
 export type { PeerStart, PeerStarts } from './peer-starts.ts';
-export { isSalvaging, isStateDamage, listDamagedStates, setStateAside } from './repair.ts';
+export { otherVoters } from './reconcile.ts';
+export { RecordRepair } from './kv/record-repair.ts';
+export type { RecordCopy } from './kv/record-repair.ts';
+export { repairTables } from './table-repair.ts';
+export {
+  findRebuildSources,
+  isSalvaging,
+  isStateDamage,
+  listDamagedStates,
+  setStateAside,
+} from './repair.ts';
 export {
   beginSwap,
   discardRecoveryWork,

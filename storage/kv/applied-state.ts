@@ -16,13 +16,15 @@ import type { EngineDirectory } from '../engine/engine-directory.ts';
 import type { EngineWrite } from '../engine/engine.ts';
 import { patientEngine } from '../engine/patient-engine.ts';
 import { TablesCheck } from '../engine/table-check.ts';
-import { CorruptionError } from '../errors.ts';
+import { CorruptionError, DamagedRecordError } from '../errors.ts';
 import { ApplyJournal } from './memtable/apply-journal.ts';
 import { Catalog } from './catalog/catalog.ts';
 import { ChangeLog } from './changes/change-log.ts';
 import type { ChangeLogOptions } from './changes/change-log.ts';
 import { dropChunks } from './changes/change-chunks.ts';
 import { CheckedEngine } from './checked-engine.ts';
+import type { RecordRepairs } from './checked-engine.ts';
+import type { Salvage } from './salvage.ts';
 import type { CheckpointMark } from './memtable/checkpoint-mark.ts';
 import { decodeCheckpointMark, encodeCheckpointMark } from './memtable/checkpoint-mark.ts';
 import { ClusterVersion } from './cluster-version.ts';
@@ -80,6 +82,8 @@ export type AppliedStateDeps = {
   readonly logger: Logger;
   /** If absent, a full disk fails a write. */
   readonly room?: DiskRoom | undefined;
+  readonly repairs?: RecordRepairs;
+  readonly salvage?: Salvage | undefined;
   /** These three are notified of applied writes. */
   readonly watchedKeys: WatchedKeys;
   readonly queueChanges: QueueChanges;
@@ -159,9 +163,6 @@ export class AppliedState {
 
   /** Loads the current engine. Throws `CorruptionError` unless it holds an exact prefix of the log (D-5). */
   static async open(options: AppliedStateOptions, deps: AppliedStateDeps): Promise<AppliedState> {
-    const onSkipped = (key: KeyText): void => {
-      deps.logger.warn({ key }, 'salvaging: skipped a damaged entry');
-    };
     const { room, clock, directory } = deps;
     const views = new OpenViews();
     const endViews = (): void => views.endAll('the state was reopened after the disk was full');
@@ -170,7 +171,7 @@ export class AppliedState {
         ? directory.engine
         : patientEngine(directory.engine, { room, clock, endViews }),
       metaAppliedKey,
-      options.isSalvaged === true ? onSkipped : undefined,
+      { repairs: deps.repairs, skip: deps.salvage?.skip },
     );
     const text = engine.get(metaAppliedKey);
     const mark = text === undefined ? initialMark : decodeCheckpointMark(bytesOfText(text));
@@ -302,7 +303,10 @@ export class AppliedState {
   /** Returns a user key's entry unless it has expired by log time. Blocks for one lookup. */
   get(database: number, key: Uint8Array): StoredEntry | undefined {
     const slot = this.executor.catalog.slots.of(database);
-    const record = this.executor.findVisible(userDataPrefix(slot) + textOfBytes(key));
+    const dataKey = userDataPrefix(slot) + textOfBytes(key);
+    const record = this.executor.findVisible(dataKey);
+    if (record === undefined && this.#deps.salvage?.lost.has(dataKey) === true)
+      throw new DamagedRecordError(dataKey);
     if (record === undefined || isExpired(record, this.#applied.now)) return undefined;
     return decodeRecord(record);
   }

@@ -20,7 +20,8 @@ import { SnapshotRejectedError, ViewEndedError } from '../errors.ts';
 import type { AppliedStateDeps, AppliedStateOptions, Checkpoint } from './applied-state.ts';
 import { AppliedState } from './applied-state.ts';
 import type { CatalogReads } from './catalog/catalog.ts';
-import type { StateFormat } from './checked-engine.ts';
+import type { RecordRepairs, StateFormat } from './checked-engine.ts';
+import { Salvage } from './salvage.ts';
 import type { CheckpointMark } from './memtable/checkpoint-mark.ts';
 import { CheckpointTiming } from './memtable/checkpoint-timing.ts';
 import type { CheckpointBounds } from './memtable/checkpoint-timing.ts';
@@ -108,6 +109,8 @@ export class KvStateMachine implements StateMachine<Applied> {
   readonly queueChanges: QueueChanges;
   readonly watchedRanges: WatchedRanges;
   readonly sweeps: SweepSearches;
+  /** The node sets `begin` once it can reach its peers. */
+  readonly repairs: RecordRepairs;
   readonly #options: KvStateMachineOptions;
   readonly #deps: KvStateMachineDeps;
   readonly #stateDeps: AppliedStateDeps;
@@ -136,6 +139,7 @@ export class KvStateMachine implements StateMachine<Applied> {
     this.#options = options;
     this.#deps = deps;
     this.#stateDeps = stateDeps;
+    this.repairs = stateDeps.repairs ?? {};
     this.#state = state;
     this.#timing = new CheckpointTiming(options, {
       clock: deps.clock,
@@ -167,6 +171,8 @@ export class KvStateMachine implements StateMachine<Applied> {
       clock: deps.clock,
       logger: deps.logger,
       room: deps.room,
+      repairs: {},
+      salvage: options.isSalvaged === true ? new Salvage(deps.logger) : undefined,
       watchedKeys: new WatchedKeys(),
       queueChanges: new QueueChanges(),
       watchedRanges: new WatchedRanges(),
@@ -377,10 +383,13 @@ export class KvStateMachine implements StateMachine<Applied> {
 
   /**
    * For the scrub: verifies the checksum of every record outside the change log, yielding the size of each batch. Holds
-   * no view between batches. Throws `CorruptionError`.
+   * no view between batches, and advances `cursor`. Throws `CorruptionError`.
    */
-  async *checkRecords(batchBytes: number): AsyncGenerator<number, void, undefined> {
-    let after: KeyText | undefined = '';
+  async *checkRecords(
+    batchBytes: number,
+    cursor: { after: KeyText } = { after: '' },
+  ): AsyncGenerator<number, void, undefined> {
+    let after: KeyText | undefined = cursor.after;
     while (after !== undefined && this.format !== 'plain' && this.#closing === undefined) {
       const view = this.#openView();
       const scan = view.scanAll(after);
@@ -388,6 +397,7 @@ export class KvStateMachine implements StateMachine<Applied> {
       try {
         const entries = await scan.next({ countMax: 1000, bytesMax: batchBytes });
         after = entries.at(-1)?.key;
+        cursor.after = after ?? cursor.after;
         for (const { key, record } of entries) bytes += key.length + record.length;
       } catch (error) {
         if (!(error instanceof ViewEndedError)) throw error;
@@ -397,6 +407,25 @@ export class KvStateMachine implements StateMachine<Applied> {
       }
       yield bytes;
     }
+  }
+
+  /** The damaged records that a salvage has skipped. */
+  get lostKeys(): Iterable<KeyText> {
+    return this.#stateDeps.salvage?.lost ?? [];
+  }
+
+  /** Runs `CheckedEngine.replace` between checkpoints (D-4). Never rejects. */
+  async replaceRecord(key: KeyText, damaged: string, copy: string): Promise<boolean> {
+    while (this.#writing !== undefined || this.#installing !== undefined) {
+      await (this.#writing ?? this.#installing);
+    }
+    if ((this.#closing ?? this.#failure) !== undefined) return false;
+    let isReplaced = false;
+    this.#writing = this.#writeExclusive(async () => {
+      isReplaced = await this.#state.engine.replace(key, damaged, copy);
+    });
+    await this.#writing;
+    return isReplaced;
   }
 
   openSnapshot(meta: SnapshotMeta): SnapshotSource {
