@@ -9,6 +9,46 @@ export class CorruptionError extends KvorumError {
   readonly outcome = 'unknown';
 }
 
+/** A record fails its checksum. The key is user data, so it is neither in the message nor in a logged property. */
+export class DamagedRecordError extends CorruptionError {
+  readonly #key: string;
+  readonly #repair: Promise<boolean> | undefined;
+
+  constructor(key: string, repair?: Promise<boolean>) {
+    super(
+      `the state is damaged: a record in key space ${JSON.stringify(key.charAt(0))} does not match its checksum`,
+    );
+    this.#key = key;
+    this.#repair = repair;
+  }
+
+  get key(): string {
+    return this.#key;
+  }
+
+  /** Present if the node is fetching a copy. Resolves to whether the damage is gone. */
+  get repair(): Promise<boolean> | undefined {
+    return this.#repair;
+  }
+}
+
+/** Such an error need only fail its call: a repair that fails stops the node itself. */
+export function isUnderRepair(
+  error: unknown,
+): error is DamagedRecordError & { readonly repair: Promise<boolean> } {
+  return error instanceof DamagedRecordError && error.repair !== undefined;
+}
+
+/** A block of a LevelDB table fails its checksum. */
+export class DamagedBlockError extends CorruptionError {
+  readonly block: { readonly path: string; readonly position: number; readonly end: number };
+
+  constructor(message: string, block: DamagedBlockError['block']) {
+    super(message);
+    this.block = block;
+  }
+}
+
 /** The log or the state needs a newer build of Kvorum. Nothing is damaged, and nothing was changed. */
 export class NewerVersionError extends KvorumError {
   override readonly name = 'NewerVersionError';

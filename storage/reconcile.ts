@@ -73,8 +73,18 @@ export function canRebuildState(
   self: NodeId,
 ): boolean {
   if (log.base.index === 0) return true;
-  const latest = log.stored.memberships.at(-1)?.membership;
-  return [...(latest?.voters ?? []), ...(latest?.votersOld ?? [])].some((id) => id !== self);
+  return otherVoters(log.stored.memberships.at(-1)?.membership, self).length > 0;
+}
+
+/** Returns their peer addresses. */
+export function otherVoters(
+  membership: IndexedMembership['membership'] | undefined,
+  self: NodeId,
+): readonly string[] {
+  if (membership === undefined) return [];
+  const { voters, votersOld = [], members } = membership;
+  const others = [...new Set([...voters, ...votersOld])].filter((id) => id !== self);
+  return others.map((id) => members.get(id)?.peerAddress ?? '');
 }
 
 /** Returns the rebase target for `snapshot`. Keeps the term and vote unless the snapshot's term is higher. */

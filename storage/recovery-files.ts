@@ -27,6 +27,7 @@ const clusterNames: ReadonlySet<string> = new Set([
   'peers',
   'recovered',
   'salvage',
+  'scrub',
   'second-cluster',
   'state',
   'superseded',

@@ -6,6 +6,7 @@
  *     damaged/<wall time in ms>/          one repair; counts against the limit for a day
  *     damaged/<wall time in ms>/state/    the damaged state, kept until the rebuild ends: it may be the last copy
  */
+import type { ClusterId, NodeId } from '../base/brand.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
@@ -13,7 +14,7 @@ import type { Disk } from './disk/disk.ts';
 import { requireLevelClosed } from './engine/level-lock.ts';
 import { CorruptionError, UnrepairableError } from './errors.ts';
 import { logDirectory, openIdentity, stateDirectory } from './identity.ts';
-import { canRebuildState } from './reconcile.ts';
+import { otherVoters } from './reconcile.ts';
 import { Wal } from './wal/wal.ts';
 
 /** Repairs per day, and damaged states kept. More suggests a faulty disk or memory, which needs an operator. */
@@ -94,21 +95,41 @@ async function findRepairBlocker(
   if (repairs.filter((repair) => countsAgainstLimit(repair, clock)).length >= repairsMax) {
     return `it has repaired its state ${repairsMax} times already (see ${directory}/damaged), so check its disk and memory`;
   }
-  const { nodeId, clusterId, incarnation } = await openIdentity(options, deps);
-  if (clusterId === undefined) return 'it has no log yet';
-  // Recovery reads the whole log, and rejects if it is damaged too.
-  const log = await Wal.open(
-    { directory: logDirectory(directory), clusterId, nodeId, incarnation },
-    deps,
-  );
-  const canRebuild = canRebuildState(log, nodeId);
-  await log.close();
-  if (!canRebuild)
+  const sources = await findRebuildSources(options, deps);
+  if (sources === undefined) return 'it has no log yet';
+  if (!sources.isLogWhole && sources.voters.length === 0)
     return 'its log no longer begins at the first entry and there is no other voter, so this is the only copy and must not be removed';
   const { freeBytes } = await disk.space(directory);
   const neededBytes = Math.ceil(stateBytes * spaceFactor);
   if (freeBytes >= neededBytes) return undefined;
   return `a new state beside the damaged one needs ${neededBytes} bytes, and ${freeBytes} are free`;
+}
+
+type RebuildSources = {
+  readonly clusterId: ClusterId;
+  readonly nodeId: NodeId;
+  /** The log begins at the first entry. */
+  readonly isLogWhole: boolean;
+  /** The peer addresses of the other voters. */
+  readonly voters: readonly string[];
+};
+
+/** Returns undefined if the node has no log yet. The caller must hold the directory lock. */
+export async function findRebuildSources(
+  options: { readonly directory: string; readonly name: string },
+  deps: RepairDeps,
+): Promise<RebuildSources | undefined> {
+  const { nodeId, clusterId, incarnation } = await openIdentity(options, deps);
+  if (clusterId === undefined) return undefined;
+  // Recovery reads the whole log, and rejects if it is damaged too.
+  const log = await Wal.open(
+    { directory: logDirectory(options.directory), clusterId, nodeId, incarnation },
+    deps,
+  );
+  const voters = otherVoters(log.stored.memberships.at(-1)?.membership, nodeId);
+  const isLogWhole = log.base.index === 0;
+  await log.close();
+  return { clusterId, nodeId, isLogWhole, voters };
 }
 
 /**

@@ -1,114 +1,258 @@
 /**
- * Slowly and continuously rereads the log and the state to find bit rot before the data is needed (H-4). This file
- * schedules the reads; `wal/segment-check.ts` and `engine/table-check.ts` verify them. Damage is reported to `onFatal`.
+ * Slowly and continuously rereads the tables, the log and the records to find bit rot before the data is needed (H-4).
+ * This file paces the reads; `engine/table-check.ts` and `wal/segment-check.ts` verify them. The pace follows the current
+ * size, and a pass that is behind its time does not pause.
  *
  * It skips LevelDB's own log, which is short, and the change log and metadata files, which are verified on every read.
  * Recently used data comes from the page cache, not the device.
  */
-import type { Clock, Timer } from '../base/clock.ts';
+import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import type { Random } from '../base/random.ts';
+import type { Backlog, Step, Task } from '../base/scheduler.ts';
 import type { Disk } from './disk/disk.ts';
+import { replaceFile } from './disk/replace-file.ts';
 import type { Engine } from './engine/engine.ts';
 import { checkTable } from './engine/table-check.ts';
+import { IoError, isUnderRepair } from './errors.ts';
+import { decodeScrubProgress, encodeScrubProgress, newPass } from './scrub-progress.ts';
+import type { ScrubProgress } from './scrub-progress.ts';
 import { checkSegment } from './wal/segment-check.ts';
 import type { Wal } from './wal/wal.ts';
 
 /** Half a week, so that data written just after a pass begins is still checked within a week. */
 const passMs = 3.5 * 24 * 60 * 60 * 1000;
-/** Bytes read per event loop turn. This blocks about as long as an uncached LevelDB lookup. */
+/** Bytes read per step. This blocks about as long as an uncached LevelDB lookup. */
 const chunkBytes = 64 * 1024;
+/** Shorter pauses are added up. The progress is stored before each pause, and this often without one. */
+const pauseMsMin = 2 * 60_000;
+/** Listing the tables takes time in proportion to their number. */
+const stepsPerMeasurement = 256;
+/** As a file's number: every file of its kind is checked. */
+const allFiles = Number.MAX_SAFE_INTEGER;
+
+type Chunks = AsyncGenerator<number, void, undefined>;
 
 type ScrubDeps = {
+  /** The data directory. */
+  readonly directory: string;
   readonly log: Pick<Wal, 'segments' | 'sizeBytes'>;
   /** Returns the current engine, which a snapshot install replaces. */
   readonly engine: () => Pick<Engine, 'tables' | 'valueBytes'>;
-  /** Verifies every record of the state and yields the length of each chunk. */
-  readonly checkRecords?: (chunkBytes: number) => AsyncGenerator<number, void, undefined>;
-  readonly disk: Pick<Disk, 'open'>;
+  /** See `KvStateMachine.checkRecords`. */
+  readonly checkRecords: (chunkBytes: number, cursor: { after: string }) => Chunks;
+  /** Its writes must fail on a full disk, not wait. */
+  readonly disk: Disk;
   readonly clock: Clock;
-  readonly random: Random;
   readonly logger: Logger;
-  /** Called on damage or a read error (W-6, W-12, S-12). The node must stop. */
-  readonly onFatal: (error: unknown) => void;
 };
 
-export class Scrub {
+/** A step rejects on a read error, or on damage that the running node cannot repair (W-6, W-12, S-12). */
+export class Scrub implements Task {
+  readonly name = 'scrub';
   readonly #deps: ScrubDeps;
-  #timer: Timer | undefined;
-  /** Interrupts the current sleep. */
-  #wake: () => void = () => undefined;
-  #isClosed = false;
-  /** Resolves when the loop ends; never rejects. */
-  readonly #running: Promise<void>;
+  /** Undefined until the first step has read the file. */
+  #progress: ScrubProgress | undefined;
+  #chunks: Chunks | undefined;
+  /** The next step begins a pass without pauses. */
+  #isRequested = false;
+  /** Checked of the current file, which a restart begins again. */
+  #fileBytes = 0;
+  #totalBytes = 1;
+  #stepsSincePause = 0;
+  #earnedMs = 0;
+  #storedAt: number;
+  #lastPass = { checkedBytes: 0, damagedCount: 0 };
 
-  private constructor(deps: ScrubDeps) {
+  constructor(deps: ScrubDeps) {
     this.#deps = deps;
-    this.#running = this.#run();
+    this.#storedAt = deps.clock.monotonic();
   }
 
-  /** Reads the first chunk immediately and runs until closed. */
-  static start(deps: ScrubDeps): Scrub {
-    return new Scrub(deps);
+  /** The counts are those of the last pass that ended since the start. */
+  get status(): {
+    readonly isRunning: boolean;
+    readonly completedAtMs: number;
+    readonly checkedBytes: number;
+    readonly damagedCount: number;
+  } {
+    const isRunning = this.#isRequested || this.#progress?.requested !== 0;
+    return {
+      isRunning,
+      completedAtMs: Math.floor(this.#progress?.completed ?? 0),
+      ...this.#lastPass,
+    };
   }
 
-  /** Resolves once reading has stopped. Idempotent. */
+  /** Begins a whole pass without pauses, unless one is running. The caller wakes the task. */
+  request(): void {
+    this.#isRequested = this.#progress?.requested !== 1;
+  }
+
+  /** The bytes that should have been checked by now. The limit is the time of a whole pass. */
+  backlog(): Backlog {
+    const ratio = Math.max(0, -this.#aheadMs) / passMs;
+    return { amount: Math.round(Math.min(1, ratio) * this.#totalBytes), ratio };
+  }
+
+  async step(): Promise<Step> {
+    const { clock } = this.#deps;
+    const progress = await this.#currentPass();
+    if (
+      progress.bytes + this.#fileBytes === 0 &&
+      progress.requested === 0 &&
+      this.#aheadMs > pauseMsMin
+    )
+      return await this.#pause(0, this.#aheadMs);
+    if (this.#stepsSincePause++ % stepsPerMeasurement === 0) this.#measure();
+    const chunk = await (this.#chunks ??= this.#pass(progress)).next();
+    if (chunk.done === true) return await this.#endPass(progress);
+    const done = chunk.value;
+    this.#earnedMs += (passMs * done) / this.#totalBytes;
+    const idleMs = Math.min(this.#earnedMs, this.#aheadMs);
+    if (progress.requested === 0 && idleMs >= pauseMsMin) return await this.#pause(done, idleMs);
+    if (clock.monotonic() - this.#storedAt >= pauseMsMin) await this.#store();
+    return { done };
+  }
+
+  /** The task must be stopped. Idempotent. */
   async close(): Promise<void> {
-    this.#isClosed = true;
-    this.#timer?.cancel();
-    this.#wake();
-    await this.#running;
+    await this.#chunks?.return();
+    if (this.#stepsSincePause > 0) await this.#pause(0, 0);
   }
 
-  async #run(): Promise<void> {
-    const { clock, onFatal } = this.#deps;
-    try {
-      while (!this.#isClosed) {
-        const endsAt = clock.monotonic() + passMs;
-        await this.#pass();
-        await this.#sleep(endsAt - clock.monotonic());
-      }
-    } catch (error) {
-      if (!this.#isClosed) onFatal(error);
+  /** Negative if the pass is behind. */
+  get #aheadMs(): number {
+    if (this.#progress === undefined) return 0;
+    const { started, bytes } = this.#progress;
+    const share = Math.min(1, (bytes + this.#fileBytes) / this.#totalBytes);
+    return started + share * passMs - this.#deps.clock.wall();
+  }
+
+  async #currentPass(): Promise<ScrubProgress> {
+    const now = this.#deps.clock.wall();
+    this.#progress ??= (await this.#load()) ?? newPass({ completed: 0, started: now });
+    // The wall clock may have been set back.
+    this.#progress.started = Math.min(this.#progress.started, now + passMs);
+    if (this.#isRequested) {
+      await this.#chunks?.return();
+      this.#begin({
+        ...newPass({ completed: this.#progress.completed, started: now }),
+        requested: 1,
+      });
+      this.#isRequested = false;
     }
+    return this.#progress;
   }
 
-  /** Checks every file that exists now, unless it is removed first. */
-  async #pass(): Promise<void> {
-    const { log, engine, checkRecords, disk, random, logger } = this.#deps;
-    const tables = engine().tables?.() ?? [];
-    const tableBytes = tables.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
-    // Check records too, because a compaction gives damaged blocks valid checksums. They are about as large as the
-    // tables and the value log.
-    const recordBytes = tableBytes + (engine().valueBytes ?? 0);
-    const records =
-      checkRecords === undefined || recordBytes === 0 ? [] : [checkRecords(chunkBytes)];
-    const totalBytes = log.sizeBytes + tableBytes + records.length * recordBytes;
-    const files = [
-      ...log.segments.map(({ number }) =>
-        checkSegment(() => log.segments.find((each) => each.number === number), chunkBytes),
-      ),
-      ...tables.map(({ path }) => checkTable(path, { disk, chunkBytes })),
-      ...records,
-    ];
-    // Progress is not persisted. A random start lets a node that restarts daily cover different files each day.
-    const first = Math.floor(random.next() * files.length);
-    let readBytes = 0;
-    for (const chunks of [...files.slice(first), ...files.slice(0, first)]) {
+  #begin(progress: ScrubProgress): void {
+    this.#progress = progress;
+    this.#chunks = undefined;
+    this.#fileBytes = 0;
+  }
+
+  async #endPass({ bytes, damaged, started, completed }: ScrubProgress): Promise<Step> {
+    const { clock, logger } = this.#deps;
+    const now = clock.wall();
+    if (damaged === 0)
+      logger.info({ readBytes: bytes }, 'scrubbed the log and the state: no damage found');
+    else logger.error({ count: damaged }, 'scrubbed the log and the state: damaged records remain');
+    this.#lastPass = { checkedBytes: bytes, damagedCount: damaged };
+    this.#begin(
+      newPass({
+        completed: damaged === 0 ? now : completed,
+        started: Math.max(now, started + passMs),
+      }),
+    );
+    return await this.#pause(0, Math.max(0, this.#aheadMs));
+  }
+
+  async #pause(done: number, idleMs: number): Promise<Step> {
+    if (this.#stepsSincePause > 0) await this.#store();
+    this.#earnedMs = 0;
+    this.#stepsSincePause = 0;
+    return { done, idleMs: Math.min(idleMs, passMs) };
+  }
+
+  /** The records are about as large as the tables and the value log. */
+  #measure(): void {
+    const { engine, log } = this.#deps;
+    const tableBytes = (engine().tables?.() ?? []).reduce(
+      (sum, { sizeBytes }) => sum + sizeBytes,
+      0,
+    );
+    this.#totalBytes = Math.max(1, log.sizeBytes + 2 * tableBytes + (engine().valueBytes ?? 0));
+  }
+
+  /** Tables come first, because a compaction gives a damaged block a valid checksum. Only its records then show it. */
+  async *#pass(progress: ScrubProgress): Chunks {
+    const { log, engine, disk } = this.#deps;
+    const tables = (engine().tables?.() ?? []).map(({ path }) => ({
+      number: Number(/(\d+)\.\w+$/.exec(path)?.[1]),
+      chunks: checkTable(path, { disk, chunkBytes }),
+    }));
+    yield* this.#checkFiles(progress, 'table', tables);
+    const segments = log.segments.map(({ number }) => ({
+      number,
+      chunks: checkSegment(() => log.segments.find((each) => each.number === number), chunkBytes),
+    }));
+    yield* this.#checkFiles(progress, 'segment', segments);
+    yield* this.#checkRecords(progress);
+  }
+
+  async *#checkFiles(
+    progress: ScrubProgress,
+    kind: 'table' | 'segment',
+    files: readonly { readonly number: number; readonly chunks: Chunks | Iterable<number> }[],
+  ): Chunks {
+    for (const { number, chunks } of files.toSorted((a, b) => a.number - b.number)) {
+      if (number <= progress[kind]) continue;
       for await (const bytes of chunks) {
-        readBytes += bytes;
-        await this.#sleep((passMs * bytes) / totalBytes);
-        if (this.#isClosed) return;
+        this.#fileBytes += bytes;
+        yield bytes;
       }
+      progress[kind] = number;
+      progress.bytes += this.#fileBytes;
+      this.#fileBytes = 0;
     }
-    logger.info({ readBytes }, 'scrubbed the log and the state: no damage found');
+    progress[kind] = allFiles;
   }
 
-  async #sleep(ms: number): Promise<void> {
-    if (this.#isClosed || ms <= 0) return;
-    await new Promise<void>((resolve) => {
-      this.#wake = resolve;
-      this.#timer = this.#deps.clock.after(ms, resolve);
-    });
+  async *#checkRecords(progress: ScrubProgress): Chunks {
+    for (;;) {
+      try {
+        for await (const bytes of this.#deps.checkRecords(chunkBytes, progress)) {
+          progress.bytes += bytes;
+          yield bytes;
+        }
+        return;
+      } catch (error) {
+        if (!isUnderRepair(error)) throw error;
+        progress.damaged += 1;
+        progress.after = error.key;
+        yield 0;
+      }
+    }
   }
+
+  async #load(): Promise<ScrubProgress | undefined> {
+    const { disk, directory } = this.#deps;
+    const bytes = await disk.read(`${directory}/scrub`).catch(this.#warn);
+    return bytes && decodeScrubProgress(bytes);
+  }
+
+  async #store(): Promise<void> {
+    const { disk, directory, clock } = this.#deps;
+    if (this.#progress === undefined) return;
+    this.#storedAt = clock.monotonic();
+    await replaceFile(
+      disk,
+      { directory, name: 'scrub' },
+      encodeScrubProgress(this.#progress),
+    ).catch(this.#warn);
+  }
+
+  readonly #warn = (error: unknown): undefined => {
+    if (!(error instanceof IoError)) throw error;
+    this.#deps.logger.warn({ err: error }, 'could not keep the progress of the scrub');
+  };
 }

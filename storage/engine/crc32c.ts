@@ -2,6 +2,7 @@
 
 /** Reflected. */
 const POLYNOMIAL = 0x82f63b78;
+const MASK_DELTA = 0xa282ead8;
 
 /** Slicing-by-8: table n holds the CRC of each byte followed by n zero bytes. */
 const TABLES = new Int32Array(8 * 256);
@@ -36,5 +37,26 @@ export function crc32c(bytes: Uint8Array): number {
 /** Returns the checksum as LevelDB stores it: masked, so that it also works on data that contains checksums. */
 export function maskedCrc32c(bytes: Uint8Array): number {
   const crc = crc32c(bytes);
-  return (((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0;
+  return (((crc >>> 15) | (crc << 17)) + MASK_DELTA) >>> 0;
+}
+
+/**
+ * Returns the one bit whose flip makes `block` match the masked checksum in its last four bytes, if there is one.
+ * CRC-32C has a Hamming distance of 4, so two flipped bits in the contents never pass for one.
+ */
+export function findFlippedBit(block: Buffer): number | undefined {
+  const contents = block.subarray(0, -4);
+  const stored = block.readUInt32LE(contents.length);
+  const difference = stored ^ maskedCrc32c(contents);
+  if (difference === 0) return undefined;
+  if ((difference & (difference - 1)) === 0)
+    return 8 * contents.length + 31 - Math.clz32(difference);
+  const rotated = stored - MASK_DELTA;
+  const syndrome = ((rotated >>> 17) | (rotated << 15)) ^ crc32c(contents);
+  // The CRC is linear: the effect of a bit depends only on its distance from the end.
+  for (let bit = 8 * contents.length - 1, effect = 1; bit >= 0; bit -= 1) {
+    effect = (effect >>> 1) ^ ((effect & 1) * POLYNOMIAL);
+    if (effect === syndrome) return bit;
+  }
+  return undefined;
 }

@@ -11,7 +11,7 @@
  *   footer, 48 bytes: metaindex handle, index handle, zeros | magic u64
  */
 import type { Disk, DiskFile } from '../disk/disk.ts';
-import { CorruptionError, IoError } from '../errors.ts';
+import { CorruptionError, DamagedBlockError, IoError } from '../errors.ts';
 import { maskedCrc32c } from './crc32c.ts';
 
 const FOOTER_BYTES = 48;
@@ -39,6 +39,8 @@ export type TableRecord = {
 export function* recordsIn(block: Uint8Array): Generator<TableRecord, void, undefined> {
   let key = Buffer.alloc(0);
   for (const { sharedBytes, keyRest, cursor, end } of entriesIn(block)) {
+    // Only in a damaged block.
+    if (!(sharedBytes <= key.length && end <= block.length)) return;
     const length = sharedBytes + keyRest.length;
     if (length > key.length) key = Buffer.concat([key], 2 * length);
     key.set(keyRest, sharedBytes);
@@ -141,8 +143,9 @@ export class TableReader {
     }
     const bytes = (chunks.length === 1 ? chunks[0] : undefined) ?? Buffer.concat(chunks);
     for (const block of blocks) {
-      if (!isIntact(bytes.subarray(block.position - start, block.end - start))) {
-        throw this.#damage(block.position);
+      if (!isIntactBlock(bytes.subarray(block.position - start, block.end - start))) {
+        const { message } = this.#damage(block.position);
+        throw new DamagedBlockError(message, { path: this.#file.path, ...block });
       }
     }
     return bytes;
@@ -155,7 +158,7 @@ export class TableReader {
   }
 }
 
-function isIntact(block: Uint8Array): boolean {
+export function isIntactBlock(block: Uint8Array): boolean {
   const view = new DataView(block.buffer, block.byteOffset, block.byteLength);
   const end = block.length - 4;
   return view.getUint32(end, true) === maskedCrc32c(block.subarray(0, end));

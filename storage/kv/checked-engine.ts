@@ -4,9 +4,9 @@
  */
 import { invariant } from '../../base/invariant.ts';
 import type { Engine, EngineFile, EngineSnapshot, EngineWrite } from '../engine/engine.ts';
-import { CorruptionError } from '../errors.ts';
+import { DamagedRecordError } from '../errors.ts';
 import type { KeyText } from './model/keyspace.ts';
-import { isUserDataKey, migrationMarkerKey } from './model/keyspace.ts';
+import { migrationMarkerKey } from './model/keyspace.ts';
 import { areIntact, envelopeLength, hasEnvelope, withEnvelope } from './record-checksum.ts';
 
 /**
@@ -18,19 +18,33 @@ export type StateFormat = 'plain' | 'migrating' | 'checked';
 
 type Pair = readonly [key: string, value: string];
 
-type OnSkipped = (key: KeyText) => void;
+export type Repairing = {
+  /** The proven copy with its checksum, if the first round finds one. Neither promise rejects. */
+  readonly copy: Promise<string | undefined>;
+  /** Whether the damage is gone in the end. */
+  readonly outcome: Promise<boolean>;
+};
+
+export type RecordRepairs = {
+  /** Starts or joins the repair of a damaged record, if one is possible. */
+  begin?: (key: KeyText, stored: string) => Repairing | undefined;
+};
+
+type OnDamage = {
+  /** A scan waits for the copy. A lookup cannot wait, and throws while the repair goes on. */
+  readonly repairs?: RecordRepairs | undefined;
+  /** See `Salvage.skip`. Scans across key spaces still fail, so that no incomplete snapshot is sent. */
+  readonly skip?: ((key: KeyText) => string | undefined) | undefined;
+};
 
 export class CheckedEngine implements Engine {
   readonly #engine: Engine;
-  readonly #onSkipped: OnSkipped | undefined;
+  readonly #onDamage: OnDamage;
   #format: StateFormat;
 
-  /**
-   * Detects the format from `probeKey`, a key written by every batch that sets the format. With `onSkipped` (salvage
-   * mode), scans within user data skip damaged records. Wider scans still fail, so that no incomplete snapshot is sent.
-   */
-  constructor(engine: Engine, probeKey: KeyText, onSkipped?: OnSkipped) {
-    this.#onSkipped = onSkipped;
+  /** Detects the format from `probeKey`, a key written by every batch that sets the format. */
+  constructor(engine: Engine, probeKey: KeyText, onDamage: OnDamage = {}) {
+    this.#onDamage = onDamage;
     this.#engine = engine;
     if (!hasEnvelope(engine.get(probeKey) ?? '')) this.#format = 'plain';
     else this.#format = engine.get(migrationMarkerKey) === undefined ? 'checked' : 'migrating';
@@ -55,7 +69,18 @@ export class CheckedEngine implements Engine {
   get(key: string): string | undefined {
     const stored = this.#engine.get(key);
     if (stored === undefined || this.#format === 'plain') return stored;
-    return unwrap([[key, stored]], this.#format)[0]?.[1];
+    const pair: Pair = [key, stored];
+    if (areValid([pair], this.#format)) return unwrap(pair)[1];
+    const { repairs, skip } = this.#onDamage;
+    if (skip !== undefined) return skip(key);
+    throw new DamagedRecordError(key, repairs?.begin?.(key, stored)?.outcome);
+  }
+
+  /** Returns false if the key no longer holds `damaged`. Both records include their checksums. Must not overlap a write. */
+  async replace(key: KeyText, damaged: string, copy: string): Promise<boolean> {
+    if (this.#engine.get(key) !== damaged) return false;
+    await this.write([{ kind: 'put', key, value: copy.slice(envelopeLength) }]);
+    return true;
   }
 
   snapshot(): EngineSnapshot {
@@ -66,15 +91,17 @@ export class CheckedEngine implements Engine {
     return {
       iterate: (range) => {
         const iterator = snapshot.iterate(range);
-        const isUserData = isUserDataKey(range.start) && isUserDataKey(range.end);
-        const onSkipped = isUserData ? this.#onSkipped : undefined;
+        const { repairs } = this.#onDamage;
+        const isOneSpace = range.end <= String.fromCharCode(range.start.charCodeAt(0) + 1);
+        const onDamage = isOneSpace ? this.#onDamage : { repairs };
         return {
           next: async (countMax) => {
             // An empty page would end the scan.
             for (;;) {
               const pairs = await iterator.next(countMax);
-              const kept = onSkipped === undefined ? pairs : skipDamaged(pairs, format, onSkipped);
-              if (kept.length > 0 || pairs.length === 0) return unwrap(kept, format);
+              if (areValid(pairs, format)) return pairs.map(unwrap);
+              const kept = await unwrapDamaged(pairs, format, onDamage);
+              if (kept.length > 0) return kept;
             }
           },
           close: async () => await iterator.close(),
@@ -107,28 +134,34 @@ function* wrap(writes: Iterable<EngineWrite>): Generator<EngineWrite> {
   for (const write of writes) yield write.kind === 'put' ? withEnvelope(write) : write;
 }
 
-function skipDamaged(
+async function unwrapDamaged(
   pairs: readonly Pair[],
   format: StateFormat,
-  onSkipped: OnSkipped,
-): readonly Pair[] {
-  return pairs.filter((pair) => {
-    if ((format !== 'checked' && !hasEnvelope(pair[1])) || areIntact([pair])) return true;
-    onSkipped(pair[0]);
-    return false;
-  });
+  { repairs, skip }: OnDamage,
+): Promise<readonly Pair[]> {
+  const kept: Pair[] = [];
+  for (const pair of pairs) {
+    const [key, stored] = pair;
+    if (areValid([pair], format)) kept.push(unwrap(pair));
+    else if (skip === undefined) {
+      const repairing = repairs?.begin?.(key, stored);
+      const copy = await repairing?.copy;
+      if (copy === undefined) throw new DamagedRecordError(key, repairing?.outcome);
+      kept.push(unwrap([key, copy]));
+    } else {
+      const standIn = skip(key);
+      if (standIn !== undefined) kept.push([key, standIn]);
+    }
+  }
+  return kept;
 }
 
-function unwrap(pairs: readonly Pair[], format: 'migrating' | 'checked'): readonly Pair[] {
-  const wrapped = format === 'checked' ? pairs : pairs.filter(([, stored]) => hasEnvelope(stored));
-  if (!areIntact(wrapped)) {
-    // Omit the key: it is user data, and the message reaches logs and clients of other databases.
-    const space = wrapped.find((pair) => !areIntact([pair]))?.[0].charAt(0);
-    throw new CorruptionError(
-      `the state is damaged: a record in key space ${JSON.stringify(space)} does not match its checksum`,
-    );
-  }
-  return pairs.map((pair) =>
-    hasEnvelope(pair[1]) ? [pair[0], pair[1].slice(envelopeLength)] : pair,
+function areValid(pairs: readonly Pair[], format: StateFormat): boolean {
+  return areIntact(
+    format === 'checked' ? pairs : pairs.filter(([, stored]) => hasEnvelope(stored)),
   );
+}
+
+function unwrap(pair: Pair): Pair {
+  return hasEnvelope(pair[1]) ? [pair[0], pair[1].slice(envelopeLength)] : pair;
 }

@@ -25,6 +25,23 @@ export function hasEnvelope(stored: string): boolean {
   return stored.charCodeAt(0) === formatByte;
 }
 
+/**
+ * Returns true if two stored records have the same checksum, or differ only in one digit of it. An equal value alone
+ * proves nothing, because a flipped bit can turn one version's value into another's.
+ */
+export function matchesChecksum(a: string, b: string): boolean {
+  let differences = 0;
+  for (let at = 1; at < envelopeLength; at += 1) if (a[at] !== b[at]) differences += 1;
+  return (
+    differences === 0 || (differences === 1 && a.slice(envelopeLength) === b.slice(envelopeLength))
+  );
+}
+
+/** Returns true for a value of the value log whose start is destroyed, as by a lost sector. */
+export function isLargeWithoutEnvelope(stored: string): boolean {
+  return stored.length >= envelopeLength + rawLengthMin && crcIn(stored) === undefined;
+}
+
 export function withEnvelope(put: Put): Put {
   if (put instanceof PutOfBytes) {
     const { source, keyStart, valueStart, end } = put;

@@ -2,11 +2,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import type { Logger } from '../../base/logger.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { NodeDisk } from '../../storage/disk/node-disk.ts';
 import type { LevelEngine } from '../../storage/engine/level-engine.ts';
-import { CorruptionError } from '../../storage/errors.ts';
+import { DamagedRecordError } from '../../storage/errors.ts';
 import { Scrub } from '../../storage/scrub.ts';
 import { Wal } from '../../storage/wal/wal.ts';
 import { openLevelEngine } from '../support/storage/level-directory.ts';
@@ -19,13 +18,16 @@ import {
 } from '../support/wal/log-fixtures.ts';
 import { LOG_OPTIONS } from '../support/wal/log-workload.ts';
 import { ManualClock } from '../support/manual-clock.ts';
-import { readOnlyFile } from '../support/wal/read-only-file.ts';
 
 const hourMs = 60 * 60 * 1000;
 const weekMs = 7 * 24 * hourMs;
 
 /** Writes a log of several segments and a LevelDB with tables to the real disk. */
-async function writeStores(): Promise<{ readonly log: Wal; readonly engine: LevelEngine }> {
+async function writeStores(): Promise<{
+  readonly directory: string;
+  readonly log: Wal;
+  readonly engine: LevelEngine;
+}> {
   const directory = mkdtempSync(join(tmpdir(), 'kvorum-scrub-'));
   const options = { ...LOG_OPTIONS, directory: `${directory}/wal` };
   const disk = new NodeDisk();
@@ -49,7 +51,7 @@ async function writeStores(): Promise<{ readonly log: Wal; readonly engine: Leve
     await log.close();
     rmSync(directory, { recursive: true });
   });
-  return { log, engine };
+  return { directory, log, engine };
 }
 
 function flipBit(path: string, at: number): void {
@@ -58,93 +60,124 @@ function flipBit(path: string, at: number): void {
   writeFileSync(path, bytes);
 }
 
-/** Scrubs until `until` returns true. Returns the reports and the simulated time taken. */
-async function scrub(
-  { log, engine }: Awaited<ReturnType<typeof writeStores>>,
-  options: {
-    readonly random?: number;
-    readonly checkRecords?: () => AsyncGenerator<number, void, undefined>;
-    readonly until: (seen: {
-      readonly failures: readonly unknown[];
-      readonly lines: readonly string[];
-    }) => boolean;
-  },
-) {
+const recordBytes = 64 * 1024;
+
+/** A node with real files, and `count` records of which `onRecord` learns. */
+async function makeNode(count: number) {
+  const stores = await writeStores();
   const clock = new ManualClock();
-  const startedAt = clock.monotonic();
-  const failures: unknown[] = [];
-  const lines: string[] = [];
-  const logger: Logger = { ...silentLogger, info: (_, message) => lines.push(message) };
-  const running = Scrub.start({
-    log,
-    engine: () => engine,
-    ...(options.checkRecords && { checkRecords: options.checkRecords }),
-    disk: { open: async (path) => await Promise.resolve(readOnlyFile(path, readFileSync(path))) },
+  const node = {
+    ...stores,
     clock,
-    random: { next: () => options.random ?? 0 },
-    logger,
-    onFatal: (error) => failures.push(error),
-  });
-  while (!options.until({ failures, lines })) await clock.advance(hourMs);
-  await running.close();
-  await running.close();
-  return { failures, lines, tookMs: clock.monotonic() - startedAt };
+    count,
+    onRecord: (_: number): void => undefined,
+    start: (): Scrub =>
+      new Scrub({
+        ...stores,
+        engine: () => ({
+          tables: () => stores.engine.tables(),
+          valueBytes: node.count * recordBytes,
+        }),
+        async *checkRecords(_, cursor) {
+          for (let next = Number(cursor.after) + 1; next <= node.count; next += 1) {
+            node.onRecord(next);
+            cursor.after = String(next);
+            yield await Promise.resolve(recordBytes);
+          }
+        },
+        disk: new NodeDisk(),
+        clock,
+        logger: silentLogger,
+      }),
+    run: async (scrub: Scrub, forMs: number): Promise<void> => {
+      for (let leftMs = forMs; leftMs > 0;) {
+        const { idleMs = 0 } = await scrub.step();
+        await clock.advance(Math.min(idleMs, leftMs));
+        leftMs -= idleMs;
+      }
+    },
+  };
+  return node;
 }
 
-test('scrubs intact stores twice a week, indefinitely', async () => {
-  const stores = await writeStores();
-  const { failures, lines, tookMs } = await scrub(stores, {
-    until: ({ lines: { length } }) => length === 3,
-  });
-  expect(failures).toEqual([]);
-  expect(lines[0]).toBe('scrubbed the log and the state: no damage found');
-  expect(tookMs).toBeGreaterThan(weekMs);
-  expect(tookMs).toBeLessThan(1.6 * weekMs);
+test('scrubs intact stores twice a week', async () => {
+  const node = await makeNode(3);
+  const seen: number[] = [];
+  node.onRecord = (number) => void seen.push(number);
+  const scrub = node.start();
+  await node.run(scrub, 1.5 * weekMs - hourMs);
+  await scrub.close();
+  expect(seen).toEqual([1, 2, 3, 1, 2, 3, 1, 2, 3]);
 });
 
-test('finds a damaged record in intact tables in the first pass', async () => {
-  const damage = new Error('a record does not match its checksum');
-  const { failures, lines } = await scrub(await writeStores(), {
-    async *checkRecords() {
-      yield await Promise.resolve(100);
-      throw damage;
-    },
-    until: (seen) => seen.failures.length + seen.lines.length > 0,
-  });
-  expect({ failures, lines }).toEqual({ failures: [damage], lines: [] });
+test('a state that grows during a pass is still checked within a week', async () => {
+  const node = await makeNode(1);
+  const scrub = node.start();
+  await node.run(scrub, 24 * hourMs);
+  node.count = 100;
+  await node.run(scrub, weekMs / 2);
+  await scrub.close();
+  expect(scrub.status.checkedBytes).toBeGreaterThan(100 * recordBytes);
 });
 
-test.each([0, 0.5, 0.99])(
-  'finds a flipped bit in a table, which LevelDB misses, within a week (%d)',
-  async (random) => {
-    const stores = await writeStores();
-    const [table] = stores.engine.tables();
-    if (table === undefined) throw new Error('no table');
-    const place = readFileSync(table.path).indexOf('value value ');
-    flipBit(table.path, place);
-    expect(stores.engine.get('key 0')).toMatch(/^walue value /u);
-    const { failures, tookMs } = await scrub(stores, {
-      random,
-      until: ({ failures: { length } }) => length > 0,
-    });
-    expect(failures).toEqual([expect.any(CorruptionError)]);
-    expect(String(failures[0])).toContain(`the state is damaged: ${table.path} at byte 0`);
-    expect(tookMs).toBeLessThan(weekMs);
-  },
-);
+test('a node that restarts often checks each record once, and remembers the end of the pass', async () => {
+  const node = await makeNode(20);
+  const seen: number[] = [];
+  node.onRecord = (number) => void seen.push(number);
+  let completedAtMs = 0;
+  for (let start = 0; start < 28 && completedAtMs === 0; start += 1) {
+    const scrub = node.start();
+    await node.run(scrub, hourMs);
+    await scrub.close();
+    ({ completedAtMs } = scrub.status);
+    await node.clock.advance(5 * hourMs);
+  }
+  expect(seen).toEqual(Array.from({ length: 20 }, (_, at) => at + 1));
+  const scrub = node.start();
+  await scrub.step();
+  await scrub.close();
+  expect(completedAtMs).toBeGreaterThan(0);
+  expect(scrub.status.completedAtMs).toBe(completedAtMs);
+});
 
-test('finds a flipped bit in the log within a week, and stops', async () => {
-  const stores = await writeStores();
-  const path = stores.log.segments[1]?.file.path ?? '';
+test('a requested pass does not pause, and goes on after a restart or past a record that waits for a copy', async () => {
+  const node = await makeNode(5);
+  writeFileSync(join(node.directory, 'scrub'), 'damaged');
+  node.onRecord = (number) => {
+    if (number % 2 === 0) throw new DamagedRecordError(String(number), Promise.resolve(false));
+  };
+  const first = node.start();
+  first.request();
+  await first.step();
+  await first.close();
+  const scrub = node.start();
+  await node.run(scrub, 1);
+  expect(scrub.status).toMatchObject({ isRunning: false, damagedCount: 2, completedAtMs: 0 });
+});
+
+test('fails on a damaged record that is not being repaired', async () => {
+  const node = await makeNode(1);
+  node.onRecord = () => {
+    throw new DamagedRecordError('d');
+  };
+  await expect(node.run(node.start(), weekMs)).rejects.toThrow(DamagedRecordError);
+});
+
+test('finds a flipped bit in a table, which LevelDB misses, within a week', async () => {
+  const node = await makeNode(0);
+  const path = node.engine.tables()[0]?.path ?? '';
+  flipBit(path, readFileSync(path).indexOf('value value '));
+  expect(node.engine.get('key 0')).toMatch(/^walue value /u);
+  await expect(node.run(node.start(), weekMs)).rejects.toThrow(
+    `the state is damaged: ${path} at byte 0`,
+  );
+});
+
+test('finds a flipped bit in the log within a week', async () => {
+  const node = await makeNode(0);
+  const path = node.log.segments[1]?.file.path ?? '';
   flipBit(path, 300);
-  // The table comes first, and has nearly all of the bytes.
-  const { failures, lines, tookMs } = await scrub(stores, {
-    random: 0.99,
-    until: ({ failures: { length } }) => length > 0,
-  });
-  expect(failures).toEqual([expect.any(CorruptionError)]);
-  expect(String(failures[0])).toContain(`the log is damaged: ${path} at byte`);
-  expect(lines).toEqual([]);
-  expect(tookMs).toBeGreaterThan(weekMs / 3);
-  expect(tookMs).toBeLessThan(weekMs);
+  await expect(node.run(node.start(), weekMs)).rejects.toThrow(
+    `the log is damaged: ${path} at byte`,
+  );
 });

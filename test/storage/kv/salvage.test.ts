@@ -55,7 +55,9 @@ test('a list in a salvage skips and logs a damaged entry, and a snapshot still f
 test('a page of only damaged entries does not end the list', async () => {
   const { path } = await makeCheckedState();
   await damageRecord(path, 'd');
-  const engine = new CheckedEngine(await openLevelEngine(path), metaAppliedKey, () => undefined);
+  const engine = new CheckedEngine(await openLevelEngine(path), metaAppliedKey, {
+    skip: () => undefined,
+  });
   const snapshot = engine.snapshot();
   const iterator = snapshot.iterate({ start: 'd', end: 'd\x01', reverse: false });
   const page = await iterator.next(1);
@@ -63,4 +65,18 @@ test('a page of only damaged entries does not end the list', async () => {
   snapshot.close();
   await engine.close();
   expect(page).toHaveLength(1);
+});
+
+test('a salvage applies further entries over damaged ones', async () => {
+  const { path, use, entries } = await makeCheckedState();
+  for (let nth = 0; nth < entries.length; nth += 4) await damageRecord(path, 'd', nth);
+  await use(
+    async (machine) => {
+      await entriesOf(machine);
+      expect([...machine.lostKeys]).not.toEqual([]);
+      applyHistory(machine, LAST + 50);
+      expect(machine.lastApplied).toBe(LAST + 50);
+    },
+    { isSalvaged: true },
+  );
 });
