@@ -47,6 +47,7 @@ const ownNames: ReadonlySet<string> = new Set([
   'peers',
   'recovered',
   'recovery',
+  'scrub',
   'second-cluster',
   'state',
   'superseded',
@@ -74,6 +75,8 @@ export class DataDirectory {
   readonly directory: string;
   /** Its writes wait for space once the node runs. */
   readonly disk: Disk;
+  /** Its writes fail on a full disk. */
+  readonly plainDisk: Disk;
   readonly room: DiskRoom;
   /** The state machine's engines. */
   readonly generations: Generations;
@@ -92,12 +95,19 @@ export class DataDirectory {
     directory: string,
     parts: Pick<
       DataDirectory,
-      'room' | 'generations' | 'damagedStates' | 'isSalvaged' | 'isSeeded' | 'identity'
+      | 'room'
+      | 'plainDisk'
+      | 'generations'
+      | 'damagedStates'
+      | 'isSalvaged'
+      | 'isSeeded'
+      | 'identity'
     >,
   ) {
     this.directory = directory;
     this.disk = parts.room.disk;
     this.room = parts.room;
+    this.plainDisk = parts.plainDisk;
     this.generations = parts.generations;
     this.damagedStates = parts.damagedStates;
     this.isSalvaged = parts.isSalvaged;
@@ -158,7 +168,7 @@ export class DataDirectory {
     const identity = await openIdentity(where, { disk, random, clock });
     // A salvage serves the state that is in place, and must not remove the others.
     const damagedStates = isSalvaged ? [] : await listDamagedStates(directory, disk);
-    const parts = { room, generations, damagedStates, isSalvaged, identity };
+    const parts = { room, plainDisk: deps.disk, generations, damagedStates, isSalvaged, identity };
     return new DataDirectory(directory, { ...parts, isSeeded: await isSeeded(directory, disk) });
   }
 

@@ -24,7 +24,7 @@ import {
   withMetrics,
 } from '../../rpc/index.ts';
 import type { HttpRoutes } from '../../rpc/index.ts';
-import { NodeDisk } from '../../storage/index.ts';
+import { isUnderRepair, NodeDisk } from '../../storage/index.ts';
 import { formatAddress } from '../input/address.ts';
 import type { NodeConfig } from '../config/config.ts';
 import { NodeRecovery } from '../recover/node-recovery.ts';
@@ -50,6 +50,8 @@ export type ComposeDeps = {
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
   /** The node cannot continue; the process must exit with this error. */
   readonly onFatal: (error: unknown) => void;
+  /** See `NodePorts`. */
+  readonly repairs?: { count: number };
   readonly onRenewed?: (renewed: RenewedCredentials) => void;
   readonly onReplicaEnded?: (reason: string) => void;
   /** Aborted if the process is asked to stop during start-up. */
@@ -82,6 +84,9 @@ async function compose(
   opened: OpenResources,
 ): Promise<RunningNode> {
   const { clock, random, logger, onFatal } = deps;
+  const onBug = (error: unknown): void => {
+    if (!isUnderRepair(error)) onFatal(error);
+  };
   const startedAt = clock.monotonic();
   const dataDir = await DataDirectory.open(
     { directory: config.dataDirectory, name: config.name },
@@ -204,11 +209,12 @@ async function compose(
       admin,
       continuousBackup: parts.backup,
       compaction: parts.compaction,
+      scrub: parts.scrub,
       catalog,
       clock,
       callerClock: parts.callerClock,
       isReady: () => parts.replica?.unready === undefined,
-      onBug: onFatal,
+      onBug,
     },
   );
   let httpServer: HttpServer | undefined;
@@ -247,7 +253,7 @@ async function compose(
         });
       },
       onDraining: () => watches.stop(),
-      onBug: onFatal,
+      onBug,
       clock,
     },
   );

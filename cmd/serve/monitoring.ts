@@ -61,6 +61,7 @@ export function startMonitoring(config: NodeConfig, deps: MonitoringDeps): Metri
         raft: node.meters,
         fsync: log.fsyncLatency,
         logBytes: log.sizeBytes,
+        scrub: parts.scrub.progress,
         streams: streams.load,
         queues,
         backupSavedAtMs: parts.audit.backupSavedAtMs,

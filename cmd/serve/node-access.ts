@@ -12,7 +12,7 @@ import type { CatalogReads } from '../../storage/index.ts';
 import { findOutdatedAddresses } from './address-warning.ts';
 import type { NodeConfig } from '../config/config.ts';
 import { clientConnectionsWithin, readDescriptorLimit } from './descriptor-limit.ts';
-import { findOpenPorts, logWarnings } from './node-warnings.ts';
+import { findDamage, findOpenPorts, logWarnings } from './node-warnings.ts';
 import { TokenKeeper } from './token-keeper.ts';
 import type { FileToken } from './token-keeper.ts';
 
@@ -91,6 +91,7 @@ export function startAccess(
     return [
       ...otherClusters.flatMap(({ warning }) => warning ?? []),
       ...open,
+      ...findDamage(parts),
       ...findOutdatedAddresses(config, listed),
     ];
   };

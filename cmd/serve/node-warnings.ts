@@ -56,6 +56,20 @@ export function findOpenPorts(
   return warnings;
 }
 
+export function findDamage(node: {
+  readonly isSalvaged: boolean;
+  readonly scrub: { readonly pendingCount: number };
+}): NodeWarning[] {
+  if (node.isSalvaged) {
+    const message =
+      'the node is being salvaged, and skips damaged data. Run kvorum export, and import into a new cluster';
+    return [{ code: 'SALVAGING', message }];
+  }
+  const { pendingCount } = node.scrub;
+  const message = `damaged records wait for an intact copy: ${pendingCount}. Start the voters that are down`;
+  return pendingCount === 0 ? [] : [{ code: 'RECORDS_DAMAGED', message }];
+}
+
 /** Logs each warning when it appears and when it clears. Returns a function that stops the checks. */
 export function logWarnings(
   find: () => readonly NodeWarning[],

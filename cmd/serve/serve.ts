@@ -1,18 +1,18 @@
 /**
  * Runs one node: starts it, waits for a signal or a fatal error, drains it and returns the exit code. A fatal error
  * exits immediately, which is safe because only durable writes were acknowledged. A corrupt state is the exception: the
- * node is closed, its state is moved aside, and it restarts in the same process. A read replica has nothing worth
- * repairing: it exits, and its next start is a new member.
+ * node is closed, its state is repaired or moved aside, and it restarts in the same process. A read replica
+ * exits instead, and its next start is a new member.
  */
 import { once } from 'node:events';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
-import { DataDirectory } from '../../node/index.ts';
 import type { CorruptionError } from '../../storage/index.ts';
-import { isSalvaging, isStateDamage, NodeDisk } from '../../storage/index.ts';
+import { isSalvaging, isStateDamage, isUnderRepair, NodeDisk } from '../../storage/index.ts';
 import { openNode } from './compose.ts';
 import type { RunningNode } from './compose.ts';
+import { DamageRepairs } from './damage-repairs.ts';
 import type { NodeConfig } from '../config/config.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { exitCodeOfNode, exitCodes } from '../exit-codes.ts';
@@ -43,25 +43,26 @@ export async function serve(config: NodeConfig, deps: ServeDeps): Promise<ExitCo
   const logger = deps.logger.child({ node: config.name });
   if (config.join?.isReplica === true) return await serveReplica(config, { ...deps, logger });
   const disk = new NodeDisk();
-  const where = { directory: config.dataDirectory, name: config.name };
+  const repairs = new DamageRepairs({ clock, random, logger, signal });
   // If the directory is unreadable, opening the node reports why.
-  const isSalvaged = await isSalvaging(where.directory, disk).catch(() => false);
-  let run = new Run(config, { ...deps, logger, isSalvaged });
+  const isSalvaged = await isSalvaging(config.dataDirectory, disk).catch(() => false);
+  let run = new Run(config, { ...deps, logger, isSalvaged, repairs });
   // Any uncaught error is fatal, because it may have interrupted a state change.
   deps.onUncaught((error) => run.onFatal(error));
   // The loop terminates, because the number of repairs is limited.
   for (;;) {
     const result = await run.untilEnd();
     if (typeof result === 'number') return result;
+    if (signal.aborted && isUnderRepair(result)) return exitCodes.done;
     try {
-      await DataDirectory.repair(where, result, { disk, clock, random, logger });
+      await repairs.repair(run.config, result);
     } catch (error) {
       logger.error({ err: error }, 'the node cannot start');
       return exitCodeOfNode(error);
     }
     const current = await withCurrentTokens(run.config, logger);
     if (signal.aborted) return exitCodes.done;
-    run = new Run(current, { ...deps, logger, isSalvaged });
+    run = new Run(current, { ...deps, logger, isSalvaged, repairs });
   }
 }
 
@@ -87,7 +88,7 @@ async function serveReplica(config: NodeConfig, deps: ServeDeps): Promise<ExitCo
   return typeof result === 'number' ? result : exitCodes.otherError;
 }
 
-type RunDeps = ServeDeps & { readonly isSalvaged: boolean };
+type RunDeps = ServeDeps & { readonly isSalvaged: boolean; readonly repairs?: DamageRepairs };
 
 /** One run of the node, from its start until it is stopped, finds its state corrupt, or ends as a replica. */
 class Run {
@@ -95,6 +96,8 @@ class Run {
   readonly #deps: RunDeps;
   readonly #failed = new AbortController();
   #damage: CorruptionError | undefined;
+  /** Ends `waitForCopy`. */
+  #endWait: (() => void) | undefined;
 
   constructor(config: NodeConfig, deps: RunDeps) {
     this.#config = config;
@@ -117,9 +120,13 @@ class Run {
       exit(exitCodeOfNode(error));
     } else if (isSalvaged) {
       logger.error({ err: error }, 'the state is damaged');
-    } else if (this.#damage === undefined) {
+    } else if (
+      this.#damage === undefined ||
+      (isUnderRepair(this.#damage) && !isUnderRepair(error))
+    ) {
       logger.error({ err: error }, 'the state is damaged');
       this.#damage = error;
+      this.#endWait?.();
       this.#failed.abort();
     }
   };
@@ -141,6 +148,7 @@ class Run {
         logger,
         environment: this.#deps.environment,
         onFatal: this.onFatal,
+        ...(this.#deps.repairs && { repairs: this.#deps.repairs }),
         onRenewed: this.#onRenewed,
         onReplicaEnded: this.#onReplicaEnded,
         signal,
@@ -153,8 +161,23 @@ class Run {
     }
     if (!signal.aborted) await once(signal, 'abort');
     if (this.#damage !== undefined) node.stopServing();
+    await this.#waitForCopy();
     const code = await this.#stop(node);
     return this.#damage ?? (this.#failed.signal.aborted ? exitCodes.otherError : code);
+  }
+
+  /** Meanwhile the peer port stays open, because the peers may need this node's copies of other records. */
+  async #waitForCopy(): Promise<void> {
+    const { signal } = this.#deps;
+    if (!isUnderRepair(this.#damage) || signal.aborted) return;
+    const { repair } = this.#damage;
+    const end = (): void => this.#endWait?.();
+    await new Promise<void>((resolve) => {
+      this.#endWait = resolve;
+      signal.addEventListener('abort', end);
+      void repair.then(end);
+    });
+    signal.removeEventListener('abort', end);
   }
 
   /** A leader first transfers leadership, which also gives its successor the whole log. */

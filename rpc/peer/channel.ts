@@ -30,11 +30,15 @@ export const peerMethods = {
   dispatch: '/kvorum.raft.v1.Peer/Dispatch',
   probe: '/kvorum.raft.v1.Peer/Probe',
   fetchSnapshot: '/kvorum.raft.v1.Peer/FetchSnapshot',
+  fetchRecord: '/kvorum.raft.v1.Peer/FetchRecord',
   replica: '/kvorum.raft.v1.Peer/Replica',
   lineage: '/kvorum.raft.v1.Peer/Lineage',
   supersede: '/kvorum.raft.v1.Peer/Supersede',
   resetAdmin: '/kvorum.raft.v1.Peer/ResetAdmin',
 } as const;
+
+/** The peer runs a build that lacks the call. */
+export class UnknownMethodError extends PeerUnreachableError {}
 
 /** Why a stream ended. `refused`: the peer rejected it deliberately, so a prompt retry is useless. */
 export type StreamEnd = { readonly kind: 'refused' | 'lost'; readonly reason: string };
@@ -229,6 +233,8 @@ async function callPeer(
       throw new PeerRefusedError(end.message);
     if (end.kind === 'responded' && end.code === okCode && response !== undefined) return response;
     const reason = controller.signal.aborted || end.message === '' ? 'no response' : end.message;
+    if (end.kind === 'responded' && end.code === grpcCodes.UNIMPLEMENTED)
+      throw new UnknownMethodError(`${address}: ${reason}`);
     throw new PeerUnreachableError(`${address}: ${reason}`);
   } catch (error) {
     if (connection !== undefined || !(error instanceof KvorumError)) throw error;

@@ -4,7 +4,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { KvorumError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { EntryId, Envelope, Location, Membership } from '../../raft/index.ts';
-import type { PeerStarts } from '../../storage/index.ts';
+import type { PeerStarts, RecordCopy } from '../../storage/index.ts';
 import type {
   DispatchHandlers,
   DispatchLink,
@@ -50,6 +50,8 @@ export type LocalCluster = Omit<HandshakeContext, 'nodeId'> & {
   readonly offerSnapshot: OfferSnapshot;
   /** See `SnapshotSharing.share`. If absent, every fetch is rejected. */
   readonly shareSnapshot?: (to: NodeId, minIndex: LogIndex, sink: StreamSink) => SharedSnapshot;
+  /** Reads a stored record for a damaged peer. Undefined rejects the call. */
+  readonly readRecord?: (from: NodeId, key: string) => RecordCopy | undefined;
   /** See `ReplicaKeeper.report`. If absent, every report is rejected. */
   readonly reportReplica?: (report: ReplicaReport) => Promise<ReplicaStanding>;
   /** Connects a peer's queue consumers if this node leads; see `Dispatcher.open`. If absent, all are rejected. */

@@ -76,6 +76,7 @@ export class PeerServer {
       [peerMethods.adopt, unary(async (request) => await service.adopt(request))],
       [peerMethods.join, unary(async (request) => await service.join(request))],
       [peerMethods.replica, unary(async (request) => await service.replica(request))],
+      [peerMethods.fetchRecord, unary((request) => service.fetchRecord(request))],
       [peerMethods.exchange, stream((sink) => service.exchange(sink))],
       [peerMethods.forward, stream((sink) => service.forward(sink))],
       [peerMethods.snapshot, stream((sink) => service.snapshot(sink))],

@@ -5,6 +5,7 @@
  * - Forward: commands for the leader (`forward-client.ts`).
  * - InstallSnapshot: snapshot transfer (`snapshot-client.ts`).
  * - FetchSnapshot, Replica: for read replicas (`snapshot-fetch.ts`, `join.ts`).
+ * - FetchRecord: a copy of a damaged record (`record-fetch.ts`).
  * - Dispatch: queue consumers (`dispatch-client.ts`).
  * - Probe: round trips and locations (`round-trips.ts`).
  *
@@ -33,6 +34,7 @@ import { peerMessageBytesMax } from './channel.ts';
 import { PeerProtocolError, PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
 import { decodeExchange, decodeWire, fromU64 } from './codec/raft-codec.ts';
 import { decodeFetchRequest, decodeSnapshotRequest } from './codec/snapshot-codec.ts';
+import { recordRequestBytesMax, serveRecord } from './record-fetch.ts';
 import { decodeProbe } from './round-trips.ts';
 import { SnapshotSession } from './snapshot-service.ts';
 import type {
@@ -121,6 +123,11 @@ export class PeerService {
     const standing = await this.#requireCluster().reportReplica?.(decodeReplicaReport(bytes));
     if (standing === undefined) throw new PeerUnreachableError('this node serves no replicas');
     return encodeReplicaStanding(standing);
+  }
+
+  fetchRecord(bytes: Uint8Array): Uint8Array {
+    requireSize(bytes, recordRequestBytesMax);
+    return serveRecord(bytes, this.#requireCluster());
   }
 
   /** Opens a stream of Raft messages from one peer. */

@@ -94,6 +94,18 @@ export class SimEngine implements Engine {
     await this.#memory.write(batch);
   }
 
+  /** Flips a bit in a replicated record, without the engine noticing. Both draws are in [0, 1). Returns false if there is none. */
+  rot(which: number, where: number): boolean {
+    const records = [...this.#contents.current].filter(([key]) => /^[bdeqst]/.test(key));
+    const [key, value] = records[Math.floor(which * records.length)] ?? [];
+    if (key === undefined || value === undefined) return false;
+    const bytes = Buffer.from(value, 'latin1');
+    const bit = Math.floor(where * 8 * bytes.length);
+    bytes.writeUInt8(bytes.readUInt8(bit >>> 3) ^ (1 << (bit & 7)), bit >>> 3);
+    this.#contents.current = new Map(this.#contents.current).set(key, bytes.toString('latin1'));
+    return true;
+  }
+
   async close(): Promise<void> {
     await this.#memory.close();
     await this.#log.close();

@@ -73,6 +73,10 @@ export const diskFaults: readonly FaultKind[] = [
       const host = victim(context);
       const cold = damageableFiles(context, host);
       if (cold.length === 0) return undefined;
+      if (chance(random, 0.7) && cluster.processOn(host.number)?.rotRecord(random) === true) {
+        cluster.noteDamage(host);
+        return `${host.name}: a bit of a record flips`;
+      }
       const path = pick(random, cold);
       const bits = (host.disk.contents(path)?.length ?? 0) * 8;
       host.disk.flipBit(path, Math.floor(random.next() * bits));

@@ -124,6 +124,7 @@ export class NodeProcess {
   /** The node accepts no new clients while it shuts down. */
   isClosing = false;
   readonly #parts: NodeParts;
+  readonly #dataDir: DataDirectory;
   readonly #peerSide: PeerSide;
   readonly #clock: Clock;
   readonly #deps: NodeProcessDeps;
@@ -190,6 +191,7 @@ export class NodeProcess {
     this.backup = parts.backup;
     this.receive = parts.receive;
     this.#parts = parts;
+    this.#dataDir = dataDir;
     this.#peerSide = peerSide;
     this.#clock = clock;
     this.#deps = deps;
@@ -234,6 +236,13 @@ export class NodeProcess {
     if (method === peerMethods.replica) {
       return acceptCall(side, async (bytes) => await service.replica(bytes), onFatal);
     }
+    if (method === peerMethods.fetchRecord) {
+      return acceptCall(
+        side,
+        async (bytes) => await Promise.resolve(service.fetchRecord(bytes)),
+        onFatal,
+      );
+    }
     if (method === peerMethods.fetchSnapshot) {
       if (this.leadership().role !== 'leader') this.tally.neighborSnapshots += 1;
       return acceptStream(side, (sink) => service.fetchSnapshot(sink), onFatal);
@@ -253,6 +262,15 @@ export class NodeProcess {
       },
       onFatal,
     );
+  }
+
+  /** Damages one record that has a checksum, and starts a scrub. Returns false if there is none. */
+  rotRecord(random: Random): boolean {
+    const { engine } = this.#dataDir.generations;
+    if (this.isClosing || this.stateMachine.format !== 'checked' || !(engine instanceof SimEngine))
+      return false;
+    this.#deps.host.enter(0, () => this.#parts.scrub.request());
+    return engine.rot(random.next(), random.next());
   }
 
   /** As the node last measured it. */

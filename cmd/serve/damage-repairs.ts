@@ -1,0 +1,52 @@
+/** Prepares the next run of a node whose last one ended on damage. */
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { Random } from '../../base/random.ts';
+import { OpenResources, repairState } from '../../node/index.ts';
+import { networkDialer } from '../../rpc/index.ts';
+import { isUnderRepair, NodeDisk } from '../../storage/index.ts';
+import type { CorruptionError } from '../../storage/index.ts';
+import type { NodeConfig } from '../config/config.ts';
+import { startPeerSecurity } from './node-credentials.ts';
+
+/** Restarts on the same state per day. After that it is rebuilt, which has a limit of its own. */
+const restartsMax = 20;
+const dayMs = 24 * 60 * 60 * 1000;
+
+type Deps = {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+};
+
+export class DamageRepairs {
+  /** The records and blocks that this process has repaired. */
+  count = 0;
+  readonly #deps: Deps;
+  #restartedAt: readonly number[] = [];
+
+  constructor(deps: Deps) {
+    this.#deps = deps;
+  }
+
+  /** Rejects if the node cannot run again. */
+  async repair(config: NodeConfig, damage: CorruptionError): Promise<void> {
+    const { clock, logger } = this.#deps;
+    const now = clock.monotonic();
+    this.#restartedAt = [...this.#restartedAt.filter((at) => now - at < dayMs), now];
+    const mayRestore = this.#restartedAt.length <= restartsMax;
+    if (mayRestore && isUnderRepair(damage) && (await damage.repair)) return;
+    const opened = new OpenResources();
+    try {
+      const { callPeer } = networkDialer(
+        startPeerSecurity(config, { clock, logger, opened, onRenewed: undefined }),
+        { clock, logger },
+      );
+      const options = { directory: config.dataDirectory, name: config.name, damage, mayRestore };
+      this.count += await repairState(options, { ...this.#deps, disk: new NodeDisk(), callPeer });
+    } finally {
+      await opened.close();
+    }
+  }
+}

@@ -1,0 +1,97 @@
+/** The background work that finds damage in a running node, and repairs its records from the other voters. */
+import type { ScrubPort } from '../api/index.ts';
+import type { ClusterId } from '../base/brand.ts';
+import type { Scheduler } from '../base/scheduler.ts';
+import type { Membership, RaftNode } from '../raft/index.ts';
+import { fetchRecord } from '../rpc/index.ts';
+import type { LocalCluster } from '../rpc/index.ts';
+import { otherVoters, RecordRepair, Scrub } from '../storage/index.ts';
+import type { OpenStores } from '../storage/index.ts';
+import type { NodePorts } from './ports.ts';
+
+type Parts = {
+  readonly clusterId: ClusterId;
+  readonly stores: OpenStores;
+  readonly scheduler: Scheduler;
+  readonly node: Pick<RaftNode<unknown>, 'isFenced'>;
+  readonly lacksState: () => boolean;
+  readonly membership: () => Membership;
+};
+
+export function startDamageCare(
+  {
+    dataDir,
+    dialer: { callPeer },
+    clock,
+    logger,
+    opened,
+    onFatal,
+    repairs = { count: 0 },
+  }: NodePorts,
+  { clusterId, stores: { log, stateMachine }, scheduler, node, lacksState, membership }: Parts,
+): { readonly scrub: ScrubPort; readonly readRecord: NonNullable<LocalCluster['readRecord']> } {
+  const { directory, generations, isSalvaged } = dataDir;
+  const { nodeId } = dataDir.identity;
+  const engine = (): typeof generations.engine => generations.engine;
+  const scrub = new Scrub({
+    directory,
+    log,
+    engine,
+    checkRecords: (chunkBytes, cursor) => stateMachine.checkRecords(chunkBytes, cursor),
+    disk: dataDir.plainDisk,
+    clock,
+    logger,
+  });
+  const task = isSalvaged ? undefined : scheduler.start(scrub);
+  const request = (): void => {
+    scrub.request();
+    task?.wake();
+  };
+  const repair = new RecordRepair({
+    engine,
+    replace: async (...record) => await stateMachine.replaceRecord(...record),
+    fetch: (key) =>
+      otherVoters(membership(), nodeId).map(
+        async (address) =>
+          await fetchRecord({ address, clusterId, nodeId, key }, { callPeer, clock }),
+      ),
+    clock,
+    logger,
+    // The damage may reach further, and hide records.
+    onFound: request,
+    onRepaired: () => void (repairs.count += 1),
+    onFatal,
+  });
+  stateMachine.repairs.begin = (key, stored) =>
+    isSalvaged || otherVoters(membership(), nodeId).length === 0
+      ? undefined
+      : repair.begin(key, stored);
+  opened.add(async () => {
+    repair.close();
+    await task?.stop();
+    await scrub.close();
+  });
+  return {
+    scrub: {
+      request,
+      get progress() {
+        const { isRunning, ...status } = scrub.status;
+        const lostKeys = [...stateMachine.lostKeys].map((key) => Buffer.from(key, 'latin1'));
+        return {
+          ...status,
+          isRunning: isRunning && !isSalvaged,
+          repairedCount: repairs.count,
+          lostKeys,
+        };
+      },
+      get pendingCount() {
+        return repair.pendingCount;
+      },
+    },
+    readRecord: (from, key) => {
+      if (isSalvaged || !membership().members.has(from)) return undefined;
+      const isHealthy = repair.pendingCount === 0 && !lacksState() && !node.isFenced;
+      return { ...repair.read(key), isHealthy };
+    },
+  };
+}

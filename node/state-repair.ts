@@ -1,0 +1,75 @@
+/** What a node does about damage between two runs: it restores its tables, or waits for a better state (S-15). */
+import { pause } from '../base/clock.ts';
+import { fetchRecord } from '../rpc/index.ts';
+import type { CallPeer } from '../rpc/index.ts';
+import {
+  findRebuildSources,
+  isSalvaging,
+  lockDirectory,
+  repairTables,
+  UnrepairableError,
+} from '../storage/index.ts';
+import type { CorruptionError, RecordCopy } from '../storage/index.ts';
+import { DataDirectory } from './data-directory.ts';
+import type { DataDirectoryDeps } from './data-directory.ts';
+import { leaderlessMsMax } from './rebuild.ts';
+
+const retryMs = 1000;
+
+type Options = {
+  readonly directory: string;
+  readonly name: string;
+  readonly damage: CorruptionError;
+  /** False if repairs in place keep failing to last. */
+  readonly mayRestore: boolean;
+};
+
+type Deps = Omit<DataDirectoryDeps, 'opened'> & {
+  readonly callPeer: CallPeer;
+  readonly signal: AbortSignal;
+};
+
+/**
+ * Returns the number of restored blocks; 0 if the state was set aside or `signal` aborted. The node must be closed.
+ * Rejects with `UnrepairableError`, leaving the state in place.
+ */
+export async function repairState(options: Options, deps: Deps): Promise<number> {
+  const { directory, name, damage } = options;
+  if (!(await isSalvaging(directory, deps.disk))) {
+    const unlock = await lockDirectory(directory, deps.disk);
+    const count = await restoreOrWait(options, deps).finally(unlock);
+    if (count > 0 || deps.signal.aborted) return count;
+  }
+  await DataDirectory.repair({ directory, name }, damage, deps);
+  return 0;
+}
+
+async function restoreOrWait(options: Options, deps: Deps): Promise<number> {
+  const { clock, logger, signal } = deps;
+  const sources = await findRebuildSources(options, deps);
+  if (sources === undefined) return 0;
+  const { clusterId, nodeId, voters, isLogWhole } = sources;
+  const ask = async (key: string): Promise<readonly (RecordCopy | undefined)[]> =>
+    await Promise.all(
+      voters.map(async (address) => await fetchRecord({ address, clusterId, nodeId, key }, deps)),
+    );
+  const copiesOf = async (key: string): Promise<readonly string[]> =>
+    (await ask(key)).flatMap((copy) => copy?.stored ?? []);
+  const restore = async (): Promise<number> =>
+    options.mayRestore ? await repairTables(options.directory, { ...deps, copiesOf }) : 0;
+  const isBetterAtHand = async (): Promise<boolean> =>
+    (await ask('')).some((copy) => copy?.isHealthy === true);
+
+  const count = await restore();
+  if (count > 0 || isLogWhole || voters.length === 0 || (await isBetterAtHand())) return count;
+  logger.error({ err: options.damage }, 'keeping the damaged state until a peer has a better one');
+  for (const endsAt = clock.monotonic() + leaderlessMsMax; clock.monotonic() < endsAt;) {
+    await pause(clock, retryMs);
+    if (signal.aborted) return 0;
+    if (await isBetterAtHand()) return await restore();
+  }
+  throw new UnrepairableError(
+    `${options.damage.message.replace(/\.$/, '')}. For ${leaderlessMsMax / 60_000} minutes no other voter had an intact state, so this ` +
+      'one is left in place; see "The state is damaged" in docs/operations/runbook.md.',
+  );
+}
