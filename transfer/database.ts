@@ -17,11 +17,21 @@ import type { Entry, Message, Notes, Pages } from './item.ts';
 /** Messages are read right after the list has begun, and this many bytes of them may wait for its end. */
 const earlyMessageBytesMax = 16 * 1024 * 1024;
 const messageOverheadBytes = 256;
+const statusTimeoutMs = 3000;
 
 export type Database = {
   readonly kv: Pick<KvorumClient, 'read' | 'list' | 'atomic' | 'blobs'>;
   readonly queues: Pick<QueueClient, 'stats' | 'pages'>;
-  close(): void;
+  /** Default: strong reads. */
+  readonly reads?: { readonly consistency: 'eventual' };
+  /** Default: every blob is read. */
+  readonly keepsBlob?: (key: Uint8Array) => Promise<boolean>;
+  /** Asks the first endpoint whether it is being salvaged, and for the storage keys of its damaged records. */
+  readonly salvage?: {
+    readonly isOn: () => Promise<boolean>;
+    readonly lostKeys: () => Promise<readonly Uint8Array[]>;
+  };
+  readonly close: () => void;
 };
 
 export function openDatabase(
@@ -34,7 +44,17 @@ export function openDatabase(
     kv.close();
     admin.close();
   };
-  return { kv, queues: new QueueClient(options, { admin, clock, pin }), close };
+  const [endpoint = ''] = options.endpoints;
+  const salvage: Database['salvage'] = {
+    isOn: async () => {
+      // If the node is down, the reads try the others or report it.
+      const timeoutMs = Math.min(options.timeoutMs, statusTimeoutMs);
+      const status = await kv.status(endpoint, { timeoutMs }).catch(() => undefined);
+      return status?.warnings?.some(({ code }) => code === 'SALVAGING') === true;
+    },
+    lostKeys: async () => (await admin.scrub(endpoint, { start: false })).lostKeys,
+  };
+  return { kv, salvage, queues: new QueueClient(options, { admin, clock, pin }), close };
 }
 
 /** Yields the entries under `prefix`, then the messages. `notes` learns of anything that is not from one snapshot. */
@@ -43,7 +63,7 @@ export async function* readDatabase(database: Database, prefix: Uint8Array, note
   const early: (readonly Message[])[] = [];
   let snapshot: string | undefined;
   const checkMessages = async (): Promise<void> => {
-    if (stampOf(await database.kv.read([])) === snapshot) return;
+    if (stampOf(await database.kv.read([], database.reads)) === snapshot) return;
     notes.add(
       'the cluster was written to meanwhile, so the messages may be from a later state than the entries',
     );
@@ -72,12 +92,12 @@ function stampOf({ readAt }: Pick<ListPage, 'readAt'>): string {
 }
 
 /** A node ends a list that takes too long, and may fail. This goes on as long as each attempt makes progress. */
-async function* list({ kv }: Database, prefix: Uint8Array): AsyncGenerator<ListPage> {
+async function* list({ kv, reads }: Database, prefix: Uint8Array): AsyncGenerator<ListPage> {
   for (let cursor = ''; ;) {
     const from = cursor;
     try {
       for await (const page of kv.list(
-        { prefix, cursor, withExpiry: true },
+        { prefix, cursor, withExpiry: true, ...reads },
         { timeoutOf: 'page' },
       )) {
         yield page;
@@ -115,7 +135,8 @@ async function* entriesOf(database: Database, page: ListPage, notes: Notes): Pag
 }
 
 async function* readBlob(database: Database, listed: Entry, notes: Notes): Pages {
-  const parts = database.kv.blobs.read(listed.key);
+  if ((await database.keepsBlob?.(listed.key)) === false) return;
+  const parts = database.kv.blobs.read(listed.key, database.reads);
   let first;
   try {
     first = await parts.next();

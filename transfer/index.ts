@@ -14,6 +14,7 @@ export { TransferError } from './errors.ts';
 export { importItems } from './import/import.ts';
 export type { ImportCounts } from './import/marker.ts';
 export type { Format, Item } from './item.ts';
+export { readIntact } from './salvage.ts';
 export { Scratch } from './scratch.ts';
 export { openFile, openStream, openUrl } from './source.ts';
 export type { Source } from './source.ts';

@@ -3,7 +3,7 @@ import {
   formatOfName,
   isBlobPart,
   isReplaceable,
-  readDatabase,
+  readIntact,
   writeFile,
   writeStream,
 } from '../../../transfer/index.ts';
@@ -41,7 +41,7 @@ export async function runExport(given: string, raw: RawExport, deps: TransferDep
     }
     const counts = { entries: 0, messages: 0 };
     const pages = async function* (): AsyncGenerator<readonly Item[]> {
-      for await (const page of readDatabase(database, prefix, notes)) {
+      for await (const page of readIntact(database, prefix, notes)) {
         for (const item of page) {
           if (item.kind === 'message') counts.messages += 1;
           else if (!isBlobPart(item.key)) counts.entries += 1;
