@@ -74,6 +74,24 @@ export type CompactionStatus = {
   readonly lacksSpace: boolean;
 };
 
+/** See `ScrubResponse` in admin.proto. */
+export type ScrubStatus = {
+  readonly isRunning: boolean;
+  readonly completedAtMs: number;
+  readonly checkedBytes: number;
+  readonly damagedCount: number;
+  readonly repairedCount: number;
+  readonly lostKeys: readonly Uint8Array[];
+};
+
+export interface ScrubPort {
+  /** Starts a pass without pauses, unless one is running. */
+  request(): void;
+  readonly progress: ScrubStatus;
+  /** The damaged records that wait for a copy now. */
+  readonly pendingCount: number;
+}
+
 export interface CompactionPort {
   /** Starts a compaction of this node's state, unless one is running. */
   request(): void;

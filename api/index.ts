@@ -17,6 +17,8 @@ export type {
   ClusterMembers,
   CompactionPort,
   CompactionStatus,
+  ScrubPort,
+  ScrubStatus,
   TokenRequest,
 } from './admin.ts';
 export type {

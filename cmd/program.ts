@@ -18,6 +18,7 @@ import { clusterCommand, membersCommand } from './cli/cluster/cluster-commands.t
 import type { RunWithCluster } from './cli/cluster/cluster-changes.ts';
 import type { CommandIo } from './cli/command-io.ts';
 import { compactCommand } from './cli/compact.ts';
+import { scrubCommand } from './cli/scrub.ts';
 import { doctorCommand } from './cli/doctor.ts';
 import { BrokenPipeError, describeFailure, InterruptedError, UsageError } from './cli/errors.ts';
 import type { Change } from './cli/errors.ts';
@@ -292,6 +293,7 @@ class ProgramRun {
       membersCommand(runWithCluster),
       clusterCommand(runWithCluster).addCommand(recoverCommand(this.#offlineContext)),
       compactCommand(runWithCluster),
+      scrubCommand(runWithCluster),
     ];
   }
 

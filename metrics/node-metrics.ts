@@ -34,6 +34,16 @@ const storageMetrics: readonly Definition[] = [
     '1 if the free space is below the reserve.',
     ({ status }) => status.diskRoom?.isLow,
   ),
+  gauge(
+    'kvorum_scrub_completed_timestamp_seconds',
+    'When the last scrub that left no damage ended; 0 if none has.',
+    ({ scrub }) => seconds(scrub.completedAtMs),
+  ),
+  counter(
+    'kvorum_repaired_records_total',
+    'Damaged records and table blocks that were repaired in place.',
+    ({ scrub }) => scrub.repairedCount,
+  ),
 ];
 
 function perQueue(

@@ -12,6 +12,7 @@ export type NodeSample = {
   readonly raft: RaftMeters;
   readonly fsync: Histogram;
   readonly logBytes: number;
+  readonly scrub: { readonly completedAtMs: number; readonly repairedCount: number };
   readonly streams: Readonly<Record<'watches' | 'changeFeeds' | 'consumers' | 'claims', number>>;
   /** Undefined unless the node leads. */
   readonly queues: SurveyedQueues | undefined;

@@ -18,3 +18,4 @@ export type { Source } from './recover/ranking.ts';
 export { reseedFrom } from './recover/reseed.ts';
 export { inspectSurvivor, lockSurvivor } from './recover/survivor.ts';
 export type { Survivor } from './recover/survivor.ts';
+export { repairState } from './state-repair.ts';

@@ -6,7 +6,7 @@ import { invariant } from '../base/invariant.ts';
 import { Scheduler } from '../base/scheduler.ts';
 import { defaultCoreConfig, locationOf, transferBeforeShutdown, RaftNode } from '../raft/index.ts';
 import type { CoreConfig, Envelope } from '../raft/index.ts';
-import type { CompactionPort, NodeStatus } from '../api/index.ts';
+import type { CompactionPort, NodeStatus, ScrubPort } from '../api/index.ts';
 import type { LocalCluster, PeerIdentity } from '../rpc/index.ts';
 import {
   connectDispatch,
@@ -38,13 +38,14 @@ import { NodeStreams } from './streams.ts';
 import type { Applied, OpenStores } from '../storage/index.ts';
 import {
   entryChecksum,
+  isUnderRepair,
   logDirectory,
   openStores,
-  Scrub,
   startSweepers,
   stateMachineDefaults,
   WrongOwnerError,
 } from '../storage/index.ts';
+import { startDamageCare } from './damage-care.ts';
 import { startDiskCare } from './disk-care.ts';
 import { DiskUsage } from './disk-usage.ts';
 import { enterCluster, membershipCodec } from './bootstrap.ts';
@@ -71,6 +72,8 @@ export type NodeParts = {
   readonly events: RecentEvents;
   readonly backup: ContinuousBackup;
   readonly compaction: CompactionPort;
+  readonly scrub: ScrubPort;
+  readonly isSalvaged: boolean;
   /** Present on a read replica: why it should get no clients now. */
   readonly replica: { readonly unready: string | undefined } | undefined;
   /** Asks the node at a peer address for its identity. */
@@ -185,7 +188,9 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     membershipCodec,
     addressOf,
     dialPeer,
-    onDamage: onFatal,
+    onDamage: (error) => {
+      if (!isUnderRepair(error)) onFatal(error);
+    },
   });
   const connectPeers = (): void => {
     transport.setPeers(roster.peers);
@@ -259,6 +264,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     stateMachine,
     node: () => node,
     isEmbedded: settings.isEmbedded,
+    isSalvaged: dataDir.isSalvaged,
     connect: (leader, handlers) =>
       connectDispatch({ self: peerIdentity, leader }, handlers, { clock, addressOf, dialPeer }),
     onDelivery: (delivery) => observer?.onDelivery(delivery, stateMachine.lastApplied),
@@ -392,22 +398,20 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     cutLogs: async () => await cutLogs(settings, { ...stores, room, node }),
     onAlarm: (isLow) => node.onDiskSpace(isLow),
   });
-  const scrub = Scrub.start({
-    log,
-    engine: () => dataDir.generations.engine,
-    checkRecords: (chunkBytes) => stateMachine.checkRecords(chunkBytes),
-    disk: dataDir.disk,
-    clock,
-    random,
-    logger,
-    onFatal,
+  const { scrub, readRecord } = startDamageCare(ports, {
+    clusterId,
+    stores,
+    scheduler,
+    node,
+    lacksState: () => gateway.lacksState,
+    membership: () => roster.latest,
   });
-  opened.add(async () => await scrub.close());
   const sweepers = startSweepers(stateMachine, {
     clock,
     scheduler,
     budget: () => room.budget,
-    leaderTerm: () => node.leaderTerm,
+    // A salvage removes nothing, and a sweep could not get past a damaged record.
+    leaderTerm: () => (dataDir.isSalvaged ? undefined : node.leaderTerm),
     propose: (term, command, settle) => node.proposeInternal(term, command, settle),
   });
   opened.add(settings.isEmbedded === true ? sweepers.finish : sweepers.stop);
@@ -439,6 +443,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     watchWrite: (write) => node.watchWrite(write),
     offerSnapshot: replica?.offerSnapshot ?? (async (offer) => await node.offerSnapshot(offer)),
     shareSnapshot: (to, minIndex, sink) => sharing.share(to, minIndex, sink),
+    readRecord,
     reportReplica: async (report) => await replicas.report(report),
     join: async (request) => {
       const joining = replicas.prepareJoin(request).then(async () => await admin.join(request));
@@ -466,6 +471,8 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     events,
     backup,
     compaction: diskCare.compaction,
+    scrub,
+    isSalvaged: dataDir.isSalvaged,
     replica: replica?.lifecycle,
     hello,
     receive,

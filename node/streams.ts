@@ -15,6 +15,7 @@ export type NodeStreamsDeps = {
   readonly stateMachine: KvStateMachine;
   /** Lazy, because the Raft node is started after these streams are built. */
   readonly node: () => Pick<RaftNode<Applied>, 'leadership' | 'leaderTerm' | 'proposeInternal'>;
+  readonly isSalvaged?: boolean;
   readonly isEmbedded?: boolean | undefined;
   /** Opens a stream to the dispatcher of another node. */
   readonly connect: QueueHubDeps['connect'];
@@ -59,6 +60,7 @@ export class NodeStreams {
       gateway,
       hub: this.#queueHub,
       slots: () => catalog().slots,
+      isSalvaged: deps.isSalvaged,
       findMessage: (delivery) => {
         onDelivery?.(delivery);
         return stateMachine.findMessage(delivery);

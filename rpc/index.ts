@@ -52,6 +52,7 @@ export { PeerServer } from './peer/server.ts';
 export { PeerService } from './peer/service.ts';
 export type { ClusterDecision, LocalCluster, StreamSink } from './peer/ports.ts';
 export { SnapshotClient } from './peer/snapshot-client.ts';
+export { fetchRecord } from './peer/record-fetch.ts';
 export { fetchSnapshot } from './peer/snapshot-fetch.ts';
 export type { FetchOutcome, FetchRequest } from './peer/snapshot-fetch.ts';
 export { SnapshotSharing } from './peer/snapshot-sharing.ts';

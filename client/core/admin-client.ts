@@ -14,6 +14,7 @@ import type {
   CompactionStatus,
   PlacementRequest,
   PlacementResult,
+  ScrubStatus,
 } from '../../api/index.ts';
 import { locateMember } from '../../net/index.ts';
 import {
@@ -21,11 +22,13 @@ import {
   decodeCompactResponse,
   decodeMembersResponse,
   decodePlacementResponse,
+  decodeScrubResponse,
   decodeTransferResponse,
   encodeChangeRequest,
   encodeCompactRequest,
   encodeMembersRequest,
   encodePlacementRequest,
+  encodeScrubRequest,
   encodeTransferRequest,
 } from './codec/admin-codec.ts';
 import {
@@ -104,12 +107,25 @@ export class AdminClient {
     address: string,
     { start }: { readonly start: boolean },
   ): Promise<CompactionStatus> {
+    const call = { path: '/kvorum.admin.v1.Admin/Compact', request: encodeCompactRequest(start) };
+    return decodeCompactResponse(await this.#callMember(address, call));
+  }
+
+  /** Like `compact`, for the scrub. */
+  async scrub(address: string, { start }: { readonly start: boolean }): Promise<ScrubStatus> {
+    const call = { path: '/kvorum.admin.v1.Admin/Scrub', request: encodeScrubRequest(start) };
+    return decodeScrubResponse(await this.#callMember(address, call));
+  }
+
+  async #callMember(
+    address: string,
+    call: { readonly path: string; readonly request: Uint8Array },
+  ): Promise<Uint8Array> {
     const places = { namedBy: this.#leader ?? this.#endpoint(), endpoints: this.#endpoints };
     const deadline = asMonotonicMs(this.#clock.monotonic() + this.#timeoutMs);
-    const call = { path: '/kvorum.admin.v1.Admin/Compact', request: encodeCompactRequest(start) };
     const result = await this.#attempt(locateMember(address, places), deadline, call);
     if (result instanceof KvorumCallError) throw result;
-    return decodeCompactResponse(result.response);
+    return result.response;
   }
 
   /** Makes a unary call, and retries it while `mayRetry` allows and time remains. */

@@ -19,6 +19,7 @@ import type {
   ChangeRequest,
   ClusterMembers,
   CompactionStatus,
+  ScrubStatus,
   NodeStatus,
   PlacementRequest,
   PlacementResult,
@@ -127,6 +128,8 @@ export interface AdminCalls {
   transferLeadership(target: string | undefined): Promise<NodeId>;
   /** Starts or polls a compaction. Unlike the others, it goes to the member that advertises `address`. */
   compact(address: string, options: { readonly start: boolean }): Promise<CompactionStatus>;
+  /** Like `compact`, for the scrub. */
+  scrub(address: string, options: { readonly start: boolean }): Promise<ScrubStatus>;
 }
 
 /** Database and token calls. Any node serves them, and all are safe to retry. */

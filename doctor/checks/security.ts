@@ -36,6 +36,8 @@ const ratings: ReadonlyMap<string, Rating> = new Map<string, Rating>([
   ],
   ['OLD_MEMBER', { ...secondCluster, runbook: 'an-old-member-runs' }],
   ['SECOND_CLUSTER', { ...secondCluster, runbook: 'the-first-node-comes-back-empty' }],
+  ['RECORDS_DAMAGED', { severity: 'warning', command: null, runbook: 'the-state-is-damaged' }],
+  ['SALVAGING', { severity: 'warning', command: null, runbook: 'salvage-the-last-copy' }],
   ['ADDRESS_OUTDATED', { severity: 'warning', command: null, runbook: 'move-a-node' }],
 ]);
 /** For a warning of a later version. */

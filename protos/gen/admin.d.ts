@@ -2167,6 +2167,112 @@ export namespace kvorum {
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.CompactResponse;
             }
 
+            /** Properties of a ScrubRequest. */
+            interface IScrubRequest {
+
+                /** ScrubRequest start */
+                start?: (boolean|null);
+            }
+
+            /** Represents a ScrubRequest. */
+            class ScrubRequest implements IScrubRequest {
+
+                /**
+                 * Constructs a new ScrubRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.IScrubRequest);
+
+                /** ScrubRequest start. */
+                public start: boolean;
+
+                /**
+                 * Encodes the specified ScrubRequest message. Does not implicitly {@link kvorum.admin.v1.ScrubRequest.verify|verify} messages.
+                 * @param message ScrubRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.IScrubRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ScrubRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ScrubRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.ScrubRequest;
+            }
+
+            /** Properties of a ScrubResponse. */
+            interface IScrubResponse {
+
+                /** ScrubResponse running */
+                running?: (boolean|null);
+
+                /** ScrubResponse completedAtMs */
+                completedAtMs?: (number|null);
+
+                /** ScrubResponse checkedBytes */
+                checkedBytes?: (number|null);
+
+                /** ScrubResponse damagedCount */
+                damagedCount?: (number|null);
+
+                /** ScrubResponse repairedCount */
+                repairedCount?: (number|null);
+
+                /** ScrubResponse lostKeys */
+                lostKeys?: (Uint8Array[]|null);
+            }
+
+            /** Represents a ScrubResponse. */
+            class ScrubResponse implements IScrubResponse {
+
+                /**
+                 * Constructs a new ScrubResponse.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.admin.v1.IScrubResponse);
+
+                /** ScrubResponse running. */
+                public running: boolean;
+
+                /** ScrubResponse completedAtMs. */
+                public completedAtMs: number;
+
+                /** ScrubResponse checkedBytes. */
+                public checkedBytes: number;
+
+                /** ScrubResponse damagedCount. */
+                public damagedCount: number;
+
+                /** ScrubResponse repairedCount. */
+                public repairedCount: number;
+
+                /** ScrubResponse lostKeys. */
+                public lostKeys: Uint8Array[];
+
+                /**
+                 * Encodes the specified ScrubResponse message. Does not implicitly {@link kvorum.admin.v1.ScrubResponse.verify|verify} messages.
+                 * @param message ScrubResponse message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.admin.v1.IScrubResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ScrubResponse message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ScrubResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.admin.v1.ScrubResponse;
+            }
+
             /** Properties of a Divergence. */
             interface IDivergence {
 

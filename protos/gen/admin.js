@@ -5971,6 +5971,299 @@ export const kvorum = $root.kvorum = (() => {
                 return CompactResponse;
             })();
 
+            v1.ScrubRequest = (function() {
+
+                /**
+                 * Properties of a ScrubRequest.
+                 * @memberof kvorum.admin.v1
+                 * @interface IScrubRequest
+                 * @property {boolean|null} [start] ScrubRequest start
+                 */
+
+                /**
+                 * Constructs a new ScrubRequest.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a ScrubRequest.
+                 * @implements IScrubRequest
+                 * @constructor
+                 * @param {kvorum.admin.v1.IScrubRequest=} [properties] Properties to set
+                 */
+                function ScrubRequest(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ScrubRequest start.
+                 * @member {boolean} start
+                 * @memberof kvorum.admin.v1.ScrubRequest
+                 * @instance
+                 */
+                ScrubRequest.prototype.start = false;
+
+                /**
+                 * Encodes the specified ScrubRequest message. Does not implicitly {@link kvorum.admin.v1.ScrubRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.ScrubRequest
+                 * @static
+                 * @param {kvorum.admin.v1.IScrubRequest} message ScrubRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ScrubRequest.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.start != null && Object.hasOwnProperty.call(message, "start"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).bool(message.start);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ScrubRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.ScrubRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.ScrubRequest} ScrubRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ScrubRequest.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.ScrubRequest();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.start = reader.bool();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ScrubRequest;
+            })();
+
+            v1.ScrubResponse = (function() {
+
+                /**
+                 * Properties of a ScrubResponse.
+                 * @memberof kvorum.admin.v1
+                 * @interface IScrubResponse
+                 * @property {boolean|null} [running] ScrubResponse running
+                 * @property {number|null} [completedAtMs] ScrubResponse completedAtMs
+                 * @property {number|null} [checkedBytes] ScrubResponse checkedBytes
+                 * @property {number|null} [damagedCount] ScrubResponse damagedCount
+                 * @property {number|null} [repairedCount] ScrubResponse repairedCount
+                 * @property {Array.<Uint8Array>|null} [lostKeys] ScrubResponse lostKeys
+                 */
+
+                /**
+                 * Constructs a new ScrubResponse.
+                 * @memberof kvorum.admin.v1
+                 * @classdesc Represents a ScrubResponse.
+                 * @implements IScrubResponse
+                 * @constructor
+                 * @param {kvorum.admin.v1.IScrubResponse=} [properties] Properties to set
+                 */
+                function ScrubResponse(properties) {
+                    this.lostKeys = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ScrubResponse running.
+                 * @member {boolean} running
+                 * @memberof kvorum.admin.v1.ScrubResponse
+                 * @instance
+                 */
+                ScrubResponse.prototype.running = false;
+
+                /**
+                 * ScrubResponse completedAtMs.
+                 * @member {number} completedAtMs
+                 * @memberof kvorum.admin.v1.ScrubResponse
+                 * @instance
+                 */
+                ScrubResponse.prototype.completedAtMs = 0;
+
+                /**
+                 * ScrubResponse checkedBytes.
+                 * @member {number} checkedBytes
+                 * @memberof kvorum.admin.v1.ScrubResponse
+                 * @instance
+                 */
+                ScrubResponse.prototype.checkedBytes = 0;
+
+                /**
+                 * ScrubResponse damagedCount.
+                 * @member {number} damagedCount
+                 * @memberof kvorum.admin.v1.ScrubResponse
+                 * @instance
+                 */
+                ScrubResponse.prototype.damagedCount = 0;
+
+                /**
+                 * ScrubResponse repairedCount.
+                 * @member {number} repairedCount
+                 * @memberof kvorum.admin.v1.ScrubResponse
+                 * @instance
+                 */
+                ScrubResponse.prototype.repairedCount = 0;
+
+                /**
+                 * ScrubResponse lostKeys.
+                 * @member {Array.<Uint8Array>} lostKeys
+                 * @memberof kvorum.admin.v1.ScrubResponse
+                 * @instance
+                 */
+                ScrubResponse.prototype.lostKeys = $util.emptyArray;
+
+                /**
+                 * Encodes the specified ScrubResponse message. Does not implicitly {@link kvorum.admin.v1.ScrubResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.admin.v1.ScrubResponse
+                 * @static
+                 * @param {kvorum.admin.v1.IScrubResponse} message ScrubResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ScrubResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.running != null && Object.hasOwnProperty.call(message, "running"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).bool(message.running);
+                    if (message.completedAtMs != null && Object.hasOwnProperty.call(message, "completedAtMs"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.completedAtMs);
+                    if (message.checkedBytes != null && Object.hasOwnProperty.call(message, "checkedBytes"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.checkedBytes);
+                    if (message.damagedCount != null && Object.hasOwnProperty.call(message, "damagedCount"))
+                        writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.damagedCount);
+                    if (message.repairedCount != null && Object.hasOwnProperty.call(message, "repairedCount"))
+                        writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.repairedCount);
+                    if (message.lostKeys != null && message.lostKeys.length)
+                        for (let i = 0; i < message.lostKeys.length; ++i)
+                            writer.uint32(/* id 6, wireType 2 =*/50).bytes(message.lostKeys[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ScrubResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.admin.v1.ScrubResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.admin.v1.ScrubResponse} ScrubResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ScrubResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.admin.v1.ScrubResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.running = reader.bool();
+                                break;
+                            }
+                        case 2: {
+                                message.completedAtMs = $number(reader.uint64());
+                                break;
+                            }
+                        case 3: {
+                                message.checkedBytes = $number(reader.uint64());
+                                break;
+                            }
+                        case 4: {
+                                message.damagedCount = $number(reader.uint64());
+                                break;
+                            }
+                        case 5: {
+                                message.repairedCount = $number(reader.uint64());
+                                break;
+                            }
+                        case 6: {
+                                if (!(message.lostKeys && message.lostKeys.length))
+                                    message.lostKeys = [];
+                                message.lostKeys.push(reader.bytes());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ScrubResponse;
+            })();
+
             v1.Divergence = (function() {
 
                 /**

@@ -9,6 +9,106 @@ export namespace kvorum {
         /** Namespace v1. */
         namespace v1 {
 
+            /** Properties of a FetchRecordRequest. */
+            interface IFetchRecordRequest {
+
+                /** FetchRecordRequest clusterId */
+                clusterId?: (string|null);
+
+                /** FetchRecordRequest nodeId */
+                nodeId?: (string|null);
+
+                /** FetchRecordRequest key */
+                key?: (Uint8Array|null);
+            }
+
+            /** Represents a FetchRecordRequest. */
+            class FetchRecordRequest implements IFetchRecordRequest {
+
+                /**
+                 * Constructs a new FetchRecordRequest.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.raft.v1.IFetchRecordRequest);
+
+                /** FetchRecordRequest clusterId. */
+                public clusterId: string;
+
+                /** FetchRecordRequest nodeId. */
+                public nodeId: string;
+
+                /** FetchRecordRequest key. */
+                public key: Uint8Array;
+
+                /**
+                 * Encodes the specified FetchRecordRequest message. Does not implicitly {@link kvorum.raft.v1.FetchRecordRequest.verify|verify} messages.
+                 * @param message FetchRecordRequest message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.raft.v1.IFetchRecordRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a FetchRecordRequest message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns FetchRecordRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.raft.v1.FetchRecordRequest;
+            }
+
+            /** Properties of a FetchRecordResponse. */
+            interface IFetchRecordResponse {
+
+                /** FetchRecordResponse record */
+                record?: (Uint8Array|null);
+
+                /** FetchRecordResponse index */
+                index?: (number|null);
+
+                /** FetchRecordResponse isHealthy */
+                isHealthy?: (boolean|null);
+            }
+
+            /** Represents a FetchRecordResponse. */
+            class FetchRecordResponse implements IFetchRecordResponse {
+
+                /**
+                 * Constructs a new FetchRecordResponse.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: kvorum.raft.v1.IFetchRecordResponse);
+
+                /** FetchRecordResponse record. */
+                public record: Uint8Array;
+
+                /** FetchRecordResponse index. */
+                public index: number;
+
+                /** FetchRecordResponse isHealthy. */
+                public isHealthy: boolean;
+
+                /**
+                 * Encodes the specified FetchRecordResponse message. Does not implicitly {@link kvorum.raft.v1.FetchRecordResponse.verify|verify} messages.
+                 * @param message FetchRecordResponse message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: kvorum.raft.v1.IFetchRecordResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a FetchRecordResponse message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns FetchRecordResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): kvorum.raft.v1.FetchRecordResponse;
+            }
+
             /** Properties of a ReplicaRequest. */
             interface IReplicaRequest {
 

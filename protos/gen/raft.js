@@ -38,6 +38,280 @@ export const kvorum = $root.kvorum = (() => {
              */
             const v1 = {};
 
+            v1.FetchRecordRequest = (function() {
+
+                /**
+                 * Properties of a FetchRecordRequest.
+                 * @memberof kvorum.raft.v1
+                 * @interface IFetchRecordRequest
+                 * @property {string|null} [clusterId] FetchRecordRequest clusterId
+                 * @property {string|null} [nodeId] FetchRecordRequest nodeId
+                 * @property {Uint8Array|null} [key] FetchRecordRequest key
+                 */
+
+                /**
+                 * Constructs a new FetchRecordRequest.
+                 * @memberof kvorum.raft.v1
+                 * @classdesc Represents a FetchRecordRequest.
+                 * @implements IFetchRecordRequest
+                 * @constructor
+                 * @param {kvorum.raft.v1.IFetchRecordRequest=} [properties] Properties to set
+                 */
+                function FetchRecordRequest(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * FetchRecordRequest clusterId.
+                 * @member {string} clusterId
+                 * @memberof kvorum.raft.v1.FetchRecordRequest
+                 * @instance
+                 */
+                FetchRecordRequest.prototype.clusterId = "";
+
+                /**
+                 * FetchRecordRequest nodeId.
+                 * @member {string} nodeId
+                 * @memberof kvorum.raft.v1.FetchRecordRequest
+                 * @instance
+                 */
+                FetchRecordRequest.prototype.nodeId = "";
+
+                /**
+                 * FetchRecordRequest key.
+                 * @member {Uint8Array} key
+                 * @memberof kvorum.raft.v1.FetchRecordRequest
+                 * @instance
+                 */
+                FetchRecordRequest.prototype.key = $util.newBuffer([]);
+
+                /**
+                 * Encodes the specified FetchRecordRequest message. Does not implicitly {@link kvorum.raft.v1.FetchRecordRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.raft.v1.FetchRecordRequest
+                 * @static
+                 * @param {kvorum.raft.v1.IFetchRecordRequest} message FetchRecordRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                FetchRecordRequest.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.clusterId != null && Object.hasOwnProperty.call(message, "clusterId"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
+                    if (message.nodeId != null && Object.hasOwnProperty.call(message, "nodeId"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.nodeId);
+                    if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+                        writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.key);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a FetchRecordRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.raft.v1.FetchRecordRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.raft.v1.FetchRecordRequest} FetchRecordRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                FetchRecordRequest.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.raft.v1.FetchRecordRequest();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.clusterId = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.nodeId = reader.string();
+                                break;
+                            }
+                        case 3: {
+                                message.key = reader.bytes();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return FetchRecordRequest;
+            })();
+
+            v1.FetchRecordResponse = (function() {
+
+                /**
+                 * Properties of a FetchRecordResponse.
+                 * @memberof kvorum.raft.v1
+                 * @interface IFetchRecordResponse
+                 * @property {Uint8Array|null} [record] FetchRecordResponse record
+                 * @property {number|null} [index] FetchRecordResponse index
+                 * @property {boolean|null} [isHealthy] FetchRecordResponse isHealthy
+                 */
+
+                /**
+                 * Constructs a new FetchRecordResponse.
+                 * @memberof kvorum.raft.v1
+                 * @classdesc Represents a FetchRecordResponse.
+                 * @implements IFetchRecordResponse
+                 * @constructor
+                 * @param {kvorum.raft.v1.IFetchRecordResponse=} [properties] Properties to set
+                 */
+                function FetchRecordResponse(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * FetchRecordResponse record.
+                 * @member {Uint8Array} record
+                 * @memberof kvorum.raft.v1.FetchRecordResponse
+                 * @instance
+                 */
+                FetchRecordResponse.prototype.record = $util.newBuffer([]);
+
+                /**
+                 * FetchRecordResponse index.
+                 * @member {number} index
+                 * @memberof kvorum.raft.v1.FetchRecordResponse
+                 * @instance
+                 */
+                FetchRecordResponse.prototype.index = 0;
+
+                /**
+                 * FetchRecordResponse isHealthy.
+                 * @member {boolean} isHealthy
+                 * @memberof kvorum.raft.v1.FetchRecordResponse
+                 * @instance
+                 */
+                FetchRecordResponse.prototype.isHealthy = false;
+
+                /**
+                 * Encodes the specified FetchRecordResponse message. Does not implicitly {@link kvorum.raft.v1.FetchRecordResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof kvorum.raft.v1.FetchRecordResponse
+                 * @static
+                 * @param {kvorum.raft.v1.IFetchRecordResponse} message FetchRecordResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                FetchRecordResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.record != null && Object.hasOwnProperty.call(message, "record"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.record);
+                    if (message.index != null && Object.hasOwnProperty.call(message, "index"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.index);
+                    if (message.isHealthy != null && Object.hasOwnProperty.call(message, "isHealthy"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).bool(message.isHealthy);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a FetchRecordResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof kvorum.raft.v1.FetchRecordResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {kvorum.raft.v1.FetchRecordResponse} FetchRecordResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                FetchRecordResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $readerOf(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.kvorum.raft.v1.FetchRecordResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.record = reader.bytes();
+                                break;
+                            }
+                        case 2: {
+                                message.index = $number(reader.uint64());
+                                break;
+                            }
+                        case 3: {
+                                message.isHealthy = reader.bool();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return FetchRecordResponse;
+            })();
+
             v1.ReplicaRequest = (function() {
 
                 /**

@@ -80,6 +80,13 @@ export const adminActions: Readonly<Record<string, AdminAction | 'read'>> = {
     }),
     isRoutine: ({ start }) => start === false,
   },
+  '/kvorum.admin.v1.Admin/Scrub': {
+    action: 'node.scrub',
+    describe: (request) => ({
+      start: decodeAdminMessage(request, (source) => wire.ScrubRequest.decode(source)).start,
+    }),
+    isRoutine: ({ start }) => start === false,
+  },
   '/kvorum.admin.v1.Admin/CreateDatabase': {
     action: 'database.create',
     describe: (request) => decodeCreateDatabase(request),

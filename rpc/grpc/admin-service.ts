@@ -19,12 +19,14 @@ import type {
   NodeDetails,
   NodeMeasurements,
   NodeWarning,
+  ScrubPort,
 } from '../../api/index.ts';
 import type { CallHead } from '../../net/index.ts';
 import { countFields, decodeMessage } from '../codec/wire.ts';
 import { NotLeaderError } from '../../api/index.ts';
 
-const { CompactRequest, CompactResponse, StatusRequest } = kvorum.admin.v1;
+const { CompactRequest, CompactResponse, ScrubRequest, ScrubResponse, StatusRequest } =
+  kvorum.admin.v1;
 
 /** Allows for fields that later versions may add. */
 const fieldsMax = 64;
@@ -93,6 +95,17 @@ export class AdminService {
       compaction.request();
     const { isRunning: running, ...result } = compaction.progress;
     return CompactResponse.encode({ running, ...result }).finish();
+  }
+
+  scrub(request: Uint8Array, scrub: ScrubPort): Uint8Array {
+    countFields(request, {
+      shape: {},
+      fieldsMax,
+      message: 'The scrub request has too many fields.',
+    });
+    if (decodeMessage(request, (source) => ScrubRequest.decode(source)).start) scrub.request();
+    const { isRunning: running, lostKeys, ...counts } = scrub.progress;
+    return ScrubResponse.encode({ running, lostKeys: [...lostKeys], ...counts }).finish();
   }
 
   #requireAdmin(): AdminPort {

@@ -7,7 +7,7 @@ import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { CallAccess, CallGuard, RequiredAccess, Outlet } from '../../service/index.ts';
 import type { ContinuousBackupPort } from '../../api/index.ts';
-import type { CompactionPort, ChangesPort, WatchPort } from '../../api/index.ts';
+import type { CompactionPort, ChangesPort, ScrubPort, WatchPort } from '../../api/index.ts';
 import { AdminService, type AdminServiceDeps } from './admin-service.ts';
 import { BackupService, type OpenBackup } from './backup-service.ts';
 import { BlobService } from './blob-service.ts';
@@ -62,6 +62,8 @@ export type ClientServicesDeps = AdminServiceDeps & {
   readonly continuousBackup?: ContinuousBackupPort;
   /** Absent: Compact is not served. */
   readonly compaction?: CompactionPort;
+  /** Absent: Scrub is not served. */
+  readonly scrub?: ScrubPort;
   /** Absent: the database and token calls are not served. */
   readonly catalog?: CatalogService;
   /** Absent: no audit log is kept. */
@@ -202,7 +204,7 @@ export class ClientServices {
 
   #adminMethods(): Readonly<Record<string, MethodHandler>> {
     const admin = new AdminService(this.#deps);
-    const { compaction } = this.#deps;
+    const { compaction, scrub } = this.#deps;
     return {
       Status: this.#status((request, head) => admin.status(request, head)),
       ...continuousBackupMethods(this.#deps.continuousBackup, (handle) =>
@@ -221,6 +223,7 @@ export class ClientServices {
       ...(compaction && {
         Compact: this.#administrative((request) => admin.compact(request, compaction)),
       }),
+      ...(scrub && { Scrub: this.#administrative((request) => admin.scrub(request, scrub)) }),
       ...this.#catalogMethods(),
     };
   }

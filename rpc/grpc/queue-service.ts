@@ -51,6 +51,8 @@ export type QueueServiceDeps = {
   readonly hub: QueueHub;
   /** The hub and the queues' records know a database only by its slot. */
   readonly slots: () => Slots;
+  /** A salvaged node may have no leader, so it lists its queues from its own state. */
+  readonly isSalvaged?: boolean | undefined;
   /** Reads this node's applied state; undefined if the delivery is no longer current. */
   readonly findMessage: (delivery: Delivery) => QueuedMessage | undefined;
   readonly sizeOfRejection: SizeOfRejection;
@@ -279,13 +281,15 @@ export class QueueService {
     return await this.#deps.gateway.write(command, { deadline });
   }
 
-  /** A strong read from a view. */
+  /** Reads from a view. */
   async #read<T>(
     database: number,
     deadline: MonotonicMs,
     read: (view: ReadView, slot: number) => Promise<T>,
   ): Promise<T> {
-    const { result } = await this.#reads.run({ kind: 'strong' }, deadline, {
+    const kind = this.#deps.isSalvaged === true ? 'eventual' : 'strong';
+    const consistency = { kind, maxStalenessMs: undefined, atLeast: undefined } as const;
+    const { result } = await this.#reads.run(consistency, deadline, {
       read: () => ({
         view: this.#deps.gateway.state.view(),
         slot: this.#deps.slots().of(database),

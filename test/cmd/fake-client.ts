@@ -222,6 +222,18 @@ export class FakeClient implements KvClient, AdminCalls, CatalogCalls {
     return idOf(target ?? 'n2');
   }
 
+  async scrub(): ReturnType<AdminCalls['scrub']> {
+    await this.#hangOrFail();
+    return {
+      isRunning: false,
+      completedAtMs: 1,
+      checkedBytes: 2048,
+      damagedCount: 0,
+      repairedCount: 0,
+      lostKeys: [],
+    };
+  }
+
   async compact(): ReturnType<AdminCalls['compact']> {
     await this.#hangOrFail();
     return { isRunning: false, beforeBytes: 2048, afterBytes: 1024, lacksSpace: false };

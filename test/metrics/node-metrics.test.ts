@@ -46,6 +46,7 @@ function sampleWith(status: Partial<NodeStatus> = {}): NodeSample {
     eventLoopDelay: new Histogram(),
     startedAtMs: 0,
     heapBytes: 1,
+    scrub: { completedAtMs: 1000, repairedCount: 1 },
   };
 }
 

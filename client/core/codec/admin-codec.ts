@@ -10,6 +10,7 @@ import type {
   CompactionStatus,
   PlacementRequest,
   PlacementResult,
+  ScrubStatus,
 } from '../../../api/index.ts';
 import {
   decodeMember,
@@ -86,6 +87,16 @@ export function decodeCompactResponse(bytes: Uint8Array): CompactionStatus {
     afterBytes,
     lacksSpace,
   };
+}
+
+export function encodeScrubRequest(start: boolean): Uint8Array {
+  return wire.ScrubRequest.encode({ start }).finish();
+}
+
+export function decodeScrubResponse(bytes: Uint8Array): ScrubStatus {
+  const { running, completedAtMs, checkedBytes, damagedCount, repairedCount, lostKeys } =
+    wire.ScrubResponse.decode(bytes);
+  return { isRunning: running, completedAtMs, checkedBytes, damagedCount, repairedCount, lostKeys };
 }
 
 export function encodeTransferRequest(target: string | undefined): Uint8Array {

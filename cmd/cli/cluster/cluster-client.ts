@@ -139,6 +139,10 @@ export class ClusterClient implements KvClient, AdminCalls, CatalogCalls {
     return await this.#admin.setPlacement(request);
   }
 
+  async scrub(...call: Parameters<AdminCalls['scrub']>): ReturnType<AdminCalls['scrub']> {
+    return await this.#admin.scrub(...call);
+  }
+
   async compact(...call: Parameters<AdminCalls['compact']>): ReturnType<AdminCalls['compact']> {
     return await this.#admin.compact(...call);
   }

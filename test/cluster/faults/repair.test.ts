@@ -1,5 +1,5 @@
 /** A node must never serve damaged state, and must repair it from its peers where possible. */
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFailed, test } from 'vitest';
 import { openKv } from '../../../client/index.ts';
@@ -28,6 +28,11 @@ async function startCluster({ size = 3, isLogWhole = false } = {}): Promise<Test
       timeoutMs: waitMs,
     });
     await kv.set([KEY], Buffer.from(VALUE));
+    for (const name of ['n1', 'n2', 'n3'])
+      await kv.set(['large', name], Buffer.from(`large ${name}`.padEnd(3000)));
+    for (const name of ['kept', 'lost'])
+      await kv.setBlob(['blobs', name], new Blob([`blob ${name}`.padStart(900_000)]));
+    await kv.enqueue('a message');
     let count = 0;
     const isEnough = async () => isLogWhole || (count >= 150 && (await areCompacted(cluster)));
     do await kv.set(['filler', count], (count += 1));
@@ -55,15 +60,31 @@ async function stop(node: TestNode): Promise<void> {
   await node.process.exited;
 }
 
-/** Flips a bit in the stored value of KEY. */
-function damage(node: TestNode): void {
+/** Damages the stored record of KEY. With its sequence number damaged too, the table cannot be restored. */
+function damage(node: TestNode, { isSmall = false } = {}): void {
   const state = join(node.dataDirectory, 'state');
   const tables = filesIn(state)
     .filter((path) => path.endsWith('.ldb'))
     .map((path) => join(state, path));
   const table = tables.find((path) => readFileSync(path).includes(KEY));
   if (table === undefined) throw new Error(`no table of ${node.name} has the key`);
-  flipBits(table, readFileSync(table).indexOf(KEY) + 500, 0x01);
+  flipBits(table, readFileSync(table).indexOf(KEY) + 500, 0x03);
+  if (!isSmall) flipBits(table, readFileSync(table).indexOf(KEY) + KEY.length + 2, 0x01);
+}
+
+function damageLarge(node: TestNode, text: string): void {
+  const state = join(node.dataDirectory, 'state');
+  for (const path of filesIn(state).filter((name) => name.endsWith('.values'))) {
+    const at = readFileSync(join(state, path)).indexOf(text);
+    if (at >= 0) flipBits(join(state, path), at, 0x01);
+  }
+}
+
+async function run(node: TestNode, ...command: string[]): Promise<string> {
+  const running = new TestProcess([...command, '--endpoint', node.endpoint, '--timeout', '60s']);
+  const { code } = await running.exited;
+  expect({ code, output: running.output }).toEqual({ code: 0, output: running.output });
+  return running.output;
 }
 
 function damagedStatesOf({ dataDirectory }: TestNode): readonly string[] {
@@ -100,7 +121,25 @@ async function expectRebuilt(node: TestNode): Promise<void> {
   expect(readdirSync(join(node.dataDirectory, 'damaged'))).toHaveLength(1);
 }
 
-test('a node repairs damage that it finds in a read, at startup, or while it sends a snapshot', async () => {
+test('small damage on every node is repaired in place', async () => {
+  await using cluster = await startCluster();
+  for (const node of cluster.nodes) damageLarge(node, `large ${node.name}`);
+  const follower = await cluster.waitForFollower();
+  await stop(follower);
+  damage(follower, { isSmall: true });
+  follower.start();
+  await logged(follower, 'repaired a block of a table');
+  await cluster.waitForCatchUp(follower);
+  const output = await run(await cluster.waitForLeader(), 'scrub');
+  for (const node of cluster.nodes) {
+    expect(output).toMatch(new RegExp(`^${node.name} +[\\d.]+ .iB +\\d`, 'm'));
+    await logged(node, 'repaired a record from a peer');
+    expect(await firstValueAt(node)).toBe(VALUE);
+    expect(existsSync(join(node.dataDirectory, 'damaged'))).toBe(false);
+  }
+}, 400_000);
+
+test('a node rebuilds its state after damage that it finds in a read, at startup, or while it sends a snapshot', async () => {
   await using cluster = await startCluster();
   const endpoints = cluster.nodes.map(({ endpoint }) => endpoint);
 
@@ -186,25 +225,22 @@ test('a node that rebuilds from its log serves no unauthenticated read, even wit
   }
 }, 400_000);
 
-test('if all members are damaged, they serve nothing and keep their states for salvage', async () => {
+test('if all members are damaged, they keep their states in place, and a salvage exports what is intact', async () => {
   await using cluster = await startCluster({ size: 2 });
   await Promise.all(cluster.nodes.map(stop));
   for (const node of cluster.nodes) damage(node);
-  const before = cluster.nodes.map((node) => [contentsIn(join(node.dataDirectory, 'state'))]);
+  const before = cluster.nodes.map((node) => contentsIn(join(node.dataDirectory, 'state')));
   for (const node of cluster.nodes) node.start();
-  for (const node of cluster.nodes) {
-    await logged(node, 'node started');
-    expect(
-      (await node.client.get([stringKey(KEY)], { eventual: true, timeoutMs: 1000 })).kind,
-    ).toBe('failed');
-  }
+  for (const node of cluster.nodes)
+    await logged(node, 'keeping the damaged state until a peer has a better one');
   await Promise.all(cluster.nodes.map(stop));
-  expect(cluster.nodes.map((node) => damagedStatesOf(node).map(contentsIn))).toEqual(before);
+  expect(cluster.nodes.map((node) => contentsIn(join(node.dataDirectory, 'state')))).toEqual(
+    before,
+  );
 
   // Follow the salvage steps of the runbook.
   const node = cluster.node('n1');
-  rmSync(join(node.dataDirectory, 'state'), { recursive: true });
-  renameSync(damagedStatesOf(node)[0] ?? '', join(node.dataDirectory, 'state'));
+  damageLarge(node, 'blob lost');
   writeFileSync(join(node.dataDirectory, 'salvage'), '');
   node.start();
   await logged(node, 'node started');
@@ -213,6 +249,15 @@ test('if all members are damaged, they serve nothing and keep their states for s
     code: 'CORRUPTION',
   });
   expect((await kv.get(['filler', 7], { consistency: 'eventual' })).value).toBe(8);
+  const file = join(node.dataDirectory, 'saved.ndjson');
+  const output = await run(node, 'export', file);
+  expect(output).toContain('lost to damage: the key ["needle"]');
+  expect(output).toContain('lost to damage: the blob under the key ["blobs","lost"]');
+  expect(output).toContain('and 1 message');
+  await using target = await TestCluster.start(1);
+  await run(target.node('n1'), 'import', file);
+  await using imported = await openKv({ endpoints: [target.node('n1').endpoint] });
+  expect((await imported.getBlob(['blobs', 'kept'])).value).toHaveLength(900_000);
 }, 400_000);
 
 test('a single node with the only copy exits with 9, and leaves it in place', async () => {
