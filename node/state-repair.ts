@@ -37,8 +37,12 @@ export async function repairState(options: Options, deps: Deps): Promise<number>
   const { directory, name, damage } = options;
   if (!(await isSalvaging(directory, deps.disk))) {
     const unlock = await lockDirectory(directory, deps.disk);
-    const count = await restoreOrWait(options, deps).finally(unlock);
-    if (count > 0 || deps.signal.aborted) return count;
+    try {
+      const count = await restoreOrWait(options, deps);
+      if (count > 0 || deps.signal.aborted) return count;
+    } finally {
+      await unlock();
+    }
   }
   await DataDirectory.repair({ directory, name }, damage, deps);
   return 0;

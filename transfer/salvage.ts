@@ -17,8 +17,10 @@ const lossOfKeySpace: Readonly<Record<string, string>> = {
 /** Like `readDatabase`, and tolerates damage if the node is being salvaged. */
 export async function* readIntact(database: Database, prefix: Uint8Array, notes: Notes): Pages {
   const { kv, salvage } = database;
-  if (salvage === undefined || !(await salvage.isOn()))
-    return yield* readDatabase(database, prefix, notes);
+  if (salvage === undefined || !(await salvage.isOn())) {
+    yield* readDatabase(database, prefix, notes);
+    return;
+  }
   notes.add('the node is being salvaged, so the export may lack the last writes');
   // A blob is read twice, because one that breaks off would make the file invalid.
   const keepsBlob = async (key: Uint8Array): Promise<boolean> => {

@@ -51,7 +51,12 @@ async function scrubCluster(context: ClusterContext, options: GlobalOptions): Pr
   await context.output.printResult(
     formatTable(['NODE', 'CHECKED', 'REPAIRED', 'NOTE'], rows, options),
     {
-      members: outcomes.map(({ exitCode: _, ...member }) => member),
+      members: outcomes.map(({ name, checkedBytes, repaired, problem }) => ({
+        name,
+        checkedBytes,
+        repaired,
+        problem,
+      })),
     },
   );
   return outcomes.find(({ problem }) => problem !== null)?.exitCode ?? exitCodes.done;

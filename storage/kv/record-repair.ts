@@ -58,7 +58,7 @@ export class RecordRepair implements RecordRepairs {
   readonly #pending = new Map<KeyText, Repairing & Damage>();
   /** Each ends a pause, or a scan's wait for a copy. */
   readonly #pauses = new Set<() => void>();
-  #isClosed = false;
+  #state: 'open' | 'closed' = 'open';
 
   constructor(deps: Deps) {
     this.#deps = deps;
@@ -71,7 +71,7 @@ export class RecordRepair implements RecordRepairs {
   begin(key: KeyText, stored: string): Repairing | undefined {
     const known = this.#pending.get(key);
     if (known !== undefined) return known.stored === stored ? known : undefined;
-    if (this.#isClosed || !isReplicatedKey(key) || this.#pending.size >= pendingMax)
+    if (this.#isClosed() || !isReplicatedKey(key) || this.#pending.size >= pendingMax)
       return undefined;
     const { logger, onFound, onFatal } = this.#deps;
     logger.error({ keySpace: key.charAt(0) }, 'a record is damaged');
@@ -88,7 +88,7 @@ export class RecordRepair implements RecordRepairs {
           return isRepaired;
         },
         (error: unknown) => {
-          if (!this.#isClosed) onFatal(error);
+          if (!this.#isClosed()) onFatal(error);
           return false;
         },
       )
@@ -104,7 +104,7 @@ export class RecordRepair implements RecordRepairs {
   /** Reads a record for a peer. Blocks for four lookups. */
   read(key: KeyText): Omit<RecordCopy, 'isHealthy'> {
     const none = { stored: undefined, index: 0 };
-    if (this.#isClosed || key === '' || !isReplicatedKey(key)) return none;
+    if (this.#isClosed() || key === '' || !isReplicatedKey(key)) return none;
     const engine = this.#deps.engine();
     const index = this.#checkpointed();
     const stored = engine.get(key);
@@ -115,7 +115,7 @@ export class RecordRepair implements RecordRepairs {
   }
 
   close(): void {
-    this.#isClosed = true;
+    this.#state = 'closed';
     for (const end of this.#pauses) end();
   }
 
@@ -125,10 +125,10 @@ export class RecordRepair implements RecordRepairs {
     const { key, stored } = damage;
     const proves = this.#prover(damage);
     let earlier: readonly RecordCopy[] = [];
-    for (let rounds = 0; !this.#isClosed; await this.#pause()) {
+    for (let rounds = 0; !this.#isClosed(); await this.#pause()) {
       const asked = fetch(key);
       const copies = await collectUntil(asked, (copy) => isSameVersion(damage, copy));
-      if (this.#isClosed) break;
+      if (this.#isClosed()) break;
       // This node may have caught up with the checkpoint of an earlier copy.
       const copy = [...copies, ...earlier].find(proves)?.stored;
       earlier = [...copies, ...earlier].slice(0, roundsMax * asked.length);
@@ -137,12 +137,16 @@ export class RecordRepair implements RecordRepairs {
         onRepaired();
       }
       onRound(copy);
-      if (this.#isClosed) break;
+      if (this.#isClosed()) break;
       if (engine().get(key) !== stored) return true;
       if (copies.some(({ isHealthy }) => isHealthy)) rounds += 1;
       if (asked.length === 0 || rounds === roundsMax) throw new DamagedRecordError(key);
     }
     return false;
+  }
+
+  #isClosed(): boolean {
+    return this.#state === 'closed';
   }
 
   #prover(damage: Damage): (copy: RecordCopy) => boolean {

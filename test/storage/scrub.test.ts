@@ -70,7 +70,7 @@ async function makeNode(count: number) {
     ...stores,
     clock,
     count,
-    onRecord: (_: number): void => undefined,
+    onRecord: (() => undefined) as (number: number) => void,
     start: (): Scrub =>
       new Scrub({
         ...stores,

@@ -65,6 +65,18 @@ function setUp() {
       stop: succeed,
       probe: async () => await Promise.resolve({ nodeIds: [] }),
     },
+    scrub: {
+      request: () => undefined,
+      pendingCount: 0,
+      progress: {
+        isRunning: true,
+        completedAtMs: 0,
+        checkedBytes: 0,
+        damagedCount: 0,
+        repairedCount: 0,
+        lostKeys: [],
+      },
+    },
     compaction: {
       request: () => undefined,
       progress: { isRunning: true, beforeBytes: 0, afterBytes: 0, lacksSpace: false },

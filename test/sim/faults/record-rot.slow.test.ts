@@ -10,9 +10,10 @@ test('a rotten record is repaired from a peer within a few runs, and nothing is 
   const onTraceLine = (line: string): void => {
     if (line.includes('repaired a record from a peer')) repairs += 1;
   };
-  for (let seed = 11; seed <= 300 && repairs === 0; seed += 1) {
+  for (let seed = 11; seed <= 300; seed += 1) {
     const { finding } = await simulate({ seed, seconds: 8, faults, upgradeAtMs: 0, onTraceLine });
     expect(finding).toBeUndefined();
+    if (repairs > 0) break;
   }
   expect(repairs).toBeGreaterThan(0);
 });

@@ -20,6 +20,7 @@ const copyOf = (value: string, index = 10): RecordCopy => ({
   index,
   isHealthy: true,
 });
+const large = (letter: string, index: number): RecordCopy => copyOf(letter.repeat(3000), index);
 const flipped = (text: string, at: number): string =>
   text.slice(0, at) + String.fromCharCode(text.charCodeAt(at) ^ 1) + text.slice(at + 1);
 
@@ -100,7 +101,6 @@ test('a copy serves an old view, and does not undo a later write', async () => {
 });
 
 test('a zeroed value takes only a copy from a checkpoint that this node has passed with it', async () => {
-  const large = (letter: string, index: number): RecordCopy => copyOf(letter.repeat(3000), index);
   const { engine, scan, checkpoint, wait } = await makeNode('\0'.repeat(3006), [
     large('a', 9),
     large('c', 13),
