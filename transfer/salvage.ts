@@ -51,6 +51,6 @@ function noteLoss(key: Buffer, notes: Notes): void {
   const loss = space === 'd' ? describe({ key: key.subarray(prefixBytes) }) : lossOfKeySpace[space];
   if (loss === undefined || key.length < prefixBytes) return;
   const number = key.readUInt32BE(1);
-  const where = number === 0 ? '' : ` in database number ${number}`;
+  const where = number === 0 ? '' : ` in database slot ${number}`;
   notes.add(`lost to damage${where}: ${loss}${space === 'd' ? '' : ` (0x${key.toString('hex')})`}`);
 }

@@ -13,6 +13,7 @@ import {
   metaExpiringKey,
   metaVersionKey,
   queuesPrefixBytes,
+  slotsPrefix,
   tokensPrefix,
 } from './model/keyspace.ts';
 import { queueSummaryKey } from './queue/queue-keys.ts';
@@ -26,6 +27,7 @@ const essentialPrefixes = [
   metaVersionKey,
   metaCatalogKey,
   databasesPrefix,
+  slotsPrefix,
   tokensPrefix,
   changeLogPrefix,
 ];
