@@ -8,8 +8,11 @@ import type { TaskName } from '../../base/scheduler.ts';
 import type { ClientCommand } from '../../storage/index.ts';
 import { writeCosts } from './write-costs.ts';
 
-/** A write that has waited this long is refused. A delay alone would not slow callers that do not wait for each other. */
-const waitMsMax = 3000;
+/**
+ * A write that has waited this long is refused: a delay alone would not slow callers that do not wait for each other. It
+ * is shorter than a client's attempt, whose deadline a forwarded write does not carry.
+ */
+const waitMsMax = 1500;
 
 type Write = {
   readonly command: ClientCommand;
