@@ -9,10 +9,10 @@ import type { Bytes } from './format/byte-reader.ts';
 import type { FullHeader } from './format/header.ts';
 import { blockBytes, writeFull } from './format/write-archive.ts';
 
-/** While writes arrive, a backup rests this many times as long as it worked. */
+/** While writes arrive, a backup rests this many times as long as it worked, unless its view costs scarce space. */
 const restRatio = 2;
-/** A stalled process must not look like hard work. */
-const restMsMax = 500;
+/** Waiting for a busy event loop must not look like hard work. */
+const restMsMax = 25;
 
 export type FullBackup = {
   readonly header: FullHeader;
@@ -24,7 +24,10 @@ export type FullBackup = {
 
 /** Fixes the state in this turn. Throws `NOT_FOUND` if there is no such database. */
 export function openFullBackup(
-  machine: Pick<KvStateMachine, 'openRecords' | 'catalog' | 'clusterVersion' | 'lastApplied'>,
+  machine: Pick<
+    KvStateMachine,
+    'openRecords' | 'catalog' | 'clusterVersion' | 'lastApplied' | 'isShortOfSpace'
+  >,
   options: {
     readonly clusterId: ClusterId;
     readonly clock: Clock;
@@ -54,7 +57,8 @@ export function openFullBackup(
       yield batch;
       const isBusy = machine.lastApplied !== applied;
       applied = machine.lastApplied;
-      if (isBusy) await pause(clock, Math.min(restMsMax, restRatio * workedMs));
+      if (isBusy && !machine.isShortOfSpace)
+        await pause(clock, Math.min(restMsMax, restRatio * workedMs));
       startedAt = clock.monotonic();
     }
   };

@@ -17,6 +17,7 @@ export const taskUnits = {
   tables: 'bytes',
   log: 'bytes',
   history: 'bytes',
+  held_files: 'bytes',
   scrub: 'bytes',
 } as const;
 

@@ -3,6 +3,7 @@ import type { CompactionPort } from '../api/index.ts';
 import type { Scheduler } from '../base/scheduler.ts';
 import { Compactor, DiskMonitor, MassDeletion, stateDirectory } from '../storage/index.ts';
 import type { DiskStatus, OpenStores } from '../storage/index.ts';
+import { heldFilesTask } from './held-files.ts';
 import type { NodePorts, NodeSettings } from './ports.ts';
 
 /** A measurement fails if a file vanishes under it. */
@@ -33,6 +34,12 @@ export function startDiskCare(
       room.fillBallast({ ...sizes, logBytes: log.sizeBytes });
     },
   });
+  const heldFiles = heldFilesTask({
+    isHeld: () => stateMachine.isBeingCopied,
+    freeBytes: () => monitor.status.freeBytes,
+    budget: () => room.budget,
+  });
+  opened.add(parts.scheduler.start(heldFiles).stop);
   const measureState = async (): Promise<number> => {
     for (let count = 0; count < measurementsMax; count += 1) {
       const bytes = await stats.directoryBytes(stateDirectory(directory)).catch(() => undefined);

@@ -19,6 +19,7 @@ export { makePrivate } from './disk/private-directory.ts';
 export { idOfSharedToken } from './kv/catalog/catalog-record.ts';
 export { Compactor } from './compaction/compactor.ts';
 export { DiskRoom } from './disk-room.ts';
+export type { DiskBudget } from './disk-budget.ts';
 export { DiskMonitor } from './disk-monitor.ts';
 export type { DiskStatus } from './disk-monitor.ts';
 export {

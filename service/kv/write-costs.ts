@@ -8,8 +8,7 @@ type Cost = (command: ClientCommand) => number;
 const none: Cost = () => 0;
 
 export const writeCosts: Record<TaskName, Cost> = {
-  expiry: (command) =>
-    sumOf(command, (each) => Number('expiry' in each && each.expiry !== undefined)),
+  expiry: (command) => sumOf(command, (each) => Number('expiry' in each)),
   sessions: ({ kind }) => Number(kind === 'openSession'),
   queue_timers: (command) => (command.kind === 'atomic' ? (command.enqueues?.length ?? 0) : 0),
   dropped_databases: (command) => sumOf(command, (each) => Number('value' in each)),
@@ -20,6 +19,7 @@ export const writeCosts: Record<TaskName, Cost> = {
   blobs: (command) => (command.kind === 'writeBlob' ? command.data.length : 0),
   values: storedBytes,
   log: storedBytes,
+  held_files: storedBytes,
   // LevelDB slows its own writes, and each checkpoint trims more history than it adds.
   tables: none,
   history: none,

@@ -63,6 +63,8 @@ export type EngineFile = {
 export interface Engine {
   /** Returns the value as of the last completed write. Blocks for one lookup. */
   get(key: string): string | undefined;
+  /** Looks a key up as a scan with `headsOnly` would return it. */
+  findHead?(key: string): readonly [key: string, value: string] | undefined;
   snapshot(): EngineSnapshot;
   /**
    * Writes one atomic, durable batch, in which the last write to a key wins. Calls must not overlap. After a rejection

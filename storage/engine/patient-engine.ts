@@ -38,6 +38,7 @@ export function patientEngine(engine: Engine, { room, clock, endViews }: Deps): 
   };
   return {
     write: engine.reopen === undefined ? (writes) => engine.write(writes) : write,
+    ...(engine.findHead && { findHead: engine.findHead.bind(engine) }),
     get: (key) => engine.get(key),
     snapshot: () => engine.snapshot(),
     tables: () => engine.tables?.() ?? [],

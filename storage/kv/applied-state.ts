@@ -153,7 +153,11 @@ export class AppliedState {
     this.engine = stored.engine;
     this.migration = new FormatMigration(stored.engine, () => this.checkTables());
     this.#journal = stored.journal;
-    this.executor = new Executor(stored, this.find, this.#writes);
+    this.executor = new Executor(
+      stored,
+      { find: this.find, findHead: this.#findHead },
+      this.#writes,
+    );
     this.changeLog = stored.changeLog;
     this.#applied = stored.mark;
     this.#checkpointed = stored.mark.index;
@@ -294,6 +298,13 @@ export class AppliedState {
     return found === undefined ? this.#rows.get(key) : found.record;
   };
 
+  /** Like `find`, for a caller that needs only the versionstamp and the deadline. */
+  readonly #findHead = (key: KeyText): RecordText | undefined => {
+    const found = findInMemtables(this.#memtables, key, this.#applied.index);
+    if (found !== undefined) return found.record;
+    return this.#rows.has(key) ? this.#rows.get(key) : this.engine.getHead(key);
+  };
+
   /** Like `find`, for a large record that is read once and should not fill the row cache. */
   findUncached(key: KeyText): RecordText | undefined {
     const found = findInMemtables(this.#memtables, key, this.#applied.index);
@@ -324,6 +335,10 @@ export class AppliedState {
   /** Opens a view for sending a snapshot. Such views are evicted last. */
   openViewForPeer(): StateView {
     return this.#views.openForPeer(this.#viewSource);
+  }
+
+  get hasViewForPeer(): boolean {
+    return this.#views.hasViewForPeer;
   }
 
   /** Ends the oldest views until the rest pin at most `bytesMax`. Returns how many it ended. */

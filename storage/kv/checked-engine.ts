@@ -76,6 +76,13 @@ export class CheckedEngine implements Engine {
     throw new DamagedRecordError(key, repairs?.begin?.(key, stored)?.outcome);
   }
 
+  /** Like `get`, but of a large value it may return only the head. */
+  getHead(key: string): string | undefined {
+    if (this.#format !== 'checked' || this.#engine.findHead === undefined) return this.get(key);
+    const pair = this.#engine.findHead(key);
+    return pair && (areIntact([pair]) ? unwrap(pair)[1] : this.get(key));
+  }
+
   /** Returns false if the key no longer holds `damaged`. Both records include their checksums. Must not overlap a write. */
   async replace(key: KeyText, damaged: string, copy: string): Promise<boolean> {
     if (this.#engine.get(key) !== damaged) return false;

@@ -51,18 +51,24 @@ export class Executor {
   readonly blobs: Blobs;
   readonly backup: BackupRecord;
   readonly #find: FindRecord;
+  readonly #findHead: FindRecord;
   readonly #separateWrites: EncodedWrites;
 
   /** `find` also returns hidden records. Separate commits go straight into `separateWrites`, before their effects. */
-  constructor(state: ExecutorState, find: FindRecord, separateWrites: EncodedWrites) {
+  constructor(
+    state: ExecutorState,
+    { find, findHead }: Record<'find' | 'findHead', FindRecord>,
+    separateWrites: EncodedWrites,
+  ) {
     this.version = state.version;
     this.catalog = state.catalog;
     this.deletedRanges = state.deletedRanges;
     this.sessions = new Sessions({ find, index: state.sessionIndex });
-    this.expiries = new Expiries({ find, count: state.expiringCount });
+    this.expiries = new Expiries({ find: findHead, count: state.expiringCount });
     this.blobs = new Blobs({ find, count: state.blobCount });
     this.backup = new BackupRecord(find);
     this.#find = find;
+    this.#findHead = findHead;
     this.#separateWrites = separateWrites;
   }
 
@@ -99,7 +105,7 @@ export class Executor {
         return this.#withoutHidden({ result, writes: all });
       }
       case 'reclaimRanges': {
-        const { writes } = this.deletedRanges.reclaim(command, at, this.#find);
+        const { writes } = this.deletedRanges.reclaim(command, at, this.#findHead);
         return { result: undefined, writes: new Map(), unreported: this.#track(writes, at.now) };
       }
       case 'beginBlob':
@@ -192,7 +198,8 @@ export class Executor {
     if (this.deletedRanges.tombstones.length + staged.length === 0) return effects;
     const isReported = ([key]: readonly [KeyText, unknown]): boolean =>
       !isUserDataKey(key) ||
-      (this.findVisible(key) !== undefined && !staged.some((prefix) => key.startsWith(prefix)));
+      (!isHidden(this.deletedRanges.tombstones, key, this.#findHead(key) ?? '') &&
+        !staged.some((prefix) => key.startsWith(prefix)));
     const all = [...effects.writes];
     return {
       result: effects.result,

@@ -441,6 +441,16 @@ export class KvStateMachine implements StateMachine<Applied> {
     return new ViewSnapshotSource(options, state.openViewForPeer());
   }
 
+  /** True while a backup or a snapshot holds a view. */
+  get isBeingCopied(): boolean {
+    return this.#state.hasViewForPeer;
+  }
+
+  /** If true, whoever holds a view should hurry. */
+  get isShortOfSpace(): boolean {
+    return (this.#deps.room?.budget.pressure ?? 'none') !== 'none';
+  }
+
   /** Opens the records for a backup. Like a snapshot's view, theirs is the last to be evicted. */
   openRecords(): StateRecords {
     if (this.#closing !== undefined) throw new ViewEndedError('the node is stopping');

@@ -1,6 +1,6 @@
 /** Finds the next work of each sweeper (sweepers.ts) in the applied state. A search changes nothing. */
 import type { Term, WallMs } from '../../base/brand.ts';
-import { ViewEndedError } from '../errors.ts';
+import { isUnderRepair, ViewEndedError } from '../errors.ts';
 import type { AppliedState } from './applied-state.ts';
 import { laterOf } from './applied-state.ts';
 import type { ClearingStep } from './catalog/database-clearing.ts';
@@ -44,23 +44,35 @@ export class SweepSearches {
     return { commands: [{ kind: 'sweepSessions', term }], count, isLast: count < sweptMax };
   }
 
-  /** Finds the next keys that have expired at `wall` (N-3). Calls must not overlap. */
-  async findExpiry(wall: WallMs, term: Term, pace = 1): Promise<SweepWork | undefined> {
+  /** Finds the next keys that have expired at `wall` (N-3), and keeps them in `proposed` until they settle. Calls must not overlap. */
+  async findExpiry(
+    wall: WallMs,
+    term: Term,
+    pace = 1,
+    proposed = new Set<KeyText>(),
+  ): Promise<SweepWork | undefined> {
     const now = this.#logTimeAt(wall);
     const { expiries } = this.#executor;
     if (!expiries.isDue(now)) return undefined;
+    // A copy, because the view keeps the keys that settle during the search.
+    const options = { pace, proposed: new Set(proposed) };
     const due = await this.#search(
-      async (view) => await expiries.findDue(now, (start) => view.scanExpiries(start), pace),
+      async (view) => await expiries.findDue(now, (start) => view.scanExpiries(start), options),
     );
     const oldest = due?.batches[0]?.[0];
     if (due === undefined || oldest === undefined) return undefined;
+    const all = due.batches.flat();
+    for (const key of all) proposed.add(key);
     return {
       commands: due.batches.map((keys) => ({
         kind: 'expireEntries',
         term,
         indexKeys: keys.map(wireOfExpiryKey),
       })),
-      count: due.batches.reduce((sum, { length }) => sum + length, 0),
+      count: all.length,
+      onSettled: () => {
+        for (const key of all) proposed.delete(key);
+      },
       isLast: due.isLast,
       lateMs: now - deadlineOfExpiryKey(oldest),
     };
@@ -153,14 +165,15 @@ export class SweepSearches {
     return laterOf(wall, this.#deps.state().applied.now);
   }
 
-  /** Runs a search on a view. It finds nothing if the state is replaced or closed; the next sweep retries. */
+  /** Runs a search on a view. It finds nothing if the state is replaced, closed or under repair; the next sweep retries. */
   async #search<Found>(search: (view: StateView) => Promise<Found>): Promise<Found | undefined> {
     if (this.#deps.isEnding()) return undefined;
     const view = this.#deps.state().openView();
     try {
       return await search(view);
     } catch (error) {
-      if (error instanceof ViewEndedError || view.hasEnded) return undefined;
+      if (error instanceof ViewEndedError || view.hasEnded || isUnderRepair(error))
+        return undefined;
       throw error;
     } finally {
       view.close();

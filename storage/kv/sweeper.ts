@@ -20,6 +20,9 @@ const paceMax = 8;
 const backoffMsMin = 10;
 const backoffMsMax = 1000;
 
+/** A step whose work has `onSettled` ends once fewer commands than this are in flight. */
+const inFlightMax = 8;
+
 /** The work of one step. */
 export type SweepWork = {
   /** At least one. */
@@ -30,6 +33,8 @@ export type SweepWork = {
   readonly isLast: boolean;
   /** How late the oldest item is. Default: the time since the sweeper last caught up. */
   readonly lateMs?: number;
+  /** Present if searches leave this work out until it is called, so that the next step need not wait for the commit. */
+  readonly onSettled?: () => void;
 };
 
 export type Sweep = {
@@ -66,11 +71,12 @@ export class Sweeper {
   readonly #deps: SweeperDeps;
   readonly #task: RunningTask;
   #isStopped = false;
-  /** Ends the wait for proposals, which lasts for as long as there is no quorum. */
+  #inFlightCount = 0;
+  /** Interrupts the wait for proposals, which lasts for as long as there is no quorum. */
   #endWait: (() => void) | undefined;
   /** Since when the oldest item that the last step left over has been due. */
   #dueSince: number | undefined;
-  /** The last step's first proposal. */
+  /** The first proposal that has settled since the last step. */
   #last: { readonly bytes: Uint8Array; readonly progress: number | undefined } | undefined;
   #backoffMs = 0;
   #isFinishing = false;
@@ -96,6 +102,7 @@ export class Sweeper {
     await this.#task.stop();
     let idleMs: number | undefined;
     while (idleMs === undefined) ({ idleMs } = await this.#step());
+    await this.#waitUntilBelow(1);
   }
 
   /** Stops proposing, and resolves once the search in progress ends. Safe to call twice. */
@@ -120,35 +127,25 @@ export class Sweeper {
     const pace = 1 + Math.floor((paceMax - 1) * haste);
     const work = term === undefined ? undefined : await find(clock.wall(), term, pace);
     if (term === undefined || work === undefined || this.#isStopped) {
+      work?.onSettled?.();
       this.#last = undefined;
       this.#dueSince = undefined;
       return { done: 0, idleMs: intervalMs };
     }
-    const { commands, count, isLast, lateMs } = work;
+    const { count, isLast, lateMs, onSettled } = work;
     if (isLast) this.#dueSince = undefined;
     else if (lateMs === undefined) this.#dueSince ??= startedAt;
     else this.#dueSince = startedAt - lateMs;
-    const encoded = commands.map((command) => encodeCommand(command));
-    this.#noteProposal(encoded[0]);
-    await this.#propose(term, encoded);
+    this.#propose(term, work);
+    await this.#waitUntilBelow(onSettled === undefined || this.#backoffMs > 0 ? 1 : inFlightMax);
     if (this.#backoffMs > 0) return { done: 0, idleMs: this.#backoffMs };
     const idleMs = Math.max(0, startedAt + intervalMs - clock.monotonic());
     return isLast ? { done: count, idleMs } : { done: count };
   }
 
-  async #propose(term: Term, commands: readonly Uint8Array[]): Promise<void> {
-    let pending = commands.length;
-    await new Promise<void>((resolve) => {
-      this.#endWait = resolve;
-      const settle = (): void => {
-        pending -= 1;
-        if (pending === 0) resolve();
-      };
-      for (const command of commands) this.#deps.propose(term, command, settle);
-    });
-  }
-
-  #noteProposal(bytes: Uint8Array = new Uint8Array()): void {
+  #propose(term: Term, { commands, onSettled }: SweepWork): void {
+    const encoded = commands.map((command) => encodeCommand(command));
+    const [bytes = new Uint8Array()] = encoded;
     const last = this.#last;
     const progress = this.#sweep.progress?.();
     const isRepeat =
@@ -156,6 +153,25 @@ export class Sweeper {
     this.#backoffMs = isRepeat
       ? Math.min(Math.max(2 * this.#backoffMs, backoffMsMin), backoffMsMax)
       : 0;
-    this.#last = { bytes, progress };
+    this.#last = undefined;
+    this.#inFlightCount += encoded.length;
+    let pending = encoded.length;
+    const settle = (): void => {
+      pending -= 1;
+      if (pending > 0) return;
+      this.#inFlightCount -= encoded.length;
+      this.#last ??= { bytes, progress };
+      onSettled?.();
+      this.#endWait?.();
+    };
+    for (const command of encoded) this.#deps.propose(term, command, settle);
+  }
+
+  async #waitUntilBelow(count: number): Promise<void> {
+    while (this.#inFlightCount >= count && !this.#isStopped) {
+      await new Promise<void>((resolve) => {
+        this.#endWait = resolve;
+      });
+    }
   }
 }

@@ -44,13 +44,14 @@ export function startSweepers(
 
 function sweepsOf(machine: KvStateMachine, budget: () => DiskBudget): readonly Sweep[] {
   const { sweeps } = machine;
+  const expiring = new Set<string>();
   return [
     {
       // An expired key is promised to be deleted within a second.
       name: 'expiry',
       intervalMs: 100,
       lateMsMax: 400,
-      find: async (wall, term, pace) => await sweeps.findExpiry(wall, term, pace),
+      find: async (wall, term, pace) => await sweeps.findExpiry(wall, term, pace, expiring),
     },
     {
       ...unhurried,

@@ -32,7 +32,12 @@ function sampleWith(status: Partial<NodeStatus> = {}): NodeSample {
   const requests = new RequestMeter(new ManualClock());
   requests.operations.get.begin();
   return {
-    status: { ...sampleStatus, members: [member(1), member(2), member(3)], ...status },
+    status: {
+      ...sampleStatus,
+      members: [member(1), member(2), member(3)],
+      backlogs: [{ task: 'expiry', amount: 0.2, ratio: 0.5, behindMs: 0 }],
+      ...status,
+    },
     requests,
     writesInFlight: 0,
     raft: new RaftMeters(),

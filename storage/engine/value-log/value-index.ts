@@ -44,9 +44,13 @@ export function pointerTo({ file, position, length }: ValuePlace): string {
   return String.fromCharCode(pointerByte) + hex(file) + hex(position) + hex(length) + check;
 }
 
-/** Returns false if the value was replaced or deleted. Blocks for one lookup. */
+/** Returns false if the value was replaced or deleted. Blocks for one lookup. Throws `CorruptionError`. */
 export function isLive(engine: Engine, value: PlacedValue): boolean {
-  return engine.get(value.key) === pointerTo(value);
+  const stored = engine.get(value.key);
+  // A repair of the table may bring the pointer back, so the value must stay.
+  if (stored !== undefined && isPointer(stored) && placeOf(stored) === undefined)
+    throw new CorruptionError('a pointer into the value log is damaged');
+  return stored === pointerTo(value);
 }
 
 /** Returns undefined if the pointer is damaged. */

@@ -27,7 +27,7 @@ import { ValueSpace } from './value-space.ts';
 import type { ValueSpaceOptions } from './value-space.ts';
 
 /** The engine that holds the pointers and all small values. */
-export type HostEngine = Pick<LevelEngine, Exclude<keyof Engine, 'valueBytes'>>;
+export type HostEngine = Pick<LevelEngine, Exclude<keyof Engine, 'valueBytes' | 'findHead'>>;
 
 type Pair = readonly [key: string, value: string];
 type Options = ValueFilesOptions & ValueSpaceOptions;
@@ -103,6 +103,13 @@ export class ValueLogEngine implements Engine {
   get(key: string): string | undefined {
     const stored = this.host.get(key);
     return stored !== undefined && isPointer(stored) ? this.#files.read(placeOf(stored)) : stored;
+  }
+
+  findHead(key: string): Pair | undefined {
+    const stored = this.host.get(key);
+    if (stored === undefined) return undefined;
+    if (!isPointer(stored)) return [key, stored];
+    return this.#findHead([key, stored]) ?? [key, this.#files.read(placeOf(stored))];
   }
 
   snapshot(): EngineSnapshot {

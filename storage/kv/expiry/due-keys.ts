@@ -27,23 +27,29 @@ export type DueKeys = {
   readonly ahead: KeyText | undefined;
 };
 
-type Search = {
+export type DueSearch = {
   readonly start: KeyText;
   readonly ahead: KeyText | undefined;
   readonly now: WallMs;
   /** The most commands of the oldest keys, and of the look-ahead. */
   readonly pace: number;
+  /** Keys whose removal is in flight. */
+  readonly proposed: ReadonlySet<KeyText>;
 };
 
 /** Keys with the same commit and deadline, and so of one database. */
 type Group = [KeyText, ...KeyText[]];
 
-export async function findDueKeys(search: Search, scanFrom: ScanFrom): Promise<DueKeys> {
-  const { now, pace } = search;
+export async function findDueKeys(search: DueSearch, scanFrom: ScanFrom): Promise<DueKeys> {
+  const { now, pace, proposed } = search;
   const counts = new Map<string, number>();
   const [oldest, others] = [new Batches(pace, counts), new Batches(pace, counts)];
-  const next = await visitGroups(scanFrom(search.start), now, (group) => oldest.add(group));
-  const lowest = oldest.all[0]?.[0] ?? next;
+  let lowest: KeyText | undefined;
+  const next = await visitGroups(scanFrom(search.start), now, (group) => {
+    lowest ??= group[0];
+    return proposed.has(group[0]) || oldest.add(group);
+  });
+  lowest ??= next;
   if (next === undefined || deadlineOfExpiryKey(next) > now)
     return { batches: oldest.all, lowest, ahead: undefined };
   let ahead = search.ahead !== undefined && search.ahead > next ? search.ahead : next;

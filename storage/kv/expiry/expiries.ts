@@ -18,7 +18,7 @@ import { expiryEnd, expiryPrefix, isUserDataKey, metaExpiringKey } from '../mode
 import type { RecordText } from '../model/record.ts';
 import { recordExpiresAt, recordVersionstamp } from '../model/record.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
-import type { ScanFrom } from './due-keys.ts';
+import type { DueSearch, ScanFrom } from './due-keys.ts';
 import { findDueKeys } from './due-keys.ts';
 
 /** Index values are empty: the key holds all the information. */
@@ -102,14 +102,14 @@ export class Expiries {
   async findDue(
     now: WallMs,
     scanFrom: ScanFrom,
-    pace = 1,
+    { pace = 1, proposed = new Set() }: Partial<Pick<DueSearch, 'pace' | 'proposed'>> = {},
   ): Promise<{ readonly batches: readonly (readonly KeyText[])[]; readonly isLast: boolean }> {
     const start = this.#floor;
     // Writes during the scan lower it again.
     this.#floor = expiryEnd;
     let lowest: KeyText | undefined = start;
     try {
-      const due = await findDueKeys({ start, ahead: this.#ahead, now, pace }, scanFrom);
+      const due = await findDueKeys({ start, ahead: this.#ahead, now, pace, proposed }, scanFrom);
       lowest = due.lowest;
       this.#ahead = due.ahead;
       return { batches: due.batches, isLast: due.ahead === undefined };

@@ -16,6 +16,10 @@ export class OpenViews {
     return false;
   }
 
+  get hasViewForPeer(): boolean {
+    return [...this.#views].some((view) => this.#forPeers.has(view));
+  }
+
   open(source: ViewSource): StateView {
     const view: StateView = openStateView(source, () => this.#views.delete(view));
     this.#views.add(view);

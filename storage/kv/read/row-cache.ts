@@ -37,6 +37,10 @@ export class RowCache {
     return this.#bytes;
   }
 
+  has(key: KeyText): boolean {
+    return this.#rows.has(key);
+  }
+
   /** Reads through to the engine. Must not be called for a key in a memtable, whose engine value is about to change. */
   get(key: KeyText): RecordText | undefined {
     const row = this.#rows.get(key);

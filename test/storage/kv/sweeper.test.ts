@@ -4,10 +4,19 @@ import type { Term } from '../../../base/brand.ts';
 import { Scheduler } from '../../../base/scheduler.ts';
 import type { Entry } from '../../../raft/core/types.ts';
 import { MemoryEngine } from '../../../storage/engine/memory-engine.ts';
-import { encodeCommand } from '../../../storage/kv/command-codec.ts';
+import { decodeCommand, encodeCommand } from '../../../storage/kv/command-codec.ts';
 import { Sweeper } from '../../../storage/kv/sweeper.ts';
+import { diskBudget } from '../../../storage/disk-budget.ts';
+import { startSweepers } from '../../../storage/kv/sweepers.ts';
+import { DrivenMachine } from '../../support/storage/driven-machine.ts';
 import { immediateClock } from '../../support/immediate-clock.ts';
-import { atomic, entryOf, openMachine } from '../../support/storage/kv-fixture.ts';
+import {
+  atomic,
+  bytesValue,
+  entryOf,
+  openMachine,
+  setOf,
+} from '../../support/storage/kv-fixture.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
 type Proposed = {
@@ -187,4 +196,33 @@ test('a command that changes nothing is repeated ever more slowly, until the wor
   await run(1100);
   node.isDue = true;
   expect(await run(200)).toBeGreaterThan(2);
+});
+
+test('an expiry does not wait for the commit of earlier ones, and a lost one is proposed again', async () => {
+  const clock = new ManualClock();
+  const driven = await DrivenMachine.open();
+  const start = Math.max(clock.wall(), driven.now);
+  clock.jump(start - clock.wall());
+  for (let number = 1; number <= 12; number += 1)
+    driven.commit({
+      ...setOf([number], bytesValue(1)),
+      expiry: { kind: 'at', ms: start + 200 * number },
+    });
+  const proposed: Proposed[] = [];
+  const sweepers = startSweepers(driven.machine, {
+    clock,
+    scheduler: new Scheduler({ clock, onFatal: (error) => expect.unreachable(String(error)) }),
+    budget: () => diskBudget(Infinity),
+    leaderTerm: () => asTerm(1),
+    propose: (term, command, settle) => proposed.push({ term, command, settle }),
+  });
+  await clock.advance(3000);
+  expect(proposed).toHaveLength(8);
+  proposed[0]?.settle();
+  await clock.advance(100);
+  expect(proposed.map(({ command }) => decodeCommand(command))[8]).toHaveProperty(
+    'indexKeys.length',
+    5,
+  );
+  await sweepers.stop();
 });

@@ -42,7 +42,7 @@ async function openChain(disk: SimDisk, throwIfFailed: () => void = () => undefi
   return new SegmentChain(
     { directory, owner, segmentBytes, incarnation: 1 },
     { disk, clock, logger: silentLogger, throwIfFailed, onFailure: () => undefined },
-    { active, files, lastFrame, hintFile },
+    { active, files, sizes: new Map(), lastFrame, hintFile },
   );
 }
 

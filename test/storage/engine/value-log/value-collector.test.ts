@@ -151,6 +151,17 @@ test('a scan of heads reads little, and reports a damaged head even after its va
   expect(await heads('d1')).toEqual(
     ['d1', 'd10'].map((key) => [key, model.get(key)?.slice(0, 42)]),
   );
-  expect(disk.readBytes).toBe(96);
+  expect(world.engine.getHead('d1')).toBe(model.get('d1')?.slice(0, 42));
+  expect(disk.readBytes).toBe(3 * 48);
+  expect(() => world.engine.getHead('d0')).toThrow('the state is damaged');
   await expect(heads('d0')).rejects.toThrow('the state is damaged');
+});
+
+test('a value outlives damage to its pointer, which a repair may undo', async () => {
+  const { world, wrongKeys } = await setUp();
+  const pointer = world.log.host.get('d0') ?? '';
+  await world.log.host.write([{ kind: 'put', key: 'd0', value: pointer.replace('0', '1') }]);
+  expect(await world.log.collect(1)).toBe(false);
+  await world.log.host.write([{ kind: 'put', key: 'd0', value: pointer }]);
+  expect(wrongKeys()).toEqual([]);
 });

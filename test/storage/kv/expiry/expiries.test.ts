@@ -320,7 +320,9 @@ describe('a leader', () => {
     leader.now = 2000;
     const work = await leader.machine.sweeps.findExpiry(asWallMs(2000), asTerm(1), 4);
     expect(work).toMatchObject({ count: 1001, isLast: false, lateMs: 500 });
-    expect(leader.apply(work!.commands.at(-1)!)).toEqual({ kind: 'entriesExpired', count: 1 });
+    expect(work?.commands.slice(-1).map((command) => leader.apply(command))).toEqual([
+      { kind: 'entriesExpired', count: 1 },
+    ]);
     expect(await leader.sweep()).toHaveLength(40);
     expect(leader.machine.expiringCount).toBe(0);
   });
