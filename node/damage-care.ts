@@ -57,8 +57,11 @@ export function startDamageCare(
       ),
     clock,
     logger,
-    // The damage may reach further, and hide records.
-    onFound: request,
+    onFound: (key, copy) => {
+      if (copy !== undefined) repairs.keep?.(key, copy);
+      // The damage may reach further, and hide records.
+      request();
+    },
     onRepaired: () => void (repairs.count += 1),
     onFatal,
   });

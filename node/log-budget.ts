@@ -1,4 +1,5 @@
 /** Keeps the Raft log and the change log within the disk budget. */
+import type { LogIndex } from '../base/brand.ts';
 import type { Task } from '../base/scheduler.ts';
 import { defaultCompactionConfig } from '../raft/index.ts';
 import type { CompactionConfig, RaftNode } from '../raft/index.ts';
@@ -37,6 +38,16 @@ export function compactionConfigOf(
     },
     ...limits?.compaction,
   };
+}
+
+/** Returns the index after which the backup wants the log kept, unless that costs too much or comes too late. */
+export function keptWithinBudget(
+  index: LogIndex | undefined,
+  { log, room }: Pick<Parts, 'log' | 'room'>,
+): LogIndex | undefined {
+  if (index === undefined) return undefined;
+  const { logBytes, pinnedLogBytes } = room.budget;
+  return log.sizeBytes < (index < log.base.index ? logBytes : pinnedLogBytes) ? index : undefined;
 }
 
 /** Its backlog is what a lagging member, backup or checkpoint keeps beyond the usual size. */

@@ -49,7 +49,13 @@ import { startDamageCare } from './damage-care.ts';
 import { startDiskCare } from './disk-care.ts';
 import { DiskUsage } from './disk-usage.ts';
 import { enterCluster, membershipCodec } from './bootstrap.ts';
-import { compactionConfigOf, cutLogs, historyTask, logTask } from './log-budget.ts';
+import {
+  compactionConfigOf,
+  cutLogs,
+  historyTask,
+  keptWithinBudget,
+  logTask,
+} from './log-budget.ts';
 import { logClock } from './log-clock.ts';
 import type { NodePorts, NodeSettings } from './ports.ts';
 import { followRebuild } from './rebuild.ts';
@@ -310,6 +316,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     clusterId,
     nodeId,
     limits: limits?.backup,
+    isSalvaged: dataDir.isSalvaged,
     log,
     stateMachine,
     node: () => node,
@@ -335,7 +342,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       clock,
       random,
       checksum: entryChecksum,
-      keptIndex: () => backup.keptIndex,
+      keptIndex: () => keptWithinBudget(backup.keptIndex, { log, room }),
       isCatchingUp: (): boolean => replica?.lifecycle.hasCaughtUp === false,
       logger,
       onFatal,

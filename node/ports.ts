@@ -102,8 +102,8 @@ export type NodePorts = {
   /** Without it, the node reports that it cannot use the target of continuous backup. */
   readonly openBackupRepository?: OpenBackupRepository;
   readonly observer?: NodeObserver;
-  /** Counts repaired records, across the runs of one process. */
-  readonly repairs?: { count: number };
+  /** Counts repaired records, across the runs of one process, and keeps their copies for the repair of a table. */
+  readonly repairs?: { count: number; readonly keep?: (key: string, copy: string) => void };
   /** Collects what must be closed, including what was opened before a failed start. */
   readonly opened: OpenResources;
   /** Aborts bootstrapping or joining. */

@@ -22,6 +22,8 @@ type Options = {
   readonly damage: CorruptionError;
   /** False if repairs in place keep failing to last. */
   readonly mayRestore: boolean;
+  /** Records that peers sent earlier. They may all be closed now, for repairs of their own. */
+  readonly copies?: ReadonlyMap<string, string>;
 };
 
 type Deps = Omit<DataDirectoryDeps, 'opened'> & {
@@ -58,7 +60,9 @@ async function restoreOrWait(options: Options, deps: Deps): Promise<number> {
       voters.map(async (address) => await fetchRecord({ address, clusterId, nodeId, key }, deps)),
     );
   const copiesOf = async (key: string): Promise<readonly string[]> =>
-    (await ask(key)).flatMap((copy) => copy?.stored ?? []);
+    [{ stored: options.copies?.get(key) }, ...(await ask(key))].flatMap(
+      (copy) => copy?.stored ?? [],
+    );
   const restore = async (): Promise<number> =>
     options.mayRestore ? await repairTables(options.directory, { ...deps, copiesOf }) : 0;
   const isBetterAtHand = async (): Promise<boolean> =>

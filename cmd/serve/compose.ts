@@ -4,6 +4,7 @@
  * The data directory is locked first, so that two processes never share it. The client ports open last, so that no client
  * is served by a node that does not take part in its cluster yet.
  */
+import { InvalidRequestError } from '../../api/index.ts';
 import { openFullBackup } from '../../backup/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -196,8 +197,13 @@ async function compose(
       changes,
       queues,
       guard: access,
-      openBackup: (database) =>
-        openFullBackup(parts.stores.stateMachine, { clusterId, clock, database }),
+      openBackup: (database) => {
+        if (parts.isSalvaged)
+          throw new InvalidRequestError(
+            'a backup of a salvaged node could be incomplete; use kvorum export, which names what is lost',
+          );
+        return openFullBackup(parts.stores.stateMachine, { clusterId, clock, database });
+      },
       warnings,
       measurements: () => ({ totals: requests.totals(), certificates }),
       history: (head) => ({

@@ -11,6 +11,7 @@ import { startPeerSecurity } from './node-credentials.ts';
 
 /** Restarts on the same state per day. After that it is rebuilt, which has a limit of its own. */
 const restartsMax = 20;
+const copiesMax = 64;
 const dayMs = 24 * 60 * 60 * 1000;
 
 type Deps = {
@@ -24,11 +25,18 @@ export class DamageRepairs {
   /** The records and blocks that this process has repaired. */
   count = 0;
   readonly #deps: Deps;
+  readonly #copies = new Map<string, string>();
   #restartedAt: readonly number[] = [];
 
   constructor(deps: Deps) {
     this.#deps = deps;
   }
+
+  readonly keep = (key: string, copy: string): void => {
+    const [oldest = ''] = this.#copies.keys();
+    if (this.#copies.size === copiesMax) this.#copies.delete(oldest);
+    this.#copies.set(key, copy);
+  };
 
   /** Rejects if the node cannot run again. */
   async repair(config: NodeConfig, damage: CorruptionError): Promise<void> {
@@ -43,7 +51,13 @@ export class DamageRepairs {
         startPeerSecurity(config, { clock, logger, opened, onRenewed: undefined }),
         { clock, logger },
       );
-      const options = { directory: config.dataDirectory, name: config.name, damage, mayRestore };
+      const options = {
+        directory: config.dataDirectory,
+        name: config.name,
+        damage,
+        mayRestore,
+        copies: this.#copies,
+      };
       this.count += await repairState(options, { ...this.#deps, disk: new NodeDisk(), callPeer });
     } finally {
       await opened.close();

@@ -47,6 +47,8 @@ export type ContinuousBackupDeps = Pick<ShipperDeps, 'clock' | 'logger'> & {
   readonly stateMachine: KvStateMachine;
   readonly node: () => Pick<RaftNode<unknown>, 'leaderTerm' | 'proposeInternal'>;
   readonly gateway: Pick<Gateway, 'write'>;
+  /** A damaged copy of a node must leave the backup of the original alone. */
+  readonly isSalvaged?: boolean;
   readonly disk: () => DiskStatus;
   readonly onFatal: (error: unknown) => void;
 };
@@ -69,11 +71,12 @@ export class ContinuousBackup implements ContinuousBackupPort {
   /** The setting whose libraries are loaded. */
   #loaded: LogIndex | undefined;
   #leadership: { readonly term: Term; mayHaveStored: boolean } | undefined;
-  #isClosed = false;
+  #isClosed: boolean;
 
   constructor(deps: ContinuousBackupDeps) {
     this.#deps = deps;
     this.#limits = { ...defaultLimits, ...deps.limits };
+    this.#isClosed = deps.isSalvaged === true;
     this.#calls = new StoreCalls(deps.clock);
   }
 

@@ -5,7 +5,7 @@
 import { BackupTargetError } from '../../api/index.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { InvariantError } from '../../base/invariant.ts';
-import { CorruptionError } from '../../storage/index.ts';
+import { CorruptionError, isUnderRepair } from '../../storage/index.ts';
 
 /** A cause is replicated and shown on one line. */
 const causeCharactersMax = 500;
@@ -67,7 +67,8 @@ function noResponse(target: string): BackupTargetError {
 }
 
 function asTargetError(error: unknown): Error {
-  if (error instanceof InvariantError || error instanceof CorruptionError) return error;
+  const isFatal = error instanceof InvariantError || error instanceof CorruptionError;
+  if (isFatal && !isUnderRepair(error)) return error;
   const cause = error instanceof Error ? error.message : String(error);
   return new BackupTargetError(cause.replaceAll(/\p{Cc}+/gu, ' ').slice(0, causeCharactersMax));
 }

@@ -39,7 +39,8 @@ type Deps = {
   readonly fetch: (key: KeyText) => readonly Promise<RecordCopy | undefined>[];
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly onFound: () => void;
+  /** Called after the first round, with the proven copy if there is one. */
+  readonly onFound: (key: KeyText, copy: string | undefined) => void;
   readonly onRepaired: () => void;
   /** Gets a `CorruptionError` if the whole state should be rebuilt. */
   readonly onFatal: (error: unknown) => void;
@@ -97,7 +98,7 @@ export class RecordRepair implements RecordRepairs {
         endWait();
       });
     this.#pending.set(key, { key, stored, copy, outcome });
-    onFound();
+    void copy.then((found) => onFound(key, found));
     return { copy, outcome };
   }
 
@@ -132,11 +133,12 @@ export class RecordRepair implements RecordRepairs {
       // This node may have caught up with the checkpoint of an earlier copy.
       const copy = [...copies, ...earlier].find(proves)?.stored;
       earlier = [...copies, ...earlier].slice(0, roundsMax * asked.length);
+      // Before the write, which may have to wait for the scan that waits for this copy.
+      onRound(copy);
       if (copy !== undefined && (await replace(key, stored, copy))) {
         logger.warn({ keySpace: key.charAt(0) }, 'repaired a record from a peer');
         onRepaired();
       }
-      onRound(copy);
       if (this.#isClosed()) break;
       if (engine().get(key) !== stored) return true;
       if (copies.some(({ isHealthy }) => isHealthy)) rounds += 1;

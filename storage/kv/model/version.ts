@@ -3,7 +3,7 @@
  *
  * 1: release 0.1.0.
  * 2: state format 5; revoked tokens are remembered; range deletion, `setExpiry` and uploaded blobs.
- * 3: a database's data can be replaced.
+ * 3: a database's data can be replaced; backup histories.
  */
 
 /** The version of a new cluster, and of one whose state has no version record. */

@@ -39,6 +39,7 @@ export class BackupNode {
   readonly hung: (() => void)[] = [];
   firstIndex = 1;
   logBytes = 0;
+  isSalvaged = false;
   disk: DiskStatus = { freeBytes: undefined, isLow: false };
   backup: ContinuousBackup;
   readonly #limits: Partial<BackupLimits>;
@@ -136,6 +137,7 @@ export class BackupNode {
           }),
       }),
       gateway: { write: async () => await Promise.reject(new Error('the setting was proposed')) },
+      isSalvaged: this.isSalvaged,
       disk: () => this.disk,
       openRepository: async ({ history }) => await Promise.resolve(this.#repository(history)),
       clock: this.clock,

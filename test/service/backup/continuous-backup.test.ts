@@ -13,6 +13,16 @@ describe('shipping', () => {
     expect(node.objects.at(-1)).toMatchObject({ first: 3, hash });
   });
 
+  test('a salvaged node leaves the target alone', async () => {
+    const node = await BackupNode.start();
+    const { callCount } = node;
+    node.isSalvaged = true;
+    node.failOver();
+    node.write();
+    await node.clock.advance(5000);
+    expect(node.callCount).toBe(callCount);
+  });
+
   test('a backlog is shipped at once, in bounded segments', async () => {
     const node = await BackupNode.start({}, { segmentEntriesMax: 10 });
     node.write(24);

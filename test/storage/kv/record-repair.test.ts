@@ -111,3 +111,9 @@ test('a zeroed value takes only a copy from a checkpoint that this node has pass
   await wait();
   expect(engine.get(KEY)).toBe('b'.repeat(3000));
 });
+
+test('a scan that is part of a write does not wait for the repair, which waits for that write', async () => {
+  const { engine, scan } = await makeNode(flipped(sealed('value'), 7), [copyOf('value')]);
+  engine.replace = async () => await new Promise(() => undefined);
+  expect(await scan()).toEqual([[KEY, 'value']]);
+});
