@@ -11,8 +11,8 @@ import { blockBytes, writeFull } from './format/write-archive.ts';
 
 /** While writes arrive, a backup rests this many times as long as it worked, unless its view costs scarce space. */
 const restRatio = 2;
-/** Waiting for a busy event loop must not look like hard work. */
-const restMsMax = 25;
+/** Waiting for a busy event loop must not look like hard work, so a batch's size limits the rest. */
+const restMsMaxOf = (recordCount: number): number => 25 + recordCount / 10;
 
 export type FullBackup = {
   readonly header: FullHeader;
@@ -58,7 +58,7 @@ export function openFullBackup(
       const isBusy = machine.lastApplied !== applied;
       applied = machine.lastApplied;
       if (isBusy && !machine.isShortOfSpace)
-        await pause(clock, Math.min(restMsMax, restRatio * workedMs));
+        await pause(clock, Math.min(restMsMaxOf(batch.length), restRatio * workedMs));
       startedAt = clock.monotonic();
     }
   };
