@@ -39,6 +39,8 @@ export type SnapshotSendingDeps = {
 type View = {
   readonly source: SnapshotSource;
   readonly closesAt: number;
+  /** The peers that have installed it, or are past it. */
+  readonly served: Set<NodeId>;
   users: number;
   /** When it closes if it stays unused. */
   lingersUntil: number;
@@ -99,7 +101,7 @@ export class SnapshotSending {
     const { sender, logger, clock, onSent } = this.#deps;
     const controller = new AbortController();
     this.#running.set(peer, { ...request, controller });
-    const view = this.#join();
+    const view = this.#join(peer);
     const { id, last } = view.source.meta;
     const startedAt = clock.monotonic();
     const fields = { peer, snapshot: id, index: last.index };
@@ -109,7 +111,10 @@ export class SnapshotSending {
     this.#report(request, outcome, { id, ms: Math.round(clock.monotonic() - startedAt) });
     this.#running.delete(peer);
     this.#leave(view, outcome.kind === 'failed' ? lingerMs : shortLingerMs);
-    if (outcome.kind === 'installed') this.#viewAgeMs = viewAgeMsFirst;
+    if (outcome.kind === 'installed') {
+      view.served.add(peer);
+      this.#viewAgeMs = viewAgeMsFirst;
+    }
     if (outcome.kind === 'deferred') this.#offerLater(peer);
     else onSent(peer, outcome.kind === 'installed' ? last.index : undefined);
     this.#next();
@@ -142,15 +147,23 @@ export class SnapshotSending {
     }
   }
 
-  #join(): View {
+  #join(peer: NodeId): View {
     const { clock, open, logBase } = this.#deps;
     const now = clock.monotonic();
     const last = this.#view;
     if (last !== undefined && (now >= last.closesAt || last.source.hasEnded)) this.#closeView();
-    // Its receiver could not continue from the log.
-    if (last?.users === 0 && last.source.meta.last.index < logBase()) this.#closeView();
+    // Neither the leader's log nor the peer's may begin after the snapshot. A peer that asks again needs a newer one.
+    if (last?.users === 0 && (last.source.meta.last.index < logBase() || last.served.has(peer)))
+      this.#closeView();
     const closesAt = now + this.#viewAgeMs;
-    this.#view ??= { source: open(), closesAt, users: 0, lingersUntil: now, timer: undefined };
+    this.#view ??= {
+      source: open(),
+      closesAt,
+      served: new Set(),
+      users: 0,
+      lingersUntil: now,
+      timer: undefined,
+    };
     const view = this.#view;
     view.users += 1;
     view.timer?.cancel();

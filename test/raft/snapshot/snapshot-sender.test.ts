@@ -114,10 +114,13 @@ it('keeps the log while a replica defers the offer, and not long after (S-13)', 
   expect(sending.index).toBeUndefined();
 });
 
-it('a view that the log no longer follows is not sent again', async () => {
-  const { running, sending } = startSending(102);
+it.each([
+  ['the log no longer follows', 102, { kind: 'failed', reason: 'gone' }],
+  ['was not enough for the peer', 0, { kind: 'installed' }],
+] as const)('a view that %s is not sent again', async (_, logBase, outcome) => {
+  const { running, sending } = startSending(logBase);
   sending.request(a, term);
-  await running[0]?.end({ kind: 'installed' });
+  await running[0]?.end(outcome);
   sending.request(a, term);
   expect(running[1]?.source.meta.id).toBe('s-2');
 });
