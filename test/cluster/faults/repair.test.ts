@@ -28,10 +28,11 @@ async function startCluster({ size = 3, isLogWhole = false } = {}): Promise<Test
       timeoutMs: waitMs,
     });
     await kv.set([KEY], Buffer.from(VALUE));
-    for (const name of ['n1', 'n2', 'n3'])
-      await kv.set(['large', name], Buffer.from(`large ${name}`.padEnd(3000)));
+    // An upload waits for cluster version 2. Before that, large values are stored in base64, where `damageLarge` misses them.
     for (const name of ['kept', 'lost'])
       await kv.setBlob(['blobs', name], new Blob([`blob ${name}`.padStart(900_000)]));
+    for (const name of ['n1', 'n2', 'n3'])
+      await kv.set(['large', name], Buffer.from(`large ${name}`.padEnd(3000)));
     await kv.enqueue('a message');
     let count = 0;
     const isEnough = async () => isLogWhole || (count >= 150 && (await areCompacted(cluster)));
@@ -74,10 +75,11 @@ function damage(node: TestNode, { isSmall = false } = {}): void {
 
 function damageLarge(node: TestNode, text: string): void {
   const state = join(node.dataDirectory, 'state');
-  for (const path of filesIn(state).filter((name) => name.endsWith('.values'))) {
-    const at = readFileSync(join(state, path)).indexOf(text);
-    if (at >= 0) flipBits(join(state, path), at, 0x01);
-  }
+  const paths = filesIn(state)
+    .map((name) => join(state, name))
+    .filter((path) => path.endsWith('.values') && readFileSync(path).includes(text));
+  if (paths.length === 0) throw new Error(`no value file of ${node.name} has "${text}"`);
+  for (const path of paths) flipBits(path, readFileSync(path).indexOf(text), 0x01);
 }
 
 async function run(node: TestNode, ...command: string[]): Promise<string> {
