@@ -446,7 +446,7 @@ export class KvStateMachine implements StateMachine<Applied> {
     return this.#state.hasViewForPeer;
   }
 
-  /** If true, whoever holds a view should hurry. */
+  /** If true, a reader should release its view as soon as it can. */
   get isShortOfSpace(): boolean {
     return (this.#deps.room?.budget.pressure ?? 'none') !== 'none';
   }
