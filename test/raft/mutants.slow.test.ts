@@ -29,7 +29,7 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 function chosen<Mutant>(mutants: readonly Mutant[]): readonly Mutant[] {
-  // oxlint-disable-next-line node/no-process-env -- set by scripts/mutants.ts
+  // oxlint-disable-next-line node/no-process-env -- set by test/mutants/main.ts
   return process.env['ALL_MUTANTS'] === '1' ? mutants : mutants.filter((_, at) => at % 5 === 0);
 }
 

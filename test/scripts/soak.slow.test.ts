@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import * as soak from '../../scripts/soak/storage/run.ts';
+import * as soak from '../soak/storage/run.ts';
 import { applyMutant } from '../support/sim/apply-mutant.ts';
 
 const root = join(import.meta.dirname, '..', '..');
@@ -36,10 +36,10 @@ test(
   async () => {
     // In the checkout, so that packages are found.
     const folder = makeDirectory(join(root, '.tmp'));
-    for (const part of ['storage', 'scripts/soak/storage']) {
+    for (const part of ['storage', 'test/soak/storage']) {
       cpSync(join(root, part), join(folder, part), { recursive: true });
     }
-    for (const part of ['base', 'protos', 'raft', 'verify', 'test']) {
+    for (const part of ['base', 'protos', 'raft', 'verify', 'test/support']) {
       symlinkSync(join(root, part), join(folder, part));
     }
     const mutant = {
@@ -50,7 +50,7 @@ test(
       seedsMax: 10,
     };
     applyMutant(mutant, { folder, ending: '.ts' });
-    const faulty = (await import(join(folder, 'scripts/soak/storage/run.ts'))) as typeof soak;
+    const faulty = (await import(join(folder, 'test/soak/storage/run.ts'))) as typeof soak;
     // Where tables end depends on the timing of compactions, so no single seed is certain to show it.
     const runSeeds = async (): Promise<void> => {
       for (let seed = 1; seed <= mutant.seedsMax; seed += 1) {

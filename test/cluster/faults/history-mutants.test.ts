@@ -9,7 +9,7 @@ import { RecordedLoad } from '../../support/cluster/cluster-load.ts';
 import { program, TestCluster, waitFor } from '../../support/cluster/cluster-process.ts';
 import type { TestNode } from '../../support/cluster/cluster-process.ts';
 
-const script = join(dirname(program), '..', 'scripts', 'soak.js');
+const script = join(dirname(program), '..', 'test', 'soak', 'main.js');
 
 /** Returns the violation in `history`, and the output of `check-history` on the saved file. */
 function checkTwice(history: ClusterHistory): { readonly first: string; readonly again: string } {

@@ -6,8 +6,9 @@ import { join } from 'node:path';
 const mark = 'TESTS_HAVE_BUILT';
 
 export function setup(): void {
-  if (process.env[mark] !== undefined) return;
-  const root = join(import.meta.dirname, '../../..');
-  execFileSync('npm', ['run', '--silent', 'build'], { cwd: root, stdio: 'inherit' });
-  process.env[mark] = 'yes';
+  const options = { cwd: join(import.meta.dirname, '../../..'), stdio: 'inherit' } as const;
+  if (process.env[mark] === undefined) execFileSync('npm', ['run', '--silent', 'build'], options);
+  // A build does not include the programs that tests start.
+  if (process.env[mark] !== 'all') execFileSync('npx', ['tsc', '-p', 'tsconfig.dev.json'], options);
+  process.env[mark] = 'all';
 }

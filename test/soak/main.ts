@@ -1,0 +1,37 @@
+/** `npm run soak -- <name> [options]`: the checks that run for longer than a test may. */
+import { delegateTo, runScenario } from '../../scripts/lib/runner.ts';
+
+const networkChaos = delegateTo(
+  () => import('../../cmd/kvorum.ts'),
+  ['chaos', '--faults', 'network'],
+);
+
+await runScenario('soak', {
+  storage: ['the state machine on LevelDB against a model', () => import('./storage.ts')],
+  'crash-loop': ['linearizability while nodes crash and pause', () => import('./crash-loop.ts')],
+  'queue-loop': ['queues while leaders and consumers crash', () => import('./queue-loop.ts')],
+  'lost-replies': [
+    'exactly-once commits while responses are lost',
+    () => import('./lost-replies.ts'),
+  ],
+  changes: ['change feeds resumed while leaders crash', () => import('./changes.ts')],
+  'rolling-restart': [
+    'client errors and latency in a rolling restart',
+    () => import('./rolling-restart.ts'),
+  ],
+  endurance: ['an hour of churn on small disks, then a restore', () => import('./endurance.ts')],
+  partition: ['kvorum chaos with network faults only', () => Promise.resolve(networkChaos)],
+  'core-walk': ['random walks over the Raft core', () => import('./core-walk.ts')],
+  'http2-fuzz': ['random frames against the HTTP/2 server', () => import('./http2-fuzz.ts')],
+  differential: ['random operations on two Deno KV databases', () => import('./differential.ts')],
+  'differential-cluster': [
+    "a local cluster against Deno's own database",
+    () => import('./differential-cluster.ts'),
+  ],
+  compatibility: ['the compatibility cases against any URL', () => import('./compatibility.ts')],
+  'idle-clients': [
+    'watches of real clients after a long silence',
+    () => import('./idle-clients.ts'),
+  ],
+  'check-history': ['linearizability of a saved history', () => import('./check-history.ts')],
+});
