@@ -1,4 +1,4 @@
-/** Faster equivalents of `Buffer` methods, for hot paths. */
+/** Helpers for bytes. Most are faster equivalents of `Buffer` methods, for hot paths. */
 import { Buffer } from 'node:buffer';
 
 /** Like `Buffer.from(bytes)`, without its type check in C++. Small copies share a pooled ArrayBuffer. */
@@ -42,4 +42,8 @@ export function areEqual(one: Buffer, other: Buffer): boolean {
   if (one.length > loopedBytesMax) return one.equals(other);
   for (let at = 0; at < one.length; at += 1) if (one[at] !== other[at]) return false;
   return true;
+}
+
+export function hexOf(bytes: Uint8Array): string {
+  return Buffer.from(bytes).toString('hex');
 }

@@ -33,3 +33,18 @@ export function defineError<Code extends ErrorCode>(name: string, code: Code): E
     readonly outcome = outcome === 'not-applied' ? 'not-applied' : 'unknown';
   };
 }
+
+/** The message of anything thrown. */
+export function reasonOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+/** Like `reasonOf`, without a system error's code, call and path: `no such file or directory`. */
+export function briefReasonOf(error: unknown): string {
+  return reasonOf(error).replace(/^E[A-Z0-9]+: (.*?),.*$/s, '$1');
+}
+
+/** The `code` of anything thrown, such as `ENOENT`. */
+export function codeOf(error: unknown): unknown {
+  return error instanceof Error && 'code' in error ? error.code : undefined;
+}

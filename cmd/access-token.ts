@@ -1,6 +1,6 @@
 /** Generates, validates and hashes access tokens. The cluster stores only the hash. */
 import { createHash } from 'node:crypto';
-import { reasonOf } from './common/errors.ts';
+import { reasonOf } from '../base/errors.ts';
 import { readTextFile } from './input/text.ts';
 import type { FileInput } from './input/text.ts';
 

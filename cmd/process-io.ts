@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { open, stat } from 'node:fs/promises';
 import { connect } from 'node:net';
+import { briefReasonOf, codeOf } from '../base/errors.ts';
 import { askLine } from './ask-line.ts';
 import { BrokenPipeError, CommandError, UsageError } from './common/errors.ts';
 import type { CommandIo } from './common/command-io.ts';
@@ -142,7 +143,7 @@ async function readBoundedFile(path: string, bytesMax: number): Promise<Uint8Arr
     return await collect(stream, bytesMax, path);
   } catch (error) {
     if (error instanceof CommandError) throw error;
-    throw new UsageError(`${path} can't be read: ${reasonOf(error)}`, { cause: error });
+    throw new UsageError(`${path} can't be read: ${briefReasonOf(error)}`, { cause: error });
   }
 }
 
@@ -177,12 +178,6 @@ async function collect(
   return Buffer.concat(chunks);
 }
 
-/** Returns the system's error text, without the code, system call and path. */
-function reasonOf(error: unknown): string {
-  const text = error instanceof Error ? error.message : String(error);
-  return text.replace(/^[A-Z0-9]+: (.*?),.*$/s, '$1');
-}
-
 function isBrokenPipe(error: Error): boolean {
-  return 'code' in error && error.code === 'EPIPE';
+  return codeOf(error) === 'EPIPE';
 }

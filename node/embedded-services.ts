@@ -2,6 +2,7 @@
  * A single-node cluster without listeners, whose services a client in the same process calls directly. A fatal error
  * stops the node, never the process.
  */
+import { reasonOf } from '../base/errors.ts';
 import type { WriteOutcome } from '../base/errors.ts';
 import type { LogFields, Logger } from '../base/logger.ts';
 import { ClientServices, InProcessServer, noDialer } from '../rpc/index.ts';
@@ -73,7 +74,7 @@ export async function startServices(
   const onFatal = (cause: unknown): void => {
     if (failure !== undefined) return;
     logger.error({ err: cause }, 'fatal error, the node stops');
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = reasonOf(cause);
     const advice = isStateDamage(cause) ? damageAdvice : '';
     failure = (outcome) =>
       new NodeEndedError(

@@ -1,7 +1,7 @@
 /** Describes what a repository holds and can restore, for people and in JSON. */
+import { formatBytes } from '../../base/format.ts';
 import { findIntervals } from '../../storage/backup/index.ts';
 import type { Histories, History, Interval } from '../../storage/backup/index.ts';
-import { formatBytes } from '../../tools/doctor/index.ts';
 import { formatTime } from '../kv/expiry-syntax.ts';
 import { formatTable } from '../common/output.ts';
 import type { BackupContext } from './context.ts';

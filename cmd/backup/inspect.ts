@@ -1,4 +1,5 @@
 /** `backup list` and `backup verify`. Neither needs a cluster. */
+import { formatBytes } from '../../base/format.ts';
 import {
   BackupError,
   byCluster,
@@ -11,7 +12,6 @@ import {
 import type { ArchiveHeader, Location, Repository } from '../../storage/backup/index.ts';
 import { openFullArchive, rehearse, sourceOfArchive } from '../../storage/backup/restore/index.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { formatBytes } from '../../tools/doctor/index.ts';
 import type { BackupContext } from './context.ts';
 import { archiveToJson, archiveToText, counted } from './describe.ts';
 import { describeRepository } from './describe-repository.ts';

@@ -1,9 +1,10 @@
 /** `backup keygen`: writes a key file in the form of `age-keygen`. */
 import { writeFile } from 'node:fs/promises';
+import { reasonOf } from '../../base/errors.ts';
 import { generateKey } from '../../storage/backup/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { expandHome } from '../input/path.ts';
-import { reasonOf, UsageError } from '../common/errors.ts';
+import { UsageError } from '../common/errors.ts';
 import { formatTime } from '../kv/expiry-syntax.ts';
 import type { BackupContext } from './context.ts';
 

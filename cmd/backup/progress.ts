@@ -1,4 +1,4 @@
-import { formatBytes } from '../../tools/doctor/index.ts';
+import { formatBytes } from '../../base/format.ts';
 import type { BackupContext } from './context.ts';
 
 const redrawMs = 200;

@@ -1,11 +1,11 @@
 /** `backup save`: streams a full backup from a node to its target, and starts again elsewhere if that node fails. */
+import { formatBytes } from '../../base/format.ts';
 import { encrypt, nameOfArchive, relayArchive } from '../../storage/backup/index.ts';
 import type { ArchiveHeader, Bytes, Location } from '../../storage/backup/index.ts';
 import { pause } from '../../base/clock.ts';
 import { KvorumCallError } from '../../client/core/index.ts';
 import { locateMember } from '../../net/index.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { formatBytes } from '../../tools/doctor/index.ts';
 import { CommandError, UsageError } from '../common/errors.ts';
 import type { BackupContext } from './context.ts';
 import { archiveToJson, archiveToText } from './describe.ts';

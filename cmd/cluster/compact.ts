@@ -2,11 +2,11 @@
 import { Command } from 'commander';
 import type { CompactionStatus, MemberStatus } from '../../api/index.ts';
 import { pause } from '../../base/clock.ts';
+import { formatBytes } from '../../base/format.ts';
 import { KvorumCallError } from '../../client/core/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import type { ClusterContext, RunWithCluster } from './cluster-changes.ts';
-import { formatBytes } from '../../tools/doctor/index.ts';
 import { describeFailure } from '../common/errors.ts';
 import type { GlobalOptions } from '../common/global-options.ts';
 import { formatTable } from '../common/output.ts';

@@ -2,8 +2,8 @@
 import { Command } from 'commander';
 import type { MemberStatus, ScrubStatus } from '../../api/index.ts';
 import { pause } from '../../base/clock.ts';
+import { formatBytes } from '../../base/format.ts';
 import { KvorumCallError } from '../../client/core/index.ts';
-import { formatBytes } from '../../tools/doctor/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import type { ClusterContext, RunWithCluster } from './cluster-changes.ts';

@@ -1,13 +1,12 @@
 /** The `status` command: shows the status of every member in one table. */
 import { regionOf } from '../../api/index.ts';
+import { formatBytes, formatSeconds } from '../../base/format.ts';
 import {
   backupOf,
   describeHealth,
   describePendingChanges,
   describeUpgrade,
   explainMissingLeader,
-  formatBytes,
-  formatSkew,
   geographyOf,
   lagOf,
   locationOf,
@@ -104,7 +103,7 @@ function summarize(view: ClusterView): string {
     `tolerates ${tolerated} failure${tolerated === 1 ? '' : 's'}`,
     ...describePendingChanges(view),
     ...(uncompared > 0 ? [`${uncompared} states not compared`] : []),
-    ...(clock?.kind === 'disputed' ? [`clocks differ by ${formatSkew(clock.spreadMs)}`] : []),
+    ...(clock?.kind === 'disputed' ? [`clocks differ by ${formatSeconds(clock.spreadMs)}`] : []),
   ].join('   ');
 }
 

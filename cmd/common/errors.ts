@@ -1,6 +1,6 @@
 /** Maps command failures to messages and exit codes. A message says what failed and what to do. */
 import { statusesOf } from '../../base/error-codes.ts';
-import { KvorumError } from '../../base/errors.ts';
+import { KvorumError, reasonOf } from '../../base/errors.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 
@@ -128,8 +128,4 @@ function messageOf({ code, message }: KvorumError, { makesToken = false }: Failu
   if (code === 'UNREACHABLE')
     return `${message}; check that the node is running and that --endpoint is correct`;
   return message;
-}
-
-export function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,6 +1,7 @@
 /** Loads secrets and certificates from files at startup, and reloads them when the files change. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock, Timer } from '../../base/clock.ts';
+import { reasonOf } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import { readTextFile } from '../input/text.ts';
 import type { FileInput } from '../input/text.ts';
@@ -45,7 +46,7 @@ async function readTexts(
     try {
       texts.set(setting, await readTextFile(path, input));
     } catch (error) {
-      problems.push(`${setting}: ${error instanceof Error ? error.message : String(error)}`);
+      problems.push(`${setting}: ${reasonOf(error)}`);
     }
   }
   return problems.length > 0 ? { problems } : { value: texts };

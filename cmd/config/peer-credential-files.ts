@@ -1,11 +1,11 @@
 /** Loads a node's peer credentials: cluster secrets, or a certificate with its key and CAs. */
 import { X509Certificate } from 'node:crypto';
+import { reasonOf } from '../../base/errors.ts';
 import { isPeerCertificate } from '../../rpc/index.ts';
 import type { PeerCredentials } from '../../rpc/index.ts';
 import type { Parsed } from '../input/parsed.ts';
 import type { CredentialFiles, Loaded } from './credential-files.ts';
 import { parseTlsIdentity } from './tls-files.ts';
-import { reasonOf } from '../common/errors.ts';
 
 /** At least one of the two is present. */
 export type PeerCredentialPaths = {

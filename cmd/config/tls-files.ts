@@ -1,9 +1,10 @@
 /** Loads PEM files: a listener's certificate with its matching key, and the CAs that a client command trusts. */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
+import { reasonOf } from '../../base/errors.ts';
 import { findCaProblem } from '../../net/index.ts';
 import type { TlsIdentity, TlsTrust } from '../../net/index.ts';
-import { reasonOf, UsageError } from '../common/errors.ts';
+import { UsageError } from '../common/errors.ts';
 import { readTextFile } from '../input/text.ts';
 import type { FileInput } from '../input/text.ts';
 import type { CredentialFiles, Loaded } from './credential-files.ts';

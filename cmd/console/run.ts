@@ -2,12 +2,12 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import { KvorumError } from '../../base/errors.ts';
+import { KvorumError, reasonOf } from '../../base/errors.ts';
 import { SystemRandom } from '../../base/system.ts';
 import { connectToCluster, connectToEmbedded, startConsole } from '../../tools/console/index.ts';
 import type { Backend, ConsoleOptions, RunningConsole } from '../../tools/console/index.ts';
 import { findClientToken } from '../common/client-token.ts';
-import { CommandError, reasonOf, UsageError } from '../common/errors.ts';
+import { CommandError, UsageError } from '../common/errors.ts';
 import { readGlobalOptions, requireTextOutput } from '../common/global-options.ts';
 import type { GlobalOptions, RawGlobalOptions } from '../common/global-options.ts';
 import { readTlsTrust } from '../config/tls-files.ts';

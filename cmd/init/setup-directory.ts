@@ -13,7 +13,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { reasonOf, UsageError } from '../common/errors.ts';
+import { reasonOf } from '../../base/errors.ts';
+import { UsageError } from '../common/errors.ts';
 import { readTextFile } from '../input/text.ts';
 import type { FileInput } from '../input/text.ts';
 import type { KeyPair } from './certificates.ts';

@@ -2,6 +2,7 @@
 import { isIPv6 } from 'node:net';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
+import { shellWord } from '../../base/format.ts';
 import { formatAddress } from '../input/address.ts';
 import type { NodeHost } from './hosts.ts';
 
@@ -88,9 +89,9 @@ WantedBy=multi-user.target
 export function operatorEnvironment(directory: string, nodes: readonly NodeHost[]): string {
   const endpoints = nodes.map(({ host }) => `https://${formatAddress({ host, port: ports.grpc })}`);
   return `# Source this file to administer the cluster with \`kvorum\`. \`kvorum init --add\` rewrites it.
-export KVORUM_ENDPOINT=${quote(endpoints.join(','))}
-export KVORUM_TLS_CA=${quote(join(directory, 'ca.pem'))}
-export KVORUM_TOKEN_FILE=${quote(join(directory, 'admin-token'))}
+export KVORUM_ENDPOINT=${shellWord(endpoints.join(','))}
+export KVORUM_TLS_CA=${shellWord(join(directory, 'ca.pem'))}
+export KVORUM_TOKEN_FILE=${shellWord(join(directory, 'admin-token'))}
 `;
 }
 
@@ -117,16 +118,11 @@ export function copyCertificateCommands(directory: string, nodes: readonly NodeH
 function local(...parts: readonly string[]): string {
   // scp would parse a relative path with a colon as a host, and one with a leading dash as an option.
   const path = join(...parts);
-  return quote(/^(?:-|[^/]*:)/.test(path) ? `./${path}` : path);
+  return shellWord(/^(?:-|[^/]*:)/.test(path) ? `./${path}` : path);
 }
 
 function remote(host: string, path: string): string {
-  return quote(`root@${isIPv6(host) ? `[${host}]` : host}:${path}`);
-}
-
-/** Quotes `text` as one word for a POSIX shell. */
-function quote(text: string): string {
-  return /^[\w@:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
+  return shellWord(`root@${isIPv6(host) ? `[${host}]` : host}:${path}`);
 }
 
 function indent(lines: readonly string[]): string {

@@ -3,9 +3,10 @@ import { randomUUID } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { open, realpath, rename, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { reasonOf } from '../../base/errors.ts';
 import { expandHome } from '../input/path.ts';
 import type { CommandIo } from '../common/command-io.ts';
-import { reasonOf, UsageError } from '../common/errors.ts';
+import { UsageError } from '../common/errors.ts';
 
 /** Opens the file now, so that a wrong path fails before anything is sent. */
 export async function openSource(path: string): Promise<AsyncIterable<Uint8Array>> {

@@ -1,10 +1,11 @@
 /** What the actions of the `kv` commands share. */
 import type { Command } from 'commander';
+import { reasonOf } from '../../base/errors.ts';
 import type { KeyPart } from '../../storage/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { KeyRange, KvClient } from '../common/client-port.ts';
 import type { CommandIo } from '../common/command-io.ts';
-import { CommandError, reasonOf, UsageError } from '../common/errors.ts';
+import { CommandError, UsageError } from '../common/errors.ts';
 import type { Output } from '../common/output.ts';
 import { formatKey } from './key-syntax.ts';
 import { mapRange } from './range-syntax.ts';

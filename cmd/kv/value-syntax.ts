@@ -3,6 +3,7 @@
  * read as JavaScript values; u64 becomes a Deno.KvU64, and bytes a Uint8Array.
  */
 import { serialize } from '../../api/values/index.ts';
+import { reasonOf } from '../../base/errors.ts';
 import { assertNever } from '../../base/invariant.ts';
 import type { Value } from '../../storage/index.ts';
 import { messageFromJson, parseNumber, valueFromJson } from '../../api/tagged-json/index.ts';
@@ -11,7 +12,7 @@ import { exitCodes } from '../exit-codes.ts';
 import { parseChoice } from '../input/choice.ts';
 import { valueOf } from '../input/parsed.ts';
 import { decodeText } from '../input/text.ts';
-import { CommandError, reasonOf, UsageError } from '../common/errors.ts';
+import { CommandError, UsageError } from '../common/errors.ts';
 import { readJson } from './json-input.ts';
 
 export const valueTypes = ['json', 'text', 'u64', 'bigint', 'bytes', 'file'] as const;

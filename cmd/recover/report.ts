@@ -1,5 +1,6 @@
 /** What `kvorum cluster recover` prints. */
 import { asLogIndex } from '../../base/brand.ts';
+import { shellWord } from '../../base/format.ts';
 import type { Source, Survivor } from '../../node/index.ts';
 import type { Member } from '../../raft/index.ts';
 import { versionstampAt } from '../../storage/index.ts';
@@ -121,7 +122,7 @@ export function describeNextSteps(recovered: {
 }): string {
   const { directory, keptIn, name = 'NAME', peerAddress = 'HOST:4514', others } = recovered;
   const moves = others.map(
-    (other) => `     mv ${quote(other.directory)} ${quote(`${other.directory}.old`)}`,
+    (other) => `     mv ${shellWord(other.directory)} ${shellWord(`${other.directory}.old`)}`,
   );
   return [
     `Recovered ${directory}. The old files are in ${keptIn}.`,
@@ -160,9 +161,4 @@ function stampOf(index: number): string {
 
 function formatTime(ms: number): string {
   return new Date(ms).toISOString();
-}
-
-/** Quotes a path for a POSIX shell, if it needs that. */
-function quote(path: string): string {
-  return /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", String.raw`'\''`)}'`;
 }

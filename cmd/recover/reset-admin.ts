@@ -1,11 +1,12 @@
 /** `kvorum token reset-admin`: asks a node, through its peer port, for a new admin token. Only the hash is sent. */
 import { PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
+import { reasonOf } from '../../base/errors.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { networkDialer, PeerKeyring, RecoveryCalls } from '../../rpc/index.ts';
 import type { AdminReset, AdminResetResult, PeerSecurity } from '../../rpc/index.ts';
 import { generateToken, hashToken } from '../access-token.ts';
 import { requireConfirmation } from '../common/confirm.ts';
-import { CommandError, reasonOf, UsageError } from '../common/errors.ts';
+import { CommandError, UsageError } from '../common/errors.ts';
 import { SettingReader } from '../config/config-sources.ts';
 import { readListener, readPeerSecurity } from '../config/config.ts';
 import { loadCredential } from '../config/credential-files.ts';

@@ -1,6 +1,7 @@
 /** The process logger: JSON lines on stderr. */
 import { constants, fstatSync, openSync, writeSync } from 'node:fs';
 import { pino } from 'pino';
+import { codeOf } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import { SystemClock } from '../../base/system.ts';
 import type { LogLevel } from '../config/config.ts';
@@ -43,7 +44,7 @@ function openStandardError(): LogBuffer {
       try {
         return writeSync(descriptor, bytes);
       } catch (error) {
-        return error instanceof Error && 'code' in error && error.code === 'EAGAIN' ? 0 : 'failed';
+        return codeOf(error) === 'EAGAIN' ? 0 : 'failed';
       }
     },
     describeGap,

@@ -1,8 +1,9 @@
 /** The `start` command: loads and validates the configuration, then runs the node. */
 import type { Clock } from '../../base/clock.ts';
+import { reasonOf } from '../../base/errors.ts';
 import { readTokenFiles } from '../access-token.ts';
 import type { CommandIo } from '../common/command-io.ts';
-import { reasonOf, UsageError } from '../common/errors.ts';
+import { UsageError } from '../common/errors.ts';
 import { resolveNodeConfig } from '../config/config.ts';
 import type { NodeConfig } from '../config/config.ts';
 import type { SettingOrigin } from '../config/config-sources.ts';

@@ -4,9 +4,10 @@
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { reasonOf } from '../../base/errors.ts';
 import { placeInRegions, planJoiningNode, planNodes } from '../../tools/launcher/index.ts';
 import type { ClusterShape, NodePlan } from '../../tools/launcher/index.ts';
-import { reasonOf, UsageError } from '../common/errors.ts';
+import { UsageError } from '../common/errors.ts';
 import { valueOf } from '../input/parsed.ts';
 import { decodeLeniently } from '../input/text.ts';
 import { decodeShape, encodeShape, tokenPathIn } from './plan.ts';

@@ -1,7 +1,7 @@
 /** Bounds the nodes' log files while they run, and prints their new lines in verbose mode. */
 import type { Clock } from '../../base/clock.ts';
+import { reasonOf } from '../../base/errors.ts';
 import type { NodePlan } from '../../tools/launcher/index.ts';
-import { reasonOf } from '../common/errors.ts';
 import { boundLog, readLogSince } from './node-logs.ts';
 import type { Printer } from './printer.ts';
 

@@ -10,6 +10,7 @@ import {
   statSync,
   truncateSync,
 } from 'node:fs';
+import { reasonOf } from '../../base/errors.ts';
 
 const logBytesMax = 16 * 1024 * 1024;
 const tailBytes = 8_192;
@@ -32,7 +33,7 @@ export function readLogTail(path: string): string {
   try {
     text = readFrom(path, (size) => Math.max(0, size - tailBytes), tailBytes).text;
   } catch (error) {
-    text = `the log can't be read: ${error instanceof Error ? error.message : String(error)}`;
+    text = `the log can't be read: ${reasonOf(error)}`;
   }
   const lines = text.split('\n').filter((line) => line.trim() !== '');
   return lines

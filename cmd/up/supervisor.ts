@@ -10,6 +10,7 @@
  * A process that was killed on purpose stays dead until it is healed; a paused one until it is resumed.
  */
 import type { Clock, Timer } from '../../base/clock.ts';
+import { reasonOf } from '../../base/errors.ts';
 import type { NodePlan, ProcessExit, Routes } from '../../tools/launcher/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 
@@ -177,7 +178,7 @@ export class Supervisor {
       });
     } catch (error) {
       // For example, its log cannot be opened. That must not take the other nodes down.
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = reasonOf(error);
       this.#onExit(node, { code: null, signal: null, reason });
       return;
     }

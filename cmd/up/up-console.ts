@@ -1,7 +1,7 @@
 /** The console of `up`. Nothing that goes wrong with it stops the cluster. */
 import type { Clock } from '../../base/clock.ts';
+import { reasonOf } from '../../base/errors.ts';
 import type { Controls } from '../../tools/console/index.ts';
-import { reasonOf } from '../common/errors.ts';
 import type { Printer } from './printer.ts';
 
 const callTimeoutMs = 5000;

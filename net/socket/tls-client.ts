@@ -2,6 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP, type TcpNetConnectOpts } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
+import { reasonOf } from '../../base/errors.ts';
 import { failIfMoved } from './moved-host.ts';
 
 export type TlsTrust = {
@@ -38,7 +39,7 @@ export function findCaProblem(ca: string | Uint8Array): string | undefined {
     // The TLS layer would silently ignore DER.
     return Buffer.from(ca).includes('-----BEGIN ') ? undefined : 'is not in PEM';
   } catch (error) {
-    return `holds no certificate in PEM: ${error instanceof Error ? error.message : String(error)}`;
+    return `holds no certificate in PEM: ${reasonOf(error)}`;
   }
 }
 

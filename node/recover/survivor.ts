@@ -1,6 +1,7 @@
 /** Finds out what the data directory of a stopped member holds, and which of it can be trusted. Changes none of it. */
 import { asLogIndex } from '../../base/brand.ts';
 import type { ClusterId } from '../../base/brand.ts';
+import { codeOf } from '../../base/errors.ts';
 import type { Entry } from '../../raft/index.ts';
 import {
   CorruptionError,
@@ -100,7 +101,7 @@ const checkBatchBytes = 4 * 1024 * 1024;
 /** A failing disk is damage. Any other failure, such as a full disk, must not make a recovery drop good data. */
 function isUnreadable(error: unknown): error is Error {
   const cause = error instanceof IoError ? error.cause : error;
-  return cause instanceof Error && 'code' in cause && cause.code === 'EIO';
+  return codeOf(cause) === 'EIO';
 }
 
 async function readMarks(

@@ -9,6 +9,7 @@ import {
   countedRequestBytesMin,
   fieldsMax,
 } from '../../api/index.ts';
+import { reasonOf } from '../../base/errors.ts';
 
 // Wire types.
 const varint = 0;
@@ -44,7 +45,7 @@ export function decodeMessage<T>(bytes: Uint8Array, decode: (bytes: Uint8Array) 
   try {
     return decode(bytes);
   } catch (error) {
-    throw invalid(error instanceof Error ? error.message : String(error), { cause: error });
+    throw invalid(reasonOf(error), { cause: error });
   }
 }
 

@@ -3,7 +3,7 @@
  * connection (R-8), which closes with it. This layer never reconnects, so the caller's backoff is the only one.
  */
 import type { Clock, Timer } from '../../base/clock.ts';
-import { KvorumError } from '../../base/errors.ts';
+import { KvorumError, reasonOf } from '../../base/errors.ts';
 import { GrowingTimeouts, startTimeout } from '../../base/timeouts.ts';
 import type { CallEnd, Connection, RequestStream } from '../../net/index.ts';
 import { PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
@@ -164,7 +164,7 @@ class DialedStream implements PeerStream {
   /** Rethrows anything but a network failure or the abort from `close`: that is a bug, and must end the process. */
   #onFailed(error: unknown): void {
     if (!(error instanceof KvorumError) && !this.#controller.signal.aborted) throw error;
-    this.#end({ kind: 'lost', reason: error instanceof Error ? error.message : String(error) });
+    this.#end({ kind: 'lost', reason: reasonOf(error) });
   }
 
   #onConnected(connection: Connection, method: string): void {

@@ -2,6 +2,7 @@
 import { PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
 import type { ClusterId, NodeId } from '../../base/brand.ts';
 import { isNodeId } from '../../base/brand.ts';
+import { hexOf } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { kvorum } from '../../protos/gen/raft.js';
@@ -44,7 +45,7 @@ export async function fetchRecord(
       FetchRecordResponse.decode(new Uint8Array(response)),
     );
     return {
-      stored: record.length === 0 ? undefined : textOf(record),
+      stored: record.length === 0 ? undefined : hexOf(record),
       index: fromU64(index),
       isHealthy,
     };
@@ -67,7 +68,7 @@ export function serveRecord(
   );
   if (clusterId !== cluster.clusterId || !isNodeId(nodeId))
     throw new PeerRefusedError('the caller is not a node of this cluster');
-  const copy = cluster.readRecord?.(nodeId, textOf(key));
+  const copy = cluster.readRecord?.(nodeId, hexOf(key));
   if (copy === undefined) throw new PeerUnreachableError('this node sends the caller no records');
   const { stored = '', index, isHealthy } = copy;
   return FetchRecordResponse.encode({
@@ -75,8 +76,4 @@ export function serveRecord(
     index,
     isHealthy,
   }).finish();
-}
-
-function textOf(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString('latin1');
 }

@@ -5,7 +5,7 @@
 import type { NodeId, Term } from '../../base/brand.ts';
 import { pause } from '../../base/clock.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
-import { KvorumError } from '../../base/errors.ts';
+import { KvorumError, reasonOf } from '../../base/errors.ts';
 import { startTimeout } from '../../base/timeouts.ts';
 import type { SnapshotOutcome, SnapshotSender, SnapshotSource } from '../../raft/index.ts';
 import { createHandshake } from './handshake.ts';
@@ -178,7 +178,7 @@ export class SnapshotTransfer {
       if (error instanceof KvorumError && error.code === 'CORRUPTION') this.#deps.onDamage?.(error);
       // A read may fail in any way after the transfer has ended, because its view is closed.
       if (!this.#isEnded && !(error instanceof KvorumError)) throw error;
-      this.#fail(error instanceof Error ? error.message : String(error));
+      this.#fail(reasonOf(error));
     } finally {
       this.#isSending = false;
     }

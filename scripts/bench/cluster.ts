@@ -6,8 +6,8 @@ import {
   nodeCommand,
   planJoiningNode,
   planNodes,
-  poll,
   portsOf,
+  waitFor,
 } from '../../tools/launcher/index.ts';
 import type { LocalProcess, NodePlan } from '../../tools/launcher/index.ts';
 import { LoadClient } from '../../net/grpc/load-client.ts';
@@ -40,17 +40,6 @@ export type BenchClusterOptions = {
   /** Returns the words to put before a node's command. */
   readonly wrapperOf?: (endpoint: string) => readonly string[];
 };
-
-/** Polls until `probe` returns a value. Throws after the timeout. */
-export async function waitFor<T>(
-  what: string,
-  probe: () => Promise<T | undefined> | T | undefined,
-  { timeoutMs = 30_000, intervalMs = 20 }: { timeoutMs?: number; intervalMs?: number } = {},
-): Promise<T> {
-  const value = await poll(probe, { timeoutMs, intervalMs });
-  if (value === undefined) throw new Error(`timed out after ${timeoutMs} ms waiting for ${what}`);
-  return value;
-}
 
 export async function connectTo(
   endpoint: string | readonly string[],

@@ -2,7 +2,8 @@
 import { callOnce, Tally } from '../../cmd/bench/index.ts';
 import type { Dialect, LoadResult } from '../../cmd/bench/index.ts';
 import { ConnectError } from '../../net/socket/errors.ts';
-import { clock, connectTo, waitFor } from './cluster.ts';
+import { waitFor } from '../../tools/launcher/index.ts';
+import { clock, connectTo } from './cluster.ts';
 
 /** A new node of a large cluster must receive a snapshot first. */
 const servingMsMax = 1_800_000;

@@ -4,6 +4,7 @@
  */
 import { BackupTargetError } from '../../api/index.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
+import { reasonOf } from '../../base/errors.ts';
 import { InvariantError } from '../../base/invariant.ts';
 import { CorruptionError, isUnderRepair } from '../../storage/index.ts';
 
@@ -69,6 +70,6 @@ function noResponse(target: string): BackupTargetError {
 function asTargetError(error: unknown): Error {
   const isFatal = error instanceof InvariantError || error instanceof CorruptionError;
   if (isFatal && !isUnderRepair(error)) return error;
-  const cause = error instanceof Error ? error.message : String(error);
+  const cause = reasonOf(error);
   return new BackupTargetError(cause.replaceAll(/\p{Cc}+/gu, ' ').slice(0, causeCharactersMax));
 }

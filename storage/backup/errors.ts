@@ -29,7 +29,3 @@ export class BackupError extends KvorumError {
 export function damaged(name: string, reason: string): BackupError {
   return new BackupError('CORRUPTION', `${name} is damaged: ${reason}`);
 }
-
-export function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}

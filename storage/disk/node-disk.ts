@@ -29,6 +29,7 @@ import {
 import type { StatsFs } from 'node:fs';
 import { realpath } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { codeOf, reasonOf } from '../../base/errors.ts';
 import { IoError } from '../errors.ts';
 import type { Disk, DiskFile, DiskSpace } from './disk.ts';
 import { findFragmentBytes } from './fragment-size.ts';
@@ -67,7 +68,7 @@ export class NodeDisk implements Disk {
     try {
       descriptor = openSync(path, constants.O_RDONLY);
     } catch (error) {
-      if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
+      if (codeOf(error) === 'ENOENT') return undefined;
       throw ioError('open', path, error);
     }
     try {
@@ -317,8 +318,8 @@ function isFailure(error: Error | null | undefined): error is Error {
 }
 
 function ioError(verb: string, path: string, cause: unknown): IoError {
-  const reason = cause instanceof Error ? cause.message : String(cause);
-  const isFull = cause instanceof Error && 'code' in cause && cause.code === 'ENOSPC';
+  const reason = reasonOf(cause);
+  const isFull = codeOf(cause) === 'ENOSPC';
   const advice = isFull ? ' The disk is full: free some space, then start the node again.' : '';
   return new IoError(`cannot ${verb} ${path}: ${reason}.${advice}`, { path, cause });
 }

@@ -5,6 +5,7 @@
  */
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { createServer } from 'node:net';
+import { codeOf } from '../../base/errors.ts';
 import { LockedError } from '../errors.ts';
 import { isPermitted } from './permission.ts';
 
@@ -26,7 +27,7 @@ export async function lockBySocket(directory: string): Promise<(() => Promise<vo
     });
   } catch (error) {
     closeSync(descriptor);
-    if (error instanceof Error && 'code' in error && error.code === 'EADDRINUSE') {
+    if (codeOf(error) === 'EADDRINUSE') {
       throw new LockedError(`${directory} is open in another process, or elsewhere in this one`);
     }
     // A sandbox may forbid the socket.

@@ -1,4 +1,5 @@
 /** Maps the errors of classic-level to those of the storage layer. */
+import { codeOf } from '../../base/errors.ts';
 import { CorruptionError, IoError, LockedError } from '../errors.ts';
 
 export function readFailure(error: unknown, path: string): Error {
@@ -18,8 +19,4 @@ export function openFailure(error: unknown, path: string): Error {
     return new CorruptionError(`the state in ${path} is damaged`, { cause });
   }
   return new IoError(`opening the state in ${path} failed`, { path, cause });
-}
-
-function codeOf(error: unknown): unknown {
-  return error instanceof Error && 'code' in error ? error.code : undefined;
 }

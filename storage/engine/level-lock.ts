@@ -4,6 +4,7 @@
  * when the set rejects a path.
  */
 import { ClassicLevel } from 'classic-level';
+import { codeOf } from '../../base/errors.ts';
 import type { Disk } from '../disk/disk.ts';
 import { IoError, LockedError } from '../errors.ts';
 
@@ -46,7 +47,7 @@ async function tryOpen(level: ClassicLevel): Promise<Error | undefined> {
 }
 
 function isLocked(failure: Error): boolean {
-  return 'code' in failure && failure.code === 'LEVEL_LOCKED';
+  return codeOf(failure) === 'LEVEL_LOCKED';
 }
 
 function lockFailure(path: string, cause: Error): Error {

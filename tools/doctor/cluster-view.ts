@@ -1,5 +1,5 @@
 /** Combines every member's status into one view of the cluster. Only a leader of the highest term counts. */
-import { KvorumError } from '../../base/errors.ts';
+import { KvorumError, reasonOf } from '../../base/errors.ts';
 import { locateMember } from '../../net/index.ts';
 import { ownImpairment, silentMsMax } from '../../api/index.ts';
 import type { Impairment, MemberStatus, NodeStatus, MemberRole } from '../../api/index.ts';
@@ -60,7 +60,7 @@ export async function viewCluster(
       else if (isConnectionError(error)) connectionError = error;
       else if (error instanceof KvorumError && error.code === 'WRONG_CLUSTER')
         foreign.push(error.message);
-      problems.set(addressIn(endpoint), error instanceof Error ? error.message : String(error));
+      problems.set(addressIn(endpoint), reasonOf(error));
     }
   };
   await Promise.all(endpoints.map(query));

@@ -1,8 +1,8 @@
 /** What a view says about each member, and about the cluster as a whole. */
 import type { BackupStatus, MemberStatus, NodeWarning } from '../../api/index.ts';
+import { formatSeconds } from '../../base/format.ts';
 import { isVoter } from './cluster-view.ts';
 import type { ClusterView, MemberView } from './cluster-view.ts';
-import { formatSkew } from './format.ts';
 
 /** A disk stands out if its syncs take this long, and this many times as long as the fastest voter's. */
 const outlier = { msMin: 20, factor: 10 };
@@ -12,7 +12,7 @@ export function stateOf(member: MemberView, view: ClusterView): string {
   const { standing, status } = member;
   if (hasDiverged(member, view)) return 'diverged';
   if (status?.health?.disk.state === 'stalled') return 'disk stalled';
-  if (status?.clock.kind === 'off') return `clock off by ${formatSkew(status.clock.skewMs)}`;
+  if (status?.clock.kind === 'off') return `clock off by ${formatSeconds(status.clock.skewMs)}`;
   if (status?.diskRoom?.isLow === true) return 'disk nearly full';
   if (standing === undefined) return 'not a member';
   if (standing === 'incoming' || standing === 'outgoing') return standing;

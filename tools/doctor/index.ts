@@ -19,7 +19,7 @@ export {
 } from './distances.ts';
 export type { WriteCost } from './distances.ts';
 export type { Diagnosis, Finding } from './finding.ts';
-export { formatBytes, formatMs, formatSkew } from './format.ts';
+export { formatMs } from './format.ts';
 export {
   backupOf,
   describeHealth,

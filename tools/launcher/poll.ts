@@ -12,3 +12,14 @@ export async function poll<T>(
     await sleep(intervalMs);
   }
 }
+
+/** Polls until `probe` returns a value. Throws after the timeout. */
+export async function waitFor<T>(
+  what: string,
+  probe: () => Promise<T | undefined> | T | undefined,
+  { timeoutMs = 30_000, intervalMs = 100 }: { timeoutMs?: number; intervalMs?: number } = {},
+): Promise<T> {
+  const value = await poll(probe, { timeoutMs, intervalMs });
+  if (value === undefined) throw new Error(`timed out after ${timeoutMs} ms waiting for ${what}`);
+  return value;
+}

@@ -21,9 +21,3 @@ export class TransferError extends Error {
 export function invalidSource(message: string): TransferError {
   return new TransferError('INVALID_SOURCE', message);
 }
-
-/** Returns the message of an error; of a system error, without its code, call and path. */
-export function reasonOf(error: unknown): string {
-  const text = error instanceof Error ? error.message : String(error);
-  return text.replace(/^E[A-Z0-9]+: (.*?),.*$/s, '$1');
-}

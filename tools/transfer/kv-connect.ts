@@ -1,8 +1,9 @@
 /** Reads the entries of any KV Connect server. The protocol has no snapshots across requests, expiries or queues. */
 import { pause, type Clock } from '../../base/clock.ts';
+import { briefReasonOf } from '../../base/errors.ts';
 import { FieldReader, fieldBytes, writeBytes, writeTagged } from '../../rpc/codec/index.ts';
 import { requireNoDanglingBlob } from './blobs.ts';
-import { invalidSource, reasonOf, TransferError } from './errors.ts';
+import { invalidSource, TransferError } from './errors.ts';
 import { encodings, rangeOf, shorten, type Entry, type Notes, type Pages } from './item.ts';
 
 const pageEntries = 500;
@@ -121,7 +122,7 @@ async function post(
       if (status < 500 && status !== 429) throw invalidSource(reason);
     } catch (error) {
       if (error instanceof TransferError) throw error;
-      reason = reasonOf(fieldOf(error, 'cause') ?? error);
+      reason = briefReasonOf(fieldOf(error, 'cause') ?? error);
     }
     if (attempt === attemptsMax) throw new TransferError('SOURCE_UNREACHABLE', reason);
     await pause(clock, firstBackoffMs * 2 ** (attempt - 1));

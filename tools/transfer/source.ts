@@ -5,9 +5,10 @@ import { tmpdir } from 'node:os';
 import { pipeline as connect, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
+import { briefReasonOf } from '../../base/errors.ts';
 import { findRoute, KvorumCallError } from '../../client/core/index.ts';
 import { openDatabase, readDatabase } from './database.ts';
-import { invalidSource, reasonOf, TransferError } from './errors.ts';
+import { invalidSource, TransferError } from './errors.ts';
 import {
   isUnder,
   messagesLeftOut,
@@ -42,7 +43,7 @@ export type SourceOptions = {
 /** Like the other functions here, rejects with `TransferError`. */
 export async function openFile(given: string, options: SourceOptions): Promise<Source> {
   const stats = await stat(given).catch((error: unknown) => {
-    throw invalidSource(`it can't be read: ${reasonOf(error)}`);
+    throw invalidSource(`it can't be read: ${briefReasonOf(error)}`);
   });
   if (stats.isDirectory())
     throw invalidSource(`it is a directory; name a file, or note that ${backupAdvice}`);
@@ -184,7 +185,7 @@ async function peek(stream: AsyncIterable<Uint8Array>): Promise<Content> {
     } catch (error) {
       throw error instanceof TransferError
         ? error
-        : invalidSource(`it is damaged or can't be read: ${reasonOf(error)}`);
+        : invalidSource(`it is damaged or can't be read: ${briefReasonOf(error)}`);
     }
   })();
   let start: Buffer = Buffer.alloc(0);

@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { reasonOf, TransferError } from './errors.ts';
+import { briefReasonOf } from '../../base/errors.ts';
+import { TransferError } from './errors.ts';
 import type { Format, Notes, Pages } from './item.ts';
 import { writeNdjson } from './ndjson/writer.ts';
 import { Scratch } from './scratch.ts';
@@ -64,7 +65,7 @@ export async function writeFile(
     if (process.platform !== 'win32') await sync(dirname(path), 'r');
   } catch (error) {
     const isOfFile = error instanceof Error && ('syscall' in error || error.name === 'SqliteError');
-    throw isOfFile ? invalidTarget(`it can't be written: ${reasonOf(error)}`) : error;
+    throw isOfFile ? invalidTarget(`it can't be written: ${briefReasonOf(error)}`) : error;
   } finally {
     scratch?.remove();
   }

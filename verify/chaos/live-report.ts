@@ -1,6 +1,6 @@
 /** Prints outages and violations while a run goes on. The checks at its end decide the verdict. */
+import { formatSeconds } from '../../base/format.ts';
 import { outageMsMax } from './checks/availability.ts';
-import { seconds } from './checks/format.ts';
 import type { CallSample } from './record.ts';
 import { stalledMsIn } from './stalls.ts';
 import type { Stall } from './stalls.ts';
@@ -44,7 +44,7 @@ export class LiveReport {
       type.reportedMs = ms;
       const stalledMs = stalledMsIn(this.#stalls, { from, to: now });
       this.#report(
-        `${ms > outageMsMax ? 'VIOLATION' : 'warning'}: no ${label} has succeeded for ${seconds(ms)} with a quorum; the runner stalled for ${seconds(stalledMs)} of that`,
+        `${ms > outageMsMax ? 'VIOLATION' : 'warning'}: no ${label} has succeeded for ${formatSeconds(ms)} with a quorum; the runner stalled for ${formatSeconds(stalledMs)} of that`,
       );
     }
     if (this.#clientFailures > 0)

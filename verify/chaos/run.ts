@@ -4,12 +4,12 @@
  */
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
+import { formatSeconds } from '../../base/format.ts';
 import { ChaosBackup } from './backup.ts';
 import { CallLog } from './call-log.ts';
 import { checkAvailability } from './checks/availability.ts';
 import { checkClient } from './checks/client.ts';
 import { checkFaults } from './checks/faults.ts';
-import { seconds } from './checks/format.ts';
 import { checkHashes } from './checks/hashes.ts';
 import { checkHealth } from './checks/health.ts';
 import { checkReadLeases } from './checks/read-leases.ts';
@@ -222,7 +222,7 @@ class ChaosRun {
   #onStall(part: Stall['part'], stallMs: number, to: number): void {
     this.#stalls.push({ part, from: to - stallMs, to });
     if (stallMs > notableStallMs)
-      this.#deps.report(`warning: the runner's ${part} stalled for ${seconds(stallMs)}`);
+      this.#deps.report(`warning: the runner's ${part} stalled for ${formatSeconds(stallMs)}`);
   }
 
   /** Returns the timeout message if the cluster does not recover. */
@@ -251,7 +251,7 @@ class ChaosRun {
       now: () => this.#now(),
       onFault: (fault) => {
         this.#faults.push(fault);
-        this.#deps.report(`${fault.text}; lasted ${seconds(fault.to - fault.from)}`);
+        this.#deps.report(`${fault.text}; lasted ${formatSeconds(fault.to - fault.from)}`);
         deadline.onFault(fault);
       },
     }).finally(() => deadline.close());

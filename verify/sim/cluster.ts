@@ -4,7 +4,7 @@
  */
 import type { PlacementChange } from '../../api/index.ts';
 import type { NodeId } from '../../base/brand.ts';
-import { KvorumError } from '../../base/errors.ts';
+import { KvorumError, reasonOf } from '../../base/errors.ts';
 import { InvariantError } from '../../base/invariant.ts';
 import { silentLogger } from '../../base/logger.ts';
 import type { LogFields, Logger } from '../../base/logger.ts';
@@ -571,6 +571,6 @@ export class Cluster {
 
 function formatFields(fields: LogFields): string {
   return Object.entries(fields)
-    .map(([name, value]) => `${name}=${value instanceof Error ? value.message : String(value)}`)
+    .map(([name, value]) => `${name}=${reasonOf(value)}`)
     .join(' ');
 }

@@ -8,8 +8,8 @@ import type { NodeStatus } from '../../../api/index.ts';
 import { callOnce } from '../../../cmd/bench/index.ts';
 import { pace } from '../../../cmd/bench/pace.ts';
 import { ClusterClient } from '../../../cmd/cluster/cluster-client.ts';
-import { buildRoot } from '../../../tools/launcher/index.ts';
-import { BenchCluster, clock, connectTo, valueBytes, waitFor } from '../cluster.ts';
+import { buildRoot, waitFor } from '../../../tools/launcher/index.ts';
+import { BenchCluster, clock, connectTo, valueBytes } from '../cluster.ts';
 import type { BenchClusterOptions, ClusterName } from '../cluster.ts';
 import { fetchEtcdTerm } from '../etcd-nodes.ts';
 

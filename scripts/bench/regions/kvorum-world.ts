@@ -15,10 +15,11 @@ import {
   placeInRegions,
   planNodes,
   RegionLinks,
+  waitFor,
 } from '../../../tools/launcher/index.ts';
 import type { LocalProcess, NodePlan } from '../../../tools/launcher/index.ts';
 import { sum } from '../../lib/report.ts';
-import { clock, valueBytes, waitFor } from '../cluster.ts';
+import { clock, valueBytes } from '../cluster.ts';
 import { findDeno } from '../deno.ts';
 import type { Processes } from '../processes.ts';
 import type { MixedLoad, Samples } from './mixed-load.ts';

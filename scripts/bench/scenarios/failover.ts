@@ -9,9 +9,10 @@ import { Command } from 'commander';
 
 import { ConnectError } from '../../../net/socket/errors.ts';
 import type { LoadClient } from '../../../net/grpc/load-client.ts';
+import { waitFor } from '../../../tools/launcher/index.ts';
 import { print, progress } from '../../lib/report.ts';
 import { integer } from '../../lib/runner.ts';
-import { BenchCluster, clock, connectTo, random, valueBytes, waitFor } from '../cluster.ts';
+import { BenchCluster, clock, connectTo, random, valueBytes } from '../cluster.ts';
 import { formatTrials, plotTrials, type Trial } from '../failover-stats.ts';
 import { Writer } from '../load/failover-writer.ts';
 import { Processes } from '../processes.ts';

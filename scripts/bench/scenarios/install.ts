@@ -11,9 +11,10 @@ import type { NodeStatus } from '../../../api/index.ts';
 import { KvorumClient } from '../../../client/core/client.ts';
 import { kvorumDialect, runLoad, startWorkload } from '../../../cmd/bench/index.ts';
 import type { LoadClient } from '../../../net/grpc/load-client.ts';
+import { waitFor } from '../../../tools/launcher/index.ts';
 import { passOrMiss, print, progress, table } from '../../lib/report.ts';
 import { duration, integer } from '../../lib/runner.ts';
-import { BenchCluster, clock, connectTo, random, valueBytes, waitFor } from '../cluster.ts';
+import { BenchCluster, clock, connectTo, random, valueBytes } from '../cluster.ts';
 import { Processes, residentMiB } from '../processes.ts';
 
 /** The writers overwrite few keys, so that the state keeps its size. */

@@ -17,11 +17,12 @@ import {
   planJoiningNode,
   planNodes,
   portsOf,
+  waitFor,
 } from '../../../tools/launcher/index.ts';
 import type { LocalProcess, NodePlan } from '../../../tools/launcher/index.ts';
 import { print, progress, table } from '../../lib/report.ts';
 import { duration, integer } from '../../lib/runner.ts';
-import { clock, connectTo, random, waitFor } from '../cluster.ts';
+import { clock, connectTo, random } from '../cluster.ts';
 import { Processes } from '../processes.ts';
 
 const basePort = 26_700;

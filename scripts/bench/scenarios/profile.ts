@@ -8,10 +8,9 @@ import { pathToFileURL } from 'node:url';
 
 import { Command, Option } from 'commander';
 
-import { buildRoot } from '../../../tools/launcher/index.ts';
+import { buildRoot, waitFor } from '../../../tools/launcher/index.ts';
 import { print, progress, sum, table } from '../../lib/report.ts';
 import { duration, integer } from '../../lib/runner.ts';
-import { waitFor } from '../cluster.ts';
 import { byDataSet, chooseCases, type DataSet, type ListedCase } from '../cases.ts';
 import { MeasuredCluster } from '../measured-cluster.ts';
 import type { NodeProfile } from '../node-profiler.ts';

@@ -1,5 +1,6 @@
 /** Encrypts whole archives with age. The library is loaded on first use. */
-import { BackupError, damaged, reasonOf } from '../errors.ts';
+import { reasonOf } from '../../../base/errors.ts';
+import { BackupError, damaged } from '../errors.ts';
 import type { Bytes } from './byte-reader.ts';
 
 export const ageMagic = Buffer.from('age-encryption.org/');

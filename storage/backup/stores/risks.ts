@@ -4,7 +4,7 @@ import { realpath, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { reasonOf } from '../errors.ts';
+import { reasonOf } from '../../../base/errors.ts';
 import { isUrl } from './location.ts';
 import type { Store } from './store.ts';
 

@@ -2,7 +2,8 @@
 import { readFile } from 'node:fs/promises';
 import { rootCertificates } from 'node:tls';
 import type { S3ClientConfig } from '@aws-sdk/client-s3';
-import { BackupError, reasonOf } from '../errors.ts';
+import { reasonOf } from '../../../base/errors.ts';
+import { BackupError } from '../errors.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 

@@ -1,7 +1,7 @@
 /** Turns whatever a route throws into a status and an `ApiFailure`. */
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import { statusesOf } from '../../../base/error-codes.ts';
-import { KvorumError } from '../../../base/errors.ts';
+import { KvorumError, reasonOf } from '../../../base/errors.ts';
 import type { ApiFailure } from './types.ts';
 
 /** The console itself rejects the request. */
@@ -34,7 +34,7 @@ export function describeFailure(
   { isWrite }: { readonly isWrite: boolean },
 ): Failure {
   if (error instanceof ApiError) return failure(error.status, error.code, error.message);
-  const reason = error instanceof Error ? error.message : String(error);
+  const reason = reasonOf(error);
   const isKnown = error instanceof KvorumError;
   if (isWrite && !(isKnown && error.outcome === 'not-applied')) {
     const message = `${reason}; the change may have been made, so look before you repeat it`;

@@ -1,8 +1,9 @@
 /** Finds the background tasks that stay behind. */
+import { formatBytes } from '../../../base/format.ts';
 import { taskUnits } from '../../../base/scheduler.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Finding } from '../finding.ts';
-import { formatAge, formatBytes } from '../format.ts';
+import { formatAge } from '../format.ts';
 import { responding } from './nodes.ts';
 
 /** A burst of work, as after an election, is no finding. */

@@ -1,8 +1,9 @@
 /** Could the data be restored if the whole cluster were lost? */
 import type { BackupStatus } from '../../../api/index.ts';
+import { shellWord } from '../../../base/format.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Finding } from '../finding.ts';
-import { dayMs, formatAge, hourMs, shell } from '../format.ts';
+import { dayMs, formatAge, hourMs } from '../format.ts';
 import { backupOf } from '../health.ts';
 import { responding } from './nodes.ts';
 
@@ -57,7 +58,7 @@ function checkContinuous(backup: BackupStatus, view: ClusterView): readonly Find
         nodes: [],
         problem: `the backup to ${target} has failed for ${formatAge(failingMs)}: ${problem.message}`,
         remedy: 'The leader retries by itself. To see which nodes cannot use the target:',
-        command: `kvorum backup start ${shell(target)} --dry-run`,
+        command: `kvorum backup start ${shellWord(target)} --dry-run`,
         runbook: 'the-backup-fails',
       },
     ];

@@ -1,9 +1,10 @@
 /** The checks of each node that responds: its state, disk, clock and version. */
 import type { NodeStatus } from '../../../api/index.ts';
+import { formatBytes, formatSeconds } from '../../../base/format.ts';
 import { isVoter, lagEntriesMax } from '../cluster-view.ts';
 import type { ClusterView, MemberView } from '../cluster-view.ts';
 import type { Finding } from '../finding.ts';
-import { formatAge, formatBytes, formatSkew, namesOf } from '../format.ts';
+import { formatAge, namesOf } from '../format.ts';
 import { describeUpgrade, hasDiverged, hasSlowDisk, lagOf } from '../health.ts';
 
 /** A fifth of the default election timeout. */
@@ -80,7 +81,7 @@ const checkClock: NodeCheck = ({ name, status: { clock } }) => {
     return {
       ...common,
       code: 'CLOCKS_DISAGREE',
-      problem: `the voters' clocks differ by ${formatSkew(clock.spreadMs)}, and no majority agrees`,
+      problem: `the voters' clocks differ by ${formatSeconds(clock.spreadMs)}, and no majority agrees`,
       remedy:
         "Entries expire by the leader's clock. Check NTP on every host, and step the clocks that are wrong.",
     };
@@ -90,7 +91,7 @@ const checkClock: NodeCheck = ({ name, status: { clock } }) => {
   return {
     ...common,
     code: 'CLOCK_SKEW',
-    problem: `the clock of ${name} is ${formatSkew(Math.abs(clock.skewMs))} ${direction}, so it avoids leadership`,
+    problem: `the clock of ${name} is ${formatSeconds(Math.abs(clock.skewMs))} ${direction}, so it avoids leadership`,
     remedy: 'Check NTP on its host, and step the clock.',
   };
 };

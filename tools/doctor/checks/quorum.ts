@@ -1,5 +1,6 @@
 /** Does the cluster serve, and how many more failures does it survive? */
 import type { MemberStatus } from '../../../api/index.ts';
+import { shellWord } from '../../../base/format.ts';
 import {
   countTolerated,
   explainMissingLeader,
@@ -9,7 +10,7 @@ import {
 } from '../cluster-view.ts';
 import type { ClusterView, MemberView } from '../cluster-view.ts';
 import type { Finding } from '../finding.ts';
-import { countOf, namesOf, shell } from '../format.ts';
+import { countOf, namesOf } from '../format.ts';
 import { describePendingChanges, isBlocked } from '../health.ts';
 
 const electionsMax = 3;
@@ -70,7 +71,7 @@ export function checkMargin(view: ClusterView): readonly Finding[] {
   const common = { nodes: [], runbook: 'no-failure-is-tolerated' };
   const lasting = leader.members.filter(({ isReplica }) => isReplica !== true);
   const peers = lasting.map(({ peerAddress }) => peerAddress).join(',');
-  const command = `kvorum start --config NEW_NODE.yaml --join ${shell(peers)}`;
+  const command = `kvorum start --config NEW_NODE.yaml --join ${shellWord(peers)}`;
   const impaired = voters.filter((member) => !isHealthy(member));
   if (isBlocked(view)) {
     return [
@@ -171,8 +172,8 @@ function down({ name, standing, isReplica }: MemberView, { leader }: ClusterView
   }
   const replace =
     standing === 'learner'
-      ? `remove it with kvorum cluster remove ${shell(name)}`
-      : `start a new node with --join and --replace ${shell(name)}`;
+      ? `remove it with kvorum cluster remove ${shellWord(name)}`
+      : `start a new node with --join and --replace ${shellWord(name)}`;
   return {
     code: 'NODE_DOWN',
     problem: `${name} is down`,

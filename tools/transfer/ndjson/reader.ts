@@ -1,6 +1,7 @@
 /** Reads NDJSON. A line is in the format of `@deno/kv-utils` (see writer.ts), or in that of `kvorum kv list`. */
 import { isDeepStrictEqual } from 'node:util';
 import { isCount } from '../../../base/brand.ts';
+import { briefReasonOf } from '../../../base/errors.ts';
 import { decodeKey, encodeKey, type Value } from '../../../storage/kv/model/index.ts';
 import {
   JsonError,
@@ -9,7 +10,7 @@ import {
   valueFromJson,
 } from '../../../api/tagged-json/index.ts';
 import { requireNoDanglingBlob } from '../blobs.ts';
-import { invalidSource, reasonOf } from '../errors.ts';
+import { invalidSource } from '../errors.ts';
 import { shorten, type Entry, type Item, type Message, type Notes, type Pages } from '../item.ts';
 import { Dialect } from './dialect.ts';
 import { readLines } from './lines.ts';
@@ -91,7 +92,7 @@ function parse(text: string): unknown {
     }
     // The slower parser explains better.
     parseJson(text);
-    throw new RangeError(shorten(reasonOf(error)), { cause: error });
+    throw new RangeError(shorten(briefReasonOf(error)), { cause: error });
   }
 }
 

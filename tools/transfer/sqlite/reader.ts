@@ -4,7 +4,8 @@ import { setImmediate } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import Sqlite from 'libsql';
 import { isCount } from '../../../base/brand.ts';
-import { invalidSource, reasonOf, TransferError } from '../errors.ts';
+import { briefReasonOf } from '../../../base/errors.ts';
+import { invalidSource, TransferError } from '../errors.ts';
 import { describe, encodings, rangeOf } from '../item.ts';
 import type { Entry, Item, Message, Notes, Pages } from '../item.ts';
 import { checkReplica } from './replica.ts';
@@ -190,5 +191,5 @@ function areCounts(list: unknown): list is readonly number[] {
 function explain(error: unknown): TransferError {
   return error instanceof TransferError
     ? error
-    : invalidSource(`SQLite cannot read it: ${reasonOf(error)}`);
+    : invalidSource(`SQLite cannot read it: ${briefReasonOf(error)}`);
 }

@@ -1,11 +1,11 @@
 /** Checks that every transport served clients whenever the cluster had a quorum. */
+import { formatSeconds } from '../../../base/format.ts';
 import { eachOutage, successesOf } from '../outages.ts';
 import type { Interval } from '../outages.ts';
 import type { Calls, CallSample, CheckResult } from '../record.ts';
 import { stalledMsIn } from '../stalls.ts';
 import type { Stall } from '../stalls.ts';
 import { callsWithQuorum } from './calls-with-quorum.ts';
-import { seconds } from './format.ts';
 
 /** Every combination of transport and call kind that the workload uses. */
 const callTypes = [
@@ -67,9 +67,9 @@ export function checkAvailability(
   const noQuorumMs = noQuorum.reduce((sum, { from, to }) => sum + to - from, 0);
   const stalledMs = stalledMsIn(stalls, { from: longest.from, to: longest.from + longest.ms });
   const text =
-    `the longest outage with a quorum was ${seconds(longest.ms)} (${longest.label}; limit ${seconds(outageMsMax)}), ` +
-    `at ${seconds(longest.from)}, and the runner stalled for ${seconds(stalledMs)} of it; ` +
-    `failed calls: ${shares.map(describeShare).join(', ')}; time without a quorum: ${seconds(noQuorumMs)}`;
+    `the longest outage with a quorum was ${formatSeconds(longest.ms)} (${longest.label}; limit ${formatSeconds(outageMsMax)}), ` +
+    `at ${formatSeconds(longest.from)}, and the runner stalled for ${formatSeconds(stalledMs)} of it; ` +
+    `failed calls: ${shares.map(describeShare).join(', ')}; time without a quorum: ${formatSeconds(noQuorumMs)}`;
   return { name, passed: longest.ms <= outageMsMax && isServed, text };
 }
 

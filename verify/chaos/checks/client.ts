@@ -1,9 +1,10 @@
 /** Checks that the Kvorum client hides faults from programs by failing over to another node. */
+import { formatSeconds } from '../../../base/format.ts';
 import { firstAfter } from '../outages.ts';
 import type { Interval } from '../outages.ts';
 import type { Calls, CallSample, CheckResult, FaultSpan } from '../record.ts';
 import { callsWithQuorum } from './calls-with-quorum.ts';
-import { formatCount, seconds } from './format.ts';
+import { formatCount } from './format.ts';
 
 /** Applies to calls made while the cluster has a quorum. */
 const failedShareMax = 0.001;
@@ -43,13 +44,13 @@ export function checkClient(calls: Calls, events: RunEvents): CheckResult {
   const failoverText =
     killTimes.length === 0
       ? ''
-      : `; a leader kill delayed calls by at most ${seconds(failoverMs)} (limit ${seconds(failoverMsMax)})`;
+      : `; a leader kill delayed calls by at most ${formatSeconds(failoverMs)} (limit ${formatSeconds(failoverMsMax)})`;
   return {
     name: 'the client hides faults',
     passed: count > 0 && failed <= failedShareMax * count && failoverMs < failoverMsMax,
     text:
       `with a quorum, ${formatCount(failed)} of ${formatCount(count)} Kvorum client calls failed or had an unknown outcome ` +
-      `(limit 1 in ${1 / failedShareMax}); the slowest took ${seconds(longestMs)}${failoverText}`,
+      `(limit 1 in ${1 / failedShareMax}); the slowest took ${formatSeconds(longestMs)}${failoverText}`,
   };
 }
 

@@ -10,8 +10,3 @@ export function summarize(findings: readonly string[]): string {
     ? first
     : `${first}; ${formatCount(findings.length)} findings in total`;
 }
-
-/** Returns, for example, `2.4 s`. */
-export function seconds(durationMs: number): string {
-  return `${(durationMs / 1000).toFixed(1)} s`;
-}

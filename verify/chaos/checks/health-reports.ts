@@ -1,6 +1,7 @@
 /** Checks that no health report stayed false for longer than a node needs to notice a fault. */
+import { formatSeconds } from '../../../base/format.ts';
 import type { CheckResult } from '../record.ts';
-import { formatCount, seconds, summarize } from './format.ts';
+import { formatCount, summarize } from './format.ts';
 
 const findingsMax = 100;
 const marginMs = 2000;
@@ -69,7 +70,7 @@ export class HealthReportChecker {
   result(): CheckResult {
     const name = 'health reports';
     if (this.#findings.length > 0) return { name, passed: false, text: summarize(this.#findings) };
-    const text = `${formatCount(this.#confirmed)} reports of good health were true, and none stayed false for over ${seconds(this.#longestMs)} (limit ${seconds(falseMsMaxOf(this.#electionTimeoutMs))}, or ${seconds(falseMsMaxOf(this.#electionTimeoutMs, true))} on a replica)`;
+    const text = `${formatCount(this.#confirmed)} reports of good health were true, and none stayed false for over ${formatSeconds(this.#longestMs)} (limit ${formatSeconds(falseMsMaxOf(this.#electionTimeoutMs))}, or ${formatSeconds(falseMsMaxOf(this.#electionTimeoutMs, true))} on a replica)`;
     return { name, passed: this.#confirmed > 0, text };
   }
 
@@ -84,7 +85,8 @@ export class HealthReportChecker {
     const isFinding = at - since > falseMsMaxOf(this.#electionTimeoutMs, isReplica);
     this.#longestMs = Math.max(this.#longestMs, at - since);
     this.#falseSince.set(source, isFinding ? Infinity : since);
-    if (isFinding) this.#add(`from ${seconds(since)} to ${seconds(at)}, ${source} ${what}`);
+    if (isFinding)
+      this.#add(`from ${formatSeconds(since)} to ${formatSeconds(at)}, ${source} ${what}`);
   }
 
   #add(finding: string): void {

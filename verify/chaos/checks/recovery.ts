@@ -1,6 +1,7 @@
 /** Checks that every node recovers once the faults are healed, and that none detected corruption. */
+import { formatSeconds } from '../../../base/format.ts';
 import type { CheckResult } from '../record.ts';
-import { summarize, seconds } from './format.ts';
+import { summarize } from './format.ts';
 
 /** Time for the nodes to start, and perhaps receive a snapshot, on a busy machine. */
 export const recoveryMsMax = 60_000;
@@ -28,6 +29,6 @@ export function checkRecovery({ damaged, bugs, failure, tookMs }: RecoveryFacts)
   return {
     name,
     passed: tookMs <= recoveryMsMax,
-    text: `all nodes recovered and caught up within ${seconds(tookMs)} of the last fault (limit ${seconds(recoveryMsMax)})`,
+    text: `all nodes recovered and caught up within ${formatSeconds(tookMs)} of the last fault (limit ${formatSeconds(recoveryMsMax)})`,
   };
 }

@@ -1,12 +1,12 @@
 /** Compares all data across the nodes once writes have stopped: by strong reads, and by local reads. */
 import { setTimeout as pause } from 'node:timers/promises';
+import { waitFor } from '../../../tools/launcher/index.ts';
 import type { Entry } from '../../sim/linearizability/index.ts';
 import { findDifference, checkAgreement } from '../checks/agreement.ts';
 import type { NodeEntries } from '../checks/agreement.ts';
 import { headKey } from '../checks/bulk.ts';
 import type { CheckResult } from '../record.ts';
 import type { NodeStore } from './node-store.ts';
-import { waitFor } from './pacing.ts';
 import { after, listedMax } from './store.ts';
 import type { ReadResult } from './store.ts';
 

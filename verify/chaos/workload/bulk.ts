@@ -3,10 +3,11 @@
  * collect their value logs while views are held, which the other workloads' small data never does.
  */
 import { setTimeout as pause } from 'node:timers/promises';
+import { waitFor } from '../../../tools/launcher/index.ts';
 import type { Entry } from '../../sim/linearizability/index.ts';
 import { BulkPlan, headKey, checkBulk, keysPerWrite } from '../checks/bulk.ts';
 import type { CheckResult } from '../record.ts';
-import { waitFor, repeat, retryPauseMs } from './pacing.ts';
+import { repeat, retryPauseMs } from './pacing.ts';
 import { keysMax, rangeOf } from './store.ts';
 import type { Range, Store } from './store.ts';
 

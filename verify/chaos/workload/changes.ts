@@ -1,11 +1,12 @@
 /** Writes to a range while readers follow its change feed. Each reader starts on its own node and fails over. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Kv, KvChangesEvent } from '../../../client/index.ts';
+import { waitFor } from '../../../tools/launcher/index.ts';
 import { checkChanges } from '../checks/changes.ts';
 import type { NumberedWrite, ReceivedChanges } from '../checks/changes.ts';
 import type { CheckResult } from '../record.ts';
 import { resultOf } from './client-store.ts';
-import { waitFor, repeat, retryPauseMs } from './pacing.ts';
+import { repeat, retryPauseMs } from './pacing.ts';
 import { observed } from './timed-store.ts';
 import type { CallObserver } from './timed-store.ts';
 

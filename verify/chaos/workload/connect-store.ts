@@ -2,6 +2,7 @@
  * A store over KV Connect (HTTP/1.1) that fails over between nodes. It retries a write only if the write cannot have
  * been applied: the connection was refused, or the status says so.
  */
+import { codeOf } from '../../../base/errors.ts';
 import {
   decodeAtomicWrite,
   decodeSnapshotRead,
@@ -151,5 +152,5 @@ async function post(url: string, { body, headers, signal }: Request): Promise<Ui
 
 function isRefusedConnection(error: unknown): boolean {
   const cause = error instanceof Error ? error.cause : undefined;
-  return cause instanceof Error && 'code' in cause && cause.code === 'ECONNREFUSED';
+  return codeOf(cause) === 'ECONNREFUSED';
 }

@@ -1,10 +1,11 @@
 /** Increments one counter through the Kvorum client, which retries a write until it gets a response. */
 import { KvU64 } from '../../../client/index.ts';
 import type { Kv } from '../../../client/index.ts';
+import { waitFor } from '../../../tools/launcher/index.ts';
 import { checkCounter } from '../checks/counter.ts';
 import type { CheckResult } from '../record.ts';
 import { resultOf } from './client-store.ts';
-import { waitFor, repeat } from './pacing.ts';
+import { repeat } from './pacing.ts';
 import { observed } from './timed-store.ts';
 import type { CallObserver } from './timed-store.ts';
 

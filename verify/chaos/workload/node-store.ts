@@ -1,4 +1,5 @@
 /** A store over raw gRPC calls to one node, with no retries and no failover. */
+import { hexOf } from '../../../base/bytes.ts';
 import { SystemClock } from '../../../base/system.ts';
 import {
   Channel,
@@ -132,8 +133,4 @@ function toMutation(mutation: Mutation): StoredMutation {
 function toEntry({ key, value, versionstamp }: ClientEntry): readonly Entry[] {
   if (value === undefined || versionstamp === undefined) return [];
   return [{ key: fromStoredKey(key), value: fromStored(value), versionstamp: hexOf(versionstamp) }];
-}
-
-function hexOf(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString('hex');
 }

@@ -3,8 +3,6 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 /** The pause before a retry. Without it a client would spin, because a node rejects at once. */
 export const retryPauseMs = 100;
-/** How long a healthy cluster on a busy machine may take to respond. */
-const healthyMsMax = 30_000;
 
 const backoffStepMs = 10;
 const backoffMsMax = 500;
@@ -37,18 +35,4 @@ export async function repeat(
     await turn();
     await pause(pauseMs);
   }
-}
-
-/** Polls until `probe` returns a value, and throws on timeout. Use it only on a healthy cluster. */
-export async function waitFor<T>(
-  what: string,
-  probe: () => Promise<T | undefined> | T | undefined,
-  timeoutMs = healthyMsMax,
-): Promise<T> {
-  for (const deadline = performance.now() + timeoutMs; performance.now() < deadline;) {
-    const value = await probe();
-    if (value !== undefined) return value;
-    await pause(retryPauseMs);
-  }
-  throw new Error(`timed out after ${timeoutMs} ms waiting for ${what}`);
 }

@@ -8,13 +8,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
+import { waitFor } from '../../../tools/launcher/index.ts';
 import { decodeHistory, encodeHistory } from '../../sim/linearizability/index.ts';
 import { findLoss, checkDurability, LinearizabilityChecker } from '../checks/linearizability.ts';
 import type { RetiredSpace } from '../checks/linearizability.ts';
 import type { CheckResult, PackedHistory } from '../record.ts';
 import { KeySpace } from './key-space.ts';
 import type { KeySpaceOptions } from './key-space.ts';
-import { waitFor } from './pacing.ts';
 import { listWithRetry, rangeOf } from './store.ts';
 
 const spaceMs = 10_000;

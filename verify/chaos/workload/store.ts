@@ -2,8 +2,8 @@
  * The database as the workloads see it over any transport: strings and counters under single-string keys. Keys are
  * ASCII without NUL, so they sort like their encodings.
  */
+import { waitFor } from '../../../tools/launcher/index.ts';
 import type { Check, Entry, Mutation, Versionstamp } from '../../sim/linearizability/index.ts';
-import { waitFor } from './pacing.ts';
 
 /** The most entries that every transport returns in one response. */
 export const listedMax = 500;

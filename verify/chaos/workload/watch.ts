@@ -2,11 +2,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { KvU64 } from '../../../client/index.ts';
 import type { Kv, KvEntryMaybe } from '../../../client/index.ts';
+import { waitFor } from '../../../tools/launcher/index.ts';
 import { WatchChecker } from '../checks/watch.ts';
 import type { WatchedAccount } from '../checks/watch.ts';
 import type { CheckResult } from '../record.ts';
 import { accounts, bankTotal } from './bank.ts';
-import { waitFor, retryPauseMs } from './pacing.ts';
+import { retryPauseMs } from './pacing.ts';
 import type { CallObserver } from './timed-store.ts';
 
 const keys = accounts.map((account) => [account]);

@@ -1,5 +1,6 @@
 /** Keys between their encoding, the text of a request, and the parts that the page shows. */
 import { keyBytesMax } from '../../../../api/index.ts';
+import { hexOf } from '../../../../base/bytes.ts';
 import { invariant } from '../../../../base/invariant.ts';
 import { decodeKey, encodeCursor, encodeKey } from '../../../../storage/kv/model/index.ts';
 import type { KeyPart } from '../../../../storage/kv/model/index.ts';
@@ -68,8 +69,4 @@ export function startingAt(
 
 export function append(key: Uint8Array, ...bytes: readonly number[]): Uint8Array {
   return Buffer.concat([key, Uint8Array.from(bytes)]);
-}
-
-export function hexOf(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('hex');
 }

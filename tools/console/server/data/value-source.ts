@@ -1,5 +1,6 @@
 /** The text of a value in the editor. A value gets one only if saving it unchanged would store the same value. */
 import { isDeepStrictEqual } from 'node:util';
+import { hexOf } from '../../../../base/bytes.ts';
 import type { Value } from '../../../../storage/kv/model/index.ts';
 import {
   JsonError,
@@ -8,7 +9,6 @@ import {
   valueToJsonWithReferences,
 } from '../../../../api/tagged-json/index.ts';
 import { invalidRequest } from '../errors.ts';
-import { hexOf } from './keys.ts';
 import type { Source } from './types.ts';
 import { describeValue, wholeBounds } from './value-tree.ts';
 import type { ValueTree } from './value-tree.ts';

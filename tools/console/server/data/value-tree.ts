@@ -1,8 +1,8 @@
 /** Describes a stored value as a tree of bounded size. Each object is described once, so cycles end. */
 import { types } from 'node:util';
 import { deserialize } from '../../../../api/values/index.ts';
+import { hexOf } from '../../../../base/bytes.ts';
 import type { Value } from '../../../../storage/kv/model/index.ts';
-import { hexOf } from './keys.ts';
 import type { ValueChild, ValueNode } from './types.ts';
 
 type Bounds = { readonly characters: number; readonly depth: number };

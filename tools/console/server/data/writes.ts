@@ -1,4 +1,5 @@
 /** Writes entries. Each write checks the versionstamp that the user saw, so repeating one is always safe. */
+import { hexOf } from '../../../../base/bytes.ts';
 import { askIsReadOnly, KvorumCallError } from '../../../../client/core/index.ts';
 import type { KvorumClient } from '../../../../client/core/index.ts';
 import { encodeKey, inlineBlob, inlineChunkKeys } from '../../../../storage/kv/model/index.ts';
@@ -7,7 +8,7 @@ import type { Database } from '../backend.ts';
 import { ApiError, invalidRequest } from '../errors.ts';
 import { findBlob, findBlobReason, hasCode, readEntries } from './entries.ts';
 import type { BlobHeader, Stored } from './entries.ts';
-import { append, hexOf, partsOf, pathOf, readKey } from './keys.ts';
+import { append, partsOf, pathOf, readKey } from './keys.ts';
 import type { ExpiryChange, Saved, SaveRequest } from './types.ts';
 import { readSource } from './value-source.ts';
 
