@@ -1,4 +1,5 @@
 /** Tests of memory bounds assume that only reachable memory is counted after a collection. */
+// Runs early: it collects garbage, which is slow once other files have filled the worker's heap.
 import { expect, test } from 'vitest';
 import { collectGarbage } from './support/collect-garbage.ts';
 

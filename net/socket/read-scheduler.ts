@@ -9,7 +9,7 @@ import type { Clock } from '../../base/clock.ts';
 
 /**
  * About 2 ms of work. A read is interrupted only after this many of its own, so a turn starts fewer than twice as many.
- * A lower value lengthens the queue for all clients during a flood (test/cluster/bad-input/http-floods.test.ts).
+ * A lower value lengthens the queue for all clients during a flood (test/cluster/bad-input/http-floods.alone.test.ts).
  */
 export const requestsPerTurn = 128;
 /** May be exceeded by one socket read. */

@@ -2,6 +2,7 @@
  * Runs the catalog against the clients' own SQLite databases, which validates the cases, and against a cluster of three
  * real nodes. Then compares compatibility.md with the results.
  */
+// Runs early: it takes minutes, and other files run alongside.
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { TestCluster } from '../support/cluster/cluster-process.ts';

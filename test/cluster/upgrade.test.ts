@@ -1,5 +1,6 @@
 /** A cluster of each release, with every kind of data, is upgraded node by node under load, as docs/operations/upgrade.md describes. */
 /* oxlint-disable vitest/no-standalone-expect -- the methods run inside a test. */
+// Runs early: it takes minutes, and other files run alongside.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';

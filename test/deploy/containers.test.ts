@@ -2,6 +2,7 @@
  * Builds the image by replaying the Dockerfile, and runs it: alone, as the Compose file says, and as the chart's pods.
  * They share a file because they share the build. The tests of the pods depend on each other and run in order.
  */
+// Runs early: it takes minutes, and other files run alongside.
 import { execFileSync } from 'node:child_process';
 import { chownSync, existsSync, mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';

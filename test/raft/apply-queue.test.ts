@@ -1,3 +1,4 @@
+// Runs early: it collects garbage, which is slow once other files have filled the worker's heap.
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { asLogIndex, asTerm, asWallMs } from '../../base/brand.ts';

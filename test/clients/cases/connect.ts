@@ -3,7 +3,7 @@ import type { Case, SkippedCase } from '../case.ts';
 import { defineCase, skipCase } from '../case.ts';
 import { concurrently, committed, pause, failsWith, same, valueOf } from '../expectations.ts';
 
-const seeFailover = 'see failover.test.ts';
+const seeFailover = 'see failover.alone.test.ts';
 const otherRows = 'covered by the other rows';
 
 export const connectCases: readonly (Case | SkippedCase)[] = [

@@ -4,7 +4,7 @@ import type { Case, SkippedCase } from '../case.ts';
 import { defineCase, skipCase } from '../case.ts';
 import { committed, pause, failsWith, same, WatchReader } from '../expectations.ts';
 
-const seeFailover = 'see failover.test.ts';
+const seeFailover = 'see failover.alone.test.ts';
 
 export const watchCases: readonly (Case | SkippedCase)[] = [
   defineCase(149, 'the first chunk of a watch is the current state', async ({ kv }) => {

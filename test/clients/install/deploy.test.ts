@@ -3,6 +3,7 @@
  * from namespaces. Only ssh, scp and systemctl are stubs (machines.ts), and npm installs from its cache. Needs haproxy,
  * tcpdump and curl. The tests depend on each other and run in order.
  */
+// Runs early: it takes minutes, and other files run alongside.
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -3,6 +3,7 @@
  * checkout. Dependencies come from npm's cache, or else its registry. package.test.ts covers the client and the
  * preload.
  */
+// Runs early: it takes minutes, and other files run alongside.
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {

@@ -1,4 +1,5 @@
 /** One connection, frame by frame, with a raw client. `server-conformance.test.ts` covers the RFC requirements. */
+// Runs early: it collects garbage, which is slow once other files have filled the worker's heap.
 import { setImmediate as turn } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { errorCode, frameFlag, frameType, settingId } from '../../../net/http2/frames.ts';

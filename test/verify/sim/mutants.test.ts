@@ -1,4 +1,4 @@
-/** Every mutant of the simulator still applies to the sources. `mutants.slow.test.ts` runs some of them. */
+/** Every mutant of the simulator still applies to the sources. `mutants.long.test.ts` runs some of them. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
