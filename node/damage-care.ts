@@ -1,37 +1,17 @@
 /** The background work that finds damage in a running node, and repairs its records from the other voters. */
 import type { ScrubPort } from '../api/index.ts';
-import type { ClusterId } from '../base/brand.ts';
-import type { Scheduler } from '../base/scheduler.ts';
-import type { Membership, RaftNode } from '../raft/index.ts';
 import { fetchRecord } from '../rpc/index.ts';
 import type { LocalCluster } from '../rpc/index.ts';
 import { otherVoters, RecordRepair, Scrub } from '../storage/index.ts';
-import type { OpenStores } from '../storage/index.ts';
-import type { NodePorts } from './ports.ts';
-
-type Parts = {
-  readonly clusterId: ClusterId;
-  readonly stores: OpenStores;
-  readonly scheduler: Scheduler;
-  readonly node: Pick<RaftNode<unknown>, 'isFenced'>;
-  readonly lacksState: () => boolean;
-  readonly membership: () => Membership;
-};
+import type { CoreParts, NodePorts } from './ports.ts';
 
 export function startDamageCare(
-  {
-    dataDir,
-    dialer: { callPeer },
-    clock,
-    logger,
-    opened,
-    onFatal,
-    repairs = { count: 0 },
-  }: NodePorts,
-  { clusterId, stores: { log, stateMachine }, scheduler, node, lacksState, membership }: Parts,
+  { dataDir, dialer, clock, logger, opened, onFatal, repairs = { count: 0 } }: NodePorts,
+  { self, stores: { log, stateMachine }, scheduler, node, gateway, membership }: CoreParts,
 ): { readonly scrub: ScrubPort; readonly readRecord: NonNullable<LocalCluster['readRecord']> } {
   const { directory, generations, isSalvaged } = dataDir;
-  const { nodeId } = dataDir.identity;
+  const { clusterId, nodeId } = self;
+  const { callPeer } = dialer;
   const engine = (): typeof generations.engine => generations.engine;
   const scrub = new Scrub({
     directory,
@@ -93,7 +73,7 @@ export function startDamageCare(
     },
     readRecord: (from, key) => {
       if (isSalvaged || !membership().members.has(from)) return undefined;
-      const isHealthy = repair.pendingCount === 0 && !lacksState() && !node.isFenced;
+      const isHealthy = repair.pendingCount === 0 && !gateway.lacksState && !node.isFenced;
       return { ...repair.read(key), isHealthy };
     },
   };

@@ -1,34 +1,32 @@
 /** The background work that looks after a node's disk space. */
 import type { CompactionPort } from '../api/index.ts';
-import type { Scheduler } from '../base/scheduler.ts';
 import { Compactor, DiskMonitor, MassDeletion, stateDirectory } from '../storage/index.ts';
-import type { DiskStatus, OpenStores } from '../storage/index.ts';
+import type { DiskStatus } from '../storage/index.ts';
 import { heldFilesTask } from './held-files.ts';
-import type { NodePorts, NodeSettings } from './ports.ts';
+import { cutLogs, historyTask, logTask } from './log-budget.ts';
+import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
 
 /** A measurement fails if a file vanishes under it. */
 const measurementsMax = 5;
 
 /** Must be started after everything that may wait for space when it closes. */
 export function startDiskCare(
-  { isChangeLogSizeFixed }: NodeSettings,
+  settings: NodeSettings,
   { dataDir, clock, logger, stats, opened, onFatal }: NodePorts,
-  parts: {
-    readonly scheduler: Scheduler;
-    readonly stores: OpenStores;
-    readonly cutLogs: () => Promise<void>;
-    readonly onAlarm: (isLow: boolean) => void;
-  },
+  { node, stores, scheduler }: CoreParts,
 ): { readonly status: () => DiskStatus; readonly compaction: CompactionPort } {
   const { directory, disk, room } = dataDir;
-  const { log, stateMachine } = parts.stores;
+  const { log, stateMachine } = stores;
+  const { isChangeLogSizeFixed } = settings;
+  const logs = { ...stores, room, node };
+  for (const taskOf of [logTask, historyTask]) opened.add(scheduler.start(taskOf(logs)).stop);
   room.endStart();
   const monitor = DiskMonitor.start(directory, {
     disk,
     room,
     clock,
     logger,
-    onChange: parts.onAlarm,
+    onChange: (isLow) => node.onDiskSpace(isLow),
     onMeasured: (sizes) => {
       room.budget = sizes.budget;
       room.fillBallast({ ...sizes, logBytes: log.sizeBytes });
@@ -39,7 +37,7 @@ export function startDiskCare(
     freeBytes: () => monitor.status.freeBytes,
     budget: () => room.budget,
   });
-  opened.add(parts.scheduler.start(heldFiles).stop);
+  opened.add(scheduler.start(heldFiles).stop);
   const measureState = async (): Promise<number> => {
     for (let count = 0; count < measurementsMax; count += 1) {
       const bytes = await stats.directoryBytes(stateDirectory(directory)).catch(() => undefined);
@@ -55,9 +53,9 @@ export function startDiskCare(
       if (isChangeLogSizeFixed !== true && massDeletion.isRecent(bytes) && (await room.hasRoom(0)))
         stateMachine.history.shrink(bytes, Math.max(clock.wall(), stateMachine.now));
     },
-    cutLogs: parts.cutLogs,
+    cutLogs: async () => await cutLogs(settings, logs),
     measureState,
-    scheduler: parts.scheduler,
+    scheduler,
     room,
     clock,
     logger,

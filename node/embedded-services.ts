@@ -68,7 +68,7 @@ export async function startServices(
   overrides: Partial<NodeSettings>,
   deps: ServicesDeps,
 ): Promise<InProcessServer> {
-  const { dataDir, clock, random, logger, opened, stats } = deps;
+  const { dataDir, clock, logger, opened } = deps;
   let failure: ((outcome: WriteOutcome) => NodeEndedError) | undefined;
   let server: InProcessServer | undefined;
   const onFatal = (cause: unknown): void => {
@@ -76,26 +76,13 @@ export async function startServices(
     logger.error({ err: cause }, 'fatal error, the node stops');
     const reason = reasonOf(cause);
     const advice = isStateDamage(cause) ? damageAdvice : '';
-    failure = (outcome) =>
-      new NodeEndedError(
-        `the node in ${dataDir.directory} has ended: ${reason}${advice}`,
-        outcome,
-        {
-          cause,
-        },
-      );
+    const message = `the node in ${dataDir.directory} has ended: ${reason}${advice}`;
+    failure = (outcome) => new NodeEndedError(message, outcome, { cause });
     server?.end(failure);
     deps.end(cause);
   };
-  const ports = { dataDir, clock, random, logger, opened, onFatal };
-  const { gateway, requests, streams } = await startNode(
-    { ...settings, ...overrides },
-    {
-      ...ports,
-      stats,
-      dialer: noDialer,
-    },
-  );
+  const ports = { ...deps, onFatal, dialer: noDialer };
+  const { gateway, requests, streams } = await startNode({ ...settings, ...overrides }, ports);
   const { watches: watch, changes, queues } = streams;
   // A process that can open the directory has full access, regardless of tokens.
   const guard = { admit: () => defaultAccess, isAuthenticated: () => true };

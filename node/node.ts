@@ -18,65 +18,51 @@ import {
   auditJoin,
   AuditLog,
   ClusterAdmin,
-  ContinuousBackup,
-  LocationKeeper,
   readsOf,
   RecentEvents,
   ReplicaChurn,
-  ReplicaKeeper,
   RequestGateway,
   Roster,
   ScanScheduler,
-  VersionKeeper,
 } from '../service/index.ts';
+import type { ContinuousBackup } from '../service/index.ts';
 import { NodeStreams } from './streams.ts';
-import type { Applied, OpenStores } from '../storage/index.ts';
-import { entryChecksum, startSweepers, WrongOwnerError } from '../storage/index.ts';
+import type { Applied } from '../storage/index.ts';
+import { entryChecksum, WrongOwnerError } from '../storage/index.ts';
 import { startDamageCare } from './damage-care.ts';
 import { startDiskCare } from './disk-care.ts';
 import { DiskUsage } from './disk-usage.ts';
 import { enterCluster, membershipCodec } from './bootstrap.ts';
-import {
-  compactionConfigOf,
-  cutLogs,
-  historyTask,
-  keptWithinBudget,
-  logTask,
-} from './log-budget.ts';
+import { compactionConfigOf, keptWithinBudget } from './log-budget.ts';
 import { Standing } from './heal/standing.ts';
 import { startHealing } from './heal/wiring.ts';
 import { startHealth } from './health/wiring.ts';
+import { startLeaderJobs } from './leader-jobs.ts';
+import type { LeaderJobs } from './leader-jobs.ts';
 import { logClock } from './log-clock.ts';
 import { openPeerClients } from './peer-clients.ts';
-import type { NodePorts, NodeSettings } from './ports.ts';
+import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
 import { followRebuild } from './rebuild.ts';
-import { Regions } from './regions.ts';
 import { startReplica, startSnapshotSharing } from './replica/wiring.ts';
 import { statusOf } from './status.ts';
 import { openNodeStores } from './stores.ts';
 import { coreConfigOf, recallPromise } from './timing.ts';
 
 /** What front ends need of a running node. */
-export type NodeParts = {
+export type NodeParts = CoreParts & {
   readonly clusterId: ClusterId;
   /** The node started with applied state, so it can authorize requests before it hears from a leader. */
   readonly hasState: boolean;
-  readonly node: RaftNode<Applied>;
-  readonly stores: OpenStores;
-  readonly gateway: RequestGateway;
   /** Front ends count their requests into it. */
   readonly requests: RequestMeter;
   readonly streams: NodeStreams;
   readonly admin: ClusterAdmin;
-  readonly audit: AuditLog;
   readonly events: RecentEvents;
   readonly backup: ContinuousBackup;
   readonly compaction: CompactionPort;
   readonly scrub: ScrubPort;
   readonly isSalvaged: boolean;
   readonly health: () => NodeHealth;
-  /** Asks the node at a peer address for its identity. */
-  readonly hello: GrpcBootstrapPeers['hello'];
   /** Delivers Raft messages that arrived by a transport other than the peer service. */
   readonly receive: (envelopes: readonly Envelope[]) => void;
   readonly status: () => NodeStatus;
@@ -92,7 +78,6 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   const onFatal = (error: unknown): void => {
     if (!dataDir.room.isAbandoned(error)) ports.onFatal(error);
   };
-  const { limits, replicaTimeoutMs } = settings;
   const isReplica = settings.admission.kind === 'replica';
   const { callPeer } = ports.dialer;
   let cluster: LocalCluster | undefined;
@@ -124,7 +109,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     );
   }
   const churn = new ReplicaChurn(log.stored.memberships);
-  const peerIdentity: PeerIdentity = {
+  const self: PeerIdentity = {
     nodeId,
     clusterId,
     incarnation,
@@ -135,30 +120,18 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   };
   const dialPeer = withStreamTimeouts(standing.dialPeer, electionTimeoutMs, clock);
   const { transport, forwardClient, snapshotClient, addressOf, connectPeers } = openPeerClients(
-    peerIdentity,
+    self,
     { ...ports, onFatal },
     { roster, dialPeer, onUnreachable: (peer): void => node.onUnreachable(peer) },
   );
   connectPeers();
-  const location = locationOf(settings);
-  const roundTrips = new RoundTrips(peerIdentity, location, { clock, addressOf, dialPeer });
+  const roundTrips = new RoundTrips(self, locationOf(settings), { clock, addressOf, dialPeer });
 
   const diskUsage = new DiskUsage(dataDir.directory, clock, stats);
   opened.add(() => diskUsage.close());
   const requests = new RequestMeter(clock);
   const status = (): NodeStatus =>
-    statusOf(settings, ports, {
-      peerIdentity,
-      node,
-      stores,
-      recoveredAt,
-      backup,
-      roundTrips,
-      diskUsage,
-      diskCare,
-      scheduler,
-      health,
-    });
+    statusOf(settings, ports, { ...core, recoveredAt, backup, diskUsage, health });
 
   const isRemoved = (id: NodeId): boolean =>
     (id === nodeId && standing.kind === 'removed') ||
@@ -189,62 +162,13 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     isEmbedded: settings.isEmbedded,
     isSalvaged: dataDir.isSalvaged,
     connect: (leader, handlers) =>
-      connectDispatch({ self: peerIdentity, leader }, handlers, { clock, addressOf, dialPeer }),
+      connectDispatch({ self, leader }, handlers, { clock, addressOf, dialPeer }),
     onDelivery: (delivery) => observer?.onDelivery(delivery, stateMachine.lastApplied),
     onFatal,
   });
   const calls = new GrpcBootstrapPeers(settings.name, { clock, membershipCodec, callPeer });
   const hello: NodeParts['hello'] = async (address) => await calls.hello(address);
-  const clusterVersion = (): number => stateMachine.clusterVersion;
-  const versions: VersionKeeper = new VersionKeeper({
-    nodeId,
-    node: () => node,
-    current: clusterVersion,
-    allowed: () => settings.maxClusterVersion,
-    hello,
-    clock,
-    logger,
-    audit,
-    onFatal,
-  });
-  const locations: LocationKeeper = new LocationKeeper({
-    node: () => node,
-    membership: () => roster.latest,
-    clusterVersion,
-    audit,
-    onFatal,
-  });
-  const regions: Regions = new Regions(
-    { nodeId, location, electionTimeoutMs },
-    {
-      clock,
-      logger,
-      membership: () => roster.latest,
-      isLeader: () => node.leaderTerm !== undefined,
-      roundTrips,
-      locations,
-    },
-  );
-  const replicas: ReplicaKeeper = new ReplicaKeeper(
-    { nodeId, clusterId, electionTimeoutMs, replicaTimeoutMs },
-    { node: () => node, clusterVersion, hello, clock, audit, onFatal },
-  );
-  const backup: ContinuousBackup = new ContinuousBackup({
-    clusterId,
-    nodeId,
-    limits: limits?.backup,
-    isSalvaged: dataDir.isSalvaged,
-    log,
-    stateMachine,
-    node: () => node,
-    gateway,
-    disk: () => diskCare.status(),
-    openRepository: ports.openBackupRepository,
-    clock,
-    logger,
-    onFatal,
-  });
-  const node = RaftNode.start<Applied>(
+  const node: RaftNode<Applied> = RaftNode.start<Applied>(
     {
       nodeId,
       incarnation,
@@ -279,16 +203,9 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
         if (event.kind === 'membershipChanged') {
           roster.update(event.membership);
           churn.update(event);
-          replicas.wake();
           connectPeers();
-          regions.wake();
         }
-        if (event.kind === 'roleChanged') {
-          versions.wake();
-          sweepers.wake();
-          replicas.wake();
-          backup.update();
-        }
+        jobs.onEvent(event);
         gateway.onEvent(event);
         events.onCoreEvent(event);
         streams.onEvent(event);
@@ -297,79 +214,48 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   );
   gateway.attach(node);
   observer?.onStarted(stores, node);
-  regions.wake();
+  const core: CoreParts = {
+    self,
+    node,
+    stores,
+    gateway,
+    scheduler,
+    roundTrips,
+    audit,
+    hello,
+    membership: () => roster.latest,
+    clusterVersion: () => stateMachine.clusterVersion,
+    diskRoom: () => diskCare.status(),
+  };
+
+  // These parts are closed in reverse order.
+  const jobs: LeaderJobs = startLeaderJobs(settings, { ...ports, onFatal }, core);
+  const { versions, locations, replicas, backup } = jobs;
   opened.add(async () => {
-    versions.stop();
-    replicas.stop();
-    regions.close();
-    gateway.stop();
-    await backup.flush();
-    backup.close();
+    await jobs.close();
     await node.stop();
   });
-  const replica = startReplica(settings, ports, { self: peerIdentity, node, hello });
-  const sharing = startSnapshotSharing(ports, { node, gateway });
-  opened.add(
-    followRebuild(
-      dataDir.damagedStates,
-      { node, disk: dataDir.disk, clock, logger, onFatal },
-      settings,
-    ),
-  );
-  for (const taskOf of [logTask, historyTask])
-    opened.add(scheduler.start(taskOf({ ...stores, room, node })).stop);
-  const diskCare = startDiskCare(settings, ports, {
-    scheduler,
-    stores,
-    cutLogs: async () => await cutLogs(settings, { ...stores, room, node }),
-    onAlarm: (isLow) => node.onDiskSpace(isLow),
-  });
+  const replica = startReplica(settings, ports, core);
+  const sharing = startSnapshotSharing(ports, core);
+  const { damagedStates, disk } = dataDir;
+  opened.add(followRebuild(damagedStates, { node, disk, clock, logger, onFatal }, settings));
+  const diskCare = startDiskCare(settings, ports, core);
   const health = startHealth(settings, ports, {
-    node,
+    ...core,
     hasState,
-    lacksState: () => gateway.lacksState,
     isRemoved: () => isRemoved(nodeId),
-    diskRoom: diskCare.status,
   });
-  const { scrub, readRecord } = startDamageCare(ports, {
-    clusterId,
-    stores,
-    scheduler,
-    node,
-    lacksState: () => gateway.lacksState,
-    membership: () => roster.latest,
-  });
-  const sweepers = startSweepers(stateMachine, {
-    clock,
-    scheduler,
-    budget: () => room.budget,
-    // A salvage removes nothing, and a sweep could not get past a damaged record.
-    leaderTerm: () => (dataDir.isSalvaged ? undefined : node.leaderTerm),
-    propose: (term, command, settle) => node.proposeInternal(term, command, settle),
-  });
-  opened.add(settings.isEmbedded === true ? sweepers.finish : sweepers.stop);
+  const { scrub, readRecord } = startDamageCare(ports, core);
+  jobs.startSweeps();
   opened.add(() => streams.close());
+  const healer = startHealing(settings, ports, { ...core, standing, streams });
 
-  const healer = startHealing(settings, ports, {
-    clusterId,
-    node,
-    standing,
-    streams,
-    hello,
-    audit,
+  const admin = new ClusterAdmin(self, {
+    ...core,
+    clock,
+    requiredVersion: () => versions.required,
+    rebase: (index) => churn.rebase(index),
   });
-  const admin = new ClusterAdmin(
-    { nodeId, clusterId, electionTimeoutMs },
-    {
-      node,
-      clock,
-      hello,
-      clusterVersion,
-      requiredVersion: () => versions.required,
-      audit,
-      rebase: (index) => churn.rebase(index),
-    },
-  );
   const receive = (envelopes: readonly Envelope[]): void => {
     observer?.onReceived(envelopes);
     node.receive(envelopes);
@@ -404,22 +290,18 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     openDispatch: (handlers) => streams.dispatcher.open(handlers),
   };
   return {
+    ...core,
     clusterId,
     hasState,
-    node,
-    stores,
-    gateway,
     requests,
     streams,
     admin,
-    audit,
     events,
     backup,
     compaction: diskCare.compaction,
     scrub,
     isSalvaged: dataDir.isSalvaged,
     health: () => health.sample(),
-    hello,
     receive,
     status,
     callerClock: logClock(clock, stateMachine),

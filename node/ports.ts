@@ -3,12 +3,19 @@ import type { JoinRequest } from '../api/index.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
+import type { Scheduler } from '../base/scheduler.ts';
 import type { CompactionConfig, CoreConfig, Entry, Envelope, LogStore } from '../raft/index.ts';
-import type { RaftNode } from '../raft/index.ts';
+import type { Membership, RaftNode } from '../raft/index.ts';
+import type { GrpcBootstrapPeers, PeerIdentity, RoundTrips } from '../rpc/index.ts';
 import type { LocalCluster, PeerDialer, PeerService, PeerTransport } from '../rpc/index.ts';
-import type { BackupLimits, OpenBackupRepository } from '../service/index.ts';
+import type {
+  AuditLog,
+  BackupLimits,
+  OpenBackupRepository,
+  RequestGateway,
+} from '../service/index.ts';
 import type { Applied, Delivery, OpenStores, PeerStarts } from '../storage/index.ts';
-import type { stateMachineDefaults } from '../storage/index.ts';
+import type { DiskStatus, stateMachineDefaults } from '../storage/index.ts';
 import type { DataDirectory } from './data-directory.ts';
 import type { ProcessStats } from './disk-usage.ts';
 import type { OpenResources } from './open-resources.ts';
@@ -122,4 +129,21 @@ export type NodePorts = {
   /** This read replica was removed or has diverged, and is no longer ready. The caller should close it. */
   readonly onReplicaEnded?: (reason: string) => void;
   readonly onOtherCluster?: LocalCluster['onOtherCluster'];
+};
+
+/** What `startNode` builds first, and gives to the parts that it starts after Raft. */
+export type CoreParts = {
+  readonly self: PeerIdentity;
+  readonly node: RaftNode<Applied>;
+  readonly stores: OpenStores;
+  readonly gateway: RequestGateway;
+  readonly scheduler: Scheduler;
+  readonly roundTrips: RoundTrips;
+  readonly audit: AuditLog;
+  /** Asks the node at a peer address for its identity. */
+  readonly hello: GrpcBootstrapPeers['hello'];
+  /** The latest membership. */
+  readonly membership: () => Membership;
+  readonly clusterVersion: () => number;
+  readonly diskRoom: () => DiskStatus;
 };

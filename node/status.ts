@@ -1,26 +1,16 @@
 /** Gathers a node's status from its parts. */
 import type { NodeStatus } from '../api/index.ts';
-import type { Scheduler } from '../base/scheduler.ts';
 import { locationOf } from '../raft/index.ts';
-import type { RaftNode } from '../raft/index.ts';
-import type { PeerIdentity, RoundTrips } from '../rpc/index.ts';
 import { describeMembers, describeMembership } from '../service/index.ts';
 import type { ContinuousBackup } from '../service/index.ts';
-import type { DiskStatus, OpenStores } from '../storage/index.ts';
 import type { DiskUsage } from './disk-usage.ts';
 import type { HealthMonitor } from './health/monitor.ts';
-import type { NodePorts, NodeSettings } from './ports.ts';
+import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
 
-type Sources = {
-  readonly peerIdentity: PeerIdentity;
-  readonly node: Pick<RaftNode<unknown>, 'status'>;
-  readonly stores: OpenStores;
+type Sources = CoreParts & {
   readonly recoveredAt: number;
   readonly backup: ContinuousBackup;
-  readonly roundTrips: RoundTrips;
   readonly diskUsage: DiskUsage;
-  readonly diskCare: { readonly status: () => DiskStatus };
-  readonly scheduler: Scheduler;
   readonly health: HealthMonitor;
 };
 
@@ -29,8 +19,8 @@ export function statusOf(
   { clock, stats }: NodePorts,
   sources: Sources,
 ): NodeStatus {
-  const { node, recoveredAt, backup, roundTrips, diskUsage, diskCare, scheduler, health } = sources;
-  const { clusterId, nodeId, electionTimeoutMs, isReplica = false } = sources.peerIdentity;
+  const { node, recoveredAt, backup, roundTrips, diskUsage, diskRoom, scheduler, health } = sources;
+  const { clusterId, nodeId, electionTimeoutMs, isReplica = false } = sources.self;
   const { log, stateMachine } = sources.stores;
   const core = node.status();
   const { status: backupStatus } = backup;
@@ -56,7 +46,7 @@ export function statusOf(
     leaseHeld: core.leaseHeld,
     divergence: core.divergence,
     clock: core.clock,
-    diskRoom: diskCare.status(),
+    diskRoom: diskRoom(),
     backlogs: scheduler.backlogs,
     health: health.sample(core),
     clusterVersion: stateMachine.clusterVersion,

@@ -32,7 +32,9 @@ import { NodeRecovery } from '../recover/node-recovery.ts';
 import { peerConnectionsWithin, readDescriptorLimit } from './descriptor-limit.ts';
 import { findExpiries } from './certificates.ts';
 import { startMonitoring } from './monitoring.ts';
+import type { MonitoringDeps } from './monitoring.ts';
 import { startAccess } from './node-access.ts';
+import type { NodeAccess } from './node-access.ts';
 import { renewClientCertificate, startPeerSecurity } from './node-credentials.ts';
 import type { RenewedCredentials } from './node-credentials.ts';
 import { refuseSecondCluster, SecondClusterWatch } from './second-cluster.ts';
@@ -86,9 +88,6 @@ async function compose(
   opened: OpenResources,
 ): Promise<RunningNode> {
   const { clock, random, logger, onFatal } = deps;
-  const onBug = (error: unknown): void => {
-    if (!isUnderRepair(error)) onFatal(error);
-  };
   const startedAt = clock.monotonic();
   const dataDir = await DataDirectory.open(
     { directory: config.dataDirectory, name: config.name },
@@ -148,8 +147,7 @@ async function compose(
       },
     },
   );
-  const { clusterId, node, gateway, requests, streams, admin, hello } = parts;
-  const { watches, changes, queues } = streams;
+  const { clusterId, node, gateway, streams, hello } = parts;
   const { nodeId } = dataDir.identity;
   const secondCluster: SecondClusterWatch = new SecondClusterWatch({
     dataDirectory: dataDir,
@@ -166,22 +164,42 @@ async function compose(
     );
     logger.info({ clusterId }, 'this node is already a member; ignoring the join option');
   }
-  const { access, catalog, warnings, audit, gate, onBodyDropped } = startAccess(config, {
+  const otherClusters = [secondCluster, recovery];
+  const nodeAccess = startAccess(config, { ...deps, parts, opened, otherClusters });
+  recovery.start(parts, nodeAccess.catalog);
+  listening = await openClientPorts(config, {
     ...deps,
+    ...nodeAccess,
     parts,
-    opened,
-    otherClusters: [secondCluster, recovery],
-  });
-  recovery.start(parts, catalog);
-  const metrics = startMonitoring(config, {
-    ...deps,
-    parts,
-    access,
-    warnings,
-    certificates: () => certificates,
     opened,
     onRenewed,
+    certificates: () => certificates,
   });
+  const startMs = Math.round(clock.monotonic() - startedAt);
+  logger.info({ name: config.name, nodeId, clusterId, startMs }, 'node started');
+  return {
+    status: parts.status,
+    isLive: () => parts.health().isLive,
+    stopServing: () => {
+      gateway.stopForDamage();
+      streams.stop();
+    },
+    close: parts.close,
+  };
+}
+
+/** Opens the gRPC and the HTTP port. Returns the gRPC server. */
+async function openClientPorts(
+  config: NodeConfig,
+  deps: MonitoringDeps & NodeAccess,
+): Promise<KvorumServer> {
+  const { parts, access, catalog, warnings, audit, gate, onBodyDropped, clock, opened } = deps;
+  const { clusterId, gateway, requests, streams, admin } = parts;
+  const { watches, changes, queues } = streams;
+  const onBug = (error: unknown): void => {
+    if (!isUnderRepair(error)) deps.onFatal(error);
+  };
+  const metrics = startMonitoring(config, deps);
   const callers = new Callers(access);
   const server = await KvorumServer.open(
     {
@@ -207,7 +225,7 @@ async function compose(
         return openFullBackup(parts.stores.stateMachine, { clusterId, clock, database });
       },
       warnings,
-      measurements: () => ({ totals: requests.totals(), certificates }),
+      measurements: () => ({ totals: requests.totals(), certificates: deps.certificates() }),
       history: (head) => ({
         wallTimeMs: Math.floor(clock.wall()),
         events: parts.events.list({ isAdmin: access.mayAdminister(head) }),
@@ -256,28 +274,10 @@ async function compose(
       clock,
     },
   );
-  renewClientCertificate(config, [server, httpServer], { clock, logger, opened, onRenewed });
+  renewClientCertificate(config, [server, httpServer], deps);
   // Added last, so closed first: streams never end by themselves, and their clients then move to another node.
   opened.add(() => streams.stop());
-  listening = server;
-  logger.info(
-    {
-      name: config.name,
-      nodeId,
-      clusterId,
-      startMs: Math.round(clock.monotonic() - startedAt),
-    },
-    'node started',
-  );
-  return {
-    status: parts.status,
-    isLive: () => parts.health().isLive,
-    stopServing: () => {
-      gateway.stopForDamage();
-      streams.stop();
-    },
-    close: parts.close,
-  };
+  return server;
 }
 
 export function admissionOf({ join, initialCluster }: NodeConfig): Admission {

@@ -1,9 +1,5 @@
 /** The regular checks of a running member: whether it was removed and, with `auto-heal`, what there is to heal. */
-import type { ClusterId } from '../../base/brand.ts';
-import type { RaftNode } from '../../raft/index.ts';
-import type { GrpcBootstrapPeers } from '../../rpc/index.ts';
 import { MemberHealer } from '../../service/index.ts';
-import type { AuditLog } from '../../service/index.ts';
 import {
   CorruptionError,
   IoError,
@@ -12,7 +8,7 @@ import {
   storeNote,
   UnrepairableError,
 } from '../../storage/index.ts';
-import type { NodePorts, NodeSettings } from '../ports.ts';
+import type { CoreParts, NodePorts, NodeSettings } from '../ports.ts';
 import type { Standing } from './standing.ts';
 
 const checkMs = 250;
@@ -20,13 +16,9 @@ const pruneMs = 10_000;
 /** The pause of a check after a file operation has failed. */
 const retryMs = 60_000;
 
-type Parts = {
-  readonly clusterId: ClusterId;
-  readonly node: Pick<RaftNode<unknown>, 'status' | 'changeMembership' | 'ageMs'>;
+type Parts = CoreParts & {
   readonly standing: Standing;
   readonly streams: { readonly stop: () => void };
-  readonly hello: GrpcBootstrapPeers['hello'];
-  readonly audit: AuditLog;
 };
 
 type Check = () => Promise<void> | void;
@@ -38,8 +30,8 @@ export function startHealing(
   parts: Parts,
 ): MemberHealer | undefined {
   const { dataDir, clock } = ports;
-  const { clusterId, node, standing } = parts;
-  const { nodeId } = dataDir.identity;
+  const { self, node, standing } = parts;
+  const { clusterId, nodeId } = self;
   if (ports.listen === undefined || settings.admission.kind === 'replica' || dataDir.isSalvaged)
     return undefined;
   repeat(async () => await standing.askIfInDoubt({ clusterId, nodeId }, node), ports);
@@ -126,11 +118,9 @@ function noteVoters({ dataDir }: NodePorts, { node }: Parts): Check {
 }
 
 /** It does not wait until the node has caught up, which may need the space. */
-function pruneCopies(
-  { dataDir, clock, stats }: NodePorts,
-  { clusterId, node, audit }: Parts,
-): Check {
+function pruneCopies({ dataDir, clock, stats }: NodePorts, { self, node, audit }: Parts): Check {
   const { directory, plainDisk: disk } = dataDir;
+  const { clusterId } = self;
   const { directoryBytes } = stats;
   let dueAt = 0;
   return async () => {

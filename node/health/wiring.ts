@@ -1,6 +1,5 @@
 /** The part of `startNode` that watches the node's health. */
-import type { DiskStatus } from '../../storage/index.ts';
-import type { NodePorts, NodeSettings } from '../ports.ts';
+import type { CoreParts, NodePorts, NodeSettings } from '../ports.ts';
 import { HealthMonitor } from './monitor.ts';
 import type { HealthDeps } from './monitor.ts';
 import { ProbeFile } from './probe-file.ts';
@@ -8,15 +7,14 @@ import { ProbeFile } from './probe-file.ts';
 export function startHealth(
   { admission, isEmbedded }: NodeSettings,
   ports: NodePorts,
-  parts: Pick<HealthDeps, 'node' | 'hasState' | 'lacksState' | 'isRemoved'> & {
-    readonly diskRoom: () => DiskStatus;
-  },
+  parts: CoreParts & Pick<HealthDeps, 'hasState' | 'isRemoved'>,
 ): HealthMonitor {
   const { dataDir, clock, logger, opened, onFatal } = ports;
   const monitor = new HealthMonitor({
     ...parts,
     nodeId: dataDir.identity.nodeId,
     isReplica: admission.kind === 'replica',
+    lacksState: () => parts.gateway.lacksState,
     probe: new ProbeFile(dataDir.directory, dataDir.plainDisk),
     space: () => ({ isLow: parts.diskRoom().isLow, isWaiting: dataDir.room.isWaiting }),
     clock,

@@ -1,18 +1,15 @@
 /** The parts of `startNode` that concern read replicas: being one, and sending snapshots to them. */
 import { asMonotonicMs } from '../../base/brand.ts';
 import { KvorumError } from '../../base/errors.ts';
-import type { RaftNode } from '../../raft/index.ts';
 import {
   fetchSnapshot,
   reportReplica,
   SnapshotSharing,
   withStreamTimeouts,
 } from '../../rpc/index.ts';
-import type { GrpcBootstrapPeers, LocalCluster, PeerIdentity } from '../../rpc/index.ts';
-import type { RequestGateway } from '../../service/index.ts';
-import type { Applied } from '../../storage/index.ts';
+import type { LocalCluster } from '../../rpc/index.ts';
 import { membershipCodec } from '../bootstrap.ts';
-import type { NodePorts, NodeSettings } from '../ports.ts';
+import type { CoreParts, NodePorts, NodeSettings } from '../ports.ts';
 import { ReplicaLifecycle } from './lifecycle.ts';
 import { SnapshotSources } from './snapshot-sources.ts';
 
@@ -32,16 +29,11 @@ export type Replica = {
 export function startReplica(
   { admission, region, zone }: NodeSettings,
   ports: NodePorts,
-  parts: {
-    readonly self: PeerIdentity;
-    readonly node: RaftNode<Applied>;
-    readonly hello: GrpcBootstrapPeers['hello'];
-  },
+  { self, node, hello }: CoreParts,
 ): Replica | undefined {
   if (admission.kind !== 'replica') return undefined;
   const { clock, random, logger, opened, onFatal } = ports;
   const { callPeer } = ports.dialer;
-  const { self, node, hello } = parts;
   const dialPeer = withStreamTimeouts(ports.dialer.dialPeer, self.electionTimeoutMs, clock);
   const offerSnapshot: Replica['offerSnapshot'] = async (offer) =>
     await node.offerFetchedSnapshot(offer);
@@ -76,7 +68,7 @@ export function startReplica(
 
 export function startSnapshotSharing(
   { dataDir, clock, logger, opened, onFatal }: NodePorts,
-  { node, gateway }: { readonly node: RaftNode<Applied>; readonly gateway: RequestGateway },
+  { node, gateway }: CoreParts,
 ): SnapshotSharing {
   const sharing = new SnapshotSharing({
     clock,

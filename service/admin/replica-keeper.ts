@@ -4,10 +4,10 @@
  */
 import type { ClusterId, NodeId, Term } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
-import { KvorumError } from '../../base/errors.ts';
 import { PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
 import type { JoinRequest, PeerInfo, ReplicaReport, ReplicaStanding } from '../../api/index.ts';
 import type { CoreStatus, Member, RaftNode } from '../../raft/index.ts';
+import { unlessFailed } from './admin-node.ts';
 import type { AuditLog } from './audit-log.ts';
 import { canCommitWithout } from './healing.ts';
 import { isRival, nameOf } from './member-names.ts';
@@ -75,7 +75,7 @@ export class ReplicaKeeper {
     );
     let isDisplacing = false;
     for (const [id, { name, peerAddress }] of rivals) {
-      const found = await this.#hello(peerAddress);
+      const found = await unlessFailed(this.#deps.hello(peerAddress));
       // The join then fails with the conflict.
       if (found?.nodeId === id) continue;
       if (found === undefined && !this.#isSilent(id, status)) {
@@ -129,7 +129,7 @@ export class ReplicaKeeper {
     const others = [...membership.members].filter(([id]) => id !== this.#options.nodeId);
     await Promise.all(
       others.map(async ([, { name, peerAddress }]) => {
-        const found = await this.#hello(peerAddress);
+        const found = await unlessFailed(this.#deps.hello(peerAddress));
         if (found !== undefined) requireReplicaSupport({ ...found, name });
       }),
     );
@@ -183,17 +183,6 @@ export class ReplicaKeeper {
   #isSilent(id: NodeId, { peers }: CoreStatus): boolean {
     const silentMs = peers.find(({ peer }) => peer === id)?.silentMs ?? Infinity;
     return silentMs > this.#options.electionTimeoutMs;
-  }
-
-  async #hello(
-    address: string,
-  ): Promise<Pick<PeerInfo, 'nodeId' | 'maxClusterVersion'> | undefined> {
-    try {
-      return await this.#deps.hello(address);
-    } catch (error) {
-      if (error instanceof KvorumError) return undefined;
-      throw error;
-    }
   }
 }
 

@@ -5,11 +5,11 @@
  */
 import type { NodeId, Term } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
-import { KvorumError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { RaftNode } from '../../raft/index.ts';
 import { encodeCommand, firstClusterVersion, latestClusterVersion } from '../../storage/index.ts';
 import type { PeerInfo } from '../../api/index.ts';
+import { unlessFailed } from './admin-node.ts';
 import type { AuditLog } from './audit-log.ts';
 
 /** The pause between two rounds of polling the members. */
@@ -109,12 +109,7 @@ export class VersionKeeper {
   }
 
   async #fetchVersion(id: NodeId, address: string): Promise<number> {
-    try {
-      const { nodeId, maxClusterVersion } = await this.#deps.hello(address);
-      return nodeId === id ? maxClusterVersion : firstClusterVersion;
-    } catch (error) {
-      if (error instanceof KvorumError) return firstClusterVersion;
-      throw error;
-    }
+    const found = await unlessFailed(this.#deps.hello(address));
+    return found?.nodeId === id ? found.maxClusterVersion : firstClusterVersion;
   }
 }

@@ -1,0 +1,103 @@
+/** The background jobs that act while this node leads. A new job is one more entry in the list. */
+import { locationOf } from '../raft/index.ts';
+import type { CoreEvent } from '../raft/index.ts';
+import {
+  ContinuousBackup,
+  LocationKeeper,
+  ReplicaKeeper,
+  VersionKeeper,
+} from '../service/index.ts';
+import { startSweepers } from '../storage/index.ts';
+import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
+import { Regions } from './regions.ts';
+
+type Job = {
+  readonly onEvent: (event: CoreEvent) => void;
+  /** Called just before Raft stops. */
+  readonly close?: () => Promise<void> | void;
+};
+
+export type LeaderJobs = Required<Job> & {
+  readonly versions: VersionKeeper;
+  readonly locations: LocationKeeper;
+  readonly replicas: ReplicaKeeper;
+  readonly backup: ContinuousBackup;
+  /** Call last, so that the sweeps are closed first: an embedded node finishes them, which takes all its parts. */
+  readonly startSweeps: () => void;
+};
+
+export function startLeaderJobs(
+  settings: NodeSettings,
+  ports: NodePorts,
+  parts: CoreParts,
+): LeaderJobs {
+  const { dataDir, clock, logger, opened, onFatal } = ports;
+  const { self, node, stores, gateway } = parts;
+  const { isSalvaged } = dataDir;
+  const deps = { ...parts, ...self, clock, logger, onFatal, node: () => node };
+  const versions = new VersionKeeper({
+    ...deps,
+    current: parts.clusterVersion,
+    allowed: () => settings.maxClusterVersion,
+  });
+  const locations = new LocationKeeper(deps);
+  const regions = new Regions(
+    { ...self, location: locationOf(settings) },
+    { ...deps, locations, isLeader: () => node.leaderTerm !== undefined },
+  );
+  const { replicaTimeoutMs, limits } = settings;
+  const replicas = new ReplicaKeeper({ ...self, replicaTimeoutMs }, deps);
+  const backup = new ContinuousBackup({
+    ...deps,
+    ...stores,
+    isSalvaged,
+    limits: limits?.backup,
+    disk: parts.diskRoom,
+    openRepository: ports.openBackupRepository,
+  });
+  let sweepers: ReturnType<typeof startSweepers> | undefined;
+
+  const jobs: readonly Job[] = [
+    { onEvent: on(['roleChanged'], () => versions.wake()), close: () => versions.stop() },
+    { onEvent: on(['roleChanged'], () => sweepers?.wake()) },
+    {
+      onEvent: on(['roleChanged', 'membershipChanged'], () => replicas.wake()),
+      close: () => replicas.stop(),
+    },
+    { onEvent: on(['membershipChanged'], () => regions.wake()), close: () => regions.close() },
+    {
+      onEvent: on(['roleChanged'], () => backup.update()),
+      close: async () => {
+        // This node takes no more writes, which the flush would miss.
+        gateway.stop();
+        await backup.flush();
+        backup.close();
+      },
+    },
+  ];
+  regions.wake();
+  return {
+    versions,
+    locations,
+    replicas,
+    backup,
+    onEvent: (event) => jobs.forEach((job) => job.onEvent(event)),
+    close: async () => void (await Promise.all(jobs.map(async (job) => await job.close?.()))),
+    startSweeps: () => {
+      sweepers = startSweepers(stores.stateMachine, {
+        ...deps,
+        budget: () => dataDir.room.budget,
+        // A salvage removes nothing, and a sweep could not get past a damaged record.
+        leaderTerm: () => (isSalvaged ? undefined : node.leaderTerm),
+        propose: (term, command, settle) => node.proposeInternal(term, command, settle),
+      });
+      opened.add(settings.isEmbedded === true ? sweepers.finish : sweepers.stop);
+    },
+  };
+}
+
+function on(kinds: readonly CoreEvent['kind'][], wake: () => void): Job['onEvent'] {
+  return ({ kind }) => {
+    if (kinds.includes(kind)) wake();
+  };
+}
