@@ -193,3 +193,5 @@ export type {
 export { addressPattern, findVersionMismatch } from './peer.ts';
 export * as limits from './limits.ts';
 export * as queueLimits from './queue-limits.ts';
+export { adminMethods, backupMethods, kvMethods, queueMethods } from './methods.ts';
+export type { Method } from './methods.ts';

@@ -1,48 +1,141 @@
-/**
- * The reader of the generated decoders: protobufjs's, with fast paths for short varints and bytes. The library looks up
- * the underlying ArrayBuffer for every bytes field, which costs more than the rest of decoding a set. Unusual or
- * malformed input is left to the library, so results and errors are identical.
- */
-import protobuf from 'protobufjs/minimal.js';
-import { viewAt } from '../base/bytes.ts';
+/** The reader of the generated decoders. A 64-bit integer above 2^53 is rounded, so callers check the range. */
+import { allocate, ByteView } from '../base/byte-arrays.ts';
 
-class MessageReader extends protobuf.BufferReader {
+const depthMax = 100;
+const varintBytesMax = 10;
+const half = 2 ** 32;
+const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
+
+export const noBytes: Uint8Array = allocate(0);
+
+export class MessageReader {
+  readonly #bytes: Uint8Array;
+  /** Looking this up for each field would cost more than the rest of decoding a set. */
   readonly #memory: ArrayBufferLike;
   readonly #offset: number;
+  #at = 0;
+  /** The end of the innermost open message. */
+  #end: number;
+  #depth = 0;
+  /** The upper half of the last varint. */
+  #high = 0;
 
-  constructor(bytes: Buffer) {
-    super(bytes);
+  constructor(bytes: Uint8Array) {
+    this.#bytes = bytes;
     this.#memory = bytes.buffer;
     this.#offset = bytes.byteOffset;
+    this.#end = bytes.length;
   }
 
-  override uint32(): number {
-    const at = this.pos;
-    const first = this.buf[at] ?? 0x80;
-    if (first < 0x80 && at < this.len) {
-      this.pos = at + 1;
-      return first;
-    }
-    const second = this.buf[at + 1] ?? 0x80;
-    if (second >= 0x80 || at + 2 > this.len) return super.uint32();
-    this.pos = at + 2;
-    return (first & 0x7f) | (second << 7);
+  hasMore(): boolean {
+    return this.#at < this.#end;
   }
 
-  override bytes(): Uint8Array {
-    const field = this.pos;
+  uint32(): number {
+    const first = this.#bytes[this.#at] ?? 0x80;
+    if (first >= 0x80 || this.#at >= this.#end) return this.#varint() >>> 0;
+    this.#at += 1;
+    return first;
+  }
+
+  int32(): number {
+    return this.uint32() | 0;
+  }
+
+  bool(): boolean {
+    return this.uint32() !== 0;
+  }
+
+  uint64(): number {
+    const low = this.#varint() >>> 0;
+    return this.#high === 0 ? low : (this.#high >>> 0) * half + low;
+  }
+
+  int64(): number {
+    return (this.#varint() >>> 0) + this.#high * half;
+  }
+
+  /** Zigzag: the sign is the lowest bit. */
+  sint64(): number {
+    const low = this.#varint();
+    const sign = -(low & 1);
+    return ((((low >>> 1) | (this.#high << 31)) ^ sign) >>> 0) + ((this.#high >>> 1) ^ sign) * half;
+  }
+
+  fixed32(): number {
+    return new DataView(this.#memory).getUint32(this.#offset + this.#take(4), true);
+  }
+
+  bytes(): Uint8Array {
     const length = this.uint32();
-    const start = this.pos;
-    if (length === 0 || start + length > this.len) {
-      this.pos = field;
-      return super.bytes();
+    if (length === 0) return noBytes;
+    return new ByteView(this.#memory, this.#offset + this.#take(length), length);
+  }
+
+  string(): string {
+    const bytes = this.bytes();
+    return bytes.length === 0 ? '' : utf8.decode(bytes);
+  }
+
+  /** Opens a nested message. Returns the end of the outer one, for `leave`. */
+  enter(): number {
+    if (++this.#depth > depthMax) throw new RangeError('the messages are nested too deeply');
+    const outerEnd = this.#end;
+    const start = this.#take(this.uint32());
+    this.#end = this.#at;
+    this.#at = start;
+    return outerEnd;
+  }
+
+  leave<Message>(outerEnd: number, message: Message): Message {
+    this.#depth -= 1;
+    this.#end = outerEnd;
+    return message;
+  }
+
+  /** Calls `read` for each item of a repeated number, which a sender may or may not pack. */
+  packed(tag: number, read: () => void): void {
+    if ((tag & 7) !== 2) return read();
+    const outerEnd = this.enter();
+    while (this.hasMore()) read();
+    return this.leave(outerEnd, undefined);
+  }
+
+  /** Skips the value of an unknown field. Groups do not exist in proto3. */
+  skip(tag: number): void {
+    const wireType = tag & 7;
+    if (wireType === 0) this.#varint();
+    else if (wireType === 1) this.#take(8);
+    else if (wireType === 2) this.#take(this.uint32());
+    else if (wireType === 5) this.#take(4);
+    else throw new RangeError(`invalid wire type ${wireType} at offset ${this.#at}`);
+  }
+
+  /** Advances by `count` bytes, and returns where they start. */
+  #take(count: number): number {
+    const start = this.#at;
+    if (start + count > this.#end) {
+      throw new RangeError(`index out of range: ${start} + ${count} > ${this.#end}`);
     }
-    this.pos = start + length;
-    return viewAt(this.#memory, this.#offset + start, length);
+    this.#at = start + count;
+    return start;
+  }
+
+  /** Returns the lower half. */
+  #varint(): number {
+    let low = 0;
+    this.#high = 0;
+    for (let shift = 0; shift < 7 * varintBytesMax; shift += 7) {
+      const byte = this.#bytes[this.#take(1)] ?? 0;
+      const bits = byte & 0x7f;
+      if (shift < 32) low |= bits << shift;
+      if (shift >= 28) this.#high |= shift === 28 ? bits >> 4 : bits << (shift - 32);
+      if (byte < 0x80) return low;
+    }
+    throw new RangeError('invalid varint encoding');
   }
 }
 
-/** Decoded bytes fields share memory with `bytes`. */
-export function readerOf(bytes: Uint8Array): protobuf.Reader {
-  return Buffer.isBuffer(bytes) ? new MessageReader(bytes) : protobuf.Reader.create(bytes);
+export function readerOf(source: Uint8Array | MessageReader): MessageReader {
+  return source instanceof MessageReader ? source : new MessageReader(source);
 }

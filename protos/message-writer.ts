@@ -2,6 +2,7 @@
  * The writer of the generated encoders. It produces the same bytes as protobufjs's, which allocates an object per tag,
  * length and value; one write passes through five encoders in a cluster. 64-bit integers are plain numbers.
  */
+import { allocate } from '../base/byte-arrays.ts';
 
 const firstBytes = 16 * 1024;
 /** A larger buffer is not reused. */
@@ -106,7 +107,7 @@ export class MessageWriter {
   /** Returns a copy that the caller owns. */
   finish(): Uint8Array {
     const length = this.#length;
-    const message = Buffer.allocUnsafe(length);
+    const message = allocate(length);
     if (length > loopedBytesMax) message.set(this.#bytes.subarray(0, length));
     else for (let at = 0; at < length; at += 1) message[at] = this.#bytes[at] ?? 0;
     this.#length = 0;

@@ -12,7 +12,7 @@ const entry = join(tree, 'cmd', 'kvorum.js');
 const outdir = join(tree, 'bundle');
 
 /** The packages that every command or every node loads. The others stay in node_modules. */
-const bundledPackage = /^(?:classic-level|commander|jsonc-parser|pino|protobufjs)(?:\/|$)/;
+const bundledPackage = /^(?:classic-level|commander|jsonc-parser|pino)(?:\/|$)/;
 
 const isOurs = (path) => path.startsWith(tree + sep);
 

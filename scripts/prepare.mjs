@@ -9,7 +9,8 @@ const env = process.env;
 const root = join(import.meta.dirname, '..');
 const isPacking = env.npm_command === 'pack' || env.npm_command === 'publish';
 const isGlobal = env.npm_config_global === 'true';
-const isBuilt = existsSync(join(root, 'dist', 'bundle', 'kvorum.js'));
+const isBuilt =
+  existsSync(join(root, 'dist', 'bundle', 'kvorum.js')) && existsSync(join(root, 'protos', 'gen'));
 // Older versions of npm run this for `npm pack --ignore-scripts` too.
 const isWanted = env.npm_config_ignore_scripts !== 'true';
 

@@ -1,5 +1,5 @@
 /** Uploads and reads blobs. Every call is idempotent or resumable, so a transfer survives the loss of a node. */
-import { kvorum } from '../../protos/gen/kv.js';
+import * as wire from '../../protos/gen/kv.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { uploadBlob, type BlobChunk, type BlobPieces, type UploadedBlob } from './blob-upload.ts';
 import { cancelledError } from './call-failures.ts';
@@ -10,8 +10,8 @@ import { resumableStream, type ResumableDeps } from './streams/resumable-stream.
 import type { SeenCommits } from './streams/seen-commits.ts';
 import type { Clock } from '../../base/clock.ts';
 
-const { AbortBlobRequest, BeginBlobRequest, BeginBlobResponse, WriteBlobRequest } = kvorum.kv.v1;
-const { ReadBlobRequest, ReadBlobResponse } = kvorum.kv.v1;
+const { AbortBlobRequest, BeginBlobRequest, BeginBlobResponse, WriteBlobRequest } = wire;
+const { ReadBlobRequest, ReadBlobResponse } = wire;
 
 /** `timeoutMs` applies to each chunk, not to the whole blob. */
 type BlobOptions = { readonly timeoutMs?: number; readonly signal?: AbortSignal | undefined };
@@ -81,7 +81,7 @@ export class BlobClient {
     const { timeoutMs = this.#deps.timeoutMs, signal } = options;
     const { seen } = this.#deps;
     const start = { key, ...encodeConsistency(options, seen?.boundOf(options)) };
-    let cursor: kvorum.kv.v1.IBlobCursor | undefined;
+    let cursor: wire.IBlobCursor | undefined;
     const responses = resumableStream(
       {
         path: '/kvorum.kv.v1.KV/ReadBlob',
@@ -127,7 +127,7 @@ function explainBlobFailure(error: unknown): unknown {
   return error.outcome === 'not-applied' ? error : error.withOutcome('not-applied');
 }
 
-function decodeHead(head: kvorum.kv.v1.IBlobHead): NonNullable<BlobPart['head']> {
+function decodeHead(head: wire.IBlobHead): NonNullable<BlobPart['head']> {
   const expireAtMs = head.expireAtMs ?? 0;
   return {
     versionstamp: head.versionstamp ?? noBytes,

@@ -4,8 +4,8 @@
  * against mistakes; only TLS guards against a malicious server.
  */
 import { isClusterId } from '../../base/brand.ts';
-import { kvorum as admin } from '../../protos/gen/admin.js';
-import { kvorum as kv } from '../../protos/gen/kv.js';
+import * as adminWire from '../../protos/gen/admin.ts';
+import * as kvWire from '../../protos/gen/kv.ts';
 import { ConnectError, Connection } from '../../net/index.ts';
 import type { CallEnd, ConnectionOptions, Field } from '../../net/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
@@ -91,10 +91,10 @@ export class ClusterPin {
     const onWebServer = this.#configured.has(endpoint) ? this.#options.onWebServer : undefined;
     const callee = { endpoint, connection, onWebServer };
     const fetchStatus = async (): Promise<Identity | undefined> =>
-      await callOnce(callee, '/kvorum.admin.v1.Admin/Status', admin.admin.v1.StatusResponse);
+      await callOnce(callee, '/kvorum.admin.v1.Admin/Status', adminWire.StatusResponse);
     // Version 0.1.0 has no Identify. Its Status needs no token until the cluster has an admin token.
     const identity =
-      (await callOnce(callee, '/kvorum.kv.v1.KV/Identify', kv.kv.v1.IdentifyResponse)) ??
+      (await callOnce(callee, '/kvorum.kv.v1.KV/Identify', kvWire.IdentifyResponse)) ??
       (await fetchStatus());
     if (identity !== undefined || fields.length === 0 || !this.#mayTrust(endpoint)) return identity;
     // This endpoint gets the token anyway, and an admin token gives access to Status.
@@ -141,8 +141,8 @@ export class ClusterPin {
 
 export type Identity = {
   readonly clusterId: string;
-  readonly clusterVersion?: number | null;
-  readonly httpPort?: number | null;
+  readonly clusterVersion?: number | undefined;
+  readonly httpPort?: number | undefined;
 };
 type Callee = {
   readonly endpoint: string;

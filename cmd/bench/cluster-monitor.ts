@@ -1,6 +1,6 @@
 /** Samples the leadership, CPU time and memory of a cluster's nodes during a benchmark. */
 import type { Clock } from '../../base/clock.ts';
-import { kvorum } from '../../protos/gen/admin.js';
+import * as wire from '../../protos/gen/admin.ts';
 import { ClusterPin } from '../../client/core/index.ts';
 import {
   ConnectError,
@@ -13,7 +13,7 @@ import type { Field, TlsTrust } from '../../net/index.ts';
 import { CommandError } from '../common/errors.ts';
 import { exitCodes } from '../exit-codes.ts';
 
-const { Role, StatusRequest, StatusResponse } = kvorum.admin.v1;
+const { Role, StatusRequest, StatusResponse } = wire;
 const statusPath = '/kvorum.admin.v1.Admin/Status';
 
 export type NodeSample = {
@@ -42,7 +42,7 @@ export type MonitorDeps = {
 type Member = {
   readonly endpoint: string;
   readonly client: LoadClient;
-  readonly status: kvorum.admin.v1.StatusResponse;
+  readonly status: wire.StatusResponse;
 };
 
 export class ClusterMonitor {
@@ -164,9 +164,7 @@ async function tryConnect(endpoint: string, deps: MonitorDeps): Promise<Member |
 const authErrorCodes = [7, 16];
 
 /** Returns undefined if the call fails. Throws `CommandError` if the node rejects the caller's credentials. */
-async function fetchStatus(
-  client: LoadClient,
-): Promise<kvorum.admin.v1.StatusResponse | undefined> {
+async function fetchStatus(client: LoadClient): Promise<wire.StatusResponse | undefined> {
   const result = await client.unary(statusPath, StatusRequest.encode({}).finish());
   if (result.kind === 'ok') return StatusResponse.decode(result.message);
   const { end } = result;

@@ -1,9 +1,8 @@
 /** Encodes benchmark operations as requests to Kvorum's KV service. */
-import { kvorum } from '../../protos/gen/kv.js';
+import * as wire from '../../protos/gen/kv.ts';
 import { encodeBenchKey, listEntries, Template, type Dialect, type Operation } from './workload.ts';
 
-const { AtomicRequest, Consistency, GetRequest, ListRequest, MutationKind, ValueEncoding } =
-  kvorum.kv.v1;
+const { AtomicRequest, Consistency, GetRequest, ListRequest, MutationKind, ValueEncoding } = wire;
 
 const atomicPath = '/kvorum.kv.v1.KV/Atomic';
 const getPath = '/kvorum.kv.v1.KV/Get';
@@ -23,8 +22,8 @@ export function kvorumDialect(valueBytes: number): Dialect {
   };
   const list = new Template({ keys: 2, valueBytes: 0 }, ([start, end]) =>
     ListRequest.encode({
-      start: start ?? null,
-      end: end ?? null,
+      start,
+      end,
       limit: listEntries,
       consistency: Consistency.CONSISTENCY_STRONG,
     }).finish(),
@@ -64,15 +63,15 @@ function write(message: Uint8Array): Operation {
   return { path: atomicPath, message, responseBytesMin: 1, accepts: isCommitted };
 }
 
-function set(key: Uint8Array | undefined, data: Uint8Array): kvorum.kv.v1.IMutation {
+function set(key: Uint8Array | undefined, data: Uint8Array): wire.IMutation {
   return {
-    key: key ?? null,
+    key,
     kind: MutationKind.MUTATION_KIND_SET,
     value: { data, encoding: ValueEncoding.VALUE_ENCODING_BYTES },
   };
 }
 
-function getTemplate(consistency: kvorum.kv.v1.Consistency): Template {
+function getTemplate(consistency: wire.Consistency): Template {
   return new Template({ keys: 1, valueBytes: 0 }, (keys) =>
     GetRequest.encode({ keys: [...keys], consistency }).finish(),
   );

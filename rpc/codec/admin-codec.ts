@@ -1,7 +1,7 @@
 /** Decodes and validates Admin requests, and encodes the responses. Decoders throw `InvalidRequestError`. */
 import { asLogIndex, isCount } from '../../base/brand.ts';
 import type { LogIndex, NodeId } from '../../base/brand.ts';
-import { kvorum } from '../../protos/gen/admin.js';
+import * as wire from '../../protos/gen/admin.ts';
 import type { Role as NodeRole } from '../../raft/index.ts';
 import type {
   AdminChange,
@@ -31,8 +31,7 @@ import {
   regionsMax,
 } from '../../api/index.ts';
 
-const wire = kvorum.admin.v1;
-type WireChange = kvorum.admin.v1.IChangeMembershipRequest;
+type WireChange = wire.IChangeMembershipRequest;
 
 const wireRoles = {
   follower: wire.Role.ROLE_FOLLOWER,
@@ -78,7 +77,7 @@ export function encodeStatus(status: NodeStatus): Uint8Array {
   }).finish();
 }
 
-function encodeHealth(health: NodeHealth): kvorum.admin.v1.INodeHealth {
+function encodeHealth(health: NodeHealth): wire.INodeHealth {
   const { unready, servesEventual, isLive, lagMs, disk, quorum } = health;
   return {
     ...(unready && { unreadyCause: unready.cause, unreadyReason: unready.reason }),
@@ -93,7 +92,7 @@ function encodeHealth(health: NodeHealth): kvorum.admin.v1.INodeHealth {
   };
 }
 
-function encodeDetails(details: NodeDetails): kvorum.admin.v1.IDetails {
+function encodeDetails(details: NodeDetails): wire.IDetails {
   const { wallTimeMs, totals, certificates, events, backupSavedAtMs = 0 } = details;
   return {
     wallTimeMs,
@@ -104,7 +103,7 @@ function encodeDetails(details: NodeDetails): kvorum.admin.v1.IDetails {
   };
 }
 
-function encodeTotals(totals: RequestTotals): kvorum.admin.v1.IRequestTotals {
+function encodeTotals(totals: RequestTotals): wire.IRequestTotals {
   const { requests, errors, latencySumMs, latencyBuckets } = totals;
   return {
     requests,
@@ -117,17 +116,17 @@ function encodeTotals(totals: RequestTotals): kvorum.admin.v1.IRequestTotals {
   };
 }
 
-function encodeBackup(backup: BackupStatus): kvorum.admin.v1.IContinuousBackup {
+function encodeBackup(backup: BackupStatus): wire.IContinuousBackup {
   const { isEncrypted, restorable, lastFull, problem, gaps, ...same } = backup;
   return {
     ...same,
     encrypted: isEncrypted,
     recipients: [...(backup.recipients ?? [])],
-    restorable: restorable ?? null,
-    lastFull: lastFull ?? null,
+    restorable,
+    lastFull,
     problem: problem?.message ?? '',
     problemSinceMs: problem?.sinceMs ?? 0,
-    gaps: gaps.map(({ after, until }) => ({ after, until: until ?? null })),
+    gaps: gaps.map(({ after, until }) => ({ after, until })),
   };
 }
 
@@ -135,13 +134,13 @@ function encodeDivergence({
   fence,
   diverged,
   ...counts
-}: NodeStatus['divergence']): kvorum.admin.v1.IDivergence {
+}: NodeStatus['divergence']): wire.IDivergence {
   return { ...counts, diverged: [...diverged], ...(fence !== undefined && { fence }) };
 }
 
 function encodeClock(
   clock: Exclude<NodeStatus['clock'], { readonly kind: 'unknown' }>,
-): kvorum.admin.v1.IWallClock {
+): wire.IWallClock {
   if (clock.kind === 'disputed') return { disputedSpreadMs: clock.spreadMs };
   return { skewMs: clock.skewMs, off: clock.kind === 'off' };
 }
@@ -256,15 +255,12 @@ function decodeChange(request: WireChange): AdminChange {
   throw new InvalidRequestError('The request names no change.');
 }
 
-function optionalName(text: string | null | undefined): string | undefined {
-  return text === '' || text === null || text === undefined ? undefined : requireName(text);
+function optionalName(text: string | undefined): string | undefined {
+  return text === '' || text === undefined ? undefined : requireName(text);
 }
 
-function requireName(text: string | null | undefined): string {
-  requireValid(
-    text !== '' && text !== null && text !== undefined,
-    'The name of a member is missing.',
-  );
+function requireName(text: string | undefined): string {
+  requireValid(text !== '' && text !== undefined, 'The name of a member is missing.');
   if (text.length > memberNameCharactersMax) {
     throw new LimitExceededError(
       `The name of a member has ${text.length} characters; ${memberNameCharactersMax} are allowed.`,
@@ -273,7 +269,7 @@ function requireName(text: string | null | undefined): string {
   return text;
 }
 
-function requireAddress(text: string | null | undefined): string {
+function requireAddress(text: string | undefined): string {
   const address = text ?? '';
   const port = Number(address.slice(address.lastIndexOf(':') + 1));
   requireValid(
@@ -296,7 +292,7 @@ export function decodeAdminMessage<Message>(
   return decodeMessage(bytes, decode);
 }
 
-function encodeMembership(membership: MembershipStatus): kvorum.admin.v1.IMembershipStatus {
+function encodeMembership(membership: MembershipStatus): wire.IMembershipStatus {
   const { index, isCommitted, isJoint, transferTarget, placement } = membership;
   return {
     index,
@@ -307,12 +303,12 @@ function encodeMembership(membership: MembershipStatus): kvorum.admin.v1.IMember
   };
 }
 
-function encodePlacement(placement: Placement): kvorum.admin.v1.IPlacement {
+function encodePlacement(placement: Placement): wire.IPlacement {
   const { leaderRegions, readLeaseRegions } = placement;
   return { leaderRegions: [...leaderRegions], readLeaseRegions: [...readLeaseRegions] };
 }
 
-function encodeMember(member: MemberStatus): kvorum.admin.v1.IMember {
+function encodeMember(member: MemberStatus): wire.IMember {
   const { id, name, peerAddress, grpcAddress, voter, matchIndex, silentMs, standing } = member;
   const { learner, staysLearner, replaces, isReceivingSnapshot } = member;
   const { region, zone, isReplica, holdsReadLease, roundTripMs } = member;

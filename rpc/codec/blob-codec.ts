@@ -1,6 +1,6 @@
 /** The messages of the blob calls. The decoders throw `InvalidRequestError`. */
 import type { LogIndex } from '../../base/brand.ts';
-import { kvorum } from '../../protos/gen/kv.js';
+import * as wire from '../../protos/gen/kv.ts';
 import { versionstampAt } from '../../storage/index.ts';
 import type { BlobCommand } from '../../storage/index.ts';
 import { limits } from '../../api/index.ts';
@@ -11,8 +11,8 @@ import { decodeReadOptions } from './read-options.ts';
 import { countFields, decodeMessage, requireCount, requireValid, requireWithin } from './wire.ts';
 import type { MessageShape } from './wire.ts';
 
-const { AbortBlobRequest, BeginBlobResponse, WriteBlobRequest } = kvorum.kv.v1;
-const { ReadBlobRequest, ReadBlobResponse } = kvorum.kv.v1;
+const { AbortBlobRequest, BeginBlobResponse, WriteBlobRequest } = wire;
+const { ReadBlobRequest, ReadBlobResponse } = wire;
 
 /** They mirror protos/kv.proto; a test compares them. */
 export const blobShapes = {
@@ -83,7 +83,7 @@ export function decodeReadBlob(bytes: Uint8Array): ReadBlobCall {
 /** Encodes the first message of a read; `opened` is undefined for an absent key. */
 export function encodeOpenedBlob(opened: OpenedBlob | undefined, applied: LogIndex): Uint8Array {
   if (opened === undefined) {
-    const readVersionstamp = applied > 0 ? versionstampAt(applied) : null;
+    const readVersionstamp = applied > 0 ? versionstampAt(applied) : undefined;
     return ReadBlobResponse.encode({ readVersionstamp }).finish();
   }
   const { versionstamp, expiresAt = 0 } = opened.entry;
@@ -95,9 +95,6 @@ export function encodeBlobPart(part: BlobPart, versionstamp: Uint8Array): Uint8A
   return ReadBlobResponse.encode(fieldsOf(part, versionstamp)).finish();
 }
 
-function fieldsOf(
-  { data, next }: BlobPart,
-  versionstamp: Uint8Array,
-): kvorum.kv.v1.IReadBlobResponse {
-  return { data, cursor: next === undefined ? null : { ...next, versionstamp } };
+function fieldsOf({ data, next }: BlobPart, versionstamp: Uint8Array): wire.IReadBlobResponse {
+  return { data, cursor: next === undefined ? undefined : { ...next, versionstamp } };
 }

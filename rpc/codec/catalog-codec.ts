@@ -1,5 +1,5 @@
 /** The Admin messages about databases and tokens. Decoders throw `InvalidRequestError`. */
-import { kvorum } from '../../protos/gen/admin.js';
+import * as wire from '../../protos/gen/admin.ts';
 import { decodeLoadAction, findLoadProblem, isUuid } from '../../storage/index.ts';
 import type { LoadCommand, Replacement, Token, TokenKind } from '../../storage/index.ts';
 import { decodeAdminMessage } from './admin-codec.ts';
@@ -7,7 +7,6 @@ import { decodeMessage, requireValid } from './wire.ts';
 import { tokenLabelCharactersMax } from '../../api/index.ts';
 import type { TokenRequest } from '../../api/index.ts';
 
-const wire = kvorum.admin.v1;
 const wireKinds = wire.TokenKind;
 const numberByKind = {
   admin: wireKinds.TOKEN_KIND_ADMIN,

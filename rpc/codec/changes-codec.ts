@@ -1,6 +1,6 @@
 /** The messages of `KV.Changes`. */
 import type { LogIndex } from '../../base/brand.ts';
-import { kvorum } from '../../protos/gen/kv.js';
+import * as wire from '../../protos/gen/kv.ts';
 import type { CommittedChanges } from '../../storage/index.ts';
 import {
   decodeRecord,
@@ -17,7 +17,7 @@ import { InvalidRequestError, versionstampBytes } from '../../api/index.ts';
 import { encodeReadAt, numberByEncoding } from './kv-codec.ts';
 import { decodeRange } from './list-codec.ts';
 
-const { ChangeKind, ChangesRequest, ChangesResponse, ResyncReason: reasons } = kvorum.kv.v1;
+const { ChangeKind, ChangesRequest, ChangesResponse, ResyncReason: reasons } = wire;
 
 export type ChangesCall = {
   /** Inclusive. */
@@ -133,7 +133,7 @@ function isAlreadySeen({ index, order }: CommittedChanges, since: Since | undefi
   return index === since.index + 1 && order <= since.order;
 }
 
-function encodeCommit(commit: CommittedChanges): kvorum.kv.v1.ICommit {
+function encodeCommit(commit: CommittedChanges): wire.ICommit {
   const { index, order, changes, deletedRanges = [] } = commit;
   return {
     versionstamp: order === undefined ? versionstampAt(index) : versionstampWithin(index, order),

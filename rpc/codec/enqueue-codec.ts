@@ -1,7 +1,7 @@
 /** Validates the queue fields of a gRPC atomic write: enqueues and acknowledgements. */
 import { isCount } from '../../base/brand.ts';
 import type { WallMs } from '../../base/brand.ts';
-import type { kvorum } from '../../protos/gen/kv.js';
+import type * as kvWire from '../../protos/gen/kv.ts';
 import type { Enqueue } from '../../storage/index.ts';
 import { decodeDelivery, isTopic } from '../../storage/index.ts';
 import type { MessageShape } from './wire.ts';
@@ -31,7 +31,7 @@ export type EnqueueChecks = {
 
 /** Throws `InvalidRequestError`. */
 export function decodeEnqueue(
-  wire: kvorum.kv.v1.IEnqueue,
+  wire: kvWire.IEnqueue,
   { requireKey, requireValueSize, now }: EnqueueChecks,
 ): Enqueue {
   const payload = wire.payload ?? emptyBytes;
@@ -56,7 +56,7 @@ export function decodeEnqueue(
 }
 
 /** Returns the queue name, or throws `InvalidRequestError`. */
-export function requireTopic(text: string | null | undefined): string {
+export function requireTopic(text: string | undefined): string {
   const topic = text ?? '';
   if (isTopic(topic)) return topic;
   throw new InvalidRequestError(
@@ -81,7 +81,7 @@ export function requireDeliveries(
 }
 
 function decodeTime(
-  { delayMs, deadlineMs }: kvorum.kv.v1.IEnqueue,
+  { delayMs, deadlineMs }: kvWire.IEnqueue,
   now: WallMs,
 ): Pick<Enqueue, 'delayMs' | 'deadlineMs'> {
   const delay = delayMs ?? 0;
@@ -90,7 +90,7 @@ function decodeTime(
       `Delay cannot be greater than 30 days: received ${delay} ms, ${queueLimits.delayMsMax} are allowed.`,
     );
   }
-  if (deadlineMs === null || deadlineMs === undefined) return { delayMs: delay, deadlineMs: 0 };
+  if (deadlineMs === undefined) return { delayMs: delay, deadlineMs: 0 };
   if (delay > 0) {
     throw new InvalidRequestError('Give either delay_ms or deadline_ms of a message, not both.');
   }
@@ -105,10 +105,8 @@ function decodeTime(
   return { delayMs: 0, deadlineMs };
 }
 
-function decodeBackoff(
-  schedule: kvorum.kv.v1.IBackoffSchedule | null | undefined,
-): readonly number[] {
-  if (schedule === null || schedule === undefined) return queueLimits.defaultBackoffMs;
+function decodeBackoff(schedule: kvWire.IBackoffSchedule | undefined): readonly number[] {
+  if (schedule === undefined) return queueLimits.defaultBackoffMs;
   const intervals = schedule.intervalsMs ?? [];
   limit(intervals.length, queueLimits.backoffIntervalsMax, 'backoff intervals of one message');
   for (const intervalMs of intervals) {
@@ -123,7 +121,7 @@ function decodeBackoff(
 function decodeDeduplication({
   deduplicationKey,
   deduplicationMs,
-}: kvorum.kv.v1.IEnqueue): Enqueue['deduplication'] {
+}: kvWire.IEnqueue): Enqueue['deduplication'] {
   const key = deduplicationKey ?? emptyBytes;
   if (key.length === 0) return undefined;
   limit(key.length, queueLimits.deduplicationKeyBytesMax, 'bytes of a deduplication key');

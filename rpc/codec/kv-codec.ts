@@ -5,7 +5,7 @@
  */
 import type { LogIndex, WallMs } from '../../base/brand.ts';
 import { fingerprintOf } from '../../base/bytes.ts';
-import { kvorum } from '../../protos/gen/kv.js';
+import * as wire from '../../protos/gen/kv.ts';
 import type {
   Check,
   AtomicCommand,
@@ -42,8 +42,8 @@ import { decodeReadOptions } from './read-options.ts';
 import { decodeSessionRequest, sessionShape } from './session-codec.ts';
 import type { ReadConsistency } from '../../api/index.ts';
 
-const { AtomicRequest, AtomicResponse, GetRequest, GetResponse } = kvorum.kv.v1;
-const wireEncodings = kvorum.kv.v1.ValueEncoding;
+const { AtomicRequest, AtomicResponse, GetRequest, GetResponse } = wire;
+const wireEncodings = wire.ValueEncoding;
 /** Field 1, length-delimited. */
 const firstFieldTag = 0x0a;
 
@@ -141,7 +141,7 @@ export function encodeReadAt({ appliedIndex, stalenessMs }: ReadAt): {
   return wholeMs < 2 ** 32 ? { readVersionstamp, stalenessMs: wholeMs } : { readVersionstamp };
 }
 
-export function encodeEntry(key: Uint8Array, entry: StoredEntry | undefined): kvorum.kv.v1.IEntry {
+export function encodeEntry(key: Uint8Array, entry: StoredEntry | undefined): wire.IEntry {
   if (entry === undefined) return { key };
   const { value, versionstamp } = entry;
   return {
@@ -154,7 +154,7 @@ export function encodeEntry(key: Uint8Array, entry: StoredEntry | undefined): kv
 export function encodeEntryWithExpiry(
   key: Uint8Array,
   entry: StoredEntry | undefined,
-): kvorum.kv.v1.IEntry {
+): wire.IEntry {
   const encoded = encodeEntry(key, entry);
   if (entry !== undefined) encoded.expireAtMs = entry.expiresAt ?? 0;
   return encoded;
@@ -201,10 +201,7 @@ export function decodeAtomicRequest(
 }
 
 /** Allows only mutations that cannot fail individually and do not overwrite each other. */
-function requireSeparable(
-  message: kvorum.kv.v1.AtomicRequest,
-  mutations: readonly Mutation[],
-): void {
+function requireSeparable(message: wire.AtomicRequest, mutations: readonly Mutation[]): void {
   const { checks, enqueues, acknowledge, returnValues } = message;
   requireValid(
     mutations.length > 0 &&
@@ -268,7 +265,7 @@ function encodeCommitted(versionstamp: Uint8Array): Uint8Array {
 }
 
 /** An omitted value has neither data nor encoding. */
-function encodeCombined(value: Value | undefined): kvorum.kv.v1.IValue {
+function encodeCombined(value: Value | undefined): wire.IValue {
   return value === undefined
     ? {}
     : { data: value.bytes, encoding: numberByEncoding[value.encoding] };
@@ -292,7 +289,7 @@ export function decodeEach<Wire, T>(
   }
 }
 
-function decodeCheck(check: kvorum.kv.v1.ICheck): Check {
+function decodeCheck(check: wire.ICheck): Check {
   const key = check.key ?? emptyBytes;
   const versionstamp = check.versionstamp ?? emptyBytes;
   requireWrittenKey(key, limits.boundaryBytesMax);

@@ -1,6 +1,6 @@
 /** The messages of `KV.List`. */
 import { invariant } from '../../base/invariant.ts';
-import { kvorum } from '../../protos/gen/kv.js';
+import { ListRequest, ListResponse } from '../../protos/gen/kv.ts';
 import { decodeRecord, encodeCursor, resolveSelector } from '../../storage/index.ts';
 import type { EncodedList, ListedEntry, SelectorOutcome } from '../../storage/index.ts';
 import { countFields, decodeMessage } from './wire.ts';
@@ -12,8 +12,6 @@ import type { ReadAt } from './kv-codec.ts';
 import { encodeListMessage } from './entries-message.ts';
 import { decodeReadOptions } from './read-options.ts';
 import type { ReadConsistency } from '../../api/index.ts';
-
-const { ListRequest, ListResponse } = kvorum.kv.v1;
 
 export type ListCall = {
   /** Inclusive. */
@@ -73,9 +71,9 @@ export function decodeListRequest(bytes: Uint8Array): ListCall {
 /** Resolves a selector to a key range. Throws `InvalidRequestError`. */
 export function decodeRange(
   request: {
-    readonly prefix?: Uint8Array | null;
-    readonly start?: Uint8Array | null;
-    readonly end?: Uint8Array | null;
+    readonly prefix?: Uint8Array | undefined;
+    readonly start?: Uint8Array | undefined;
+    readonly end?: Uint8Array | undefined;
   },
   from: { readonly reverse: boolean; readonly cursor: string },
 ): Extract<SelectorOutcome, { kind: 'range' }> {
@@ -118,7 +116,7 @@ export function encodeListResponse(
   return ListResponse.encode({
     entries: entries.map(({ key, record }) => {
       const entry = encodeEntryWithExpiry(Buffer.from(key, 'latin1'), decodeRecord(record));
-      return keysOnly ? { ...entry, value: null } : entry;
+      return keysOnly ? { ...entry, value: undefined } : entry;
     }),
     ...(cursor !== '' && { cursor }),
     ...encodeReadAt(readAt),

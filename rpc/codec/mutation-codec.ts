@@ -1,13 +1,13 @@
 /** Decodes and validates the mutations of `KV.Atomic`, with their keys and values. Throws `InvalidRequestError`. */
 import { isCount } from '../../base/brand.ts';
-import { kvorum } from '../../protos/gen/kv.js';
+import * as kvWire from '../../protos/gen/kv.ts';
 import type { Expiry, Mutation, Value, ValueEncoding } from '../../storage/index.ts';
 import { validateKey } from '../../storage/index.ts';
 import { InvalidRequestError, limits } from '../../api/index.ts';
 import type { MessageShape } from './wire.ts';
 import { requireCount, requireValid, requireWithin } from './wire.ts';
 
-const { MutationKind, ValueEncoding: wireEncodings } = kvorum.kv.v1;
+const { MutationKind, ValueEncoding: wireEncodings } = kvWire;
 
 // Enum numbers that are missing from these tables are rejected.
 const valuedKinds: Readonly<Record<number, Extract<Mutation, { value: Value }>['kind']>> = {
@@ -44,7 +44,7 @@ export const mutationShape: MessageShape = {
   11: 'long',
 };
 
-export function decodeMutation(wire: kvorum.kv.v1.IMutation): Mutation {
+export function decodeMutation(wire: kvWire.IMutation): Mutation {
   const key = wire.key ?? emptyBytes;
   const kind = wire.kind ?? MutationKind.MUTATION_KIND_UNSPECIFIED;
   if (kind === MutationKind.MUTATION_KIND_DELETE) {
@@ -69,7 +69,7 @@ export function decodeMutation(wire: kvorum.kv.v1.IMutation): Mutation {
 }
 
 /** A value is rejected rather than ignored: its sender expects it to be stored. */
-function decodeValueless(key: Uint8Array, wire: kvorum.kv.v1.IMutation): Mutation {
+function decodeValueless(key: Uint8Array, wire: kvWire.IMutation): Mutation {
   const kind = valuelessKinds[wire.kind ?? 0];
   requireValid(
     kind !== undefined,
@@ -97,13 +97,13 @@ function decodeDeleteRange(key: Uint8Array, end: Uint8Array): Mutation {
 }
 
 /** 0 and -1 mean no expiry, as in Deno's clients. */
-function decodeExpiry({ expireAtMs, expireInMs }: kvorum.kv.v1.IMutation): Expiry | undefined {
+function decodeExpiry({ expireAtMs, expireInMs }: kvWire.IMutation): Expiry | undefined {
   const at = expireAtMs ?? 0;
   requireValid(
     Number.isSafeInteger(at) && at >= -1,
     () => `Invalid mutation expire at. ${at} is neither a time in milliseconds nor 0 or -1.`,
   );
-  if (expireInMs === undefined || expireInMs === null) {
+  if (expireInMs === undefined) {
     return at > 0 ? { kind: 'at', ms: at } : undefined;
   }
   requireValid(
@@ -117,7 +117,7 @@ function decodeExpiry({ expireAtMs, expireInMs }: kvorum.kv.v1.IMutation): Expir
   return { kind: 'in', ms: expireInMs };
 }
 
-function decodeValue(wire: kvorum.kv.v1.IValue): Value {
+function decodeValue(wire: kvWire.IValue): Value {
   const data = wire.data ?? emptyBytes;
   const number = wire.encoding ?? wireEncodings.VALUE_ENCODING_UNSPECIFIED;
   const encoding = encodingByNumber[number];

@@ -2,7 +2,7 @@
  * The server side of the `KV.Pipeline` envelopes. The requests and responses inside them have the same bytes as in the
  * individual calls, and are not decoded here.
  */
-import { kvorum } from '../../protos/gen/kv.js';
+import * as wire from '../../protos/gen/kv.ts';
 import { InvalidRequestError, getResponseBytesMax, valueBytesMax } from '../../api/index.ts';
 import {
   FieldReader,
@@ -119,7 +119,7 @@ export function responseOf(
 }
 
 export function failureOf(id: number, failure: PipelineFailure): PipelinedResponse {
-  const bytes = kvorum.kv.v1.PipelineFailure.encode(failure).finish();
+  const bytes = wire.PipelineFailure.encode(failure).finish();
   return { id, field: failureField, bytes };
 }
 
@@ -135,7 +135,7 @@ export function encodeResponses(
   responses: readonly PipelinedResponse[],
   changedNode: PipelineNode | undefined,
 ): Uint8Array {
-  const node = changedNode && kvorum.kv.v1.PipelineNode.encode(changedNode).finish();
+  const node = changedNode && wire.PipelineNode.encode(changedNode).finish();
   let total = node === undefined ? 0 : fieldBytes(node.length);
   for (const response of responses) total += fieldBytes(responseBytes(response));
   const message = Buffer.allocUnsafe(total);

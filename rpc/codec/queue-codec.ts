@@ -1,14 +1,12 @@
 /** The messages of the Queue service. Decoders throw `InvalidRequestError`. */
 import { isCount } from '../../base/brand.ts';
-import { kvorum } from '../../protos/gen/queue.js';
+import * as wire from '../../protos/gen/queue.ts';
 import type { Delivery, QueuedMessage } from '../../storage/index.ts';
 import { decodeQueueKey } from '../../storage/index.ts';
 import { countFields, decodeMessage } from './wire.ts';
 import type { MessageShape } from './wire.ts';
 import { requireDeliveries, requireTopic } from './enqueue-codec.ts';
 import { InvalidRequestError, LimitExceededError, queueLimits } from '../../api/index.ts';
-
-const wire = kvorum.queue.v1;
 
 const subscribeShape: MessageShape = {
   1: 'bytes',
@@ -100,7 +98,7 @@ export function decodePollRequest(bytes: Uint8Array): {
 
 type Subscription = Extract<ListenCommand, { readonly kind: 'subscribe' }>;
 
-function toSubscription(subscribe: kvorum.queue.v1.ISubscribe): Subscription {
+function toSubscription(subscribe: wire.ISubscribe): Subscription {
   const { topic, maxInFlight, leaseMs, wanted, held } = subscribe;
   return {
     kind: 'subscribe',
@@ -129,7 +127,7 @@ export function decodeExtendRequest(bytes: Uint8Array): readonly Uint8Array[] {
   return requireDeliveries('deliveries', extend?.deliveries ?? []);
 }
 
-function toSettlement(settle: kvorum.queue.v1.ISettle): Settlement {
+function toSettlement(settle: wire.ISettle): Settlement {
   const acknowledge = requireDeliveries('acknowledge', settle.acknowledge ?? []);
   const reject = requireDeliveries('reject', settle.reject ?? []);
   const count = acknowledge.length + reject.length;
@@ -157,7 +155,7 @@ export function decodePeekRequest(bytes: Uint8Array): PeekCall {
 /** Returns the queue name after which the list starts; undefined: from the first. */
 export function decodeStatsRequest(bytes: Uint8Array): string | undefined {
   const { after } = decode('StatsRequest', bytes, wire.StatsRequest);
-  return after === null || after === undefined ? undefined : requireTopic(after);
+  return after === undefined ? undefined : requireTopic(after);
 }
 
 export function decodeListDeadLetters(bytes: Uint8Array): {
@@ -201,7 +199,7 @@ function pageOf(limit: number): number {
 /** Checks a range; 0 selects the default `or`. */
 function within(
   field: string,
-  value: number | null | undefined,
+  value: number | undefined,
   { min, max, or }: { readonly min: number; readonly max: number; readonly or: number },
 ): number {
   const number = value ?? 0;
@@ -214,7 +212,7 @@ function within(
 export function toWireMessage(
   { key, attempts, bytes }: Delivery & { readonly bytes: Uint8Array },
   { payload }: QueuedMessage,
-): kvorum.queue.v1.IMessage {
+): wire.IMessage {
   const { versionstamp, position, deadlineMs } = decodeQueueKey(key);
   return {
     delivery: bytes,
@@ -236,6 +234,6 @@ export function idBytes({
   return Buffer.concat([versionstamp, Buffer.of(position >>> 8, position & 0xff)]);
 }
 
-export function encodeListenResponse(response: kvorum.queue.v1.IListenResponse): Uint8Array {
+export function encodeListenResponse(response: wire.IListenResponse): Uint8Array {
   return wire.ListenResponse.encode(response).finish();
 }

@@ -1,12 +1,10 @@
 /** The consistency options shared by Get and List. Bounds on a strong read are rejected rather than ignored. */
 import { asLogIndex, isCount } from '../../base/brand.ts';
 import type { LogIndex } from '../../base/brand.ts';
-import { kvorum } from '../../protos/gen/kv.js';
+import { Consistency } from '../../protos/gen/kv.ts';
 import { logIndexOfVersionstamp, orderOfVersionstamp } from '../../storage/index.ts';
 import { InvalidRequestError, versionstampBytes } from '../../api/index.ts';
 import type { ReadConsistency } from '../../api/index.ts';
-
-const { Consistency } = kvorum.kv.v1;
 
 // Enum numbers that are missing from this table are rejected.
 const kindByNumber: Readonly<Record<number, ReadConsistency['kind']>> = {
@@ -18,7 +16,7 @@ const kindByNumber: Readonly<Record<number, ReadConsistency['kind']>> = {
 /** Throws `InvalidRequestError`. */
 export function decodeReadOptions(wire: {
   readonly consistency: number;
-  readonly maxStalenessMs?: number | null;
+  readonly maxStalenessMs?: number | undefined;
   readonly atLeastVersionstamp: Uint8Array;
 }): ReadConsistency {
   const kind = kindByNumber[wire.consistency];

@@ -1,5 +1,5 @@
 /** The session messages. Checks that need the session's state are made by the state machine; see `toSessionError`. */
-import { kvorum } from '../../protos/gen/kv.js';
+import * as kvWire from '../../protos/gen/kv.ts';
 import type { ClientCommand, SessionRefusal, SessionRequest } from '../../storage/index.ts';
 import { countFields, decodeMessage, requireCount } from './wire.ts';
 import type { MessageShape } from './wire.ts';
@@ -13,7 +13,7 @@ import {
 } from '../../api/index.ts';
 
 const { CloseSessionRequest, CloseSessionResponse, OpenSessionRequest, OpenSessionResponse } =
-  kvorum.kv.v1;
+  kvWire;
 
 /** Mirrors protos/kv.proto; a test compares them. */
 export const openSessionShape: MessageShape = { 1: 'long' };
@@ -44,7 +44,7 @@ export function decodeCloseSession(bytes: Uint8Array, database: number): ClientC
 }
 
 /** Throws `InvalidRequestError`. */
-export function decodeSessionRequest(wire: kvorum.kv.v1.ISessionRequest): SessionRequest {
+export function decodeSessionRequest(wire: kvWire.ISessionRequest): SessionRequest {
   const id = requireCount('session.id', wire.id);
   const seq = requireCount('session.seq', wire.seq);
   const ackedUpTo = requireCount('session.acked_up_to', wire.ackedUpTo);

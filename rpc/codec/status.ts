@@ -4,9 +4,9 @@
  */
 import { grpcCodes, statusesOf } from '../../base/error-codes.ts';
 import { KvorumError, type WriteOutcome } from '../../base/errors.ts';
-import { kvorum } from '../../protos/gen/kv.js';
+import * as wire from '../../protos/gen/kv.ts';
 
-const { ErrorDetail, StatusDetails } = kvorum.kv.v1;
+const { ErrorDetail, StatusDetails } = wire;
 
 const errorDetailType = 'type.googleapis.com/kvorum.kv.v1.ErrorDetail';
 
@@ -26,7 +26,7 @@ export type GrpcFailure = {
 export type PipelineFailure = {
   readonly code: number;
   readonly message: string;
-  readonly detail: kvorum.kv.v1.IErrorDetail;
+  readonly detail: wire.IErrorDetail;
 };
 
 /** A decoded `ErrorDetail`. */
@@ -86,8 +86,8 @@ export function decodeFailureDetail(trailer: Uint8Array): FailureDetail | undefi
 }
 
 /** Treats every outcome other than an explicit NOT_APPLIED as unknown. */
-export function readDetail(detail: kvorum.kv.v1.IErrorDetail): FailureDetail {
-  const notApplied = kvorum.kv.v1.WriteOutcome.WRITE_OUTCOME_NOT_APPLIED;
+export function readDetail(detail: wire.IErrorDetail): FailureDetail {
+  const notApplied = wire.WriteOutcome.WRITE_OUTCOME_NOT_APPLIED;
   return {
     code: detail.code ?? '',
     outcome: detail.outcome === notApplied ? 'not-applied' : 'unknown',
@@ -108,8 +108,8 @@ function makeFailure(code: number, message: string, detail: FailureDetail): Pipe
       code: detail.code,
       outcome:
         detail.outcome === 'not-applied'
-          ? kvorum.kv.v1.WriteOutcome.WRITE_OUTCOME_NOT_APPLIED
-          : kvorum.kv.v1.WriteOutcome.WRITE_OUTCOME_UNKNOWN,
+          ? wire.WriteOutcome.WRITE_OUTCOME_NOT_APPLIED
+          : wire.WriteOutcome.WRITE_OUTCOME_UNKNOWN,
       retryable: detail.retryable,
       leader: detail.leader ?? '',
     },

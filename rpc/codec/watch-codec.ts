@@ -1,6 +1,6 @@
 /** The messages of `KV.Watch`. */
 import { asLogIndex } from '../../base/brand.ts';
-import { kvorum } from '../../protos/gen/kv.js';
+import { WatchRequest, WatchResponse } from '../../protos/gen/kv.ts';
 import type { StoredEntry } from '../../storage/index.ts';
 import { countFields, decodeMessage } from './wire.ts';
 import type { MessageShape } from './wire.ts';
@@ -8,8 +8,6 @@ import { LimitExceededError, limits } from '../../api/index.ts';
 import { decodeEach, encodeEntry, encodeReadAt } from './kv-codec.ts';
 import { requireKeySize } from './mutation-codec.ts';
 import type { WatchedState } from '../../api/index.ts';
-
-const { WatchRequest, WatchResponse } = kvorum.kv.v1;
 
 /** Mirrors protos/kv.proto; a test compares them. */
 export const watchShape: MessageShape = { 1: 'bytes' };

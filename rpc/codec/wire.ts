@@ -34,7 +34,7 @@ export function requireWithin(holds: boolean, message: string | (() => string)):
 }
 
 /** Returns a uint64 field that is a safe integer. Throws `InvalidRequestError`. */
-export function requireCount(field: string, value: number | null | undefined): number {
+export function requireCount(field: string, value: number | undefined): number {
   const number = value ?? 0;
   if (!isCount(number)) throw new InvalidRequestError(`The field ${field} exceeds 2^53 - 1.`);
   return number;

@@ -1,14 +1,14 @@
 /** The standard gRPC health service, for load balancers. Unknown names are not stored: calls are unauthenticated. */
 import type { Clock } from '../../base/clock.ts';
-import { grpc } from '../../protos/gen/health.js';
+import * as wire from '../../protos/gen/health.ts';
 import type { MethodHandler, ServerCall } from '../../net/index.ts';
 import { malformedRequest, OpenResponses, unreadResponses } from './open-responses.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 
-const { HealthCheckRequest, HealthCheckResponse, HealthListResponse } = grpc.health.v1;
-const { ServingStatus } = HealthCheckResponse;
+const { HealthCheckRequest, HealthCheckResponse, HealthListResponse } = wire;
+const ServingStatus = wire.HealthCheckResponseServingStatus;
 
-type Status = grpc.health.v1.HealthCheckResponse.ServingStatus;
+type Status = wire.HealthCheckResponseServingStatus;
 
 export class HealthService {
   /** By path. */
@@ -64,9 +64,10 @@ export class HealthService {
   }
 
   #list(call: ServerCall): void {
-    const statuses = Object.fromEntries(
-      [...this.#names].map((name) => [name, { status: this.#statusOf(name) }]),
-    );
+    const statuses = [...this.#names].map((key) => ({
+      key,
+      value: { status: this.#statusOf(key) },
+    }));
     respond(call, HealthListResponse.encode({ statuses }).finish());
   }
 }

@@ -1,5 +1,5 @@
 /** `KV.Identify` needs no token: a client calls it to verify the cluster before it sends one. */
-import { kvorum } from '../../protos/gen/kv.js';
+import * as wire from '../../protos/gen/kv.ts';
 import type { Gateway } from '../../api/index.ts';
 import type { MethodHandler } from '../../net/index.ts';
 import { unreadResponses } from './open-responses.ts';
@@ -10,7 +10,7 @@ export function identifyHandler(gateway: Pick<Gateway, 'status'>, httpPort: numb
     isProbe: true,
     handle: (call) => {
       const { clusterId = '', clusterVersion = 1 } = gateway.status();
-      const response = kvorum.kv.v1.IdentifyResponse.encode({
+      const response = wire.IdentifyResponse.encode({
         clusterId,
         clusterVersion,
         httpPort,

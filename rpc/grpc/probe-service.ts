@@ -1,11 +1,9 @@
 /** `KV.Probe`: what a client needs in order to choose the node for its reads. */
 import { regionOf } from '../../base/region.ts';
-import { kvorum } from '../../protos/gen/kv.js';
+import { ProbeRequest, ProbeResponse } from '../../protos/gen/kv.ts';
 import type { Gateway } from '../../api/index.ts';
 import type { CallAccess } from '../../service/index.ts';
 import { decodeMessage } from '../codec/wire.ts';
-
-const { ProbeRequest, ProbeResponse } = kvorum.kv.v1;
 
 const uint32Max = 2 ** 32 - 1;
 
@@ -38,6 +36,6 @@ export function respondToProbe(
   }).finish();
 }
 
-function wholeMs(ms: number | undefined): number | null {
-  return ms === undefined ? null : Math.min(Math.ceil(ms), uint32Max);
+function wholeMs(ms: number | undefined): number | undefined {
+  return ms === undefined ? undefined : Math.min(Math.ceil(ms), uint32Max);
 }

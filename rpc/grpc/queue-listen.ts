@@ -7,7 +7,7 @@ import type { MonotonicMs } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { invariant } from '../../base/invariant.ts';
-import type { kvorum } from '../../protos/gen/queue.js';
+import type * as wire from '../../protos/gen/queue.ts';
 import type { Delivery, QueuedMessage } from '../../storage/index.ts';
 import { decodeDelivery } from '../../storage/index.ts';
 import {
@@ -43,10 +43,10 @@ export type ListenDeps = {
   readonly settle: (
     settlement: Settlement & { readonly database: number },
     deadline: MonotonicMs,
-  ) => Promise<kvorum.queue.v1.ISettled>;
+  ) => Promise<wire.ISettled>;
 };
 
-type PendingResponse = { response: kvorum.queue.v1.IListenResponse | undefined };
+type PendingResponse = { response: wire.IListenResponse | undefined };
 
 /** How long a client has to send `subscribe`. */
 const subscribeMsMax = 10_000;
@@ -180,7 +180,7 @@ export class ListenSession {
     this.#respond({ subscribed: { maxInFlight: inFlightMax, leaseMs: claimMs } });
   }
 
-  #respond(response: kvorum.queue.v1.IListenResponse): void {
+  #respond(response: wire.IListenResponse): void {
     this.#pending.push({ response });
     this.#wake?.();
   }
@@ -219,7 +219,7 @@ export class ListenSession {
     }
   }
 
-  #next(): kvorum.queue.v1.IListenResponse | undefined {
+  #next(): wire.IListenResponse | undefined {
     const response = this.#pending[0]?.response;
     if (response !== undefined) {
       this.#pending.shift();
@@ -262,8 +262,8 @@ export function requireServing({ gateway, hub }: Pick<ListenDeps, 'gateway' | 'h
 export function takeMessages(
   consumer: QueueConsumer,
   { findMessage }: Pick<ListenDeps, 'findMessage'>,
-): kvorum.queue.v1.IMessage[] {
-  const messages: kvorum.queue.v1.IMessage[] = [];
+): wire.IMessage[] {
+  const messages: wire.IMessage[] = [];
   let bytes = 0;
   while (bytes < limits.listChunkBytesMax) {
     const delivery = consumer.next();

@@ -6,7 +6,7 @@ import { asMonotonicMs } from '../../base/brand.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Timer } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
-import { kvorum } from '../../protos/gen/queue.js';
+import * as wire from '../../protos/gen/queue.ts';
 import type { Gateway } from '../../api/index.ts';
 import { decodePollRequest } from '../codec/queue-codec.ts';
 import { requireServing, takeMessages } from './queue-listen.ts';
@@ -46,7 +46,7 @@ export async function poll(
       requireServing(deps);
       messages = takeMessages(consumer, deps);
     }
-    return kvorum.queue.v1.PollResponse.encode({ messages }).finish();
+    return wire.PollResponse.encode({ messages }).finish();
   } finally {
     timer?.cancel();
     const { given } = consumer;

@@ -3,7 +3,7 @@ import type { MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { invariant } from '../../base/invariant.ts';
-import { kvorum } from '../../protos/gen/queue.js';
+import * as wire from '../../protos/gen/queue.ts';
 import type {
   Delivery,
   QueueCommand,
@@ -42,8 +42,6 @@ import type { Settlement } from '../codec/queue-codec.ts';
 import { ListenSession } from './queue-listen.ts';
 import type { ListenCall } from './queue-listen.ts';
 import { poll } from './queue-poll.ts';
-
-const wire = kvorum.queue.v1;
 
 export type QueueServiceDeps = {
   readonly clock: Clock;
@@ -166,7 +164,7 @@ export class QueueService {
     const page = { countMax: queueLimits.queuePageMax, bytesMax: queueLimits.queuePageBytesMax };
     const { more, queues } = await this.#read(database, deadline, async (view, slot) => {
       const summaries = await readSummaries(view, { database: slot, after }, page);
-      const stats: kvorum.queue.v1.IQueueStats[] = [];
+      const stats: wire.IQueueStats[] = [];
       for (const { topic, summary } of summaries.items) {
         const { messages, deadLetters } = summary;
         const one = { countMax: 1, bytesMax: 1 };
@@ -253,7 +251,7 @@ export class QueueService {
   async #settle(
     { database, acknowledge, reject }: Settlement & { readonly database: number },
     deadline: MonotonicMs,
-  ): Promise<kvorum.queue.v1.ISettled> {
+  ): Promise<wire.ISettled> {
     const rejected = reject.map((bytes) => decodeDelivery(this.#deps.slots().of(database), bytes));
     const failedAcknowledge: number[] = [];
     const failedReject: number[] = [];

@@ -1,14 +1,14 @@
 /** The standard gRPC reflection service, for tools such as grpcurl. `npm run gen` generates the descriptors. */
 import type { Clock } from '../../base/clock.ts';
-import { describedFiles } from '../../protos/gen/descriptions.js';
-import { grpc } from '../../protos/gen/reflection.js';
+import { describedFiles } from '../../protos/gen/descriptions.ts';
+import * as wire from '../../protos/gen/reflection.ts';
 import type { MethodHandler, RequestSink, ServerCall } from '../../net/index.ts';
 import { malformedRequest, OpenResponses } from './open-responses.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 
-const { Answer, Question } = grpc.reflection.v1;
-type Answer = grpc.reflection.v1.IAnswer;
-type Question = grpc.reflection.v1.Question;
+const { Answer, Question } = wire;
+type Answer = wire.IAnswer;
+type Question = wire.Question;
 
 /** By path. Both versions have the same messages. */
 export function reflectionHandlers(clock: Clock): ReadonlyMap<string, MethodHandler> {

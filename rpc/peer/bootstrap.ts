@@ -15,7 +15,7 @@ import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
 import { parseEndpoint } from '../../net/index.ts';
-import { kvorum } from '../../protos/gen/raft.js';
+import * as wire from '../../protos/gen/raft.ts';
 import type { Member } from '../../raft/index.ts';
 import { versionFromWire } from './handshake.ts';
 import { peerMethods } from './channel.ts';
@@ -29,8 +29,6 @@ import {
 import type { ClusterDecision, MembershipCodec } from './ports.ts';
 import { decodeWire } from './codec/raft-codec.ts';
 import type { PeerInfo } from '../../api/index.ts';
-
-const wire = kvorum.raft.v1;
 
 const callTimeoutMs = 2000;
 const retryMs = 200;

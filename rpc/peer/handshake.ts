@@ -6,7 +6,7 @@
 import type { ClusterId, NodeId } from '../../base/brand.ts';
 import { isClusterId, isCount, isNodeId } from '../../base/brand.ts';
 import { mixedTimeoutsVersion } from '../../base/election-timeout.ts';
-import type { kvorum } from '../../protos/gen/raft.js';
+import type * as raftWire from '../../protos/gen/raft.ts';
 import { firstClusterVersion, latestClusterVersion } from '../../storage/index.ts';
 import type { PeerStart, PeerStarts } from '../../storage/index.ts';
 import { PeerProtocolError, findVersionMismatch, addressPattern } from '../../api/index.ts';
@@ -147,13 +147,13 @@ export class HandshakeChecker {
 }
 
 /** Throws `PeerProtocolError` unless every field is well formed. */
-export function handshakeFromWire(wire: kvorum.raft.v1.IHandshake): Handshake {
+export function handshakeFromWire(wire: raftWire.IHandshake): Handshake {
   const { clusterId = '', from = '', to = '' } = wire;
   const incarnation = wire.incarnation ?? 0;
-  if (clusterId === null || !isClusterId(clusterId)) {
+  if (!isClusterId(clusterId)) {
     throw new PeerProtocolError('the handshake carries no valid cluster id');
   }
-  if (from === null || !isNodeId(from) || to === null || !isNodeId(to)) {
+  if (!isNodeId(from) || !isNodeId(to)) {
     throw new PeerProtocolError('the handshake carries no valid node id');
   }
   if (!isCount(incarnation)) {
@@ -196,6 +196,6 @@ export function standingInRejection(rejection: string): 'removed' | 'rolledBack'
 }
 
 /** Release 0.1.0 sends no cluster version. */
-export function versionFromWire(version: number | null | undefined): number {
+export function versionFromWire(version: number | undefined): number {
   return Math.max(version ?? 0, firstClusterVersion);
 }

@@ -5,14 +5,12 @@ import { isNodeId } from '../../base/brand.ts';
 import { hexOf } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
-import { kvorum } from '../../protos/gen/raft.js';
+import { FetchRecordRequest, FetchRecordResponse } from '../../protos/gen/raft.ts';
 import type { RecordCopy } from '../../storage/index.ts';
 import { peerMethods, UnknownMethodError } from './channel.ts';
 import type { CallPeer } from './channel.ts';
 import { decodeWire, fromU64 } from './codec/raft-codec.ts';
 import type { LocalCluster } from './ports.ts';
-
-const { FetchRecordRequest, FetchRecordResponse } = kvorum.raft.v1;
 
 const timeoutMs = 10_000;
 /** Fits every storage key, and no key that the engine rejects. */

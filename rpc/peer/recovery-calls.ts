@@ -3,12 +3,10 @@ import { isClusterId } from '../../base/brand.ts';
 import type { ClusterId } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { PeerProtocolError } from '../../api/index.ts';
-import { kvorum } from '../../protos/gen/raft.js';
+import * as wire from '../../protos/gen/raft.ts';
 import { peerMethods } from './channel.ts';
 import type { CallPeer } from './channel.ts';
 import { decodeWire } from './codec/raft-codec.ts';
-
-const wire = kvorum.raft.v1;
 
 const lineageTimeoutMs = 2000;
 /** The callee may make Lineage calls of its own. */

@@ -8,7 +8,7 @@ import type { MonotonicMs, NodeId } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isRegionName } from '../../base/region.ts';
 import { PeerProtocolError } from '../../api/index.ts';
-import { kvorum } from '../../protos/gen/raft.js';
+import { ProbeRequest } from '../../protos/gen/raft.ts';
 import { locationOf } from '../../raft/index.ts';
 import type { Location } from '../../raft/index.ts';
 import { peerMethods } from './channel.ts';
@@ -16,8 +16,6 @@ import type { DialPeer, PeerStream } from './channel.ts';
 import { decodeWire } from './codec/raft-codec.ts';
 import { createHandshake, handshakeFromWire } from './handshake.ts';
 import type { Handshake, PeerIdentity } from './handshake.ts';
-
-const { ProbeRequest } = kvorum.raft.v1;
 
 const samplesMax = 10;
 /** A peer that takes longer to respond has no round trip meanwhile. */

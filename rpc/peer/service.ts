@@ -16,7 +16,7 @@ import { asWallMs, isClusterId } from '../../base/brand.ts';
 import type { Timer } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { startTimeout } from '../../base/timeouts.ts';
-import { kvorum } from '../../protos/gen/raft.js';
+import * as wire from '../../protos/gen/raft.ts';
 import type { PeerStarts } from '../../storage/index.ts';
 import { decodeDispatch, encodeDispatchEvents } from './codec/dispatch-codec.ts';
 import type { DispatchLink } from '../../api/index.ts';
@@ -47,8 +47,6 @@ import type {
   StreamSink,
   StreamSession,
 } from './ports.ts';
-
-const wire = kvorum.raft.v1;
 
 const handshakeTimeoutMs = 5000;
 /**

@@ -12,13 +12,13 @@ export function encodeCount(value: number): number {
   return value;
 }
 
-export function decodeCount(value: number | null | undefined): number {
+export function decodeCount(value: number | undefined): number {
   const number = value ?? 0;
   if (!isCount(number)) throw unknown('a number that is not a safe integer');
   return number;
 }
 
-export function decodeTerm(value: number | null | undefined): Term {
+export function decodeTerm(value: number | undefined): Term {
   return asTerm(decodeCount(value));
 }
 

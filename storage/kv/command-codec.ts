@@ -4,7 +4,7 @@
  */
 import { asNodeId } from '../../base/brand.ts';
 import { assertNever, invariant } from '../../base/invariant.ts';
-import { kvorum } from '../../protos/gen/storage.js';
+import * as wire from '../../protos/gen/storage.ts';
 import type { Entry } from '../../raft/index.ts';
 import { decodeBlobResult, encodeBlobResult } from './blobs/blob-codec.ts';
 import { decodeCount, emptyBytes, encodeCount, unknown } from './codec-fields.ts';
@@ -31,12 +31,10 @@ import { encodingNumber, encodingOf } from './model/record.ts';
 import { versionstampBytes } from './model/versionstamp.ts';
 import type { Origin } from './model/origin.ts';
 
-const wire = kvorum.storage.v1;
-
 /** The caller owns the returned bytes. */
 export function encodeCommand(command: Command): Uint8Array {
-  const origin = command.origin === undefined ? null : encodeOrigin(command.origin);
-  const message: kvorum.storage.v1.ICommand = { origin };
+  const origin = command.origin === undefined ? undefined : encodeOrigin(command.origin);
+  const message: wire.ICommand = { origin };
   if (command.kind === 'atomic') message[kindOfAtomic(command)] = encodeAtomic(command);
   else message[command.kind] = definitionOf(command.kind).encode(command);
   return wire.Command.encode(message).finish();
@@ -55,7 +53,7 @@ function kindOfAtomic(
   return first.delayMs === undefined ? 'enqueuingAtomic' : 'queueAtomic';
 }
 
-function encodeAtomic(command: AtomicCommand): kvorum.storage.v1.IAtomic {
+function encodeAtomic(command: AtomicCommand): wire.IAtomic {
   const { database, checks, mutations, enqueues, acknowledgements, session } = command;
   invariant(database >>> 0 === database, 'a database id must fit in 32 bits');
   return {
@@ -71,7 +69,7 @@ function encodeAtomic(command: AtomicCommand): kvorum.storage.v1.IAtomic {
     ...(acknowledgements !== undefined && { acknowledgements: [...acknowledgements] }),
     session:
       session === undefined
-        ? null
+        ? undefined
         : {
             id: encodeCount(session.id),
             seq: encodeCount(session.seq),
@@ -107,7 +105,7 @@ export function decodeCommand(bytes: Uint8Array): Command {
 
 /** Always sets the same properties, so that V8 sees one object shape. */
 function decodeAtomic(
-  atomic: kvorum.storage.v1.IAtomic,
+  atomic: wire.IAtomic,
   context: Pick<AtomicCommand, 'origin' | 'returnsValues' | 'areSeparate'> & {
     readonly isDelivered: boolean;
   },
@@ -131,7 +129,7 @@ function decodeAtomic(
   };
 }
 
-function decodeSessionRequest(session: kvorum.storage.v1.ISessionRequest): SessionRequest {
+function decodeSessionRequest(session: wire.ISessionRequest): SessionRequest {
   return {
     id: decodeCount(session.id),
     seq: decodeCount(session.seq),
@@ -226,7 +224,7 @@ export function decodeCommandResult(bytes: Uint8Array): CommandResult {
 
 type ConflictResult = Extract<CommandResult, { readonly kind: 'conflict' }>;
 
-function encodeConflict(result: ConflictResult): kvorum.storage.v1.IConflict {
+function encodeConflict(result: ConflictResult): wire.IConflict {
   const { failedChecks, failedAcknowledgements = [], missingEntries = [] } = result;
   return {
     failedChecks: [...failedChecks],
@@ -237,7 +235,7 @@ function encodeConflict(result: ConflictResult): kvorum.storage.v1.IConflict {
   };
 }
 
-function decodeConflict(conflict: kvorum.storage.v1.IConflict): ConflictResult {
+function decodeConflict(conflict: wire.IConflict): ConflictResult {
   const failedAcknowledgements = conflict.failedAcknowledgements ?? [];
   const missingEntries = conflict.missingEntries ?? [];
   return {
@@ -248,21 +246,18 @@ function decodeConflict(conflict: kvorum.storage.v1.IConflict): ConflictResult {
   };
 }
 
-function encodeCombined(value: Value | undefined): kvorum.storage.v1.ICombinedValue {
+function encodeCombined(value: Value | undefined): wire.ICombinedValue {
   return value === undefined
     ? {}
     : { value: value.bytes, encoding: encodingNumber(value.encoding) };
 }
 
-function decodeCombined({
-  value,
-  encoding: number,
-}: kvorum.storage.v1.ICombinedValue): Value | undefined {
+function decodeCombined({ value, encoding: number }: wire.ICombinedValue): Value | undefined {
   const encoding = encodingOf(number ?? 0);
   return encoding === undefined ? undefined : { bytes: value ?? emptyBytes, encoding };
 }
 
-function encodeOrigin(origin: Origin): kvorum.storage.v1.IOrigin {
+function encodeOrigin(origin: Origin): wire.IOrigin {
   invariant(
     Number.isSafeInteger(origin.requestId) && Number.isSafeInteger(origin.incarnation),
     'request ids must be safe integers',
@@ -274,7 +269,7 @@ function encodeOrigin(origin: Origin): kvorum.storage.v1.IOrigin {
   };
 }
 
-function decodeOrigin(origin: kvorum.storage.v1.IOrigin): Origin {
+function decodeOrigin(origin: wire.IOrigin): Origin {
   const { nodeId, requestId, incarnation } = origin;
   if (nodeId?.length !== 8 || !isSafe(requestId) || !isSafe(incarnation)) {
     throw unknown('a malformed origin');
@@ -286,11 +281,11 @@ function decodeOrigin(origin: kvorum.storage.v1.IOrigin): Origin {
   };
 }
 
-function isSafe(value: number | null | undefined): boolean {
-  return value === null || value === undefined || Number.isSafeInteger(value);
+function isSafe(value: number | undefined): boolean {
+  return value === undefined || Number.isSafeInteger(value);
 }
 
-function decodeCheck(check: kvorum.storage.v1.ICheck): Check {
+function decodeCheck(check: wire.ICheck): Check {
   const versionstamp = check.versionstamp ?? emptyBytes;
   if (versionstamp.length !== 0 && versionstamp.length !== versionstampBytes) {
     throw unknown(`a check with a versionstamp of ${versionstamp.length} bytes`);

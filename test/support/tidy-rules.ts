@@ -24,7 +24,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   'storage/kv': ['storage', 'storage/engine', 'raft', 'base', 'protos/gen'],
   'storage/backup': ['storage', 'raft', 'base'],
   'storage/backup/continuous': ['storage/backup', 'service', 'base'],
-  api: ['storage', 'raft', 'base'],
+  api: ['protos', 'protos/gen', 'storage', 'raft', 'base'],
   'api/values': [],
   net: ['base'],
   service: ['api', 'storage', 'raft', 'base'],
@@ -107,8 +107,8 @@ const folderImports: Readonly<Record<string, Allowed>> = {
 
 /** npm packages per folder. */
 const packages: Readonly<Record<string, Allowed>> = {
-  'protos/gen': ['protobufjs'],
-  protos: ['protobufjs'],
+  'protos/gen': [],
+  protos: [],
   base: [],
   'raft/core': [],
   raft: [],
@@ -303,7 +303,7 @@ export function indexBypasses(tree: Tree): readonly string[] {
   return allImports(tree).flatMap(({ file, folder, kind, target }) => {
     if (kind !== 'relative' || folder === 'test' || folder === 'scripts') return [];
     const isInside = componentOf(file) === componentOf(target);
-    const isPublic = /^base\/|^protos\/gen\/|\/index\.ts$/.test(target);
+    const isPublic = /^base\/|^protos\/|\/index\.ts$/.test(target);
     const isOwnIndex = isInside && target === `${componentOf(target)}/index.ts`;
     if (isOwnIndex) return [`${file} imports its own folder's index`];
     return isInside || isPublic ? [] : [`${file} imports ${target}, bypassing its index.ts`];

@@ -1,5 +1,5 @@
 /** Admin calls for databases and tokens, which any node serves. The caller picks the ids, so retries are safe. */
-import { kvorum } from '../../../protos/gen/admin.js';
+import * as wire from '../../../protos/gen/admin.ts';
 import { grpcCodes } from '../../../base/error-codes.ts';
 import { encodeLoadAction } from '../../../storage/kv/model/index.ts';
 import type { LoadCommand, Replacement, TokenKind } from '../../../storage/index.ts';
@@ -9,7 +9,6 @@ import { explainOlderNode } from '../older-nodes.ts';
 import { requireCount } from '../codec/status-codec.ts';
 import type { TokenRequest } from '../../../api/index.ts';
 
-const wire = kvorum.admin.v1;
 const wireKinds = wire.TokenKind;
 const numberByKind = {
   admin: wireKinds.TOKEN_KIND_ADMIN,

@@ -1,13 +1,11 @@
 /** Admin calls for continuous backup. All are idempotent, and reject with `KvorumCallError`. */
 import type { BackupProbe, ProbeResult } from '../../../api/index.ts';
-import { kvorum } from '../../../protos/gen/admin.js';
+import * as wire from '../../../protos/gen/admin.ts';
 import { grpcCodes } from '../../../base/error-codes.ts';
 import type { BackupSetting } from '../../../storage/index.ts';
 import type { AdminClient } from './admin-client.ts';
 import { KvorumCallError } from '../errors.ts';
 import { explainOlderNode } from '../older-nodes.ts';
-
-const wire = kvorum.admin.v1;
 
 export class ContinuousBackupClient {
   readonly #open: (endpoint: string | undefined) => AdminClient;

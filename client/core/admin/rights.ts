@@ -1,5 +1,5 @@
 /** Asks a node what the client's token may do. */
-import { kvorum } from '../../../protos/gen/kv.js';
+import * as wire from '../../../protos/gen/kv.ts';
 import { grpcCodes } from '../../../base/error-codes.ts';
 import type { AdminClient } from './admin-client.ts';
 import { KvorumCallError } from '../errors.ts';
@@ -11,7 +11,7 @@ export async function askIsReadOnly(
   try {
     const path = '/kvorum.kv.v1.KV/Probe';
     const response = await client.call(path, new Uint8Array(), ({ retryable }) => retryable);
-    return kvorum.kv.v1.ProbeResponse.decode(response).isReadOnly ?? undefined;
+    return wire.ProbeResponse.decode(response).isReadOnly ?? undefined;
   } catch (error) {
     if (error instanceof KvorumCallError && error.grpcCode === grpcCodes.UNIMPLEMENTED)
       return undefined;

@@ -1,7 +1,7 @@
 /** Encodes Admin membership requests and decodes their responses. Decoders throw on malformed input. */
 import { asClusterId, asLogIndex, asTerm, isClusterId } from '../../../base/brand.ts';
 import type { NodeId } from '../../../base/brand.ts';
-import { kvorum } from '../../../protos/gen/admin.js';
+import * as wire from '../../../protos/gen/admin.ts';
 import type {
   AdminChange,
   ChangeResult,
@@ -19,8 +19,6 @@ import {
   decodePlacement,
   requireCount,
 } from './status-codec.ts';
-
-const wire = kvorum.admin.v1;
 
 export function encodeMembersRequest(): Uint8Array {
   return wire.MembersRequest.encode({}).finish();
@@ -107,7 +105,7 @@ export function decodeTransferResponse(bytes: Uint8Array): NodeId {
   return decodeNodeId(wire.TransferLeadershipResponse.decode(bytes).leaderId);
 }
 
-function toWire(change: AdminChange): kvorum.admin.v1.IChangeMembershipRequest {
+function toWire(change: AdminChange): wire.IChangeMembershipRequest {
   switch (change.kind) {
     case 'add': {
       const { peerAddress, staysLearner, replaces } = change;

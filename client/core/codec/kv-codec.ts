@@ -1,5 +1,5 @@
 /** Encodes KV requests and decodes their responses. */
-import { kvorum } from '../../../protos/gen/kv.js';
+import * as kvWire from '../../../protos/gen/kv.ts';
 import type {
   AtomicResult,
   Expiry,
@@ -10,11 +10,11 @@ import type {
 } from '../../../storage/index.ts';
 
 const { AtomicRequest, AtomicResponse, Consistency, GetRequest, GetResponse, MutationKind } =
-  kvorum.kv.v1;
+  kvWire;
 const { CloseSessionRequest, ListRequest, ListResponse, OpenSessionRequest, OpenSessionResponse } =
-  kvorum.kv.v1;
-const { WatchRequest, WatchResponse } = kvorum.kv.v1;
-const wireEncodings = kvorum.kv.v1.ValueEncoding;
+  kvWire;
+const { WatchRequest, WatchResponse } = kvWire;
+const wireEncodings = kvWire.ValueEncoding;
 
 const numberByKind = {
   set: MutationKind.MUTATION_KIND_SET,
@@ -206,7 +206,7 @@ export function encodeAtomicRequest(
       ...(versionstamp !== undefined && { versionstamp }),
     })),
     mutations: mutations.map(encodeMutation),
-    session: session ?? null,
+    session,
     ...(enqueues !== undefined && { enqueues: enqueues.map(encodeEnqueue) }),
     ...(acknowledge !== undefined && { acknowledge: [...acknowledge] }),
     ...(returnsValues === true && { returnValues: true }),
@@ -253,7 +253,7 @@ export function encodeCloseSessionRequest(session: number): Uint8Array {
   return CloseSessionRequest.encode({ session }).finish();
 }
 
-function encodeEnqueue({ backoffMs, ...enqueue }: EnqueueRequest): kvorum.kv.v1.IEnqueue {
+function encodeEnqueue({ backoffMs, ...enqueue }: EnqueueRequest): kvWire.IEnqueue {
   return {
     ...enqueue,
     keysIfUndelivered: [...enqueue.keysIfUndelivered],
@@ -261,7 +261,7 @@ function encodeEnqueue({ backoffMs, ...enqueue }: EnqueueRequest): kvorum.kv.v1.
   };
 }
 
-function encodeMutation(mutation: Mutation): kvorum.kv.v1.IMutation {
+function encodeMutation(mutation: Mutation): kvWire.IMutation {
   const { key } = mutation;
   const kind = numberByKind[mutation.kind];
   if (mutation.kind === 'delete') return { key, kind };
@@ -281,10 +281,7 @@ function encodeMutation(mutation: Mutation): kvorum.kv.v1.IMutation {
   return { key, kind, value, sumMin, sumMax, sumClamp };
 }
 
-function addExpiry(
-  wire: kvorum.kv.v1.IMutation,
-  expiry: Expiry | undefined,
-): kvorum.kv.v1.IMutation {
+function addExpiry(wire: kvWire.IMutation, expiry: Expiry | undefined): kvWire.IMutation {
   if (expiry !== undefined) wire[expiry.kind === 'at' ? 'expireAtMs' : 'expireInMs'] = expiry.ms;
   return wire;
 }
@@ -293,7 +290,7 @@ export function encodeConsistency(
   options: ReadConsistency,
   atLeastVersionstamp = options.atLeastVersionstamp,
 ): {
-  readonly consistency: kvorum.kv.v1.Consistency;
+  readonly consistency: kvWire.Consistency;
   readonly maxStalenessMs?: number;
   readonly atLeastVersionstamp?: Uint8Array;
 } {
@@ -309,8 +306,8 @@ export function encodeConsistency(
 }
 
 function decodeReadAt(response: {
-  readonly readVersionstamp?: Uint8Array | null;
-  readonly stalenessMs?: number | null;
+  readonly readVersionstamp?: Uint8Array | undefined;
+  readonly stalenessMs?: number | undefined;
 }): ReadAt {
   const { readVersionstamp, stalenessMs } = response;
   return {
@@ -319,7 +316,7 @@ function decodeReadAt(response: {
   };
 }
 
-export function decodeEntry(wire: kvorum.kv.v1.IEntry): ClientEntry {
+export function decodeEntry(wire: kvWire.IEntry): ClientEntry {
   const { key, value, versionstamp, expireAtMs } = wire;
   const entry = {
     key: key ?? emptyBytes,
@@ -330,7 +327,7 @@ export function decodeEntry(wire: kvorum.kv.v1.IEntry): ClientEntry {
   return Object.assign(entry, { expireAtMs: expireAtMs === 0 ? null : expireAtMs });
 }
 
-function decodeValue(wire: kvorum.kv.v1.IValue): Value {
+function decodeValue(wire: kvWire.IValue): Value {
   const encoding = encodingByNumber[wire.encoding ?? 0];
   if (encoding === undefined) throw new Error(`the value encoding ${wire.encoding} is unknown`);
   return { bytes: wire.data ?? emptyBytes, encoding };

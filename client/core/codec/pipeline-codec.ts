@@ -1,5 +1,5 @@
 /** Encodes and decodes pipeline messages, which embed the request and response bytes of the unary calls. */
-import { kvorum } from '../../../protos/gen/kv.js';
+import * as wire from '../../../protos/gen/kv.ts';
 import {
   FieldReader,
   fieldBytes,
@@ -115,12 +115,12 @@ function readResponse(fields: FieldReader, sink: ResponseSink): void {
 const failureField = 2;
 
 function decodeFailure(bytes: Uint8Array): PipelineFailure {
-  const { code, message, detail } = kvorum.kv.v1.PipelineFailure.decode(bytes);
+  const { code, message, detail } = wire.PipelineFailure.decode(bytes);
   return { grpcCode: code, message, ...readDetail(detail ?? {}) };
 }
 
 function decodeNode(bytes: Uint8Array): NodeState {
-  const { leader, ...node } = kvorum.kv.v1.PipelineNode.decode(bytes);
+  const { leader, ...node } = wire.PipelineNode.decode(bytes);
   const { isLeader, term, isStopping } = node;
   return { isLeader, leader: leader === '' ? undefined : leader, term, isStopping };
 }

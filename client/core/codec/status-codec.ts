@@ -1,7 +1,7 @@
 /** Encodes and decodes Admin.Status. Decoders throw on malformed input. */
 import { asLogIndex, asTerm, isClusterId, isCount, isNodeId } from '../../../base/brand.ts';
 import type { NodeId } from '../../../base/brand.ts';
-import { kvorum } from '../../../protos/gen/admin.js';
+import * as wire from '../../../protos/gen/admin.ts';
 import type { BackupPoint } from '../../../storage/index.ts';
 import { diskStates, impairments, unreadyCauses } from '../../../api/index.ts';
 import type {
@@ -16,7 +16,6 @@ import type {
   Placement,
 } from '../../../api/index.ts';
 
-const wire = kvorum.admin.v1;
 const { Role, StatusRequest, StatusResponse } = wire;
 
 const roles: Readonly<Record<number, NodeStatus['role']>> = {
@@ -91,15 +90,14 @@ export function decodeStatusResponse(bytes: Uint8Array): NodeStatus {
     ...(zone !== '' && { zone }),
     ...(holdsReadLease && { holdsReadLease }),
     ...(electionTimeoutMs > 0 && { electionTimeoutMs }),
-    // An absent field reads as 0 through the prototype.
-    ...(Object.hasOwn(response, 'logBaseIndex') && {
+    ...(response.logBaseIndex !== undefined && {
       logBaseIndex: asLogIndex(requireCount(logBaseIndex ?? 0)),
     }),
   };
 }
 
 /** A cause or an impairment that only a later version knows still counts against the node. */
-function decodeHealth(health: kvorum.admin.v1.INodeHealth): NodeHealth {
+function decodeHealth(health: wire.INodeHealth): NodeHealth {
   const { unreadyCause, unreadyReason, quorum } = health;
   const cause = unreadyCauses.find((known) => known === unreadyCause) ?? 'catching up';
   const impaired = (quorum?.impaired ?? []).map(({ id, impairment }) => ({
@@ -110,7 +108,7 @@ function decodeHealth(health: kvorum.admin.v1.INodeHealth): NodeHealth {
     unready: unreadyCause ? { cause, reason: unreadyReason ?? '' } : undefined,
     servesEventual: health.servesEventual ?? false,
     isLive: health.live ?? false,
-    lagMs: Object.hasOwn(health, 'lagMs') ? requireCount(health.lagMs ?? 0) : undefined,
+    lagMs: health.lagMs !== undefined ? requireCount(health.lagMs ?? 0) : undefined,
     disk: {
       state: diskStates.find((known) => known === health.diskState) ?? 'ok',
       syncMs: requireCount(health.diskSyncUs ?? 0) / 1000,
@@ -121,7 +119,7 @@ function decodeHealth(health: kvorum.admin.v1.INodeHealth): NodeHealth {
   };
 }
 
-function decodeDetails(details: kvorum.admin.v1.IDetails): NodeDetails {
+function decodeDetails(details: wire.IDetails): NodeDetails {
   const { wallTimeMs, reads, writes, certificates, events, backupSavedAtMs } = details;
   return {
     wallTimeMs: requireCount(wallTimeMs ?? 0),
@@ -141,7 +139,7 @@ function decodeDetails(details: kvorum.admin.v1.IDetails): NodeDetails {
   };
 }
 
-function decodeTotals(totals: kvorum.admin.v1.IRequestTotals): RequestTotals {
+function decodeTotals(totals: wire.IRequestTotals): RequestTotals {
   return {
     requests: requireCount(totals.requests ?? 0),
     errors: requireCount(totals.errors ?? 0),
@@ -153,7 +151,7 @@ function decodeTotals(totals: kvorum.admin.v1.IRequestTotals): RequestTotals {
   };
 }
 
-function decodeBackup(backup: kvorum.admin.v1.IContinuousBackup): BackupStatus {
+function decodeBackup(backup: wire.IContinuousBackup): BackupStatus {
   const { restorable, lastFull, problem, problemSinceMs, gaps } = backup;
   const history = requireCount(backup.history ?? 0);
   return {
@@ -173,12 +171,12 @@ function decodeBackup(backup: kvorum.admin.v1.IContinuousBackup): BackupStatus {
   };
 }
 
-function decodePoint({ index, timeMs }: kvorum.admin.v1.IRestorePoint): BackupPoint {
+function decodePoint({ index, timeMs }: wire.IRestorePoint): BackupPoint {
   return { index: asLogIndex(requireCount(index ?? 0)), timeMs: requireCount(timeMs ?? 0) };
 }
 
 /** Fields that an older node omits default to "nothing found". */
-function decodeDivergence(found: kvorum.admin.v1.IDivergence): NodeStatus['divergence'] {
+function decodeDivergence(found: wire.IDivergence): NodeStatus['divergence'] {
   const { fence, comparedIndex, uncomparedCount, diverged } = found;
   return {
     fence: fence
@@ -194,9 +192,8 @@ function decodeDivergence(found: kvorum.admin.v1.IDivergence): NodeStatus['diver
   };
 }
 
-function decodeClock(found: kvorum.admin.v1.IWallClock): NodeStatus['clock'] {
-  // An absent field reads as 0 through the prototype.
-  if (Object.hasOwn(found, 'disputedSpreadMs')) {
+function decodeClock(found: wire.IWallClock): NodeStatus['clock'] {
+  if (found.disputedSpreadMs !== undefined) {
     return { kind: 'disputed', spreadMs: requireCount(found.disputedSpreadMs ?? 0) };
   }
   const skewMs = found.skewMs ?? 0;
@@ -205,10 +202,9 @@ function decodeClock(found: kvorum.admin.v1.IWallClock): NodeStatus['clock'] {
 }
 
 /** Omits a `standing` that this version does not know. */
-export function decodeMember(wireMember: kvorum.admin.v1.IMember): MemberStatus {
+export function decodeMember(wireMember: wire.IMember): MemberStatus {
   const { id, name, peerAddress, grpcAddress, voter, learner, replaces } = wireMember;
-  // An absent field reads as 0 through the prototype.
-  const hasMatchIndex = Object.hasOwn(wireMember, 'matchIndex');
+  const hasMatchIndex = wireMember.matchIndex !== undefined;
   const standing = standings[wireMember.standing ?? 0];
   return {
     id: decodeNodeId(id ?? ''),
@@ -233,25 +229,25 @@ export function decodeMember(wireMember: kvorum.admin.v1.IMember): MemberStatus 
   };
 }
 
-function decodeRegionFields(member: kvorum.admin.v1.IMember): Partial<MemberStatus> {
+function decodeRegionFields(member: wire.IMember): Partial<MemberStatus> {
   const { region, zone, replica, holdsReadLease, roundTripUs } = member;
   return {
     ...(region && { region }),
     ...(zone && { zone }),
     ...(replica === true && { isReplica: true }),
     ...(holdsReadLease === true && { holdsReadLease }),
-    ...(Object.hasOwn(member, 'roundTripUs') && {
+    ...(member.roundTripUs !== undefined && {
       roundTripMs: requireCount(roundTripUs ?? 0) / 1000,
     }),
   };
 }
 
-export function decodePlacement(placement: kvorum.admin.v1.IPlacement): Placement {
+export function decodePlacement(placement: wire.IPlacement): Placement {
   const { leaderRegions, readLeaseRegions } = placement;
   return { leaderRegions: leaderRegions ?? [], readLeaseRegions: readLeaseRegions ?? [] };
 }
 
-export function decodeMembership(status: kvorum.admin.v1.IMembershipStatus): MembershipStatus {
+export function decodeMembership(status: wire.IMembershipStatus): MembershipStatus {
   const { index, committed, joint, transferTargetId, placement } = status;
   return {
     index: asLogIndex(requireCount(index ?? 0)),

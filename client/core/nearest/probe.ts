@@ -1,11 +1,11 @@
 /** Asks one node how well it can serve reads, and times the call. */
 import type { Clock } from '../../../base/clock.ts';
-import { kvorum } from '../../../protos/gen/kv.js';
+import * as wire from '../../../protos/gen/kv.ts';
 import { grpcCodes } from '../../../base/error-codes.ts';
 import type { ClientChannel } from '../channel.ts';
 import { KvorumCallError } from '../errors.ts';
 
-const { ProbeRequest, ProbeResponse } = kvorum.kv.v1;
+const { ProbeRequest, ProbeResponse } = wire;
 
 /** Four round trips to the other side of the world, with a margin. */
 const connectMsMax = 2000;
@@ -23,7 +23,7 @@ export type NodeReport = {
   readonly leaderRoundTripMs: number;
   readonly membershipIndex: number;
   /** Empty if the client has this membership already. */
-  readonly members: readonly kvorum.kv.v1.IProbedMember[];
+  readonly members: readonly wire.IProbedMember[];
 };
 
 export type ProbeResult =

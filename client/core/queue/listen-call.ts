@@ -1,14 +1,13 @@
 /** One Listen call to one node: it receives deliveries and sends their settlements. */
 import { asMonotonicMs } from '../../../base/brand.ts';
 import type { Clock, Timer } from '../../../base/clock.ts';
-import { kvorum } from '../../../protos/gen/queue.js';
+import * as wire from '../../../protos/gen/queue.ts';
 import { watchKeepAliveMs } from '../../../api/index.ts';
 import { attemptCall } from '../attempt.ts';
 import type { BidiStream, BidiChannel } from '../channel.ts';
 import { KvorumCallError } from '../errors.ts';
 import { withIdleTimeout } from '../streams/resumable-stream.ts';
 
-const wire = kvorum.queue.v1;
 /** Three missed keepalives. A node responds to a settlement sooner, or ends the call. */
 const silenceMsMax = 3 * watchKeepAliveMs;
 /** How long a stopping consumer waits for `no_more`. */
@@ -155,7 +154,7 @@ export class ListenCall {
     return opened.response;
   }
 
-  #take({ delivered, settled, subscribed, noMore }: kvorum.queue.v1.ListenResponse): void {
+  #take({ delivered, settled, subscribed, noMore }: wire.ListenResponse): void {
     // Keeps renewing the leases while handlers run.
     if (subscribed) this.#renewLater(subscribed.leaseMs ?? 0);
     if (settled) this.#settling.shift()?.(true);
@@ -163,7 +162,7 @@ export class ListenCall {
     for (const message of delivered?.messages ?? []) this.#deps.onDelivered(toMessage(message));
   }
 
-  #write(request: kvorum.queue.v1.IListenRequest): void {
+  #write(request: wire.IListenRequest): void {
     if (!this.#call.signal.aborted) this.#send(wire.ListenRequest.encode(request).finish());
   }
 
@@ -175,7 +174,7 @@ export class ListenCall {
   }
 }
 
-export function toMessage(message: kvorum.queue.v1.IMessage): Delivered {
+export function toMessage(message: wire.IMessage): Delivered {
   const { delivery, id, attempt, payload, dueMs } = message;
   return {
     delivery: delivery ?? new Uint8Array(),
@@ -186,6 +185,6 @@ export function toMessage(message: kvorum.queue.v1.IMessage): Delivered {
   };
 }
 
-export function hexOf(bytes: Uint8Array | null | undefined): string {
+export function hexOf(bytes: Uint8Array | undefined): string {
   return Buffer.from(bytes ?? []).toString('hex');
 }

@@ -3,13 +3,12 @@
  * subscription, so a load balancer may send each call to another node.
  */
 import { asMonotonicMs } from '../../../base/brand.ts';
-import { kvorum } from '../../../protos/gen/queue.js';
+import * as wire from '../../../protos/gen/queue.ts';
 import { connectAndCall } from '../attempt.ts';
 import type { ClientChannel } from '../channel.ts';
 import { toMessage } from './listen-call.ts';
 import type { ConsumerCall, ConsumerHandlers, ListenCallDeps } from './listen-call.ts';
 
-const wire = kvorum.queue.v1;
 /** A node holds a poll for at most a second, and a settlement for the length of an election. */
 const callMsMax = 5000;
 /** How often a consumer that wants nothing reports what it holds, which renews the leases. */

@@ -1,8 +1,8 @@
 /** Sends, inspects and consumes queue messages. Any node serves these calls, and a consumer fails over to the next. */
 import { pause } from '../../../base/clock.ts';
 import type { Clock } from '../../../base/clock.ts';
-import { kvorum as kv } from '../../../protos/gen/kv.js';
-import { kvorum } from '../../../protos/gen/queue.js';
+import * as kvWire from '../../../protos/gen/kv.ts';
+import * as wire from '../../../protos/gen/queue.ts';
 import type { AdminClient } from '../admin/admin-client.ts';
 import { backoffMsMax, firstBackoffMs } from '../attempt.ts';
 import { Channel } from '../channel.ts';
@@ -16,7 +16,6 @@ import type { ListenOptions } from './queue-handlers.ts';
 import { hexOf, toMessage } from './listen-call.ts';
 import type { Delivered, QueueMessage } from './listen-call.ts';
 
-const wire = kvorum.queue.v1;
 const service = '/kvorum.queue.v1.Queue';
 /** A stopping consumer abandons its unsettled messages after this long without a node. */
 const drainMsMax = 5000;
@@ -74,7 +73,7 @@ export class QueueClient {
 
   /** Returns the versionstamp of the commit. */
   async send(message: SentMessage): Promise<Uint8Array> {
-    const { AtomicRequest, AtomicResponse } = kv.kv.v1;
+    const { AtomicRequest, AtomicResponse } = kvWire;
     const request = AtomicRequest.encode({ enqueues: [message] }).finish();
     const response = await this.#admin.call(
       '/kvorum.kv.v1.KV/Atomic',
@@ -99,7 +98,7 @@ export class QueueClient {
   }
 
   /** Yields all messages by due time, in pages. Each page is read from a snapshot of its own. */
-  async *pages(topic: string): AsyncGenerator<readonly kvorum.queue.v1.IMessage[]> {
+  async *pages(topic: string): AsyncGenerator<readonly wire.IMessage[]> {
     for (let after: Uint8Array = new Uint8Array(); ;) {
       const request = wire.PeekRequest.encode({ topic, after, limit: pageSize }).finish();
       const { messages, more } = wire.PeekResponse.decode(await this.#read('Peek', request));

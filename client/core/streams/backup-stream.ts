@@ -1,13 +1,11 @@
 import { asMonotonicMs } from '../../../base/brand.ts';
 import type { Clock } from '../../../base/clock.ts';
-import { kvorum } from '../../../protos/gen/backup.js';
+import { SaveRequest, SaveResponse } from '../../../protos/gen/backup.ts';
 import { grpcCodes } from '../../../base/error-codes.ts';
 import { connectAndCall } from '../attempt.ts';
 import type { ClientChannel } from '../channel.ts';
 import { KvorumCallError } from '../errors.ts';
 import { explainOlderNode } from '../older-nodes.ts';
-
-const { SaveRequest, SaveResponse } = kvorum.backup.v1;
 
 export type BackupRequest = {
   /** Defaults to the whole cluster. */

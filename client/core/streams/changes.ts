@@ -2,14 +2,14 @@
  * A change feed that resumes on another node after the last event delivered, without gaps or duplicates. Nodes retain
  * different amounts of history, so a resync is reported only after every endpoint was tried.
  */
-import { kvorum } from '../../../protos/gen/kv.js';
+import * as wire from '../../../protos/gen/kv.ts';
 import type { Value } from '../../../storage/index.ts';
 import { decodeEntry } from '../codec/kv-codec.ts';
 import { requireFresh, failureAt, resumableStream } from './resumable-stream.ts';
 import type { ResumableCall, ResumableDeps } from './resumable-stream.ts';
 import type { SeenCommits } from './seen-commits.ts';
 
-const { ChangeKind, ChangesRequest, ChangesResponse, ResyncReason } = kvorum.kv.v1;
+const { ChangeKind, ChangesRequest, ChangesResponse, ResyncReason } = wire;
 
 const reasonByNumber: Readonly<Record<number, 'neverReached' | 'rangeDeleted' | 'replaced'>> = {
   [ResyncReason.RESYNC_REASON_NEVER_REACHED]: 'neverReached',
@@ -133,7 +133,7 @@ function decodeChangesResponse(bytes: Uint8Array): {
   };
 }
 
-function decodeCommit({ versionstamp, changes, deletedRanges }: kvorum.kv.v1.ICommit): Commit {
+function decodeCommit({ versionstamp, changes, deletedRanges }: wire.ICommit): Commit {
   const ranges = (deletedRanges ?? []).map(({ start, end }) => ({
     start: Uint8Array.from(start ?? []),
     end: Uint8Array.from(end ?? []),
@@ -148,13 +148,13 @@ function decodeCommit({ versionstamp, changes, deletedRanges }: kvorum.kv.v1.ICo
           : kind === ChangeKind.CHANGE_KIND_EXPIRED
             ? 'expired'
             : 'deleted',
-      value: decodeEntry({ value: value ?? null }).value,
-      expireAtMs: expireAtMs === 0 || expireAtMs === null ? undefined : expireAtMs,
+      value: decodeEntry({ value }).value,
+      expireAtMs: expireAtMs === 0 ? undefined : expireAtMs,
     })),
     ...(ranges.length > 0 && { deletedRanges: ranges }),
   };
 }
 
-function nonEmpty(versionstamp: Uint8Array | null | undefined): Uint8Array | undefined {
+function nonEmpty(versionstamp: Uint8Array | undefined): Uint8Array | undefined {
   return versionstamp?.length ? versionstamp : undefined;
 }

@@ -1,6 +1,6 @@
 /** Says of each administrative method what the audit log records. A test fails if a method is missing. */
-import { kvorum } from '../../../protos/gen/admin.js';
-import { kvorum as backup } from '../../../protos/gen/backup.js';
+import * as wire from '../../../protos/gen/admin.ts';
+import * as backupWire from '../../../protos/gen/backup.ts';
 import { defaultDatabaseName, isUuid } from '../../../storage/index.ts';
 import type { CatalogReads } from '../../../storage/index.ts';
 import {
@@ -20,8 +20,6 @@ import {
 import { decodeChangeDeadLetters } from '../../codec/queue-codec.ts';
 import { decodeMessage } from '../../codec/wire.ts';
 import { decodeProbe, decodeSetting } from './continuous-backup-service.ts';
-
-const wire = kvorum.admin.v1;
 
 type Arguments = Readonly<Record<string, unknown>>;
 
@@ -136,7 +134,7 @@ export const adminActions: Readonly<Record<string, AdminAction | 'read'>> = {
   '/kvorum.backup.v1.Backup/Save': {
     action: 'backup.save',
     describe: (request) => {
-      const { SaveRequest } = backup.backup.v1;
+      const { SaveRequest } = backupWire;
       const { database } = decodeAdminMessage(request, (source) => SaveRequest.decode(source));
       return { database: database.slice(0, 64) || undefined };
     },

@@ -1,6 +1,12 @@
 /** The Admin service's status and membership calls. Only `status` works on a node that is not the leader. */
 import type { MonotonicMs } from '../../../base/brand.ts';
-import { kvorum } from '../../../protos/gen/admin.js';
+import {
+  CompactRequest,
+  CompactResponse,
+  ScrubRequest,
+  ScrubResponse,
+  StatusRequest,
+} from '../../../protos/gen/admin.ts';
 import {
   decodeChangeRequest,
   decodeMembersRequest,
@@ -24,9 +30,6 @@ import type {
 import type { CallHead } from '../../../net/index.ts';
 import { countFields, decodeMessage } from '../../codec/wire.ts';
 import { NotLeaderError } from '../../../api/index.ts';
-
-const { CompactRequest, CompactResponse, ScrubRequest, ScrubResponse, StatusRequest } =
-  kvorum.admin.v1;
 
 /** Allows for fields that later versions may add. */
 const fieldsMax = 64;

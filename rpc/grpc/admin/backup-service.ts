@@ -6,11 +6,9 @@ import type { FullBackup } from '../../../storage/backup/index.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
 import type { Clock, Timer } from '../../../base/clock.ts';
 import type { ServerCall } from '../../../net/index.ts';
-import { kvorum } from '../../../protos/gen/backup.js';
+import { SaveRequest, SaveResponse } from '../../../protos/gen/backup.ts';
 import { LocalReads } from '../../../service/index.ts';
 import { writeStream } from '../stream-writer.ts';
-
-const { SaveRequest, SaveResponse } = kvorum.backup.v1;
 
 /** Each pins memtables, and takes time from other requests. */
 const savesMax = 2;
@@ -101,7 +99,7 @@ async function* messagesOf(
     });
     const result = await Promise.race([next, silence]).finally(() => timer?.cancel());
     if (result?.done === true) return;
-    yield SaveResponse.encode({ data: result?.value ?? null }).finish();
+    yield SaveResponse.encode({ data: result?.value }).finish();
     if (result !== undefined) next = chunks.next();
   }
 }

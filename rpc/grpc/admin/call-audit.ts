@@ -1,7 +1,7 @@
 /** Passes the administrative calls of clients to the audit log, whichever port and server they arrive by. */
 import { KvorumError } from '../../../base/errors.ts';
 import type { MethodHandler, ServerCall } from '../../../net/index.ts';
-import { kvorum } from '../../../protos/gen/kv.js';
+import * as wire from '../../../protos/gen/kv.ts';
 import { endOfError, endOfFailure } from '../../../service/index.ts';
 import type {
   ActionEnd,
@@ -149,7 +149,7 @@ function endOf(result: CallResult): ActionEnd {
 }
 
 function endOfWrite(response: Uint8Array): ActionEnd {
-  const { committed } = kvorum.kv.v1.AtomicResponse.decode(response);
+  const { committed } = wire.AtomicResponse.decode(response);
   return committed ? { outcome: 'done' } : { outcome: 'failed', code: 'CHECK_FAILED' };
 }
 

@@ -4,12 +4,10 @@ import type { BackupProbe, ContinuousBackupPort } from '../../../api/index.ts';
 import { isCount } from '../../../base/brand.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
 import type { MethodHandler } from '../../../net/index.ts';
-import { kvorum } from '../../../protos/gen/admin.js';
+import * as wire from '../../../protos/gen/admin.ts';
 import type { BackupSetting } from '../../../storage/index.ts';
 import { decodeAdminMessage } from '../../codec/admin-codec.ts';
 import { requireValid } from '../../codec/wire.ts';
-
-const wire = kvorum.admin.v1;
 
 type Handler = (request: Uint8Array, deadline: MonotonicMs) => Promise<Uint8Array>;
 
@@ -23,7 +21,7 @@ export function continuousBackupMethods(
       const { nodeIds, report } = await backup.probe(decodeProbe(request), deadline);
       return wire.ProbeBackupTargetResponse.encode({
         nodeIds: [...nodeIds],
-        report: report ? { ...report, warnings: [...report.warnings] } : null,
+        report: report ? { ...report, warnings: [...report.warnings] } : undefined,
       }).finish();
     }),
     StartBackup: authorized(async (request, deadline) => {

@@ -1,14 +1,12 @@
 /** Codec of the Dispatch stream, which connects a node's queue consumers to the leader. */
 import { asLogIndex } from '../../../base/brand.ts';
 import { assertNever } from '../../../base/invariant.ts';
-import { kvorum } from '../../../protos/gen/raft.js';
+import * as wire from '../../../protos/gen/raft.ts';
 import type { DispatchEvent, DispatchRequest } from '../../../api/index.ts';
 import type { Handshake } from '../handshake.ts';
 import { handshakeFromWire } from '../handshake.ts';
 import { PeerProtocolError } from '../../../api/index.ts';
 import { decodeWire, fromU64, toU64 } from './raft-codec.ts';
-
-const wire = kvorum.raft.v1;
 
 export type DispatchContent =
   | { readonly kind: 'handshake'; readonly handshake: Handshake }
@@ -42,7 +40,7 @@ export function decodeDispatchEvents(bytes: Uint8Array): readonly DispatchEvent[
   return response.events.map(eventFromWire);
 }
 
-function requestToWire(request: DispatchRequest): kvorum.raft.v1.IConsumerRequest {
+function requestToWire(request: DispatchRequest): wire.IConsumerRequest {
   switch (request.kind) {
     case 'start': {
       const { consumer, database, topic, claimMs, held } = request;
@@ -81,7 +79,7 @@ function requestToWire(request: DispatchRequest): kvorum.raft.v1.IConsumerReques
   }
 }
 
-function requestFromWire(request: kvorum.raft.v1.IConsumerRequest): DispatchRequest {
+function requestFromWire(request: wire.IConsumerRequest): DispatchRequest {
   const { start, grant, giveBack, end, extend } = request;
   if (start) {
     return {
@@ -115,7 +113,7 @@ function requestFromWire(request: kvorum.raft.v1.IConsumerRequest): DispatchRequ
   };
 }
 
-function eventToWire(event: DispatchEvent): kvorum.raft.v1.IDispatchEvent {
+function eventToWire(event: DispatchEvent): wire.IDispatchEvent {
   switch (event.kind) {
     case 'handOut': {
       const { consumer, deliveries, appliedIndex } = event;
@@ -134,7 +132,7 @@ function eventToWire(event: DispatchEvent): kvorum.raft.v1.IDispatchEvent {
   }
 }
 
-function eventFromWire({ handOut, extended }: kvorum.raft.v1.IDispatchEvent): DispatchEvent {
+function eventFromWire({ handOut, extended }: wire.IDispatchEvent): DispatchEvent {
   if (handOut) {
     return {
       kind: 'handOut',

@@ -2,15 +2,13 @@
 import type { Term } from '../../../base/brand.ts';
 import { asLogIndex, asTerm } from '../../../base/brand.ts';
 import { assertNever } from '../../../base/invariant.ts';
-import { kvorum } from '../../../protos/gen/raft.js';
+import * as wire from '../../../protos/gen/raft.ts';
 import type { EntryId } from '../../../raft/index.ts';
 import type { Handshake } from '../handshake.ts';
 import { handshakeFromWire } from '../handshake.ts';
 import { PeerProtocolError } from '../../../api/index.ts';
 import { decodeWire, fromU64, toU64 } from './raft-codec.ts';
 import type { ForwardOutcome } from '../../../api/index.ts';
-
-const wire = kvorum.raft.v1;
 
 /** A command that only the leader of exactly this term may propose. */
 export type ForwardCommand = { readonly term: Term; readonly command: Uint8Array };
@@ -79,7 +77,7 @@ export function decodeForwardOutcomes(bytes: Uint8Array): readonly NumberedOutco
   }));
 }
 
-function outcomeToWire({ id, outcome }: NumberedOutcome): kvorum.raft.v1.IForwardAnswer {
+function outcomeToWire({ id, outcome }: NumberedOutcome): wire.IForwardAnswer {
   switch (outcome.kind) {
     case 'result':
       return { id: toU64(id), result: outcome.bytes };
@@ -92,12 +90,12 @@ function outcomeToWire({ id, outcome }: NumberedOutcome): kvorum.raft.v1.IForwar
   }
 }
 
-function outcomeFromWire(item: kvorum.raft.v1.IForwardAnswer): ForwardOutcome {
+function outcomeFromWire(item: wire.IForwardAnswer): ForwardOutcome {
   if (item.refused) {
     const { code, message } = item.refused;
     return { kind: 'refused', code: code ?? '', message: message ?? '' };
   }
-  // An absent result is null, so an empty one still counts as present.
+  // An absent result is undefined, so an empty one still counts as present.
   if (item.result) return { kind: 'result', bytes: item.result };
   // Also covers kinds that a later version may add: they prove neither success nor failure.
   return { kind: 'unknown' };

@@ -1,7 +1,7 @@
 /** Codec of the Join call, by which a new node becomes a member, and of the Replica call. */
 import { asLogIndex, isClusterId, isNodeId } from '../../../base/brand.ts';
 import { isRegionName } from '../../../base/region.ts';
-import { kvorum } from '../../../protos/gen/raft.js';
+import * as wire from '../../../protos/gen/raft.ts';
 import type { Location, Membership } from '../../../raft/index.ts';
 import { peerProtocol, versionFromWire } from '../handshake.ts';
 import { PeerProtocolError, PeerRefusedError, addressPattern } from '../../../api/index.ts';
@@ -12,8 +12,6 @@ import type {
   ReplicaReport,
   ReplicaStanding,
 } from '../../../api/index.ts';
-
-const wire = kvorum.raft.v1;
 
 const nameBytesMax = 128;
 
@@ -57,7 +55,7 @@ export function decodeJoinRequest(bytes: Uint8Array): JoinRequest {
   };
 }
 
-function locationFromWire({ region, zone }: kvorum.raft.v1.IReplicaLocation): Location {
+function locationFromWire({ region, zone }: wire.IReplicaLocation): Location {
   if ([region, zone].some((name) => name && !isRegionName(name))) {
     throw new PeerProtocolError('invalid region or zone');
   }
@@ -96,7 +94,7 @@ export function decodeJoinResponse(
     return { kind: 'redirect', leader };
   }
   const { clusterId = '', electionTimeoutMs } = joined;
-  if (clusterId === null || !isClusterId(clusterId)) {
+  if (!isClusterId(clusterId)) {
     throw new PeerProtocolError('invalid cluster id');
   }
   const membership = decodeMembership(joined.membership ?? new Uint8Array());

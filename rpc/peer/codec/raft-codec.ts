@@ -9,7 +9,7 @@
 import type { LogIndex, NodeId, Term } from '../../../base/brand.ts';
 import { asLogIndex, asTerm, asWallMs, isCount } from '../../../base/brand.ts';
 import { assertNever, invariant } from '../../../base/invariant.ts';
-import { kvorum } from '../../../protos/gen/raft.js';
+import * as wire from '../../../protos/gen/raft.ts';
 import type {
   DiskSpeed,
   Echo,
@@ -25,7 +25,6 @@ import type { Handshake } from '../handshake.ts';
 import { handshakeFromWire } from '../handshake.ts';
 import { PeerProtocolError } from '../../../api/index.ts';
 
-const wire = kvorum.raft.v1;
 /** Length of a state hash. */
 const hashBytes = 8;
 
@@ -73,13 +72,13 @@ export function toU64(value: number): number {
 }
 
 /** Checks an incoming u64. Absent means 0, as in proto3. */
-export function fromU64(value: number | null | undefined): number {
+export function fromU64(value: number | undefined): number {
   const number = value ?? 0;
   if (!isCount(number)) throw new PeerProtocolError('a u64 field is not a safe integer');
   return number;
 }
 
-function fromS64(value: number | null | undefined): number {
+function fromS64(value: number | undefined): number {
   const number = value ?? 0;
   if (!Number.isSafeInteger(number)) {
     throw new PeerProtocolError('an s64 field is not a safe integer');
@@ -92,15 +91,15 @@ const kindToWire = {
   leaderStart: wire.EntryKind.ENTRY_KIND_LEADER_START,
   config: wire.EntryKind.ENTRY_KIND_CONFIG,
   internal: wire.EntryKind.ENTRY_KIND_INTERNAL,
-} satisfies Record<EntryKind, kvorum.raft.v1.EntryKind>;
+} satisfies Record<EntryKind, wire.EntryKind>;
 
-function toWire(envelope: Envelope): kvorum.raft.v1.IRaftMessage {
+function toWire(envelope: Envelope): wire.IRaftMessage {
   const message = messageToWire(envelope);
-  message.electionTimeoutMs = envelope.timeoutMs ?? null;
+  message.electionTimeoutMs = envelope.timeoutMs;
   return message;
 }
 
-function messageToWire({ term, message }: Envelope): kvorum.raft.v1.IRaftMessage {
+function messageToWire({ term, message }: Envelope): wire.IRaftMessage {
   toU64(term);
   switch (message.kind) {
     case 'preVote':
@@ -145,11 +144,11 @@ function messageToWire({ term, message }: Envelope): kvorum.raft.v1.IRaftMessage
           commitIndex: toU64(message.commitIndex),
           round: toU64(message.round),
           leaseHeld: message.leaseHeld,
-          echo: message.echo ? echoToWire(message.echo) : null,
-          diverged: message.diverged ? hashToWire(message.diverged) : null,
-          clockSkewMs: message.clockSkewMs ?? null,
+          echo: message.echo ? echoToWire(message.echo) : undefined,
+          diverged: message.diverged ? hashToWire(message.diverged) : undefined,
+          clockSkewMs: message.clockSkewMs,
           readLeaseGrant: grantToWire(message.readLease),
-          readLeaseRevoked: message.readLease === 'revoked' ? true : null,
+          readLeaseRevoked: message.readLease === 'revoked' ? true : undefined,
         },
       };
     case 'heartbeatResponse':
@@ -159,11 +158,11 @@ function messageToWire({ term, message }: Envelope): kvorum.raft.v1.IRaftMessage
           round: toU64(message.round),
           stamp: toU64(message.stamp),
           appliedIndex: toU64(message.appliedIndex),
-          stateHash: message.stateHash ? hashToWire(message.stateHash) : null,
-          wallMs: message.wall === undefined ? null : toU64(message.wall),
-          diskLow: message.isDiskLow ?? null,
-          disk: message.disk ? diskToWire(message.disk) : null,
-          wantsReadLease: message.wantsReadLease ?? null,
+          stateHash: message.stateHash ? hashToWire(message.stateHash) : undefined,
+          wallMs: message.wall === undefined ? undefined : toU64(message.wall),
+          diskLow: message.isDiskLow,
+          disk: message.disk ? diskToWire(message.disk) : undefined,
+          wantsReadLease: message.wantsReadLease,
         },
       };
     case 'timeoutNow':
@@ -188,7 +187,7 @@ function messageToWire({ term, message }: Envelope): kvorum.raft.v1.IRaftMessage
   }
 }
 
-function voteToWire(last: EntryId, nonce: number, transfer: boolean): kvorum.raft.v1.IVote {
+function voteToWire(last: EntryId, nonce: number, transfer: boolean): wire.IVote {
   return {
     lastIndex: toU64(last.index),
     lastTerm: toU64(last.term),
@@ -197,46 +196,46 @@ function voteToWire(last: EntryId, nonce: number, transfer: boolean): kvorum.raf
   };
 }
 
-function diskToWire({ syncMs, stalledMs }: DiskSpeed): kvorum.raft.v1.IDiskSpeed {
+function diskToWire({ syncMs, stalledMs }: DiskSpeed): wire.IDiskSpeed {
   return { syncUs: Math.round(1000 * syncMs), stalledUs: Math.round(1000 * stalledMs) };
 }
 
-function diskFromWire({ syncUs, stalledUs }: kvorum.raft.v1.IDiskSpeed): DiskSpeed {
+function diskFromWire({ syncUs, stalledUs }: wire.IDiskSpeed): DiskSpeed {
   return { syncMs: fromU64(syncUs) / 1000, stalledMs: fromU64(stalledUs) / 1000 };
 }
 
-function echoToWire({ stamp, commitIndex }: Echo): kvorum.raft.v1.IEcho {
+function echoToWire({ stamp, commitIndex }: Echo): wire.IEcho {
   return { stamp: toU64(stamp), commitIndex: toU64(commitIndex) };
 }
 
-function echoFromWire({ stamp, commitIndex }: kvorum.raft.v1.IEcho): Echo {
+function echoFromWire({ stamp, commitIndex }: wire.IEcho): Echo {
   return { stamp: fromU64(stamp), commitIndex: logIndex(commitIndex) };
 }
 
-function grantToWire(order: ReadLeaseOrder | undefined): kvorum.raft.v1.IReadLeaseGrant | null {
-  if (order === undefined || order === 'revoked') return null;
+function grantToWire(order: ReadLeaseOrder | undefined): wire.IReadLeaseGrant | undefined {
+  if (order === undefined || order === 'revoked') return undefined;
   const { stamp, durationMs, floor } = order;
   return { stamp: toU64(stamp), durationMs: toU64(durationMs), floor: toU64(floor) };
 }
 
-function readLeaseFromWire(heartbeat: kvorum.raft.v1.IHeartbeat): ReadLeaseOrder | undefined {
+function readLeaseFromWire(heartbeat: wire.IHeartbeat): ReadLeaseOrder | undefined {
   if (heartbeat.readLeaseRevoked) return 'revoked';
   if (!heartbeat.readLeaseGrant) return undefined;
   const { stamp, durationMs, floor } = heartbeat.readLeaseGrant;
   return { stamp: fromU64(stamp), durationMs: fromU64(durationMs), floor: logIndex(floor) };
 }
 
-function hashToWire({ index, hash }: HashReport): kvorum.raft.v1.IStateHash {
+function hashToWire({ index, hash }: HashReport): wire.IStateHash {
   return { index: toU64(index), hash: Buffer.from(hash, 'hex') };
 }
 
-function hashFromWire({ index, hash }: kvorum.raft.v1.IStateHash): HashReport {
+function hashFromWire({ index, hash }: wire.IStateHash): HashReport {
   if (hash?.length !== hashBytes)
     throw new PeerProtocolError('the state hash has the wrong length');
   return { index: logIndex(index), hash: Buffer.from(hash).toString('hex') };
 }
 
-function entryToWire(entry: Entry): kvorum.raft.v1.IEntry {
+function entryToWire(entry: Entry): wire.IEntry {
   return {
     index: toU64(entry.index),
     term: toU64(entry.term),
@@ -248,7 +247,7 @@ function entryToWire(entry: Entry): kvorum.raft.v1.IEntry {
 }
 
 function fromWire(
-  message: kvorum.raft.v1.IRaftMessage,
+  message: wire.IRaftMessage,
   route: { readonly from: NodeId; readonly to: NodeId },
 ): Envelope {
   const term = asTerm(fromU64(message.term));
@@ -256,7 +255,7 @@ function fromWire(
   return { from: route.from, to: route.to, term, message: kindFromWire(message, term), timeoutMs };
 }
 
-function kindFromWire(message: kvorum.raft.v1.IRaftMessage, term: Term): RaftMessage {
+function kindFromWire(message: wire.IRaftMessage, term: Term): RaftMessage {
   if (message.append) return appendFromWire(message.append, term);
   if (message.appendAccepted) {
     const { matchIndex, round } = message.appendAccepted;
@@ -304,7 +303,7 @@ function kindFromWire(message: kvorum.raft.v1.IRaftMessage, term: Term): RaftMes
 }
 
 /** Decodes the less frequent kinds. */
-function rareKindFromWire(message: kvorum.raft.v1.IRaftMessage): RaftMessage {
+function rareKindFromWire(message: wire.IRaftMessage): RaftMessage {
   if (message.preVote) {
     const { lastIndex, lastTerm, nonce } = message.preVote;
     return { kind: 'preVote', last: entryId(lastIndex, lastTerm), nonce: fromU64(nonce) };
@@ -345,7 +344,7 @@ function rareKindFromWire(message: kvorum.raft.v1.IRaftMessage): RaftMessage {
   throw new PeerProtocolError('unknown kind of Raft message');
 }
 
-function appendFromWire(append: kvorum.raft.v1.IAppend, term: Term): RaftMessage {
+function appendFromWire(append: wire.IAppend, term: Term): RaftMessage {
   const prev = entryId(append.prevIndex, append.prevTerm);
   const entries: Entry[] = [];
   let last = prev;
@@ -368,7 +367,7 @@ function appendFromWire(append: kvorum.raft.v1.IAppend, term: Term): RaftMessage
   };
 }
 
-function entryFromWire(entry: kvorum.raft.v1.IEntry): Entry {
+function entryFromWire(entry: wire.IEntry): Entry {
   return {
     index: logIndex(entry.index),
     term: asTerm(fromU64(entry.term)),
@@ -380,7 +379,7 @@ function entryFromWire(entry: kvorum.raft.v1.IEntry): Entry {
   };
 }
 
-function entryKind(kind: kvorum.raft.v1.EntryKind | null | undefined): EntryKind {
+function entryKind(kind: wire.EntryKind | undefined): EntryKind {
   switch (kind) {
     case wire.EntryKind.ENTRY_KIND_NORMAL:
       return 'normal';
@@ -391,17 +390,16 @@ function entryKind(kind: kvorum.raft.v1.EntryKind | null | undefined): EntryKind
     case wire.EntryKind.ENTRY_KIND_INTERNAL:
       return 'internal';
     case wire.EntryKind.ENTRY_KIND_UNSPECIFIED:
-    case null:
     case undefined:
     default:
       throw new PeerProtocolError(`unknown entry kind ${kind ?? 0}`);
   }
 }
 
-function entryId(index: number | null | undefined, term: number | null | undefined): EntryId {
+function entryId(index: number | undefined, term: number | undefined): EntryId {
   return { index: logIndex(index), term: asTerm(fromU64(term)) };
 }
 
-function logIndex(value: number | null | undefined): LogIndex {
+function logIndex(value: number | undefined): LogIndex {
   return asLogIndex(fromU64(value));
 }

@@ -2,14 +2,12 @@
 import type { LogIndex, Term } from '../../../base/brand.ts';
 import { asLogIndex, asTerm } from '../../../base/brand.ts';
 import { assertNever } from '../../../base/invariant.ts';
-import { kvorum } from '../../../protos/gen/raft.js';
+import * as wire from '../../../protos/gen/raft.ts';
 import type { Membership, SnapshotChunk, SnapshotMeta } from '../../../raft/index.ts';
 import type { Handshake } from '../handshake.ts';
 import { handshakeFromWire } from '../handshake.ts';
 import { PeerProtocolError } from '../../../api/index.ts';
 import { decodeWire, fromU64, toU64 } from './raft-codec.ts';
-
-const wire = kvorum.raft.v1;
 
 export type SnapshotOffer = { readonly term: Term; readonly meta: SnapshotMeta };
 
@@ -145,7 +143,7 @@ export function encodeFetchDeclined(isBusy: boolean): Uint8Array {
 }
 
 function offerFromWire(
-  offer: kvorum.raft.v1.ISnapshotOffer,
+  offer: wire.ISnapshotOffer,
   decodeMembership: (bytes: Uint8Array) => Membership,
 ): SnapshotOffer {
   const id = offer.id ?? '';

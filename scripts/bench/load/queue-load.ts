@@ -11,12 +11,12 @@ import {
   type MeasuredTime,
   type Operation,
 } from '../../../cmd/bench/index.ts';
-import { kvorum as kv } from '../../../protos/gen/kv.js';
-import { kvorum as queue } from '../../../protos/gen/queue.js';
+import * as kvWire from '../../../protos/gen/kv.ts';
+import * as queueWire from '../../../protos/gen/queue.ts';
 import { Connection, type RequestStream } from '../../../net/grpc/client-connection.ts';
 import { parseEndpoint } from '../../../net/socket/endpoint.ts';
 
-const { ListenRequest, ListenResponse } = queue.queue.v1;
+const { ListenRequest, ListenResponse } = queueWire;
 export const topic = 'bench';
 const openMsMax = 10_000;
 /**
@@ -38,7 +38,7 @@ export function enqueue(characters: number, messages: number): Operation {
   const enqueues = Array.from({ length: messages }, () => ({ payload, topic }));
   return {
     path: '/kvorum.kv.v1.KV/Atomic',
-    message: kv.kv.v1.AtomicRequest.encode({ enqueues }).finish(),
+    message: kvWire.AtomicRequest.encode({ enqueues }).finish(),
     responseBytesMin: 1,
     accepts: (response) => response[0] === committedTag,
   };
@@ -141,7 +141,7 @@ class Consumer {
 
   #take(message: Uint8Array): void {
     const { delivered, settled } = ListenResponse.decode(message);
-    if (settled !== null && settled !== undefined) {
+    if (settled !== undefined) {
       this.#onHandled();
       if ((settled.failedAcknowledge ?? []).length > 0) this.#tally.fail('NOT_ACKNOWLEDGED');
       else this.#tally.succeed(this.#sentMs);
@@ -152,7 +152,7 @@ class Consumer {
     }
   }
 
-  #send(request: queue.queue.v1.IListenRequest): void {
+  #send(request: queueWire.IListenRequest): void {
     this.#stream.write(ListenRequest.encode(request).finish(), () => undefined);
   }
 }

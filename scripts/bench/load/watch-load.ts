@@ -19,7 +19,7 @@ import {
   type MeasuredTime,
   type Operation,
 } from '../../../cmd/bench/index.ts';
-import { kvorum } from '../../../protos/gen/kv.js';
+import * as wire from '../../../protos/gen/kv.ts';
 import { Connection } from '../../../net/grpc/client-connection.ts';
 import { parseEndpoint } from '../../../net/socket/endpoint.ts';
 import { type CallEnd, type CallHandler } from '../../../net/grpc/call.ts';
@@ -47,7 +47,7 @@ const stateTag = 0x0a;
 
 export const kvorumWatch: WatchDialect = {
   path: '/kvorum.kv.v1.KV/Watch',
-  request: (key) => kvorum.kv.v1.WatchRequest.encode({ keys: [key] }).finish(),
+  request: (key) => wire.WatchRequest.encode({ keys: [key] }).finish(),
   isOpenEnded: false,
   countEvents: (message) => (message[0] === stateTag ? 1 : 0),
 };
@@ -57,7 +57,7 @@ const commitsTag = 0x0a;
 
 export const kvorumPrefixWatch: WatchDialect = {
   path: '/kvorum.kv.v1.KV/Changes',
-  request: (start, end) => kvorum.kv.v1.ChangesRequest.encode({ start, end }).finish(),
+  request: (start, end) => wire.ChangesRequest.encode({ start, end }).finish(),
   isOpenEnded: false,
   countEvents: (message) => {
     const reader = protobuf.Reader.create(message);

@@ -1,19 +1,17 @@
 /** Encodes the setting, progress and stored record of continuous backup as protos/storage.proto. */
 import { asLogIndex } from '../../../base/brand.ts';
-import { kvorum } from '../../../protos/gen/storage.js';
+import * as wire from '../../../protos/gen/storage.ts';
 import { CorruptionError } from '../../errors.ts';
 import { decodeCount, encodeCount } from '../codec-fields.ts';
 import type { BackupPoint, BackupProgress, BackupSetting, BackupState } from '../model/backup.ts';
 import { metaBackupKey } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 
-const wire = kvorum.storage.v1;
-
 export function encodeBackupState({ setting, setAt, progress }: BackupState): RecordText {
   const bytes = wire.BackupState.encode({
     setting: encodeSetting(setting),
     setAt,
-    progress: progress ? encodeProgress(progress) : null,
+    progress: progress ? encodeProgress(progress) : undefined,
   }).finish();
   return Buffer.from(bytes).toString('base64url');
 }
@@ -45,7 +43,7 @@ export function shippedIndexIn(
   return progress?.clusterId === clusterId ? progress.shipped?.index : undefined;
 }
 
-export function encodeSetting(setting: BackupSetting): kvorum.storage.v1.IBackupSetting {
+export function encodeSetting(setting: BackupSetting): wire.IBackupSetting {
   return {
     target: setting.target,
     everyMs: encodeCount(setting.everyMs),
@@ -54,7 +52,7 @@ export function encodeSetting(setting: BackupSetting): kvorum.storage.v1.IBackup
   };
 }
 
-export function decodeSetting(setting: kvorum.storage.v1.IBackupSetting): BackupSetting {
+export function decodeSetting(setting: wire.IBackupSetting): BackupSetting {
   return {
     target: setting.target ?? '',
     everyMs: decodeCount(setting.everyMs),
@@ -63,18 +61,18 @@ export function decodeSetting(setting: kvorum.storage.v1.IBackupSetting): Backup
   };
 }
 
-export function encodeProgress(progress: BackupProgress): kvorum.storage.v1.IBackupProgress {
+export function encodeProgress(progress: BackupProgress): wire.IBackupProgress {
   const { shipped, full, gaps, problem, ...same } = progress;
   return {
     ...same,
-    shipped: shipped ?? null,
-    full: full ?? null,
-    gaps: gaps.map(({ after, until }) => ({ after, until: until ?? null })),
-    problem: problem ?? null,
+    shipped,
+    full,
+    gaps: gaps.map(({ after, until }) => ({ after, until })),
+    problem,
   };
 }
 
-export function decodeProgress(progress: kvorum.storage.v1.IBackupProgress): BackupProgress {
+export function decodeProgress(progress: wire.IBackupProgress): BackupProgress {
   const { shipped, full, gaps, problem } = progress;
   const history = decodeCount(progress.history);
   return {
@@ -95,6 +93,6 @@ export function decodeProgress(progress: kvorum.storage.v1.IBackupProgress): Bac
   };
 }
 
-function decodePoint({ index, timeMs }: kvorum.storage.v1.IBackupPoint): BackupPoint {
+function decodePoint({ index, timeMs }: wire.IBackupPoint): BackupPoint {
   return { index: asLogIndex(decodeCount(index)), timeMs: decodeCount(timeMs) };
 }

@@ -1,14 +1,14 @@
 /** Converts the catalog's ids and results to and from the messages of protos/storage.proto. */
 import { formatUuid } from '../model/database-id.ts';
 import { invariant } from '../../../base/invariant.ts';
-import { kvorum } from '../../../protos/gen/storage.js';
+import * as wire from '../../../protos/gen/storage.ts';
 import { UnknownFormatError } from '../../errors.ts';
 import type { CatalogOutcome, CatalogResult } from '../model/catalog-command.ts';
 import { asBuffer } from '../model/keyspace.ts';
 
-type Bytes = Uint8Array | null | undefined;
+type Bytes = Uint8Array | undefined;
 
-const wireOutcomes = kvorum.storage.v1.CatalogOutcome;
+const wireOutcomes = wire.CatalogOutcome;
 const numberByOutcome = {
   done: wireOutcomes.CATALOG_OUTCOME_DONE,
   exists: wireOutcomes.CATALOG_OUTCOME_EXISTS,
@@ -23,15 +23,12 @@ const outcomeByNumber: Readonly<Record<number, CatalogOutcome>> = {
 };
 const databaseIdBytes = 16;
 
-export function encodeCatalogResult({
-  outcome,
-  id,
-}: CatalogResult): kvorum.storage.v1.ICatalogResult {
+export function encodeCatalogResult({ outcome, id }: CatalogResult): wire.ICatalogResult {
   return { outcome: numberByOutcome[outcome], id: Buffer.from(id.replaceAll('-', ''), 'hex') };
 }
 
 /** Throws `UnknownFormatError` for an unknown outcome. */
-export function decodeCatalogResult(result: kvorum.storage.v1.ICatalogResult): CatalogResult {
+export function decodeCatalogResult(result: wire.ICatalogResult): CatalogResult {
   const outcome = outcomeByNumber[result.outcome ?? 0];
   if (outcome === undefined) throw malformed('an unknown outcome');
   const hex = asBuffer(result.id ?? new Uint8Array(0)).toString('hex');

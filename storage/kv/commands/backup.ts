@@ -13,7 +13,7 @@ export const backupCommands: Definitions<'setBackup' | 'recordBackup'> = {
   setBackup: {
     since: 2,
     storesMore: false,
-    encode: ({ setting }) => ({ setting: setting ? encodeSetting(setting) : null }),
+    encode: ({ setting }) => ({ setting: setting && encodeSetting(setting) }),
     decode: ({ setting }) => ({
       kind: 'setBackup',
       setting: setting ? decodeSetting(setting) : undefined,

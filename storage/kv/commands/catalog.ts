@@ -1,4 +1,4 @@
-import { kvorum } from '../../../protos/gen/storage.js';
+import * as wire from '../../../protos/gen/storage.ts';
 import { bytesOfHex, bytesOfUuid, hexOf, uuidOf } from '../catalog/catalog-codec.ts';
 import { decodeTerm, unknown } from '../codec-fields.ts';
 import type { Effects } from '../effects.ts';
@@ -12,7 +12,7 @@ import type { ApplyPosition } from '../session/sessions.ts';
 import { everything, nothing, wholeDatabase } from '../touches/touches.ts';
 import type { Definitions } from './definition.ts';
 
-const wireKinds = kvorum.storage.v1.TokenKind;
+const wireKinds = wire.TokenKind;
 const numberByKind = {
   admin: wireKinds.TOKEN_KIND_ADMIN,
   full: wireKinds.TOKEN_KIND_FULL,
@@ -61,7 +61,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     since: 3,
     storesMore: false,
     encode: ({ id, copyId, keptId, keptName }) => ({
-      id: id === '' ? null : bytesOfUuid(id),
+      id: id === '' ? undefined : bytesOfUuid(id),
       copyId: bytesOfUuid(copyId),
       keptId: bytesOfUuid(keptId),
       keptName,

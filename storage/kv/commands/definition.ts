@@ -1,5 +1,5 @@
 /** Everything that a log command must declare. docs/ARCHITECTURE.md shows how to add one. */
-import type { kvorum } from '../../../protos/gen/storage.js';
+import type * as storageWire from '../../../protos/gen/storage.ts';
 import type { CatalogReads } from '../catalog/catalog.ts';
 import type { Effects, FindRecord } from '../effects.ts';
 import type { Executor } from '../executor.ts';
@@ -29,7 +29,7 @@ export type Behavior<Value, Wire> = {
 export type Definitions<Kinds extends CommandKind = CommandKind> = {
   readonly [Kind in Kinds]: Behavior<
     Extract<Command, { readonly kind: Kind }>,
-    NonNullable<kvorum.storage.v1.ICommand[Kind]>
+    NonNullable<storageWire.ICommand[Kind]>
   > &
     (Kind extends ClientCommand['kind'] ? Admission : unknown);
 };

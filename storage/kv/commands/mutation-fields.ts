@@ -1,34 +1,30 @@
 /** How the values and expiries of mutations are encoded and digested. */
-import type { kvorum } from '../../../protos/gen/storage.js';
+import type * as wire from '../../../protos/gen/storage.ts';
 import { decodeCount, emptyBytes, encodeCount, unknown } from '../codec-fields.ts';
 import type { Digest } from '../digest.ts';
 import type { Expiry, Value } from '../model/command.ts';
 import { encodingNumber, encodingOf } from '../model/record.ts';
 
-export function encodeExpiry({ kind, ms }: Expiry): kvorum.storage.v1.IMutation {
+export function encodeExpiry({ kind, ms }: Expiry): wire.IMutation {
   return kind === 'at' ? { expireAtMs: encodeCount(ms) } : { expireInMs: encodeCount(ms) };
 }
 
-export function withValue(
-  key: Uint8Array,
-  kind: kvorum.storage.v1.MutationKind,
-  value: Value,
-): kvorum.storage.v1.IMutation {
+export function withValue(key: Uint8Array, kind: wire.MutationKind, value: Value): wire.IMutation {
   return { key, kind, value: value.bytes, encoding: encodingNumber(value.encoding) };
 }
 
-export function decodeExpiry({ expireAtMs, expireInMs }: kvorum.storage.v1.IMutation): Expiry {
+export function decodeExpiry({ expireAtMs, expireInMs }: wire.IMutation): Expiry {
   const at = decodeCount(expireAtMs);
   return at > 0 ? { kind: 'at', ms: at } : { kind: 'in', ms: decodeCount(expireInMs) };
 }
 
-export function decodeValue(mutation: kvorum.storage.v1.IMutation): Value {
+export function decodeValue(mutation: wire.IMutation): Value {
   const encoding = encodingOf(mutation.encoding ?? 0);
   if (encoding === undefined) throw unknown(`a value of the unknown encoding ${mutation.encoding}`);
   return { bytes: mutation.value ?? emptyBytes, encoding };
 }
 
-export function decodeUpload({ blob, blobBytes }: kvorum.storage.v1.IMutation): {
+export function decodeUpload({ blob, blobBytes }: wire.IMutation): {
   readonly blob: number;
   readonly bytes: number;
 } {

@@ -1,6 +1,6 @@
 /** The mutations of an atomic operation. The compiler rejects a kind without a complete definition. */
 import type { LogIndex } from '../../../base/brand.ts';
-import { kvorum } from '../../../protos/gen/storage.js';
+import * as storageWire from '../../../protos/gen/storage.ts';
 import { emptyBytes, encodeCount, unknown } from '../codec-fields.ts';
 import { inlineChunkSuffixes } from '../commit-draft.ts';
 import type { Digest } from '../digest.ts';
@@ -28,8 +28,8 @@ import {
   withValue,
 } from './mutation-fields.ts';
 
-type Wire = kvorum.storage.v1.IMutation;
-type WireKind = kvorum.storage.v1.MutationKind;
+type Wire = storageWire.IMutation;
+type WireKind = storageWire.MutationKind;
 type Decode<Value> = (key: Uint8Array, wire: Wire) => Value;
 
 /** In `touches` and `apply`, `key` is the mutation's storage key. */
@@ -58,7 +58,7 @@ type Member<Kind, Each = Mutation> = Each extends Mutation
   : never;
 type Of<Kind> = Definition<Member<Kind>>;
 
-const kinds = kvorum.storage.v1.MutationKind;
+const kinds = storageWire.MutationKind;
 const itsKey = (_: Mutation, key: KeyText): KeyText[] => [key];
 const withChunks = (_: Mutation, key: KeyText): KeyText[] => [
   key,

@@ -37,8 +37,8 @@ export const sessionCommands: Definitions<'openSession' | 'closeSession' | 'swee
 };
 
 /** Omits the default database. */
-function ofDatabase({ database }: { readonly database?: number | null | undefined }): {
+function ofDatabase({ database }: { readonly database?: number | undefined }): {
   readonly database?: number;
 } {
-  return database === undefined || database === null || database === 0 ? {} : { database };
+  return database === undefined || database === 0 ? {} : { database };
 }

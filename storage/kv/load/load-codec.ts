@@ -1,11 +1,11 @@
 /** The protobuf codec for model/catalog-load.ts; see command-codec.ts. */
-import type { kvorum } from '../../../protos/gen/storage.js';
+import type * as wire from '../../../protos/gen/storage.ts';
 import { bytesOfUuid, uuidOf } from '../catalog/catalog-codec.ts';
 import { decodeCount, emptyBytes, encodeCount, unknown } from '../codec-fields.ts';
 import { encodeLoadAction } from '../model/catalog-load.ts';
 import type { LoadAction, LoadCommand, WireAction } from '../model/catalog-load.ts';
 
-type WireLoad = kvorum.storage.v1.ILoadDatabase;
+type WireLoad = wire.ILoadDatabase;
 
 /** The caller adds the origin. */
 export function encodeLoad({ id, step, action }: LoadCommand): WireLoad {

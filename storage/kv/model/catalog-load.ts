@@ -4,7 +4,7 @@
  *     begin --> staged --- records, blob chunks ---> staged --- publish ---> live
  *                  \------------- dropDatabase, or idle -------------------> dropped
  */
-import type { kvorum } from '../../../protos/gen/storage.js';
+import type * as wire from '../../../protos/gen/storage.ts';
 import type { Origin } from './origin.ts';
 
 /** A staged database is dropped after this much log time without a step. Changing it changes the log format (N-6). */
@@ -37,7 +37,7 @@ export type LoadCommand = {
 };
 
 /** The log and the Admin service have the same fields for an action. */
-export type WireAction = Omit<kvorum.storage.v1.ILoadDatabase, 'id' | 'step'>;
+export type WireAction = Omit<wire.ILoadDatabase, 'id' | 'step'>;
 
 export function encodeLoadAction(action: LoadAction): WireAction {
   switch (action.kind) {

@@ -1,12 +1,12 @@
 /** The protobuf codec for enqueues and the results of queue commands; see command-codec.ts. */
 import { assertNever } from '../../../base/invariant.ts';
-import type { kvorum } from '../../../protos/gen/storage.js';
+import type * as storageWire from '../../../protos/gen/storage.ts';
 import { decodeCount, emptyBytes, encodeCount, unknown } from '../codec-fields.ts';
 import type { Enqueue } from '../model/command.ts';
 import type { QueueResult } from '../model/queue-command.ts';
 import { isTopic } from './queue-keys.ts';
 
-export function encodeQueueResult(result: QueueResult): kvorum.storage.v1.IResult {
+export function encodeQueueResult(result: QueueResult): storageWire.IResult {
   switch (result.kind) {
     case 'messagesSettled': {
       const { failedAcknowledge, failedReject } = result;
@@ -27,7 +27,7 @@ export function encodeQueueResult(result: QueueResult): kvorum.storage.v1.IResul
 }
 
 /** Returns undefined for a non-queue result. */
-export function decodeQueueResult(message: kvorum.storage.v1.IResult): QueueResult | undefined {
+export function decodeQueueResult(message: storageWire.IResult): QueueResult | undefined {
   const { messagesSettled, deadLettersChanged, queueTimersEnded } = message;
   if (messagesSettled) {
     return {
@@ -44,7 +44,7 @@ export function decodeQueueResult(message: kvorum.storage.v1.IResult): QueueResu
     : undefined;
 }
 
-export function encodeEnqueue(enqueue: Enqueue): kvorum.storage.v1.IEnqueue {
+export function encodeEnqueue(enqueue: Enqueue): storageWire.IEnqueue {
   const { payload, deadlineMs, keysIfUndelivered, backoffMs, delayMs, topic, deduplication } =
     enqueue;
   return {
@@ -62,7 +62,7 @@ export function encodeEnqueue(enqueue: Enqueue): kvorum.storage.v1.IEnqueue {
 }
 
 /** `isDelivered` is false for a legacy enqueue, which has no delay, topic or deduplication. */
-export function decodeEnqueue(wire: kvorum.storage.v1.IEnqueue, isDelivered: boolean): Enqueue {
+export function decodeEnqueue(wire: storageWire.IEnqueue, isDelivered: boolean): Enqueue {
   const enqueue = {
     payload: wire.payload ?? emptyBytes,
     deadlineMs: decodeCount(wire.deadlineMs),
@@ -82,7 +82,7 @@ export function decodeEnqueue(wire: kvorum.storage.v1.IEnqueue, isDelivered: boo
   };
 }
 
-export function topicOf(text: string | null | undefined): string {
+export function topicOf(text: string | undefined): string {
   const topic = text ?? '';
   if (!isTopic(topic)) throw unknown('a queue command with an invalid queue name');
   return topic;

@@ -1,14 +1,11 @@
 /** The protobuf codec for `ReclaimRangesCommand`; see command-codec.ts. */
 import { asTerm } from '../../../base/brand.ts';
-import type { kvorum } from '../../../protos/gen/storage.js';
+import type * as wire from '../../../protos/gen/storage.ts';
 import { decodeCount, emptyBytes } from '../codec-fields.ts';
 import type { ReclaimRangesCommand } from '../model/command.ts';
 import { asBuffer, bytesOfText, textOfBytes } from '../model/keyspace.ts';
 
-export function encodeReclaim({
-  term,
-  steps,
-}: ReclaimRangesCommand): kvorum.storage.v1.IReclaimRanges {
+export function encodeReclaim({ term, steps }: ReclaimRangesCommand): wire.IReclaimRanges {
   return {
     term,
     steps: steps.map(({ versionstamp, from, next, keys }) => ({
@@ -20,10 +17,7 @@ export function encodeReclaim({
   };
 }
 
-export function decodeReclaim({
-  term,
-  steps,
-}: kvorum.storage.v1.IReclaimRanges): ReclaimRangesCommand {
+export function decodeReclaim({ term, steps }: wire.IReclaimRanges): ReclaimRangesCommand {
   return {
     kind: 'reclaimRanges',
     term: asTerm(decodeCount(term)),

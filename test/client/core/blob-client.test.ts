@@ -1,11 +1,10 @@
 import { expect, test } from 'vitest';
 import { BlobClient } from '../../../client/core/blob-client.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
-import { kvorum } from '../../../protos/gen/kv.js';
+import { ReadBlobRequest, ReadBlobResponse } from '../../../protos/gen/kv.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { endpointsOf, failure, ScriptedChannel } from './scripted-channel.ts';
 
-const { ReadBlobRequest, ReadBlobResponse } = kvorum.kv.v1;
 const cursorAt = (chunk: number) => ({ blob: 9, chunk, remainingBytes: 4 - 2 * chunk });
 const head = ReadBlobResponse.encode({ head: { bytes: 4 }, cursor: cursorAt(0) }).finish();
 const first = ReadBlobResponse.encode({ data: Buffer.from('ab'), cursor: cursorAt(1) }).finish();

@@ -1,6 +1,6 @@
 /** The client over real sockets, against servers with a fake gateway. */
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { kvorum } from '../../../protos/gen/kv.js';
+import { AtomicResponse, ListResponse, WatchResponse } from '../../../protos/gen/kv.ts';
 import { deadlineError } from '../../../client/core/call-failures.ts';
 import type { ClientChannel } from '../../../client/core/channel.ts';
 import { KvorumClient } from '../../../client/core/client.ts';
@@ -26,8 +26,6 @@ import {
 } from '../../rpc/grpc/fake-gateway.ts';
 import { respond, serveHttp2, serveTcp } from '../../net/http2/support.ts';
 import { ScriptedChannel } from './scripted-channel.ts';
-
-const { AtomicResponse, ListResponse, WatchResponse } = kvorum.kv.v1;
 
 const write = { checks: [], mutations: [{ kind: 'delete', key: keyOf('a') }] } as const;
 const toClose: (() => Promise<void> | void)[] = [];

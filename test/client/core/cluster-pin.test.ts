@@ -3,7 +3,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import { asClusterId } from '../../../base/brand.ts';
 import { ClusterClient } from '../../../cmd/cluster/cluster-client.ts';
 import { viewCluster } from '../../../tools/doctor/index.ts';
-import { kvorum } from '../../../protos/gen/admin.js';
+import * as wire from '../../../protos/gen/admin.ts';
 import { defaultAccess } from '../../../service/admin/access.ts';
 import { ClusterPin } from '../../../client/core/cluster-pin.ts';
 import { NotLeaderError } from '../../../api/errors.ts';
@@ -191,7 +191,7 @@ async function startOld(clusterId: string, opensTo: 'all' | 'token' | 'none', id
     if (path !== '/kvorum.admin.v1.Admin/Status')
       respond(stream, [], { 'grpc-status': `${identify}` });
     else if (!isOpen) respond(stream, [], { 'grpc-status': '16' });
-    else respond(stream, [kvorum.admin.v1.StatusResponse.encode({ clusterId }).finish()]);
+    else respond(stream, [wire.StatusResponse.encode({ clusterId }).finish()]);
   });
   toClose.push(() => server.close());
   return { endpoint: `127.0.0.1:${server.port}`, tokens };

@@ -6,14 +6,22 @@ import type { CallTiming, ClientChannel } from '../../../client/core/channel.ts'
 import { KvorumClient } from '../../../client/core/client.ts';
 import type { NodeState } from '../../../client/core/codec/pipeline-codec.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
-import { kvorum } from '../../../protos/gen/kv.js';
+import {
+  AtomicResponse,
+  ChangesResponse,
+  GetRequest,
+  GetResponse,
+  ListRequest,
+  ListResponse,
+  ProbeRequest,
+  ProbeResponse,
+  ReadBlobRequest,
+  ReadBlobResponse,
+  WatchResponse,
+} from '../../../protos/gen/kv.ts';
 import { logIndexOfVersionstamp, versionstampAt } from '../../../storage/index.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { failure } from './scripted-channel.ts';
-
-const { AtomicResponse, ChangesResponse, GetRequest, GetResponse, ListRequest } = kvorum.kv.v1;
-const { ListResponse, ProbeRequest, ProbeResponse, ReadBlobRequest } = kvorum.kv.v1;
-const { ReadBlobResponse, WatchResponse } = kvorum.kv.v1;
 
 export const stamp = (index: number): Uint8Array => versionstampAt(asLogIndex(index));
 export const key = Uint8Array.of(2, 97, 0);

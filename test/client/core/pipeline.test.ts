@@ -2,7 +2,7 @@
 import { getEventListeners } from 'node:events';
 import type { ServerHttp2Stream } from 'node:http2';
 import { afterEach, describe, expect, test } from 'vitest';
-import { kvorum } from '../../../protos/gen/kv.js';
+import * as wire from '../../../protos/gen/kv.ts';
 import { Channel } from '../../../client/core/channel.ts';
 import {
   decodeGetResponse,
@@ -15,7 +15,6 @@ import { systemClock } from '../../support/rpc/peer-nodes.ts';
 import { bytesValue, FakeGateway, keyOf } from '../../rpc/grpc/fake-gateway.ts';
 import { respond, grpcMessage, serveHttp2 } from '../../net/http2/support.ts';
 
-const wire = kvorum.kv.v1;
 const getPath = '/kvorum.kv.v1.KV/Get';
 const atomicPath = '/kvorum.kv.v1.KV/Atomic';
 const pipelinePath = '/kvorum.kv.v1.KV/Pipeline';
@@ -45,7 +44,7 @@ async function failureOf(call: Promise<unknown>): Promise<unknown> {
   );
 }
 
-type Requests = readonly kvorum.kv.v1.IPipelineRequest[];
+type Requests = readonly wire.IPipelineRequest[];
 
 /** Starts a server that passes each pipeline message to `onRequests` and records it. */
 async function serve(onRequests: (requests: Requests, stream: ServerHttp2Stream) => void) {
@@ -68,7 +67,7 @@ async function serve(onRequests: (requests: Requests, stream: ServerHttp2Stream)
   return { messages, channel: await connect(server.port) };
 }
 
-function reply(stream: ServerHttp2Stream, responses: kvorum.kv.v1.IPipelineAnswer[]): void {
+function reply(stream: ServerHttp2Stream, responses: wire.IPipelineAnswer[]): void {
   stream.write(grpcMessage(wire.PipelineAnswers.encode({ answers: responses }).finish()));
 }
 

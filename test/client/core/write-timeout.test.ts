@@ -4,12 +4,10 @@ import { pause } from '../../../base/clock.ts';
 import type { ClientChannel } from '../../../client/core/channel.ts';
 import { KvorumClient } from '../../../client/core/client.ts';
 import { Writer } from '../../../client/internal/writer.ts';
-import { kvorum } from '../../../protos/gen/kv.js';
+import { AtomicResponse, OpenSessionResponse } from '../../../protos/gen/kv.ts';
 import { stamp } from '../../rpc/grpc/fake-gateway.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { failure } from './scripted-channel.ts';
-
-const { AtomicResponse, OpenSessionResponse } = kvorum.kv.v1;
 
 async function setUp({ hasSession = true } = {}) {
   const clock = new ManualClock();

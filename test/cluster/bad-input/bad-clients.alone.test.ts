@@ -10,7 +10,7 @@ import type { Socket } from 'node:net';
 import { performance } from 'node:perf_hooks';
 import { status } from '@grpc/grpc-js';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { kvorum } from '../../../protos/gen/kv.js';
+import { GetRequest, ListRequest } from '../../../protos/gen/kv.ts';
 import { listStallMs } from '../../../api/limits.ts';
 import { framed, RawClient, readResponse } from '../../support/rpc/raw-client.ts';
 import type { RawResponse } from '../../support/rpc/raw-client.ts';
@@ -19,7 +19,6 @@ import { BadInputTarget } from '../../support/cluster/bad-input-target.ts';
 import { stringKey } from '../../support/cluster/cluster-client.ts';
 import { waitFor } from '../../support/cluster/cluster-process.ts';
 
-const { GetRequest, ListRequest } = kvorum.kv.v1;
 const paths = {
   get: '/kvorum.kv.v1.KV/Get',
   list: '/kvorum.kv.v1.KV/List',

@@ -7,7 +7,7 @@ import { gzipSync } from 'node:zlib';
 import { status } from '@grpc/grpc-js';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { asClusterId, asNodeId } from '../../../base/brand.ts';
-import { kvorum } from '../../../protos/gen/kv.js';
+import { AtomicRequest, GetRequest, ListRequest } from '../../../protos/gen/kv.ts';
 import {
   decodeForwardOutcomes,
   encodeForwardCommands,
@@ -22,7 +22,6 @@ import { BadInputTarget } from '../../support/cluster/bad-input-target.ts';
 import { stringKey } from '../../support/cluster/cluster-client.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
 
-const { AtomicRequest, GetRequest, ListRequest } = kvorum.kv.v1;
 const seed = 20_260_401;
 const methods = {
   get: '/kvorum.kv.v1.KV/Get',

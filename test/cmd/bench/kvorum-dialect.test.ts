@@ -1,9 +1,13 @@
 import { expect, test } from 'vitest';
 import { kvorumDialect } from '../../../cmd/bench/kvorum-dialect.ts';
 import { encodeBenchKey, listEntries } from '../../../cmd/bench/workload.ts';
-import { kvorum } from '../../../protos/gen/kv.js';
-
-const { AtomicRequest, AtomicResponse, Consistency, GetRequest, ListRequest } = kvorum.kv.v1;
+import {
+  AtomicRequest,
+  AtomicResponse,
+  Consistency,
+  GetRequest,
+  ListRequest,
+} from '../../../protos/gen/kv.ts';
 
 const value = Buffer.from('value-of-16-byte');
 const dialect = kvorumDialect(value.length);

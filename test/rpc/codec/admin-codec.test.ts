@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
-import { kvorum } from '../../../protos/gen/admin.js';
+import * as wire from '../../../protos/gen/admin.ts';
 import {
   decodeChangeRequest,
   decodeTransferRequest,
@@ -16,8 +16,7 @@ import type { NodeStatus } from '../../../api/gateway.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
 import { sampleStatus } from '../grpc/fake-gateway.ts';
 
-const wire = kvorum.admin.v1;
-const encode = (request: kvorum.admin.v1.IChangeMembershipRequest): Uint8Array =>
+const encode = (request: wire.IChangeMembershipRequest): Uint8Array =>
   wire.ChangeMembershipRequest.encode(request).finish();
 
 test.each([

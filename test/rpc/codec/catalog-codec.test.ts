@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { kvorum } from '../../../protos/gen/admin.js';
+import * as wire from '../../../protos/gen/admin.ts';
 import {
   decodeCreateDatabase,
   decodeCreateToken,
@@ -12,11 +12,10 @@ import {
 import { InvalidRequestError, LimitExceededError } from '../../../api/errors.ts';
 import { hashOf, tokenIdOf, uuidOf } from '../../support/rpc/catalog-fixture.ts';
 
-const wire = kvorum.admin.v1;
 const sha256 = Buffer.from(hashOf('a'), 'hex');
-const createDatabase = (request: kvorum.admin.v1.ICreateDatabaseRequest): unknown =>
+const createDatabase = (request: wire.ICreateDatabaseRequest): unknown =>
   decodeCreateDatabase(wire.CreateDatabaseRequest.encode(request).finish());
-const createToken = (request: kvorum.admin.v1.ICreateTokenRequest): unknown =>
+const createToken = (request: wire.ICreateTokenRequest): unknown =>
   decodeCreateToken(wire.CreateTokenRequest.encode(request).finish());
 
 describe('a request to create a database', () => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
-import { kvorum } from '../../../protos/gen/kv.js';
+import { ChangeKind, ChangesRequest, ChangesResponse } from '../../../protos/gen/kv.ts';
 import {
   decodeChangesRequest,
   encodeChanges,
@@ -11,7 +11,6 @@ import { encodeRecord } from '../../../storage/kv/model/record.ts';
 import { versionstampWithin } from '../../../storage/kv/model/versionstamp.ts';
 import { stamp } from '../grpc/fake-gateway.ts';
 
-const { ChangeKind, ChangesRequest, ChangesResponse } = kvorum.kv.v1;
 const prefix = Buffer.from('p');
 
 test('a request decodes to a range and a log position', () => {

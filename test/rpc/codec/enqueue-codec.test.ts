@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { asWallMs } from '../../../base/brand.ts';
-import type { kvorum } from '../../../protos/gen/kv.js';
+import type * as wire from '../../../protos/gen/kv.ts';
 import { decodeEnqueue } from '../../../rpc/codec/enqueue-codec.ts';
 import { InvalidRequestError } from '../../../api/errors.ts';
 
 const now = asWallMs(1_700_000_000_000);
 const monthMs = 30 * 86_400_000;
 const payload = Buffer.from('x');
-const decode = (enqueue: kvorum.kv.v1.IEnqueue) =>
+const decode = (enqueue: wire.IEnqueue) =>
   decodeEnqueue(enqueue, { requireKey: () => undefined, requireValueSize: () => undefined, now });
 
 test("a message without options is due at once and has Deno's backoff schedule", () => {
@@ -36,7 +36,7 @@ test('a message may have a delay of 30 days and a deduplication key', () => {
   });
 });
 
-test.each<readonly [string, kvorum.kv.v1.IEnqueue, string]>([
+test.each<readonly [string, wire.IEnqueue, string]>([
   ['delay', { delayMs: monthMs + 1 }, 'Delay cannot be greater than 30 days'],
   ['deadline', { deadlineMs: now + monthMs + 3_600_001 }, 'more than 30 days and an hour'],
   ['two times', { delayMs: 1, deadlineMs: 1 }, 'not both'],

@@ -1,12 +1,11 @@
 /** Checks the specialized encoder against the generated code. */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { kvorum } from '../../../protos/gen/kv.js';
+import { GetResponse, ListResponse } from '../../../protos/gen/kv.ts';
 import { CorruptionError } from '../../../storage/errors.ts';
 import { encodeGetMessage, encodeListMessage } from '../../../rpc/codec/entries-message.ts';
 import { bytesValue, keyOf, listedEntry, stamp } from '../grpc/fake-gateway.ts';
 
-const { GetResponse, ListResponse } = kvorum.kv.v1;
 const numbers = { v8: 1, le64: 2, bytes: 3 } as const;
 
 /** Lengths near those at which a length prefix grows. */

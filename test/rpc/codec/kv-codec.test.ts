@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { asLogIndex, asWallMs } from '../../../base/brand.ts';
 import { fingerprintOf } from '../../../base/bytes.ts';
-import { kvorum } from '../../../protos/gen/kv.js';
+import { AtomicRequest, GetRequest } from '../../../protos/gen/kv.ts';
 import {
   decodeAtomicResponse,
   decodeGetResponse,
@@ -24,7 +24,6 @@ function decodeAtomicRequest(bytes: Uint8Array, database = 0): AtomicCommand {
   return decodeAtomicRequestAt(bytes, { database, now });
 }
 
-const { AtomicRequest, GetRequest } = kvorum.kv.v1;
 const keyTooLong = Buffer.concat([Buffer.of(1), Buffer.alloc(2047, 7), Buffer.of(0)]);
 const boundaryTooLong = Buffer.concat([Buffer.of(1), Buffer.alloc(2048, 7), Buffer.of(0)]);
 const set = { kind: 1, key: keyOf('a'), value: { data: Buffer.from('x'), encoding: 3 } };

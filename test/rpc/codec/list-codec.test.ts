@@ -1,12 +1,11 @@
 import { expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
-import { kvorum } from '../../../protos/gen/kv.js';
+import { ListRequest } from '../../../protos/gen/kv.ts';
 import { decodeListResponse, encodeListRequest } from '../../../client/core/codec/kv-codec.ts';
 import { InvalidRequestError, LimitExceededError } from '../../../api/errors.ts';
 import { decodeListRequest, encodeListResponse } from '../../../rpc/codec/list-codec.ts';
 import { bytesValue, keyOf, listedEntry, stamp } from '../grpc/fake-gateway.ts';
 
-const { ListRequest } = kvorum.kv.v1;
 const prefix = keyOf('a');
 const readAt = { appliedIndex: asLogIndex(7), stalenessMs: 3 };
 const inside = (text: string): Uint8Array => Buffer.concat([prefix, keyOf(text)]);

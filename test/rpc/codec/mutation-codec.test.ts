@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { asWallMs } from '../../../base/brand.ts';
 import { encodeAtomicRequest } from '../../../client/core/codec/kv-codec.ts';
-import { kvorum } from '../../../protos/gen/kv.js';
+import * as wire from '../../../protos/gen/kv.ts';
 import { decodeAtomicRequest } from '../../../rpc/codec/kv-codec.ts';
 import type { Mutation } from '../../../storage/index.ts';
 import { keyOf } from '../grpc/fake-gateway.ts';
@@ -36,7 +36,7 @@ test('the mutations without a value arrive as they were sent', () => {
   fc.assert(property, { seed: 1 });
 });
 
-test.each<[string, kvorum.kv.v1.IAtomicRequest]>([
+test.each<[string, wire.IAtomicRequest]>([
   ['Start key is greater than end key', { mutations: [{ kind: 10, key }] }],
   ['2050 bytes, 2049 are allowed', { mutations: [{ ...range, end: Buffer.alloc(2050, 9) }] }],
   ['Too many range deletions', { mutations: Array.from({ length: 101 }, () => range) }],
@@ -46,5 +46,5 @@ test.each<[string, kvorum.kv.v1.IAtomicRequest]>([
   ['The blob is too large', { mutations: [{ kind: 12, key, blob: 1, blobBytes: 2 ** 28 + 1 }] }],
   ['blob exceeds 2^53', { mutations: [{ kind: 12, key, blob: 2 ** 60 }] }],
 ])('a request is rejected with "%s"', (message, request) => {
-  expect(() => decode(kvorum.kv.v1.AtomicRequest.encode(request).finish())).toThrow(message);
+  expect(() => decode(wire.AtomicRequest.encode(request).finish())).toThrow(message);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { kvorum } from '../../../protos/gen/kv.js';
+import * as wire from '../../../protos/gen/kv.ts';
 import { InvalidRequestError } from '../../../api/errors.ts';
 import {
   decodeCloseSession,
@@ -9,8 +9,6 @@ import {
   encodeSessionOpened,
   toSessionError,
 } from '../../../rpc/codec/session-codec.ts';
-
-const wire = kvorum.kv.v1;
 
 const openWith = (ttlMs: number): Uint8Array => wire.OpenSessionRequest.encode({ ttlMs }).finish();
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
-import { kvorum } from '../../../protos/gen/kv.js';
+import { WatchRequest, WatchResponse } from '../../../protos/gen/kv.ts';
 import { InvalidRequestError, LimitExceededError } from '../../../api/errors.ts';
 import { keyBytesMax, watchKeysMax } from '../../../api/limits.ts';
 import {
@@ -11,7 +11,6 @@ import {
 } from '../../../rpc/codec/watch-codec.ts';
 import { bytesValue, keyOf, stamp } from '../grpc/fake-gateway.ts';
 
-const { WatchRequest, WatchResponse } = kvorum.kv.v1;
 const [a, b] = [keyOf('a'), keyOf('b')];
 const entry = (index: number) => ({ value: bytesValue(`${index}`), versionstamp: stamp(index) });
 

@@ -4,7 +4,7 @@ import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import { noServices } from '../kvconnect/connect-client.ts';
-import { grpc } from '../../../protos/gen/reflection.js';
+import * as wire from '../../../protos/gen/reflection.ts';
 import { defaultDatabaseId } from '../../../storage/index.ts';
 import { CatalogAccess } from '../../../service/admin/access.ts';
 import { anonymousBounds } from '../../../net/socket/anonymous-limits.ts';
@@ -237,7 +237,7 @@ describe('our own gRPC server, before authentication,', () => {
       'content-type': 'application/grpc',
     });
     const question = framed(
-      grpc.reflection.v1.Question.encode({ fileContainingSymbol: 'kvorum.kv.v1.KV' }).finish(),
+      wire.Question.encode({ fileContainingSymbol: 'kvorum.kv.v1.KV' }).finish(),
     );
     stream
       .on('error', () => undefined)

@@ -2,7 +2,7 @@
 import { serialize } from 'node:v8';
 import { expect, test } from 'vitest';
 import { asMonotonicMs } from '../../../base/brand.ts';
-import { kvorum } from '../../../protos/gen/kv.js';
+import * as wire from '../../../protos/gen/kv.ts';
 import { BlobService } from '../../../rpc/grpc/blob-service.ts';
 import { defaultAccess } from '../../../service/index.ts';
 import { encodeCommand, encodeKey, uploadedBlob } from '../../../storage/index.ts';
@@ -10,7 +10,7 @@ import type { Mutation } from '../../../storage/index.ts';
 import { raiseVersion, startKvNode } from '../../support/rpc/kv-node.ts';
 
 const { AbortBlobRequest, BeginBlobResponse, ReadBlobRequest, ReadBlobResponse, WriteBlobRequest } =
-  kvorum.kv.v1;
+  wire;
 const key = encodeKey(['file']);
 
 async function setUp() {
@@ -35,7 +35,7 @@ async function setUp() {
   const abort = async (blob: number, access = defaultAccess) => {
     await run(service.abort(AbortBlobRequest.encode({ blob }).finish(), deadline(), access));
   };
-  const read = async (request: kvorum.kv.v1.IReadBlobRequest, access = defaultAccess) => {
+  const read = async (request: wire.IReadBlobRequest, access = defaultAccess) => {
     const messages = service.read(ReadBlobRequest.encode(request).finish(), deadline(), access);
     const all = [];
     for await (const message of messages) all.push(ReadBlobResponse.decode(message));

@@ -1,13 +1,11 @@
 import { expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
-import { kvorum } from '../../../protos/gen/kv.js';
+import { ChangesRequest, ChangesResponse } from '../../../protos/gen/kv.ts';
 import type { ChangesParams, ChangeStreamEvent } from '../../../api/changes.ts';
 import { ChangesService } from '../../../rpc/grpc/changes-service.ts';
 import { pullMessages } from '../../../service/watch/pulled-messages.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { FakeGateway, stamp } from './fake-gateway.ts';
-
-const { ChangesRequest, ChangesResponse } = kvorum.kv.v1;
 
 test('an idle stream reports progress, and a resync ends the call', async () => {
   const clock = new ManualClock();

@@ -1,6 +1,6 @@
 /** A full node identifies its cluster, and rejects calls that name another one. */
 import { expect, onTestFinished, test } from 'vitest';
-import { kvorum } from '../../../protos/gen/kv.js';
+import * as wire from '../../../protos/gen/kv.ts';
 import { toCallError } from '../../../client/core/call-failures.ts';
 import { Connection } from '../../../net/grpc/client-connection.ts';
 import { parseEndpoint } from '../../../net/socket/endpoint.ts';
@@ -20,7 +20,7 @@ test.each(['own', 'library'] as const)('with the %s gRPC server', async (grpcSer
     return { end: await collected.ended, message: collected.messages[0] ?? new Uint8Array() };
   };
 
-  const { clusterId } = kvorum.kv.v1.IdentifyResponse.decode((await call('Identify')).message);
+  const { clusterId } = wire.IdentifyResponse.decode((await call('Identify')).message);
   expect(clusterId).toBe(single.node.status().clusterId);
   connection.setFields([['kvorum-cluster', clusterId]]);
   expect((await call('Atomic')).end).toMatchObject({ code: 0 });

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Clock } from '../../../base/clock.ts';
-import { kvorum } from '../../../protos/gen/kv.js';
+import * as wire from '../../../protos/gen/kv.ts';
 import type { CallGuard } from '../../../service/admin/access.ts';
 import { NoLeaderError, UnauthenticatedError } from '../../../api/errors.ts';
 import { Connection } from '../../../net/grpc/client-connection.ts';
@@ -16,7 +16,6 @@ import { systemClock } from '../../support/rpc/peer-nodes.ts';
 import { bytesValue, FakeGateway, keyOf, stamp } from './fake-gateway.ts';
 import { framed, RawClient } from '../../support/rpc/raw-client.ts';
 
-const wire = kvorum.kv.v1;
 const path = '/kvorum.kv.v1.KV/Pipeline';
 const setA = { mutations: [{ key: keyOf('a'), kind: 2 }] };
 const getA = { keys: [keyOf('a')] };
@@ -26,12 +25,12 @@ afterEach(async () => {
   for (const close of toClose.splice(0).toReversed()) await close();
 });
 
-type Reply = kvorum.kv.v1.IPipelineAnswer;
+type Reply = wire.IPipelineAnswer;
 
 /** Opens a stream and records its responses. */
 class Pipe {
   readonly responses = new Map<number, Reply>();
-  readonly nodes: kvorum.kv.v1.IPipelineNode[] = [];
+  readonly nodes: wire.IPipelineNode[] = [];
   readonly ended: Promise<CallEnd>;
   responseCount = 0;
   messageCount = 0;
@@ -54,7 +53,7 @@ class Pipe {
     });
   }
 
-  send(...requests: kvorum.kv.v1.IPipelineRequest[]): void {
+  send(...requests: wire.IPipelineRequest[]): void {
     this.sendBytes(wire.PipelineRequests.encode({ requests }).finish());
   }
 

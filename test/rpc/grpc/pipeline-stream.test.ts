@@ -11,7 +11,7 @@ import {
 import type { UnaryResponse } from '../../../rpc/grpc/kv-service.ts';
 import { PipelineStream } from '../../../rpc/grpc/pipeline-stream.ts';
 import { describeFailure, encodeFailure } from '../../../rpc/codec/status.ts';
-import { kvorum } from '../../../protos/gen/kv.js';
+import * as wire from '../../../protos/gen/kv.ts';
 import { RequestMeter } from '../../../rpc/request-meter.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
@@ -74,7 +74,7 @@ function open(
     onClosed: () => undefined,
   });
   const requests = Array.from({ length: 10 }, (_, id) => ({ id, get: {} }));
-  const message = Buffer.from(kvorum.kv.v1.PipelineRequests.encode({ requests }).finish());
+  const message = Buffer.from(wire.PipelineRequests.encode({ requests }).finish());
   return { clock, call, stream, message, begun: () => begun };
 }
 
@@ -130,7 +130,7 @@ test.each([
     const { clock, stream, begun } = open(new Promise(() => undefined));
     const keys = Array.from({ length: count }, () => Buffer.of(1));
     const requests = Array.from({ length: 1100 }, (_, id) => ({ id, get: { keys } }));
-    void stream.onMessage(Buffer.from(kvorum.kv.v1.PipelineRequests.encode({ requests }).finish()));
+    void stream.onMessage(Buffer.from(wire.PipelineRequests.encode({ requests }).finish()));
     await clock.run();
     expect(begun()).toBe(expected);
   },

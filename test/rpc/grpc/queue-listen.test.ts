@@ -1,5 +1,5 @@
 import { beforeEach, expect, test, vi } from 'vitest';
-import type { kvorum } from '../../../protos/gen/queue.js';
+import type * as wire from '../../../protos/gen/queue.ts';
 import {
   DeadlineExceededError,
   InvalidRequestError,
@@ -107,7 +107,7 @@ test('a half-closed client gets the results of its last requests, and still rece
   expect(silent.end?.error).toBeInstanceOf(InvalidRequestError);
 });
 
-test.each<readonly [string, readonly kvorum.queue.v1.IListenRequest[], string]>([
+test.each<readonly [string, readonly wire.IListenRequest[], string]>([
   ['settles before it subscribes', [{ settle: {} }], 'must be subscribe'],
   ['subscribes twice', [{ subscribe: {} }, { subscribe: {} }], 'one subscribe'],
   ['sends an empty request', [{}], 'neither subscribe'],

@@ -1,12 +1,11 @@
 /** The unary calls of the Queue service. */
 import { beforeEach, expect, test } from 'vitest';
 import { asMonotonicMs } from '../../../base/brand.ts';
-import { kvorum } from '../../../protos/gen/queue.js';
+import * as wire from '../../../protos/gen/queue.ts';
 import { defaultAccess } from '../../../service/admin/access.ts';
 import { PermissionDeniedError } from '../../../api/errors.ts';
 import { QueueNode } from '../../support/rpc/queue-node.ts';
 
-const wire = kvorum.queue.v1;
 let node: QueueNode;
 beforeEach(async () => {
   node = await QueueNode.start();
@@ -16,19 +15,19 @@ const deadline = () => asMonotonicMs(node.kv.clock.monotonic() + 1000);
 const textOf = ({ payload }: { readonly payload?: Uint8Array | null }): string =>
   Buffer.from(payload ?? []).toString();
 
-async function peek(request: kvorum.queue.v1.IPeekRequest): Promise<kvorum.queue.v1.PeekResponse> {
+async function peek(request: wire.IPeekRequest): Promise<wire.PeekResponse> {
   const bytes = wire.PeekRequest.encode(request).finish();
   const response = await node.kv.run(node.service.peek(bytes, deadline(), defaultAccess));
   return wire.PeekResponse.decode(response);
 }
 
-async function stats(): Promise<readonly kvorum.queue.v1.IQueueStats[]> {
+async function stats(): Promise<readonly wire.IQueueStats[]> {
   const bytes = wire.StatsRequest.encode({}).finish();
   const response = await node.kv.run(node.service.stats(bytes, deadline(), defaultAccess));
   return wire.StatsResponse.decode(response).queues;
 }
 
-async function deadLetters(after = 0): Promise<kvorum.queue.v1.ListDeadLettersResponse> {
+async function deadLetters(after = 0): Promise<wire.ListDeadLettersResponse> {
   const bytes = wire.ListDeadLettersRequest.encode({ after, limit: 2 }).finish();
   const response = await node.kv.run(
     node.service.listDeadLetters(bytes, deadline(), defaultAccess),

@@ -1,12 +1,12 @@
 /** Unit tests. `server.test.ts` and `ecosystem.test.ts` use stock clients. */
 import descriptor from 'protobufjs/ext/descriptor/index.js';
 import { expect, test } from 'vitest';
-import { grpc } from '../../../protos/gen/reflection.js';
+import * as wire from '../../../protos/gen/reflection.ts';
 import { reflectionHandlers } from '../../../rpc/grpc/reflection-service.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { recordingCall } from '../../support/rpc/recording-call.ts';
 
-const { Answer, Question } = grpc.reflection.v1;
+const { Answer, Question } = wire;
 
 function send(bytes: Uint8Array): readonly (string | number)[] {
   const [handler] = reflectionHandlers(new ManualClock()).values();
@@ -16,11 +16,11 @@ function send(bytes: Uint8Array): readonly (string | number)[] {
   return recorded;
 }
 
-function ask(question: grpc.reflection.v1.IQuestion): grpc.reflection.v1.Answer {
+function ask(question: wire.IQuestion): wire.Answer {
   return Answer.decode(Buffer.from(String(send(Question.encode(question).finish())[0]), 'hex'));
 }
 
-function fileOf(question: grpc.reflection.v1.IQuestion): Record<string, unknown> {
+function fileOf(question: wire.IQuestion): Record<string, unknown> {
   const [bytes = new Uint8Array()] = ask(question).files?.descriptors ?? [];
   return descriptor.FileDescriptorProto.decode(bytes).toJSON();
 }

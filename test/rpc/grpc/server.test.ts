@@ -5,7 +5,7 @@ import { credentials, loadPackageDefinition, status } from '@grpc/grpc-js';
 import type { ServiceError } from '@grpc/grpc-js';
 import { loadSync, type PackageDefinition } from '@grpc/proto-loader';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { kvorum } from '../../../protos/gen/kv.js';
+import { AtomicRequest, GetRequest, GetResponse, ListRequest } from '../../../protos/gen/kv.ts';
 import { NoLeaderError, StoppingError } from '../../../api/errors.ts';
 import { frameFlag, frameType } from '../../../net/http2/frames.ts';
 import { CatalogAccess } from '../../../service/admin/access.ts';
@@ -25,7 +25,6 @@ import { frame } from '../../net/http2/support.ts';
 import { framed, RawClient, readResponse } from '../../support/rpc/raw-client.ts';
 import { healthy, unreadyFor } from '../../support/sample-health.ts';
 
-const { AtomicRequest, GetRequest, GetResponse, ListRequest } = kvorum.kv.v1;
 const getPath = '/kvorum.kv.v1.KV/Get';
 const atomicPath = '/kvorum.kv.v1.KV/Atomic';
 const setA = framed(AtomicRequest.encode({ mutations: [{ key: keyOf('a'), kind: 2 }] }).finish());

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
-import { kvorum } from '../../../protos/gen/kv.js';
+import { WatchRequest, WatchResponse } from '../../../protos/gen/kv.ts';
 import { LimitExceededError } from '../../../api/errors.ts';
 import { sourceOf } from '../../../service/watch/generator-source.ts';
 import { pullMessages } from '../../../service/watch/pulled-messages.ts';
@@ -8,8 +8,6 @@ import type { WatchedState, WatchPort, WatchParams } from '../../../api/watch.ts
 import { WatchService } from '../../../rpc/grpc/watch-service.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { bytesValue, FakeGateway, keyOf, stamp } from './fake-gateway.ts';
-
-const { WatchRequest, WatchResponse } = kvorum.kv.v1;
 
 /** A service whose watch emits the states at the given indexes, then stays idle. */
 function setUp(...indexes: readonly number[]) {

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { status } from '@grpc/grpc-js';
 import { afterEach, describe, expect, test } from 'vitest';
-import { kvorum } from '../../../protos/gen/kv.js';
+import { WatchRequest, WatchResponse } from '../../../protos/gen/kv.ts';
 import { CatalogAccess } from '../../../service/admin/access.ts';
 import type { CallGuard } from '../../../service/admin/access.ts';
 import { KvorumServer } from '../../../rpc/grpc/server.ts';
@@ -16,7 +16,6 @@ import { systemClock } from '../../support/rpc/peer-nodes.ts';
 import { bytesValue, FakeGateway, keyOf, stamp } from './fake-gateway.ts';
 import { framed, RawClient, readResponse } from '../../support/rpc/raw-client.ts';
 
-const { WatchRequest, WatchResponse } = kvorum.kv.v1;
 const watchPath = '/kvorum.kv.v1.KV/Watch';
 const a = keyOf('a');
 const watchA = framed(WatchRequest.encode({ keys: [a] }).finish());

@@ -5,7 +5,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { peerMethods } from '../../../rpc/peer/channel.ts';
 import type { PeerStream, StreamEnd } from '../../../rpc/peer/channel.ts';
 import { PeerRefusedError, PeerUnreachableError } from '../../../api/peer-errors.ts';
-import { kvorum } from '../../../protos/gen/raft.js';
+import * as wire from '../../../protos/gen/raft.ts';
 import { encodeExchangeHandshake } from '../../../rpc/peer/codec/raft-codec.ts';
 import { withStreamTimeouts } from '../../../rpc/peer/stream-timeouts.ts';
 import {
@@ -21,7 +21,6 @@ import {
 } from '../../support/rpc/peer-nodes.ts';
 import { frame, StepClock, serveTcp } from '../../net/http2/support.ts';
 
-const wire = kvorum.raft.v1;
 const [me, peer] = [nodeId(1), nodeId(2)];
 const toClose: { close(): void }[] = [];
 afterEach(() => {

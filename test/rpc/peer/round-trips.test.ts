@@ -2,14 +2,13 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { PeerProtocolError, PeerRefusedError } from '../../../api/peer-errors.ts';
 import type { KvorumError } from '../../../base/errors.ts';
-import { kvorum } from '../../../protos/gen/raft.js';
+import { ProbeRequest } from '../../../protos/gen/raft.ts';
 import type { Location } from '../../../raft/index.ts';
 import type { DialPeer } from '../../../rpc/peer/channel.ts';
 import { decodeProbe, RoundTrips } from '../../../rpc/peer/round-trips.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { identity, makePeerService, nodeId } from '../../support/rpc/peer-nodes.ts';
 
-const { ProbeRequest } = kvorum.raft.v1;
 const [me, peer] = [nodeId(1), nodeId(2)];
 
 /** Connects this node to the service of `peer`, whose responses take `link.delayMs`. */

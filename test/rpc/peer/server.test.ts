@@ -5,7 +5,7 @@ import { status } from '@grpc/grpc-js';
 import { afterEach, expect, test } from 'vitest';
 import { KvorumError } from '../../../base/errors.ts';
 import type { WriteOutcome } from '../../../base/errors.ts';
-import { kvorum } from '../../../protos/gen/raft.js';
+import * as wire from '../../../protos/gen/raft.ts';
 import {
   PeerProtocolError,
   PeerRefusedError,
@@ -19,7 +19,6 @@ import {
 import { Arrivals, clusterA, envelope, nodeId, startPeer } from '../../support/rpc/peer-nodes.ts';
 import { framed, RawClient, readResponse } from '../../support/rpc/raw-client.ts';
 
-const wire = kvorum.raft.v1;
 const [me, peer] = [nodeId(2), nodeId(1)];
 const paths = {
   hello: '/kvorum.raft.v1.Peer/Hello',

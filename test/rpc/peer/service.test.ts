@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { asTerm, asWallMs } from '../../../base/brand.ts';
 import type { KvorumError } from '../../../base/errors.ts';
-import { kvorum } from '../../../protos/gen/raft.js';
+import * as wire from '../../../protos/gen/raft.ts';
 import type { Envelope, Membership, RaftMessage } from '../../../raft/index.ts';
 import {
   decodeForwardOutcomes,
@@ -36,7 +36,6 @@ import {
   nodeId,
 } from '../../support/rpc/peer-nodes.ts';
 
-const wire = kvorum.raft.v1;
 const [me, peer] = [nodeId(2), nodeId(1)];
 const handshake: Handshake = {
   protocol: 1,

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { NotLeaderError, OutcomeUnknownError } from '../../../api/index.ts';
 import { asLogIndex } from '../../../base/brand.ts';
 import { encodeAtomicRequest } from '../../../client/core/index.ts';
-import { kvorum } from '../../../protos/gen/admin.js';
+import * as wire from '../../../protos/gen/admin.ts';
 import { adminActions } from '../../../rpc/grpc/admin/admin-actions.ts';
 import { CallAudit, CatalogService, ClientServices } from '../../../rpc/index.ts';
 import { CatalogAccess } from '../../../service/index.ts';
@@ -26,7 +26,6 @@ import {
 } from '../../support/rpc/catalog-fixture.ts';
 import { recordingCall } from '../../support/rpc/recording-call.ts';
 
-const wire = kvorum.admin.v1;
 const read = (path: string) => readFileSync(join(import.meta.dirname, '../../..', path), 'utf8');
 const succeed = async () => await Promise.resolve(undefined);
 const headOf = (token: string) => ({ authorization: `Bearer ${token}`, database: undefined });

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
 import { encodeGetRequest } from '../../../client/core/index.ts';
 import { BlobService } from '../../../rpc/grpc/blob-service.ts';
-import { kvorum } from '../../../protos/gen/kv.js';
+import * as wire from '../../../protos/gen/kv.ts';
 import { defaultAccess } from '../../../service/index.ts';
 import type { Command, Mutation } from '../../../storage/index.ts';
 import { encodeDelivery, encodeKey, readMessages, versionstampAt } from '../../../storage/index.ts';
@@ -190,7 +190,7 @@ test('a list that is too long to probe waits for any write to its range', async 
 test('a blob is read without waiting for other keys, and waits for its own', async () => {
   const blobs = new BlobService(holder);
   const open = async () => {
-    const call = kvorum.kv.v1.ReadBlobRequest.encode({ key: key('blob') }).finish();
+    const call = wire.ReadBlobRequest.encode({ key: key('blob') }).finish();
     await blobs.read(call, deadline, defaultAccess).next();
   };
   const blob = holder.append({ kind: 'beginBlob', database: 0 });

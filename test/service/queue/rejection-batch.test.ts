@@ -1,13 +1,12 @@
 /** One log entry writes a bounded amount, however many messages a client or the leader rejects. */
 import { beforeEach, expect, test, vi } from 'vitest';
 import { asLogIndex, asMonotonicMs } from '../../../base/brand.ts';
-import { kvorum } from '../../../protos/gen/queue.js';
+import * as wire from '../../../protos/gen/queue.ts';
 import { defaultAccess } from '../../../service/admin/access.ts';
 import { NoLeaderError, OutcomeUnknownError } from '../../../api/errors.ts';
 import { atomicBytesMax, valueBytesMax } from '../../../api/limits.ts';
 import { QueueNode } from '../../support/rpc/queue-node.ts';
 
-const wire = kvorum.queue.v1;
 const all = { database: 0, start: Buffer.of(0), end: Buffer.of(255) };
 const letterKeys = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j'];
 
@@ -90,7 +89,7 @@ test('dead letters are retried one page at a time', async () => {
     node.service.changeDeadLetters(request, { deadline, isRetry: true }, defaultAccess),
   );
   expect(wire.ChangeDeadLettersResponse.decode(response).count).toBe(20);
-  const peek = async (after: Uint8Array): Promise<readonly kvorum.queue.v1.IMessage[]> => {
+  const peek = async (after: Uint8Array): Promise<readonly wire.IMessage[]> => {
     const peekRequest = wire.PeekRequest.encode({ after }).finish();
     const peeked = await node.kv.run(node.service.peek(peekRequest, deadline, defaultAccess));
     return wire.PeekResponse.decode(peeked).messages;

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { asNodeId, asTerm } from '../../../base/brand.ts';
-import { kvorum } from '../../../protos/gen/storage.js';
+import * as wire from '../../../protos/gen/storage.ts';
 import { CorruptionError } from '../../../storage/errors.ts';
 import {
   decodeCommand,
@@ -11,7 +11,6 @@ import {
 } from '../../../storage/kv/command-codec.ts';
 import type { Command, CommandResult } from '../../../storage/kv/model/command.ts';
 
-const wire = kvorum.storage.v1;
 const key = Uint8Array.of(2, 97, 0);
 
 const WITH_VALUE = ['set', 'setVersionstampedKey', 'min', 'max'] as const;
@@ -167,7 +166,7 @@ describe('a command', () => {
   });
 });
 
-function withMutation(made: kvorum.storage.v1.IMutation): { finish(): Uint8Array } {
+function withMutation(made: wire.IMutation): { finish(): Uint8Array } {
   return wire.Command.encode({ atomic: { mutations: [made] } });
 }
 

@@ -2,7 +2,7 @@
  * Extracts the acknowledged commits from the bytes that a node sends on one connection: HTTP/2 frames, their gRPC
  * messages, and the pipelined responses in those. Shares no code with the client.
  */
-import { kvorum } from '../../../protos/gen/kv.js';
+import * as wire from '../../../protos/gen/kv.ts';
 
 const frameHeadBytes = 9;
 const dataFrame = 0;
@@ -53,7 +53,7 @@ export class AcknowledgementReader {
 /** Returns none for the response to a probe, which only the request's headers would tell apart. */
 function responsesIn(message: Uint8Array) {
   try {
-    return kvorum.kv.v1.PipelineAnswers.decode(message).answers;
+    return wire.PipelineAnswers.decode(message).answers;
   } catch {
     return [];
   }

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { credentials, loadPackageDefinition, Metadata } from '@grpc/grpc-js';
 import type { ServiceError } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
-import { kvorum } from '../../../protos/gen/kv.js';
+import * as wire from '../../../protos/gen/kv.ts';
 
 type ClientValue = { readonly data: Uint8Array; readonly encoding: string };
 export type ClientEntry = {
@@ -235,9 +235,9 @@ function outcomeOf(error: unknown): 'not-applied' | 'unknown' {
   if (details.startsWith('No connection established')) return 'not-applied';
   const bytes = metadata?.get('grpc-status-details-bin')[0];
   if (bytes === undefined || typeof bytes === 'string') return 'unknown';
-  const [any] = kvorum.kv.v1.StatusDetails.decode(bytes).details;
-  const detail = kvorum.kv.v1.ErrorDetail.decode(any?.value ?? new Uint8Array());
-  const isProven = detail.outcome === kvorum.kv.v1.WriteOutcome.WRITE_OUTCOME_NOT_APPLIED;
+  const [any] = wire.StatusDetails.decode(bytes).details;
+  const detail = wire.ErrorDetail.decode(any?.value ?? new Uint8Array());
+  const isProven = detail.outcome === wire.WriteOutcome.WRITE_OUTCOME_NOT_APPLIED;
   return isProven ? 'not-applied' : 'unknown';
 }
 

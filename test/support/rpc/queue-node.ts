@@ -1,6 +1,6 @@
 /** An in-process single-node cluster that serves queues, with test consumers and a manual clock. */
 import { asMonotonicMs } from '../../../base/brand.ts';
-import { kvorum } from '../../../protos/gen/queue.js';
+import * as wire from '../../../protos/gen/queue.ts';
 import { defaultAccess } from '../../../service/admin/access.ts';
 import type { BidiStream, BidiChannel } from '../../../client/core/channel.ts';
 import { QueueClient } from '../../../client/core/queue/queue-client.ts';
@@ -16,7 +16,7 @@ import { atomic } from '../storage/kv-fixture.ts';
 import { startKvNode } from './kv-node.ts';
 import type { KvNode } from './kv-node.ts';
 
-const { ListenRequest, ListenResponse } = kvorum.queue.v1;
+const { ListenRequest, ListenResponse } = wire;
 
 function unexpected(): never {
   throw new Error('unexpected call: this fake only supports listening');
@@ -144,7 +144,7 @@ export class QueueNode {
   }
 
   async listen(
-    subscribe: kvorum.queue.v1.ISubscribe = {},
+    subscribe: wire.ISubscribe = {},
     options: {
       readonly checkAccess?: () => void;
       readonly deadlineMs?: number;
@@ -202,8 +202,8 @@ async function* messagesOf(session: ListenSession): AsyncGenerator<Uint8Array, v
 }
 
 export class TestConsumer {
-  readonly messages: kvorum.queue.v1.IMessage[] = [];
-  readonly settled: kvorum.queue.v1.ISettled[] = [];
+  readonly messages: wire.IMessage[] = [];
+  readonly settled: wire.ISettled[] = [];
   readonly lapsed: string[] = [];
   keepAlives = 0;
   /** How the stream ended; undefined while it is open. */
@@ -230,7 +230,7 @@ export class TestConsumer {
     return this.messages.map(({ payload }) => Buffer.from(payload ?? []).toString());
   }
 
-  send(request: kvorum.queue.v1.IListenRequest): void {
+  send(request: wire.IListenRequest): void {
     void this.#session.take(ListenRequest.encode(request).finish());
   }
 

@@ -1,11 +1,9 @@
 import { expect, test } from 'vitest';
-import { kvorum } from '../../../../protos/gen/admin.js';
+import * as wire from '../../../../protos/gen/admin.ts';
 import type { AdminClient } from '../../../../client/core/admin/admin-client.ts';
 import { CatalogClient } from '../../../../client/core/admin/catalog-client.ts';
 import { KvorumCallError } from '../../../../client/core/errors.ts';
 import { hashOf, tokenIdOf, uuidOf } from '../../../support/rpc/catalog-fixture.ts';
-
-const wire = kvorum.admin.v1;
 
 function failure(
   code: string,

@@ -1,12 +1,11 @@
 import { expect, test } from 'vitest';
-import { kvorum } from '../../../../protos/gen/admin.js';
+import * as wire from '../../../../protos/gen/admin.ts';
 import {
   decodeChangeResponse,
   decodeMembersResponse,
   decodeTransferResponse,
 } from '../../../../client/core/codec/admin-codec.ts';
 
-const wire = kvorum.admin.v1;
 const id = '00000000000000a1';
 const response = { clusterId: 'a'.repeat(32), leaderId: id };
 

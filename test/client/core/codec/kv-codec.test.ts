@@ -1,12 +1,10 @@
 import { expect, test } from 'vitest';
-import { kvorum } from '../../../../protos/gen/kv.js';
+import { AtomicResponse, GetResponse, ListRequest } from '../../../../protos/gen/kv.ts';
 import {
   decodeAtomicResponse,
   decodeGetResponse,
   encodeListRequest,
 } from '../../../../client/core/codec/kv-codec.ts';
-
-const { AtomicResponse, GetResponse, ListRequest } = kvorum.kv.v1;
 
 test('a list request distinguishes an empty prefix from none, and is strong by default', () => {
   const request = ListRequest.decode(encodeListRequest({ prefix: new Uint8Array(0), limit: 3 }));

@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
-import { kvorum } from '../../../../protos/gen/admin.js';
+import { StatusResponse } from '../../../../protos/gen/admin.ts';
 import { decodeStatusResponse } from '../../../../client/core/codec/status-codec.ts';
 
-const { StatusResponse } = kvorum.admin.v1;
 const node = { nodeId: '00000000000000a1', role: 2 };
 
 test('a status without cluster, leader or members decodes', () => {

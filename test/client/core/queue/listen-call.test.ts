@@ -8,11 +8,9 @@ import type {
 } from '../../../../client/core/queue/queue-handlers.ts';
 import { asMonotonicMs } from '../../../../base/brand.ts';
 import type { MonotonicMs } from '../../../../base/brand.ts';
-import { kvorum } from '../../../../protos/gen/queue.js';
+import { ListDeadLettersResponse, ListenResponse } from '../../../../protos/gen/queue.ts';
 import { defaultAccess } from '../../../../service/admin/access.ts';
 import { openChannel, QueueNode } from '../../../support/rpc/queue-node.ts';
-
-const { ListDeadLettersResponse, ListenResponse } = kvorum.queue.v1;
 
 let node: QueueNode;
 beforeEach(async () => {

@@ -1,6 +1,6 @@
 /** Consumer failover over scripted channels. */
 import { expect, test } from 'vitest';
-import { kvorum } from '../../../../protos/gen/queue.js';
+import * as wire from '../../../../protos/gen/queue.ts';
 import { toCallError } from '../../../../client/core/call-failures.ts';
 import type { BidiStream, BidiChannel } from '../../../../client/core/channel.ts';
 import { QueueClient } from '../../../../client/core/queue/queue-client.ts';
@@ -12,7 +12,7 @@ import { ManualClock } from '../../../support/manual-clock.ts';
 import { failure, ScriptedChannel } from '../scripted-channel.ts';
 import type { Step } from '../scripted-channel.ts';
 
-const subscribed = kvorum.queue.v1.ListenResponse.encode({
+const subscribed = wire.ListenResponse.encode({
   subscribed: { leaseMs: 30_000 },
 }).finish();
 
@@ -31,7 +31,7 @@ class ConsumerChannel extends ScriptedChannel implements BidiChannel {
 
 function delivered(number: number): Uint8Array {
   const name = Buffer.of(number);
-  return kvorum.queue.v1.ListenResponse.encode({
+  return wire.ListenResponse.encode({
     delivered: { messages: [{ id: name, delivery: name, attempt: 1 }] },
   }).finish();
 }
@@ -121,7 +121,7 @@ test('a message redelivered while its handler runs is not handled concurrently',
   handlers[0]?.('done');
   await clock.advance(1000);
   expect(handlers).toHaveLength(1);
-  const sent = channels[1]?.sent.map((bytes) => kvorum.queue.v1.ListenRequest.decode(bytes));
+  const sent = channels[1]?.sent.map((bytes) => wire.ListenRequest.decode(bytes));
   // Both deliveries are acknowledged, because only the node knows which one is valid.
   expect(sent?.filter(({ settle }) => settle?.acknowledge?.length === 1)).toHaveLength(2);
   end.abort();
@@ -181,7 +181,7 @@ test('a handler that outlives its node counts toward the limit on the next, and 
   );
   await clock.advance(1000);
   expect(handled).toEqual(['01', '02']);
-  const requested = channels[1]?.sent.map((bytes) => kvorum.queue.v1.ListenRequest.decode(bytes));
+  const requested = channels[1]?.sent.map((bytes) => wire.ListenRequest.decode(bytes));
   expect(requested?.[0]?.subscribe).toMatchObject({ maxInFlight: 3, wanted: 2 });
   expect(requested?.filter(({ want }) => want?.count === 1)).toHaveLength(1);
   end.abort();

@@ -1,7 +1,7 @@
 /** The change feed over scripted channels. */
 import { expect, test } from 'vitest';
 import { asLogIndex } from '../../../../base/brand.ts';
-import { kvorum } from '../../../../protos/gen/kv.js';
+import * as wire from '../../../../protos/gen/kv.ts';
 import { encodeChanges, encodeProgress } from '../../../../rpc/codec/changes-codec.ts';
 import { followChanges } from '../../../../client/core/streams/changes.ts';
 import { encodeRecord } from '../../../../storage/kv/model/record.ts';
@@ -54,7 +54,7 @@ function setUp(channels: readonly ScriptedChannel[], since?: number) {
   const requested = () =>
     channels.map(({ requests }) =>
       requests.map((request) => {
-        const { since: from } = kvorum.kv.v1.ChangesRequest.decode(request);
+        const { since: from } = wire.ChangesRequest.decode(request);
         return from.length === 0 ? 'now' : indexOf(from);
       }),
     );

@@ -1,6 +1,6 @@
 /** The watch over scripted channels. */
 import { expect, test } from 'vitest';
-import { kvorum } from '../../../../protos/gen/kv.js';
+import { WatchResponse } from '../../../../protos/gen/kv.ts';
 import { isStateMessage } from '../../../../client/core/codec/kv-codec.ts';
 import { KvorumCallError } from '../../../../client/core/errors.ts';
 import { watchKeys } from '../../../../client/core/streams/watch.ts';
@@ -9,7 +9,6 @@ import { ManualClock } from '../../../support/manual-clock.ts';
 import { keyOf, stamp } from '../../../rpc/grpc/fake-gateway.ts';
 import { endpointsOf, failure, ScriptedChannel } from '../scripted-channel.ts';
 
-const { WatchResponse } = kvorum.kv.v1;
 const [a, b] = [keyOf('a'), keyOf('b')];
 
 function watched(key: Uint8Array, version: number) {

@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import type { Gateway } from '../../../../api/index.ts';
 import { asMonotonicMs } from '../../../../base/brand.ts';
-import { kvorum } from '../../../../protos/gen/backup.js';
+import * as wire from '../../../../protos/gen/backup.ts';
 import { BackupService } from '../../../../rpc/grpc/admin/backup-service.ts';
 import { fullHeader } from '../../../storage/backup/samples.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';

@@ -1,6 +1,6 @@
 /** The service on an in-memory catalog that applies writes immediately. */
 import { beforeEach, expect, test } from 'vitest';
-import { kvorum } from '../../../../protos/gen/admin.js';
+import * as wire from '../../../../protos/gen/admin.ts';
 import { defaultDatabaseId } from '../../../../storage/kv/model/database-id.ts';
 import { CatalogService } from '../../../../rpc/grpc/admin/catalog-service.ts';
 import {
@@ -24,7 +24,6 @@ import { ManualClock } from '../../../support/manual-clock.ts';
 import { seededRandom } from '../../../support/seeded-random.ts';
 import { FakeGateway } from '../fake-gateway.ts';
 
-const wire = kvorum.admin.v1;
 const deadline = asMonotonicMs(1000);
 let fixture = new CatalogFixture();
 let gateway = new FakeGateway();
@@ -55,14 +54,14 @@ async function drop(databaseId: string): Promise<void> {
   await service.dropDatabase(wire.DropDatabaseRequest.encode({ databaseId }).finish(), deadline);
 }
 
-async function list(after = ''): Promise<kvorum.admin.v1.ListDatabasesResponse> {
+async function list(after = ''): Promise<wire.ListDatabasesResponse> {
   const request = wire.ListDatabasesRequest.encode({ after }).finish();
   return wire.ListDatabasesResponse.decode(await service.listDatabases(request, deadline));
 }
 
 async function makeToken(
   n: number,
-  parts: Partial<kvorum.admin.v1.ICreateTokenRequest> = {},
+  parts: Partial<wire.ICreateTokenRequest> = {},
 ): Promise<string> {
   const sha256 = Buffer.from(hashOf(String(n)), 'hex');
   const request = { tokenId: tokenIdOf(n), sha256, kind: 2, label: `label ${n}`, ...parts };
@@ -78,7 +77,7 @@ async function revoke(n: number): Promise<void> {
   await service.revokeToken(request, deadline);
 }
 
-async function tokens(after = ''): Promise<kvorum.admin.v1.ListTokensResponse> {
+async function tokens(after = ''): Promise<wire.ListTokensResponse> {
   const request = wire.ListTokensRequest.encode({ after }).finish();
   return wire.ListTokensResponse.decode(await service.listTokens(request, deadline));
 }

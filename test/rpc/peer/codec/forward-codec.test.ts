@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { asTerm } from '../../../../base/brand.ts';
-import { kvorum } from '../../../../protos/gen/raft.js';
+import * as wire from '../../../../protos/gen/raft.ts';
 import {
   decodeForward,
   decodeForwardOutcomes,
@@ -14,7 +14,6 @@ import { clusterA, nodeId } from '../../../support/rpc/peer-nodes.ts';
 import { seededRandom } from '../../../support/seeded-random.ts';
 import { thrownBy } from '../../../support/thrown-by.ts';
 
-const wire = kvorum.raft.v1;
 const tooLarge = Buffer.from([0x08, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f]);
 
 test('a handshake round-trips', () => {

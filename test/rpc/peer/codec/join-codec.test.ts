@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { asLogIndex } from '../../../../base/brand.ts';
-import { kvorum } from '../../../../protos/gen/raft.js';
+import * as wire from '../../../../protos/gen/raft.ts';
 import {
   decodeJoinResponse,
   decodeJoinRequest,
@@ -10,8 +10,6 @@ import {
 import { clusterA, membershipCodec, nodeId } from '../../../support/rpc/peer-nodes.ts';
 import { snapshotMeta } from '../../../support/raft/snapshot-fixtures.ts';
 import type { JoinResult, JoinRequest } from '../../../../api/peer.ts';
-
-const wire = kvorum.raft.v1;
 
 const request: JoinRequest = {
   name: 'n4',

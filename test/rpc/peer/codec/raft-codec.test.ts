@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { asLogIndex, asTerm, asWallMs } from '../../../../base/brand.ts';
 import { InvariantError } from '../../../../base/invariant.ts';
-import { kvorum } from '../../../../protos/gen/raft.js';
+import * as wire from '../../../../protos/gen/raft.ts';
 import type { Envelope, RaftMessage } from '../../../../raft/core/message.ts';
 import { PeerProtocolError } from '../../../../api/peer-errors.ts';
 import {
@@ -14,7 +14,7 @@ import { clusterA, nodeId } from '../../../support/rpc/peer-nodes.ts';
 import { thrownBy } from '../../../support/thrown-by.ts';
 
 const route = { from: nodeId(1), to: nodeId(2) };
-const normal = kvorum.raft.v1.EntryKind.ENTRY_KIND_NORMAL;
+const normal = wire.EntryKind.ENTRY_KIND_NORMAL;
 const topTerm = asTerm(Number.MAX_SAFE_INTEGER);
 
 const count = fc.maxSafeNat();
@@ -122,8 +122,8 @@ function wrap(message: RaftMessage): Envelope {
   return { ...route, term: topTerm, message, timeoutMs: 700 };
 }
 
-function appendOnWire(entries: kvorum.raft.v1.IEntry[], rest: kvorum.raft.v1.IAppend = {}) {
-  return kvorum.raft.v1.ExchangeRequest.encode({
+function appendOnWire(entries: wire.IEntry[], rest: wire.IAppend = {}) {
+  return wire.ExchangeRequest.encode({
     messages: { messages: [{ term: 5, append: { prevIndex: 7, prevTerm: 4, entries, ...rest } }] },
   }).finish();
 }
@@ -142,11 +142,11 @@ describe('messages', () => {
     });
   }
 
-  test.each<kvorum.raft.v1.IRaftMessage>([
+  test.each<wire.IRaftMessage>([
     { term: 5, heartbeat: { commitIndex: 1, round: 1, leaseHeld: true } },
     { term: 5, heartbeatResponse: { round: 1, stamp: 1, appliedIndex: 1 } },
   ])('clock fields that an older peer omits decode as undefined: %j', (message) => {
-    const bytes = kvorum.raft.v1.ExchangeRequest.encode({ messages: { messages: [message] } });
+    const bytes = wire.ExchangeRequest.encode({ messages: { messages: [message] } });
     const content = JSON.stringify(decodeExchange(bytes.finish(), route));
     expect(content).toContain('"round":1');
     expect(content).not.toMatch(/clockSkewMs|wall/);

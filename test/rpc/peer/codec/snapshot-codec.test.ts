@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { asLogIndex, asTerm } from '../../../../base/brand.ts';
-import { kvorum } from '../../../../protos/gen/raft.js';
+import * as wire from '../../../../protos/gen/raft.ts';
 import { PeerProtocolError } from '../../../../api/peer-errors.ts';
 import {
   decodeSnapshotRequest,
@@ -15,7 +15,6 @@ import type {
 import { clusterA, membershipCodec, nodeId } from '../../../support/rpc/peer-nodes.ts';
 import { snapshotMeta } from '../../../support/raft/snapshot-fixtures.ts';
 
-const wire = kvorum.raft.v1;
 const meta = snapshotMeta(70);
 
 const requests: readonly SnapshotRequest[] = [

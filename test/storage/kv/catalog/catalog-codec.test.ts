@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { asNodeId, asTerm } from '../../../../base/brand.ts';
-import { kvorum } from '../../../../protos/gen/storage.js';
+import * as wire from '../../../../protos/gen/storage.ts';
 import { CorruptionError } from '../../../../storage/errors.ts';
 import { isUuid } from '../../../../storage/kv/catalog/catalog-codec.ts';
 import {
@@ -11,7 +11,6 @@ import {
 } from '../../../../storage/kv/command-codec.ts';
 import type { Command, CommandResult } from '../../../../storage/kv/model/command.ts';
 
-const wire = kvorum.storage.v1;
 const uuid = '01234567-89ab-4cde-8f01-23456789abcd';
 const id = '0123456789abcdef';
 const hash = 'ab'.repeat(32);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { asTerm } from '../../../../base/brand.ts';
-import { kvorum } from '../../../../protos/gen/storage.js';
+import * as wire from '../../../../protos/gen/storage.ts';
 import { CorruptionError } from '../../../../storage/errors.ts';
 import {
   decodeCommand,
@@ -53,7 +53,7 @@ test.each<CommandResult>([
 });
 
 test('a legacy enqueue stays distinct from a current one', () => {
-  const { Command: Wire } = kvorum.storage.v1;
+  const { Command: Wire } = wire;
   const old = Wire.decode(encodeCommand({ ...atomic({}), enqueues: [enqueue] }));
   const today = Wire.decode(
     encodeCommand({ ...atomic({}), enqueues: [{ ...enqueue, delayMs: 0 }] }),
@@ -63,6 +63,6 @@ test('a legacy enqueue stays distinct from a current one', () => {
 });
 
 test('an invalid queue name is rejected', () => {
-  const bytes = kvorum.storage.v1.Command.encode({ changeDeadLetters: { topic: 'a b' } }).finish();
+  const bytes = wire.Command.encode({ changeDeadLetters: { topic: 'a b' } }).finish();
   expect(() => decodeCommand(bytes)).toThrow(CorruptionError);
 });

@@ -2,19 +2,7 @@
 import { loadSync } from '@grpc/proto-loader';
 import descriptor from 'protobufjs/ext/descriptor/index.js';
 
-export const descriptionTypes = `/** The public proto files. None imports another. */
-export const describedFiles: readonly {
-  readonly name: string;
-  /** A google.protobuf.FileDescriptorProto, in base64. */
-  readonly descriptor: string;
-  /** Full names. */
-  readonly services: readonly string[];
-  /** Full names of services, methods, messages, fields, enums and their values. */
-  readonly symbols: readonly string[];
-}[];
-`;
-
-/** Returns the source of the generated module. */
+/** Returns a module with the FileDescriptorProto of each file, and its full names. No file may import another. */
 export function describeProtos(paths) {
   const files = paths.map((path) => {
     const definitions = Object.values(loadSync(path, { keepCase: true }));

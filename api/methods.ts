@@ -1,0 +1,115 @@
+/**
+ * Every method that clients call. The schema gives its path and messages, and this table the rest; a method without a
+ * row does not compile. Servers and clients both read it.
+ */
+import type { Codec } from '../protos/codec.ts';
+import { Admin } from '../protos/gen/admin.ts';
+import { Backup } from '../protos/gen/backup.ts';
+import { KV } from '../protos/gen/kv.ts';
+import { Queue } from '../protos/gen/queue.ts';
+
+type Policy = {
+  /**
+   * - `read`, `write`: a token of the database, which for `write` is not read-only.
+   * - `status`: an admin token, if the node knows of any. Needs no leader.
+   * - `admin`: an admin token.
+   * - `currentAdmin`: an admin token, checked after a read barrier, so that a revoked one cannot create new ones.
+   */
+  readonly access: 'none' | 'read' | 'write' | 'status' | 'admin' | 'currentAdmin';
+  /**
+   * After which transient failures a client may send the request again: any for a `read`; also after an unknown outcome
+   * if it is `idempotent`; and for a `write`, only if it is known not to be applied.
+   */
+  readonly retry: 'read' | 'idempotent' | 'write';
+  /** The `operation` label of the request metrics. */
+  readonly metric: string | undefined;
+  /** The action in the audit log. */
+  readonly audit?: string;
+};
+
+export type Method<Request = never, Response = unknown> = Policy & {
+  readonly path: string;
+  readonly request: Codec<unknown, Request>;
+  readonly response: Codec<Response, never>;
+};
+
+function withPolicies<
+  Service extends Record<string, object>,
+  const Policies extends Record<keyof Service, Policy>,
+>(
+  service: Service,
+  policies: Policies,
+): { [Name in keyof Service]: Service[Name] & Policies[Name] };
+function withPolicies(service: Record<string, object>, policies: Record<string, Policy>): object {
+  return Object.fromEntries(
+    Object.entries(service).map(([name, method]) => [name, { ...method, ...policies[name] }]),
+  );
+}
+
+export const kvMethods = /* @__PURE__ */ withPolicies(KV, {
+  Get: { access: 'read', retry: 'read', metric: 'get' },
+  List: { access: 'read', retry: 'read', metric: 'list' },
+  Watch: { access: 'read', retry: 'read', metric: 'watch' },
+  Changes: { access: 'read', retry: 'read', metric: 'changes' },
+  Atomic: { access: 'write', retry: 'write', metric: 'atomic' },
+  OpenSession: { access: 'write', retry: 'idempotent', metric: 'session' },
+  CloseSession: { access: 'write', retry: 'idempotent', metric: 'session' },
+  // Each request in it is authorized and counted as a Get or an Atomic.
+  Pipeline: { access: 'none', retry: 'write', metric: undefined },
+  Identify: { access: 'none', retry: 'read', metric: undefined },
+  Probe: { access: 'read', retry: 'read', metric: 'status' },
+  BeginBlob: { access: 'write', retry: 'idempotent', metric: 'blob_write' },
+  WriteBlob: { access: 'write', retry: 'idempotent', metric: 'blob_write' },
+  AbortBlob: { access: 'write', retry: 'idempotent', metric: 'blob_write' },
+  ReadBlob: { access: 'read', retry: 'read', metric: 'blob_read' },
+});
+
+export const queueMethods = /* @__PURE__ */ withPolicies(Queue, {
+  Listen: { access: 'write', retry: 'idempotent', metric: 'queue_listen' },
+  Poll: { access: 'write', retry: 'idempotent', metric: 'queue_poll' },
+  Settle: { access: 'write', retry: 'idempotent', metric: 'queue_write' },
+  Extend: { access: 'write', retry: 'idempotent', metric: 'queue_write' },
+  Peek: { access: 'read', retry: 'read', metric: 'queue_read' },
+  Stats: { access: 'read', retry: 'read', metric: 'queue_read' },
+  ListDeadLetters: { access: 'read', retry: 'read', metric: 'queue_read' },
+  RetryDeadLetters: {
+    access: 'write',
+    retry: 'write',
+    metric: 'queue_write',
+    audit: 'deadLetters.retry',
+  },
+  PurgeDeadLetters: {
+    access: 'write',
+    retry: 'write',
+    metric: 'queue_write',
+    audit: 'deadLetters.purge',
+  },
+});
+
+const cluster = { access: 'admin', retry: 'write', metric: 'admin' } as const;
+const catalog = { access: 'currentAdmin', retry: 'idempotent', metric: 'admin' } as const;
+
+export const adminMethods = /* @__PURE__ */ withPolicies(Admin, {
+  Status: { access: 'status', retry: 'read', metric: 'status' },
+  Members: { ...cluster, retry: 'read' },
+  ChangeMembership: { ...cluster, audit: 'member.change' },
+  TransferLeadership: { ...cluster, audit: 'leader.transfer' },
+  SetPlacement: { ...cluster, audit: 'placement.set' },
+  Compact: { ...cluster, audit: 'node.compact' },
+  Scrub: { ...cluster, audit: 'node.scrub' },
+  ProbeBackupTarget: { ...catalog, audit: 'backup.probe' },
+  StartBackup: { ...catalog, audit: 'backup.start' },
+  StopBackup: { ...catalog, audit: 'backup.stop' },
+  CreateDatabase: { ...catalog, audit: 'database.create' },
+  DropDatabase: { ...catalog, audit: 'database.drop' },
+  LoadDatabase: { ...catalog, audit: 'database.restore' },
+  ReplaceDatabase: { ...catalog, audit: 'database.replace' },
+  ListDatabases: catalog,
+  CreateToken: { ...catalog, audit: 'token.create' },
+  RevokeToken: { ...catalog, audit: 'token.revoke' },
+  ListTokens: catalog,
+});
+
+export const backupMethods = /* @__PURE__ */ withPolicies(Backup, {
+  Save: { access: 'admin', retry: 'read', metric: 'backup', audit: 'backup.save' },
+});
