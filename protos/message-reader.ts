@@ -13,6 +13,7 @@ export class MessageReader {
   /** Looking this up for each field would cost more than the rest of decoding a set. */
   readonly #memory: ArrayBufferLike;
   readonly #offset: number;
+  readonly #View: typeof ByteView;
   #at = 0;
   /** The end of the innermost open message. */
   #end: number;
@@ -24,6 +25,7 @@ export class MessageReader {
     this.#bytes = bytes;
     this.#memory = bytes.buffer;
     this.#offset = bytes.byteOffset;
+    this.#View = bytes instanceof ByteView ? ByteView : Uint8Array;
     this.#end = bytes.length;
   }
 
@@ -69,7 +71,7 @@ export class MessageReader {
   bytes(): Uint8Array {
     const length = this.uint32();
     if (length === 0) return noBytes;
-    return new ByteView(this.#memory, this.#offset + this.#take(length), length);
+    return new this.#View(this.#memory, this.#offset + this.#take(length), length);
   }
 
   string(): string {

@@ -10,6 +10,9 @@ const scalars = {
   bytes: ['Uint8Array', '$.noBytes'],
 };
 
+/** Declaring these `optional` would change their types in the code that users generate. */
+const undeclaredOptionals = new Set(['.kvorum.admin.v1.Member.matchIndex']);
+
 export function moduleOf(schema) {
   const { root, package: name } = protobuf.parse(schema, { alternateCommentMode: true });
   const parts = root.resolveAll().lookup(name).nestedArray;
@@ -38,7 +41,9 @@ const docOf = ({ comment }) => (comment ? `/** ${comment.replaceAll('*/', '* /')
 const isMessage = (field) => field.resolvedType instanceof Type;
 const scalarOf = (field) => (field.resolvedType instanceof Enum ? 'int32' : field.type);
 const isPacked = (field) => field.repeated && scalarOf(field) in types.packed;
-const mayBeAbsent = (field) => !field.repeated && (isMessage(field) || field.partOf !== null);
+const mayBeAbsent = (field) =>
+  !field.repeated &&
+  (isMessage(field) || field.partOf !== null || undeclaredOptionals.has(field.fullName));
 
 function declareService({ name, fullName, methodsArray }) {
   const declareMethod = (method) => `  ${method.name}: {
