@@ -8,7 +8,7 @@ import { UnauthenticatedError } from '../../api/index.ts';
 import { formatGrpcTimeout } from '../../net/index.ts';
 import type { CallEnd, CallHandler, Field, RequestStream } from '../../net/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
-import { encodeFailure } from '../../rpc/codec/index.ts';
+import { encodeFailure } from '../../api/wire/index.ts';
 import type { PooledConnection } from './connection-pool.ts';
 import { frameOf, WebFrames } from './codec/web-frames.ts';
 

@@ -19,7 +19,7 @@ import type {
   PlacementChange,
   RequestTotals,
 } from '../../api/index.ts';
-import { decodeMessage, requireValid } from './wire.ts';
+import { decodeMessage, requireValid } from '../../api/wire/index.ts';
 import {
   InvalidRequestError,
   LimitExceededError,

@@ -8,8 +8,14 @@ import type { ReadConsistency } from '../../api/index.ts';
 import type { BlobPart, BlobPosition, OpenedBlob } from '../../service/index.ts';
 import { requireKeySize } from './mutation-codec.ts';
 import { decodeReadOptions } from './read-options.ts';
-import { countFields, decodeMessage, requireCount, requireValid, requireWithin } from './wire.ts';
-import type { MessageShape } from './wire.ts';
+import {
+  countFields,
+  decodeMessage,
+  requireCount,
+  requireValid,
+  requireWithin,
+} from '../../api/wire/index.ts';
+import type { MessageShape } from '../../api/wire/index.ts';
 
 const { AbortBlobRequest, BeginBlobResponse, WriteBlobRequest } = wire;
 const { ReadBlobRequest, ReadBlobResponse } = wire;

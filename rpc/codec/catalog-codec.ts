@@ -3,7 +3,7 @@ import * as wire from '../../protos/gen/admin.ts';
 import { decodeLoadAction, findLoadProblem, isUuid } from '../../storage/index.ts';
 import type { LoadCommand, Replacement, Token, TokenKind } from '../../storage/index.ts';
 import { decodeAdminMessage } from './admin-codec.ts';
-import { decodeMessage, requireValid } from './wire.ts';
+import { decodeMessage, requireValid } from '../../api/wire/index.ts';
 import { tokenLabelCharactersMax } from '../../api/index.ts';
 import type { TokenRequest } from '../../api/index.ts';
 

@@ -11,8 +11,8 @@ import {
   versionstampWithin,
 } from '../../storage/index.ts';
 import type { ResyncReason, ChangeStreamEvent } from '../../api/index.ts';
-import { countFields, decodeMessage } from './wire.ts';
-import type { MessageShape } from './wire.ts';
+import { countFields, decodeMessage } from '../../api/wire/index.ts';
+import type { MessageShape } from '../../api/wire/index.ts';
 import { InvalidRequestError, versionstampBytes } from '../../api/index.ts';
 import { encodeReadAt, numberByEncoding } from './kv-codec.ts';
 import { decodeRange } from './list-codec.ts';

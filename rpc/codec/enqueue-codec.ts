@@ -4,7 +4,7 @@ import type { WallMs } from '../../base/brand.ts';
 import type * as kvWire from '../../protos/gen/kv.ts';
 import type { Enqueue } from '../../storage/index.ts';
 import { decodeDelivery, isTopic } from '../../storage/index.ts';
-import type { MessageShape } from './wire.ts';
+import type { MessageShape } from '../../api/wire/index.ts';
 import { InvalidRequestError, LimitExceededError, queueLimits } from '../../api/index.ts';
 
 /** Mirrors protos/kv.proto; a test compares them. */

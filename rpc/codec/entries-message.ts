@@ -11,7 +11,13 @@ import {
   writeRecordVersionstamp,
 } from '../../storage/index.ts';
 import { limits } from '../../api/index.ts';
-import { fieldBytes, varintBytes, writeBytes, writeTagged, writeText } from './wire.ts';
+import {
+  fieldBytes,
+  varintBytes,
+  writeBytes,
+  writeTagged,
+  writeText,
+} from '../../api/wire/index.ts';
 
 // Tags: field number << 3 | wire type.
 const responseEntries = 0x0a;

@@ -28,7 +28,7 @@ import {
   requireValueSize,
   requireWrittenKey,
 } from './mutation-codec.ts';
-import type { MessageShape } from './wire.ts';
+import type { MessageShape } from '../../api/wire/index.ts';
 import {
   countFields,
   decodeMessage,
@@ -37,7 +37,7 @@ import {
   requireWithin,
   writeBytes,
   writeTagged,
-} from './wire.ts';
+} from '../../api/wire/index.ts';
 import { decodeReadOptions } from './read-options.ts';
 import { decodeSessionRequest, sessionShape } from './session-codec.ts';
 import type { ReadConsistency } from '../../api/index.ts';

@@ -4,8 +4,8 @@ import * as kvWire from '../../protos/gen/kv.ts';
 import type { Expiry, Mutation, Value, ValueEncoding } from '../../storage/index.ts';
 import { validateKey } from '../../storage/index.ts';
 import { InvalidRequestError, limits } from '../../api/index.ts';
-import type { MessageShape } from './wire.ts';
-import { requireCount, requireValid, requireWithin } from './wire.ts';
+import type { MessageShape } from '../../api/wire/index.ts';
+import { requireCount, requireValid, requireWithin } from '../../api/wire/index.ts';
 
 const { MutationKind, ValueEncoding: wireEncodings } = kvWire;
 

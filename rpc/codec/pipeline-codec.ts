@@ -11,8 +11,8 @@ import {
   varintBytes,
   writeBytes,
   writeTagged,
-} from './wire.ts';
-import type { PipelineFailure } from './status.ts';
+} from '../../api/wire/index.ts';
+import type { PipelineFailure } from '../../api/wire/index.ts';
 
 /** Each behaves like the call of that name, except that `list` returns one page. */
 export type PipelinedMethod = 'get' | 'atomic' | 'list' | 'openSession' | 'closeSession';

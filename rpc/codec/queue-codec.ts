@@ -3,8 +3,8 @@ import { isCount } from '../../base/brand.ts';
 import * as wire from '../../protos/gen/queue.ts';
 import type { Delivery, QueuedMessage } from '../../storage/index.ts';
 import { decodeQueueKey } from '../../storage/index.ts';
-import { countFields, decodeMessage } from './wire.ts';
-import type { MessageShape } from './wire.ts';
+import { countFields, decodeMessage } from '../../api/wire/index.ts';
+import type { MessageShape } from '../../api/wire/index.ts';
 import { requireDeliveries, requireTopic } from './enqueue-codec.ts';
 import { InvalidRequestError, LimitExceededError, queueLimits } from '../../api/index.ts';
 

@@ -1,8 +1,8 @@
 /** The session messages. Checks that need the session's state are made by the state machine; see `toSessionError`. */
 import * as kvWire from '../../protos/gen/kv.ts';
 import type { ClientCommand, SessionRefusal, SessionRequest } from '../../storage/index.ts';
-import { countFields, decodeMessage, requireCount } from './wire.ts';
-import type { MessageShape } from './wire.ts';
+import { countFields, decodeMessage, requireCount } from '../../api/wire/index.ts';
+import type { MessageShape } from '../../api/wire/index.ts';
 import {
   InvalidRequestError,
   SessionExpiredError,

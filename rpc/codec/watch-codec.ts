@@ -2,8 +2,8 @@
 import { asLogIndex } from '../../base/brand.ts';
 import { WatchRequest, WatchResponse } from '../../protos/gen/kv.ts';
 import type { StoredEntry } from '../../storage/index.ts';
-import { countFields, decodeMessage } from './wire.ts';
-import type { MessageShape } from './wire.ts';
+import { countFields, decodeMessage } from '../../api/wire/index.ts';
+import type { MessageShape } from '../../api/wire/index.ts';
 import { LimitExceededError, limits } from '../../api/index.ts';
 import { decodeEach, encodeEntry, encodeReadAt } from './kv-codec.ts';
 import { requireKeySize } from './mutation-codec.ts';

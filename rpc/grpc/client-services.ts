@@ -37,7 +37,7 @@ import { respondToProbe } from './probe-service.ts';
 import type { ListenSession } from './queue-listen.ts';
 import type { QueueService } from './queue-service.ts';
 import { SharedBarrier } from '../../service/index.ts';
-import { describeFailure, encodeFailure, isReportable } from '../codec/status.ts';
+import { describeFailure, encodeFailure, isReportable } from '../../api/wire/index.ts';
 import { RequestMeter, type OperationMeter } from '../request-meter.ts';
 import { writeStream, type StreamedMessage } from './stream-writer.ts';
 import { WatchService, type LongLivedCall } from './watch-service.ts';

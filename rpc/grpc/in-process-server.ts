@@ -16,7 +16,7 @@ import type {
   ServerCall,
 } from '../../net/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
-import { encodeFailure } from '../codec/status.ts';
+import { encodeFailure } from '../../api/wire/index.ts';
 
 /** The unread bytes per call above which its handler waits. */
 const unreadBytesMax = 1024 * 1024;

@@ -36,7 +36,7 @@ import {
   type PipelineNode,
   type UnknownRequest,
 } from '../codec/pipeline-codec.ts';
-import type { PipelineFailure } from '../codec/status.ts';
+import type { PipelineFailure } from '../../api/wire/index.ts';
 import type { OperationMeter } from '../request-meter.ts';
 
 /** Added to each request's size when a slice is measured, since even an empty request takes time. */

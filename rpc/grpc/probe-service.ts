@@ -3,7 +3,7 @@ import { regionOf } from '../../base/region.ts';
 import { ProbeRequest, ProbeResponse } from '../../protos/gen/kv.ts';
 import type { Gateway } from '../../api/index.ts';
 import type { CallAccess } from '../../service/index.ts';
-import { decodeMessage } from '../codec/wire.ts';
+import { decodeMessage } from '../../api/wire/index.ts';
 
 const uint32Max = 2 ** 32 - 1;
 

@@ -2,7 +2,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { ResponseHead, Exchange, ExchangeHead } from '../../net/index.ts';
-import { isReportable } from '../codec/status.ts';
+import { isReportable } from '../../api/wire/index.ts';
 import type {
   HttpAdmission,
   HttpResponse,

@@ -23,7 +23,7 @@ import {
   versionstampBytes,
 } from '../../api/index.ts';
 import type { WireAtomicWrite, WireCheck, WireEnqueue, WireMutation } from './datapath-decoder.ts';
-import { requireValid } from '../codec/wire.ts';
+import { requireValid } from '../../api/wire/index.ts';
 import { decodeAtomicWrite, requireSize } from './datapath-decoder.ts';
 import * as limits from './limits.ts';
 

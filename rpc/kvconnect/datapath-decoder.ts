@@ -3,7 +3,7 @@
  * limited during decoding, so an oversized request allocates little. The callers validate the values.
  */
 import { LimitExceededError, checksMax, mutationsMax } from '../../api/index.ts';
-import { FieldReader } from '../codec/wire.ts';
+import { FieldReader } from '../../api/wire/index.ts';
 import * as limits from './limits.ts';
 
 export type WireCheck = { readonly key: Uint8Array; readonly versionstamp: Uint8Array };

@@ -15,7 +15,7 @@ import {
   writeTagged,
   writeText,
   writeVarint,
-} from '../codec/wire.ts';
+} from '../../api/wire/index.ts';
 
 export type FoundEntry = { readonly key: Uint8Array; readonly entry: StoredEntry };
 

@@ -33,7 +33,7 @@ import type { HttpResponse, HttpRequest } from '../http/http-port.ts';
 import { LocalReads } from '../../service/index.ts';
 import type { Caller } from './callers.ts';
 import type { WireRange } from './datapath-decoder.ts';
-import { requireValid } from '../codec/wire.ts';
+import { requireValid } from '../../api/wire/index.ts';
 import { decodeSnapshotRead, requireSize } from './datapath-decoder.ts';
 import type { FoundEntry } from './datapath-encoder.ts';
 import {

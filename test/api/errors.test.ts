@@ -10,7 +10,7 @@ import type { KvorumError } from '../../base/errors.ts';
 import { KvorumCallError } from '../../client/core/errors.ts';
 import { describeFailure } from '../../cmd/common/errors.ts';
 import { exitCodeOfNode } from '../../cmd/exit-codes.ts';
-import { decodeFailureDetail, encodeFailure } from '../../rpc/codec/status.ts';
+import { decodeFailureDetail, encodeFailure } from '../../api/wire/index.ts';
 import { toErrorResponse } from '../../rpc/kvconnect/failures.ts';
 import { expectGenerated } from '../support/generated-docs.ts';
 

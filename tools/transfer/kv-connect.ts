@@ -1,7 +1,7 @@
 /** Reads the entries of any KV Connect server. The protocol has no snapshots across requests, expiries or queues. */
 import { pause, type Clock } from '../../base/clock.ts';
 import { briefReasonOf } from '../../base/errors.ts';
-import { FieldReader, fieldBytes, writeBytes, writeTagged } from '../../rpc/codec/index.ts';
+import { FieldReader, fieldBytes, writeBytes, writeTagged } from '../../api/wire/index.ts';
 import { requireNoDanglingBlob } from './blobs.ts';
 import { invalidSource, TransferError } from './errors.ts';
 import { encodings, rangeOf, shorten, type Entry, type Notes, type Pages } from './item.ts';

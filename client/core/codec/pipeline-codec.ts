@@ -9,7 +9,7 @@ import {
   writeVarint,
   readDetail,
   type FailureDetail,
-} from '../../../rpc/codec/index.ts';
+} from '../../../api/wire/index.ts';
 
 const servicePath = '/kvorum.kv.v1.KV/';
 export const pipelinePath = `${servicePath}Pipeline`;

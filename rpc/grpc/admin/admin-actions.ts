@@ -18,7 +18,7 @@ import {
   decodeRevokeToken,
 } from '../../codec/catalog-codec.ts';
 import { decodeChangeDeadLetters } from '../../codec/queue-codec.ts';
-import { decodeMessage } from '../../codec/wire.ts';
+import { decodeMessage } from '../../../api/wire/index.ts';
 import { decodeProbe, decodeSetting } from './continuous-backup-service.ts';
 
 type Arguments = Readonly<Record<string, unknown>>;

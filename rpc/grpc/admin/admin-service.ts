@@ -28,7 +28,7 @@ import type {
   ScrubPort,
 } from '../../../api/index.ts';
 import type { CallHead } from '../../../net/index.ts';
-import { countFields, decodeMessage } from '../../codec/wire.ts';
+import { countFields, decodeMessage } from '../../../api/wire/index.ts';
 import { NotLeaderError } from '../../../api/index.ts';
 
 /** Allows for fields that later versions may add. */

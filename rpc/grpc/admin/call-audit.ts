@@ -12,7 +12,7 @@ import type {
 } from '../../../service/index.ts';
 import { decodeKey, defaultDatabaseName, selectorOfRange } from '../../../storage/index.ts';
 import type { CatalogReads, ClientCommand, KeyPart, Mutation } from '../../../storage/index.ts';
-import { decodeFailureDetail } from '../../codec/status.ts';
+import { decodeFailureDetail } from '../../../api/wire/index.ts';
 import { adminActions } from './admin-actions.ts';
 import type { AdminAction } from './admin-actions.ts';
 import { ObservedCall } from '../observed-call.ts';

@@ -7,7 +7,7 @@ import type { MethodHandler } from '../../../net/index.ts';
 import * as wire from '../../../protos/gen/admin.ts';
 import type { BackupSetting } from '../../../storage/index.ts';
 import { decodeAdminMessage } from '../../codec/admin-codec.ts';
-import { requireValid } from '../../codec/wire.ts';
+import { requireValid } from '../../../api/wire/index.ts';
 
 type Handler = (request: Uint8Array, deadline: MonotonicMs) => Promise<Uint8Array>;
 

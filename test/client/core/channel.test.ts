@@ -6,7 +6,7 @@ import { Channel } from '../../../client/core/channel.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import { OutcomeUnknownError } from '../../../api/errors.ts';
 import { grpcCodes } from '../../../base/error-codes.ts';
-import { encodeFailure } from '../../../rpc/codec/status.ts';
+import { encodeFailure } from '../../../api/wire/index.ts';
 import { systemClock } from '../../support/rpc/peer-nodes.ts';
 import { respond, grpcMessage, serveHttp2, serveTcp } from '../../net/http2/support.ts';
 

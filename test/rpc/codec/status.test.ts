@@ -25,7 +25,7 @@ import {
   TransferFailedError,
   WouldLoseQuorumError,
 } from '../../../api/errors.ts';
-import { decodeFailureDetail, encodeFailure } from '../../../rpc/codec/status.ts';
+import { decodeFailureDetail, encodeFailure } from '../../../api/wire/index.ts';
 
 test.each([
   [new InvalidRequestError('x'), 3, 'INVALID_REQUEST', 'not-applied', false],

@@ -11,8 +11,8 @@ import {
   writeTagged,
   writeText,
   writeVarint,
-} from '../../../rpc/codec/wire.ts';
-import type { MessageShape } from '../../../rpc/codec/wire.ts';
+} from '../../../api/wire/index.ts';
+import type { MessageShape } from '../../../api/wire/index.ts';
 import { InvalidRequestError } from '../../../api/errors.ts';
 import { atomicShape, getShape } from '../../../rpc/codec/kv-codec.ts';
 import { blobShapes } from '../../../rpc/codec/blob-codec.ts';

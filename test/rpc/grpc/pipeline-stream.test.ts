@@ -10,7 +10,7 @@ import {
 } from '../../../api/limits.ts';
 import type { UnaryResponse } from '../../../rpc/grpc/kv-service.ts';
 import { PipelineStream } from '../../../rpc/grpc/pipeline-stream.ts';
-import { describeFailure, encodeFailure } from '../../../rpc/codec/status.ts';
+import { describeFailure, encodeFailure } from '../../../api/wire/index.ts';
 import * as wire from '../../../protos/gen/kv.ts';
 import { RequestMeter } from '../../../rpc/request-meter.ts';
 import { ManualClock } from '../../support/manual-clock.ts';

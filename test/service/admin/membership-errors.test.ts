@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
 import { changeFailure, transferFailure } from '../../../service/admin/membership-errors.ts';
-import { isReportable } from '../../../rpc/codec/status.ts';
+import { isReportable } from '../../../api/wire/index.ts';
 import { nodeId } from '../../support/rpc/peer-nodes.ts';
 import { membership } from './fake-admin-node.ts';
 

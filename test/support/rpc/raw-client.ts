@@ -1,8 +1,8 @@
 /** A raw gRPC client over node:http2, for sending requests that a library would not. */
 import { connect } from 'node:http2';
 import type { ClientHttp2Session, ClientHttp2Stream } from 'node:http2';
-import { decodeFailureDetail } from '../../../rpc/codec/status.ts';
-import type { FailureDetail } from '../../../rpc/codec/status.ts';
+import { decodeFailureDetail } from '../../../api/wire/index.ts';
+import type { FailureDetail } from '../../../api/wire/index.ts';
 
 export type RawResponse = {
   /** `grpc-status`; undefined when the stream was reset. */

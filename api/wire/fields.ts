@@ -3,12 +3,8 @@
  * generated code is too slow or too trusting. Malformed input throws `InvalidRequestError`.
  */
 import { isCount } from '../../base/brand.ts';
-import {
-  InvalidRequestError,
-  LimitExceededError,
-  countedRequestBytesMin,
-  fieldsMax,
-} from '../../api/index.ts';
+import { InvalidRequestError, LimitExceededError } from '../errors.ts';
+import { countedRequestBytesMin, fieldsMax } from '../limits.ts';
 import { reasonOf } from '../../base/errors.ts';
 
 // Wire types.
