@@ -1,24 +1,18 @@
 /** Sends, inspects and consumes queue messages. Any node serves these calls, and a consumer fails over to the next. */
-import { pause } from '../../../base/clock.ts';
 import type { Clock } from '../../../base/clock.ts';
 import * as kvWire from '../../../protos/gen/kv.ts';
 import * as wire from '../../../protos/gen/queue.ts';
 import type { AdminClient } from '../admin/admin-client.ts';
-import { backoffMsMax, firstBackoffMs } from '../attempt.ts';
 import { Channel } from '../channel.ts';
 import type { BidiChannel } from '../channel.ts';
 import type { KvorumClientOptions } from '../client.ts';
 import { ClusterPin } from '../cluster-pin.ts';
-import { KvorumCallError } from '../errors.ts';
-import { failureAt, mayResume } from '../streams/resumable-stream.ts';
-import { QueueHandlers } from './queue-handlers.ts';
 import type { ListenOptions } from './queue-handlers.ts';
 import { hexOf, toMessage } from './listen-call.ts';
 import type { Delivered, QueueMessage } from './listen-call.ts';
+import { listenToQueue } from './listen.ts';
 
 const service = '/kvorum.queue.v1.Queue';
-/** A stopping consumer abandons its unsettled messages after this long without a node. */
-const drainMsMax = 5000;
 const pageSize = 1000;
 
 export type SentMessage = {
@@ -173,53 +167,13 @@ export class QueueClient {
     return count;
   }
 
-  /**
-   * Handles messages until `signal` aborts. Then resolves once the running handlers have finished and their messages
-   * are settled; it stops settling after 5 s without a node. Rejects if the request is rejected or no node serves it
-   * for the client's timeout.
-   */
-  async listen(params: ListenOptions): Promise<void> {
-    const { endpoints, timeoutMs } = this.#options;
-    const channels = endpoints.map((endpoint) => this.#openChannel(endpoint));
-    let servedAt = this.#clock.monotonic();
-    let backoffMs = firstBackoffMs;
-    const handlers = new QueueHandlers(params);
-    const isStopping = (): boolean => handlers.signal.aborted;
-    try {
-      for (let turn = 0; !handlers.isDone(); turn += 1) {
-        const channel = channels[turn % channels.length];
-        if (channel === undefined) break;
-        const beganAt = this.#clock.monotonic();
-        let failure: unknown = failureAt(channel, 'ended the stream');
-        try {
-          await handlers.listenAt(channel, {
-            clock: this.#clock,
-            timeoutMs,
-            onServed: () => {
-              servedAt = this.#clock.monotonic();
-              backoffMs = firstBackoffMs;
-            },
-          });
-        } catch (error) {
-          failure = error;
-        }
-        if (handlers.isDone()) break;
-        // As in `resumableStream`: the time spent detecting a silent node does not count.
-        if (servedAt >= beganAt) servedAt = this.#clock.monotonic();
-        const isPermanent = !(failure instanceof KvorumCallError) || !mayResume(failure);
-        const unservedMs = this.#clock.monotonic() - servedAt;
-        if (isPermanent || unservedMs >= (isStopping() ? drainMsMax : timeoutMs)) {
-          // Unsettled messages will be redelivered.
-          if (isStopping()) break;
-          throw failure;
-        }
-        await pause(this.#clock, backoffMs);
-        backoffMs = Math.min(2 * backoffMs, backoffMsMax);
-      }
-    } finally {
-      for (const channel of channels) channel.close();
-      await handlers.end();
-    }
+  /** See `listenToQueue`. */
+  listen(params: ListenOptions): Promise<void> {
+    return listenToQueue(params, {
+      ...this.#options,
+      clock: this.#clock,
+      openChannel: this.#openChannel,
+    });
   }
 
   async #read(method: string, request: Uint8Array): Promise<Uint8Array> {
