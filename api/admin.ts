@@ -1,8 +1,8 @@
 /** Cluster administration: membership changes, leadership transfer and tokens. */
-import type { ClusterId, LogIndex, MonotonicMs, NodeId, Term } from '../base/brand.ts';
-import type { MembershipStatus, MemberStatus } from './gateway.ts';
+import type { LogIndex, MonotonicMs, NodeId } from '../base/brand.ts';
 import type { PlacementChange } from './placement.ts';
 import type { TokenKind } from '../storage/index.ts';
+import type { ClusterMembers } from './status.ts';
 
 /** A member is identified by its name or its id. */
 export type AdminChange =
@@ -39,18 +39,6 @@ export type ChangeResult = {
   readonly nodeId: NodeId;
   /** Why the learner is not promoted yet, such as "is 60 entries behind". Undefined if nothing is pending. */
   readonly waitsFor: string | undefined;
-};
-
-/** The leader's view of its cluster. */
-export type ClusterMembers = {
-  readonly clusterId: ClusterId;
-  readonly leaderId: NodeId;
-  readonly term: Term;
-  readonly lastIndex: LogIndex;
-  readonly membership: MembershipStatus;
-  readonly members: readonly MemberStatus[];
-  /** Removed members, oldest first. Their ids are never reused. */
-  readonly removed: readonly { readonly id: NodeId; readonly name: string }[];
 };
 
 /** A request to create a token. Only its SHA-256 is sent. */

@@ -14,7 +14,6 @@ export type {
   AdminPort,
   ChangeResult,
   ChangeRequest,
-  ClusterMembers,
   CompactionPort,
   CompactionStatus,
   ScrubPort,
@@ -88,15 +87,10 @@ export type {
   HolderPermit,
   KeyReads,
   KvReads,
-  MemberStatus,
-  MembershipStatus,
-  NodeStatus,
-  NodeWarning,
   ReadConsistency,
   PlannedList,
   ReadPermit,
   RequestTimes,
-  MemberRole,
 } from './gateway.ts';
 export { diskStates, impairments, ownImpairment, silentMsMax, unreadyCauses } from './health.ts';
 export type { DiskHealth, Impairment, NodeHealth, QuorumHealth, UnreadyCause } from './health.ts';
@@ -180,6 +174,23 @@ export {
   settlingMax,
   undeliveredKeysMax,
 } from './queue-limits.ts';
+export type {
+  ClusterMembers,
+  MemberRole,
+  MembershipStatus,
+  MemberStatus,
+  NodeStatus,
+  NodeWarning,
+} from './status.ts';
+export {
+  decodeMembersResponse,
+  decodeNodeId,
+  decodeStatusResponse,
+  encodeMembersResponse,
+  encodeStatus,
+  encodeStatusRequest,
+  requireCount,
+} from './status-codec.ts';
 export type { Receiver, Source, WatchPort, WatchParams, WatchedState } from './watch.ts';
 export type {
   ForwardOutcome,

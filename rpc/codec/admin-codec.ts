@@ -2,22 +2,12 @@
 import { asLogIndex, isCount } from '../../base/brand.ts';
 import type { LogIndex, NodeId } from '../../base/brand.ts';
 import * as wire from '../../protos/gen/admin.ts';
-import type { Role as NodeRole } from '../../raft/index.ts';
 import type {
   AdminChange,
-  BackupStatus,
   ChangeResult,
   ChangeRequest,
-  ClusterMembers,
-  MembershipStatus,
-  MemberStatus,
-  NodeDetails,
-  NodeHealth,
-  NodeStatus,
-  MemberRole,
   Placement,
   PlacementChange,
-  RequestTotals,
 } from '../../api/index.ts';
 import { decodeMessage, requireValid } from '../../api/wire/index.ts';
 import {
@@ -33,130 +23,10 @@ import {
 
 type WireChange = wire.IChangeMembershipRequest;
 
-const wireRoles = {
-  follower: wire.Role.ROLE_FOLLOWER,
-  preCandidate: wire.Role.ROLE_PRE_CANDIDATE,
-  candidate: wire.Role.ROLE_CANDIDATE,
-  leader: wire.Role.ROLE_LEADER,
-} as const satisfies Record<NodeRole, number>;
-
-const wireStandings = {
-  voter: wire.Standing.STANDING_VOTER,
-  learner: wire.Standing.STANDING_LEARNER,
-  incoming: wire.Standing.STANDING_INCOMING,
-  outgoing: wire.Standing.STANDING_OUTGOING,
-} as const satisfies Record<MemberRole, number>;
-
 const portMax = 65_535;
-
-export function encodeStatus(status: NodeStatus): Uint8Array {
-  const { role, clusterId, leaderId, members, membership, divergence, clock, ...others } = status;
-  const { diskRoom, backup, details, health, warnings = [], backlogs = [], ...same } = others;
-  return wire.StatusResponse.encode({
-    ...same,
-    clusterId: clusterId ?? '',
-    leaderId: leaderId ?? '',
-    role: wireRoles[role],
-    warnings: [...warnings],
-    backlogs: backlogs.map(({ task, amount, ratio, behindMs }) => ({
-      task,
-      amount: Math.ceil(amount),
-      percent: Math.floor(100 * ratio),
-      behindMs: Math.floor(behindMs),
-    })),
-    members: members.map(encodeMember),
-    divergence: encodeDivergence(divergence),
-    ...(clock.kind !== 'unknown' && { wallClock: encodeClock(clock) }),
-    ...(diskRoom?.freeBytes !== undefined && {
-      diskRoom: { freeBytes: diskRoom.freeBytes, low: diskRoom.isLow },
-    }),
-    ...(membership !== undefined && { membership: encodeMembership(membership) }),
-    ...(backup !== undefined && { backup: encodeBackup(backup) }),
-    ...(details !== undefined && { details: encodeDetails(details) }),
-    ...(health !== undefined && { health: encodeHealth(health) }),
-  }).finish();
-}
-
-function encodeHealth(health: NodeHealth): wire.INodeHealth {
-  const { unready, servesEventual, isLive, lagMs, disk, quorum } = health;
-  return {
-    ...(unready && { unreadyCause: unready.cause, unreadyReason: unready.reason }),
-    servesEventual,
-    live: isLive,
-    ...(lagMs !== undefined && { lagMs }),
-    diskState: disk.state,
-    diskSyncUs: Math.round(disk.syncMs * 1000),
-    diskStalledMs: disk.stalledMs,
-    diskSyncAgeMs: disk.syncAgeMs,
-    ...(quorum && { quorum: { ...quorum, impaired: [...quorum.impaired] } }),
-  };
-}
-
-function encodeDetails(details: NodeDetails): wire.IDetails {
-  const { wallTimeMs, totals, certificates, events, backupSavedAtMs = 0 } = details;
-  return {
-    wallTimeMs,
-    ...(totals && { reads: encodeTotals(totals.reads), writes: encodeTotals(totals.writes) }),
-    certificates: [...certificates],
-    events: [...events],
-    backupSavedAtMs,
-  };
-}
-
-function encodeTotals(totals: RequestTotals): wire.IRequestTotals {
-  const { requests, errors, latencySumMs, latencyBuckets } = totals;
-  return {
-    requests,
-    errors,
-    latencySumUs: Math.round(latencySumMs * 1000),
-    latencyBuckets: latencyBuckets.map(({ upToMs, count }) => ({
-      upToUs: Math.round(upToMs * 1000),
-      count,
-    })),
-  };
-}
-
-function encodeBackup(backup: BackupStatus): wire.IContinuousBackup {
-  const { isEncrypted, restorable, lastFull, problem, gaps, ...same } = backup;
-  return {
-    ...same,
-    encrypted: isEncrypted,
-    recipients: [...(backup.recipients ?? [])],
-    restorable,
-    lastFull,
-    problem: problem?.message ?? '',
-    problemSinceMs: problem?.sinceMs ?? 0,
-    gaps: gaps.map(({ after, until }) => ({ after, until })),
-  };
-}
-
-function encodeDivergence({
-  fence,
-  diverged,
-  ...counts
-}: NodeStatus['divergence']): wire.IDivergence {
-  return { ...counts, diverged: [...diverged], ...(fence !== undefined && { fence }) };
-}
-
-function encodeClock(
-  clock: Exclude<NodeStatus['clock'], { readonly kind: 'unknown' }>,
-): wire.IWallClock {
-  if (clock.kind === 'disputed') return { disputedSpreadMs: clock.spreadMs };
-  return { skewMs: clock.skewMs, off: clock.kind === 'off' };
-}
 
 export function decodeMembersRequest(bytes: Uint8Array): void {
   decodeAdminMessage(bytes, (source) => wire.MembersRequest.decode(source));
-}
-
-export function encodeMembersResponse(result: ClusterMembers): Uint8Array {
-  const { members, membership, removed, ...same } = result;
-  return wire.MembersResponse.encode({
-    ...same,
-    membership: encodeMembership(membership),
-    members: members.map(encodeMember),
-    removed: [...removed],
-  }).finish();
 }
 
 export function decodeChangeRequest(bytes: Uint8Array): ChangeRequest {
@@ -203,7 +73,7 @@ export function encodePlacementResponse(
 ): Uint8Array {
   return wire.SetPlacementResponse.encode({
     membershipIndex,
-    ...(placement && { placement: encodePlacement(placement) }),
+    placement,
   }).finish();
 }
 
@@ -290,45 +160,4 @@ export function decodeAdminMessage<Message>(
     );
   }
   return decodeMessage(bytes, decode);
-}
-
-function encodeMembership(membership: MembershipStatus): wire.IMembershipStatus {
-  const { index, isCommitted, isJoint, transferTarget, placement } = membership;
-  return {
-    index,
-    committed: isCommitted,
-    joint: isJoint,
-    transferTargetId: transferTarget ?? '',
-    ...(placement && { placement: encodePlacement(placement) }),
-  };
-}
-
-function encodePlacement(placement: Placement): wire.IPlacement {
-  const { leaderRegions, readLeaseRegions } = placement;
-  return { leaderRegions: [...leaderRegions], readLeaseRegions: [...readLeaseRegions] };
-}
-
-function encodeMember(member: MemberStatus): wire.IMember {
-  const { id, name, peerAddress, grpcAddress, voter, matchIndex, silentMs, standing } = member;
-  const { learner, staysLearner, replaces, isReceivingSnapshot } = member;
-  const { region, zone, isReplica, holdsReadLease, roundTripMs } = member;
-  return {
-    id,
-    name,
-    peerAddress,
-    grpcAddress,
-    voter,
-    ...(matchIndex !== undefined && { matchIndex }),
-    ...(silentMs !== undefined && { silentMs }),
-    ...(standing !== undefined && { standing: wireStandings[standing] }),
-    ...(learner !== undefined && { learner: { ...learner, obstacle: learner.obstacle ?? '' } }),
-    ...(staysLearner !== undefined && { staysLearner }),
-    ...(replaces !== undefined && { replaces }),
-    ...(isReceivingSnapshot !== undefined && { receivingSnapshot: isReceivingSnapshot }),
-    ...(region !== undefined && { region }),
-    ...(zone !== undefined && { zone }),
-    ...(isReplica !== undefined && { replica: isReplica }),
-    ...(holdsReadLease !== undefined && { holdsReadLease }),
-    ...(roundTripMs !== undefined && { roundTripUs: Math.round(roundTripMs * 1000) }),
-  };
 }

@@ -2,10 +2,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { decodeStatusResponse, encodeStatusRequest } from '../../client/core/codec/status-codec.ts';
 import { AdminClient } from '../../client/core/index.ts';
 import { TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
 import { systemClock } from '../support/rpc/peer-nodes.ts';
+import { decodeStatusResponse, encodeStatusRequest } from '../../api/index.ts';
 
 const eventually = async (what: string, check: () => Promise<unknown>): Promise<void> => {
   await waitFor(what, async () => await check().then(() => true), 60_000, 100);

@@ -10,7 +10,6 @@ import { openKv } from '../../client/index.ts';
 import type { Kv } from '../../client/index.ts';
 import { AdminClient } from '../../client/core/admin/admin-client.ts';
 import { KvorumClient } from '../../client/core/client.ts';
-import type { NodeStatus } from '../../api/gateway.ts';
 import { latestClusterVersion } from '../../storage/index.ts';
 import {
   program as current,
@@ -22,6 +21,7 @@ import type { TestNode } from '../support/cluster/cluster-process.ts';
 import { systemClock as clock } from '../support/rpc/peer-nodes.ts';
 import { loadReleasedBuild } from '../support/cluster/released-build.ts';
 import { adminToken, ReleasedData } from '../support/cluster/released-data.ts';
+import type { NodeStatus } from '../../api/index.ts';
 
 const stepMs = 60_000;
 /** A long election timeout keeps the leader where the test has put it. */

@@ -3,9 +3,8 @@ import { vi } from 'vitest';
 import type { ContinuousBackupClient } from '../../client/core/index.ts';
 import { once } from 'node:events';
 import { asLogIndex } from '../../base/brand.ts';
-import type { ChangeResult, ChangeRequest, ClusterMembers, TokenRequest } from '../../api/admin.ts';
+import type { ChangeResult, ChangeRequest, TokenRequest } from '../../api/admin.ts';
 import type { DatabaseEntry, TokenEntry } from '../../client/core/admin/catalog-client.ts';
-import type { NodeStatus } from '../../api/gateway.ts';
 import type { PlacementRequest } from '../../api/placement.ts';
 import type { AtomicResult } from '../../storage/index.ts';
 import type {
@@ -21,6 +20,7 @@ import type {
   WatchedState,
 } from '../../cmd/common/client-port.ts';
 import { idOf, sampleMembers } from './node-status.ts';
+import type { ClusterMembers, NodeStatus } from '../../api/index.ts';
 
 type AtomicRequest = Parameters<KvClient['atomic']>[0];
 

@@ -1,7 +1,6 @@
 /** Sample node statuses, for tests that override only a few fields. */
 import { asClusterId, asLogIndex, asNodeId, asTerm } from '../../base/brand.ts';
-import type { ClusterMembers } from '../../api/admin.ts';
-import type { NodeStatus } from '../../api/gateway.ts';
+import type { ClusterMembers, NodeStatus } from '../../api/index.ts';
 
 const names = ['n1', 'n2', 'n3'];
 

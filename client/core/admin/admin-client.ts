@@ -20,7 +20,6 @@ import { locateMember } from '../../../net/index.ts';
 import {
   decodeChangeResponse,
   decodeCompactResponse,
-  decodeMembersResponse,
   decodePlacementResponse,
   decodeScrubResponse,
   decodeTransferResponse,
@@ -44,6 +43,7 @@ import type { ChannelOptions } from '../channel.ts';
 import type { KvorumClientDeps, KvorumClientOptions } from '../client.ts';
 import { ClusterPin } from '../cluster-pin.ts';
 import { KvorumCallError } from '../errors.ts';
+import { decodeMembersResponse } from '../../../api/index.ts';
 
 /** These conditions outlast a call, so the caller decides when to retry. */
 const persistentCodes: ReadonlySet<string> = new Set(['LEARNER_BEHIND', 'NODE_UNREACHABLE']);

@@ -6,8 +6,8 @@ import type { LoadCommand, Replacement, TokenKind } from '../../../storage/index
 import type { AdminClient } from './admin-client.ts';
 import { KvorumCallError } from '../errors.ts';
 import { explainOlderNode } from '../older-nodes.ts';
-import { requireCount } from '../codec/status-codec.ts';
 import type { TokenRequest } from '../../../api/index.ts';
+import { requireCount } from '../../../api/index.ts';
 
 const wireKinds = wire.TokenKind;
 const numberByKind = {

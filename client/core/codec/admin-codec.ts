@@ -1,45 +1,20 @@
 /** Encodes Admin membership requests and decodes their responses. Decoders throw on malformed input. */
-import { asClusterId, asLogIndex, asTerm, isClusterId } from '../../../base/brand.ts';
+import { asLogIndex } from '../../../base/brand.ts';
 import type { NodeId } from '../../../base/brand.ts';
 import * as wire from '../../../protos/gen/admin.ts';
 import type {
   AdminChange,
   ChangeResult,
   ChangeRequest,
-  ClusterMembers,
   CompactionStatus,
   PlacementRequest,
   PlacementResult,
   ScrubStatus,
 } from '../../../api/index.ts';
-import {
-  decodeMember,
-  decodeMembership,
-  decodeNodeId,
-  decodePlacement,
-  requireCount,
-} from './status-codec.ts';
+import { decodeNodeId, requireCount } from '../../../api/index.ts';
 
 export function encodeMembersRequest(): Uint8Array {
   return wire.MembersRequest.encode({}).finish();
-}
-
-export function decodeMembersResponse(bytes: Uint8Array): ClusterMembers {
-  const response = wire.MembersResponse.decode(bytes);
-  const { clusterId } = response;
-  if (!isClusterId(clusterId)) throw new Error(`not a cluster id: ${clusterId}`);
-  return {
-    clusterId: asClusterId(clusterId),
-    leaderId: decodeNodeId(response.leaderId),
-    term: asTerm(requireCount(response.term)),
-    lastIndex: asLogIndex(requireCount(response.lastIndex)),
-    membership: decodeMembership(response.membership ?? {}),
-    members: response.members.map(decodeMember),
-    removed: response.removed.map(({ id, name }) => ({
-      id: decodeNodeId(id ?? ''),
-      name: name ?? '',
-    })),
-  };
 }
 
 export function encodeChangeRequest({ change, basedOn, force }: ChangeRequest): Uint8Array {
@@ -69,7 +44,7 @@ export function decodePlacementResponse(bytes: Uint8Array): PlacementResult {
   const { membershipIndex, placement } = wire.SetPlacementResponse.decode(bytes);
   return {
     membershipIndex: asLogIndex(requireCount(membershipIndex)),
-    placement: decodePlacement(placement ?? {}),
+    placement: placement ?? { leaderRegions: [], readLeaseRegions: [] },
   };
 }
 

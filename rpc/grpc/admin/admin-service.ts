@@ -13,9 +13,7 @@ import {
   decodePlacementRequest,
   decodeTransferRequest,
   encodeChangeResponse,
-  encodeMembersResponse,
   encodePlacementResponse,
-  encodeStatus,
   encodeTransferResponse,
 } from '../../codec/admin-codec.ts';
 import type {
@@ -29,7 +27,7 @@ import type {
 } from '../../../api/index.ts';
 import type { CallHead } from '../../../net/index.ts';
 import { countFields, decodeMessage } from '../../../api/wire/index.ts';
-import { NotLeaderError } from '../../../api/index.ts';
+import { encodeMembersResponse, encodeStatus, NotLeaderError } from '../../../api/index.ts';
 
 /** Allows for fields that later versions may add. */
 const fieldsMax = 64;

@@ -1,10 +1,8 @@
 /** Tests `backup start`, `backup stop` and their part of `status` through the command line. */
 import { expect, test } from 'vitest';
-import { BackupTargetError } from '../../../api/index.ts';
+import { decodeStatusResponse, encodeStatus, BackupTargetError } from '../../../api/index.ts';
 import { asLogIndex } from '../../../base/brand.ts';
-import { decodeStatusResponse } from '../../../client/core/codec/status-codec.ts';
 import { runProgram } from '../../../cmd/program.ts';
-import { encodeStatus } from '../../../rpc/codec/admin-codec.ts';
 import { FakeClient } from '../fake-client.ts';
 import { FakeIo } from '../fake-io.ts';
 import { addressOf, idOf, sampleLeader, sampleStatus } from '../node-status.ts';

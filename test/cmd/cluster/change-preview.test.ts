@@ -2,8 +2,9 @@ import { expect, test } from 'vitest';
 import { asNodeId } from '../../../base/brand.ts';
 import { previewChange, previewTransfer } from '../../../cmd/cluster/change-preview.ts';
 import { CommandError } from '../../../cmd/common/errors.ts';
-import type { AdminChange, ClusterMembers } from '../../../api/admin.ts';
+import type { AdminChange } from '../../../api/admin.ts';
 import { idOf, sampleMembers } from '../node-status.ts';
+import type { ClusterMembers } from '../../../api/index.ts';
 
 const three = sampleMembers();
 /** n3 is a learner. */

@@ -3,10 +3,10 @@ import { asLogIndex } from '../../../base/brand.ts';
 import { readGlobalOptions } from '../../../cmd/common/global-options.ts';
 import { showMembers } from '../../../cmd/cluster/members.ts';
 import { Output } from '../../../cmd/common/output.ts';
-import type { ClusterMembers } from '../../../api/admin.ts';
 import { FakeClient } from '../fake-client.ts';
 import { FakeIo } from '../fake-io.ts';
 import { idOf, sampleMembers } from '../node-status.ts';
+import type { ClusterMembers } from '../../../api/index.ts';
 
 async function show(view: ClusterMembers, output: string): Promise<string> {
   const io = new FakeIo();

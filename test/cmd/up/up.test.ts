@@ -22,7 +22,6 @@ import type { NodeProcess } from '../../../cmd/up/supervisor.ts';
 import { up } from '../../../cmd/up/up.ts';
 import type { UpOptions } from '../../../cmd/up/up.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
-import type { NodeStatus } from '../../../api/gateway.ts';
 import { signIn } from '../../tools/console/server/sign-in.ts';
 import { waitFor } from '../../support/cluster/cluster-process.ts';
 import { freeBasePort } from '../../support/free-ports.ts';
@@ -31,6 +30,7 @@ import { FakeIo } from '../fake-io.ts';
 import { sampleStatus } from '../node-status.ts';
 import { FakeLoadClient } from './fake-load-client.ts';
 import { FakeSpawner } from './fake-spawner.ts';
+import type { NodeStatus } from '../../../api/index.ts';
 
 /** A spawner whose fake processes listen and report a status while they run. */
 class ListeningSpawner extends FakeSpawner {

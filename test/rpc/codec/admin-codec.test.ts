@@ -1,20 +1,16 @@
 import { expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
 import * as wire from '../../../protos/gen/admin.ts';
-import {
-  decodeChangeRequest,
-  decodeTransferRequest,
-  encodeStatus,
-} from '../../../rpc/codec/admin-codec.ts';
+import { decodeChangeRequest, decodeTransferRequest } from '../../../rpc/codec/admin-codec.ts';
 import {
   encodeChangeRequest,
   encodeTransferRequest,
 } from '../../../client/core/codec/admin-codec.ts';
-import { decodeStatusResponse } from '../../../client/core/codec/status-codec.ts';
 import { InvalidRequestError } from '../../../api/errors.ts';
-import type { NodeStatus } from '../../../api/gateway.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
 import { sampleStatus } from '../grpc/fake-gateway.ts';
+import { encodeStatus, decodeStatusResponse } from '../../../api/index.ts';
+import type { NodeStatus } from '../../../api/index.ts';
 
 const encode = (request: wire.IChangeMembershipRequest): Uint8Array =>
   wire.ChangeMembershipRequest.encode(request).finish();

@@ -7,13 +7,9 @@ import {
   decodePlacementResponse,
   encodePlacementRequest,
 } from '../../../client/core/codec/admin-codec.ts';
-import { decodeStatusResponse } from '../../../client/core/codec/status-codec.ts';
-import {
-  decodePlacementRequest,
-  encodePlacementResponse,
-  encodeStatus,
-} from '../../../rpc/codec/admin-codec.ts';
+import { decodePlacementRequest, encodePlacementResponse } from '../../../rpc/codec/admin-codec.ts';
 import { sampleStatus } from '../grpc/fake-gateway.ts';
+import { decodeStatusResponse, encodeStatus } from '../../../api/index.ts';
 
 const send = (request: PlacementRequest) => decodePlacementRequest(encodePlacementRequest(request));
 const placement = { leaderRegions: ['us', 'eu'], readLeaseRegions: ['asia'] };

@@ -13,13 +13,8 @@ import type {
 import { textOfBytes } from '../../../storage/kv/model/keyspace.ts';
 import { encodeRecord } from '../../../storage/kv/model/record.ts';
 import { formatVersionstamp } from '../../../storage/kv/model/versionstamp.ts';
-import type {
-  Gateway,
-  KvReads,
-  NodeStatus,
-  ReadPermit,
-  RequestTimes,
-} from '../../../api/gateway.ts';
+import type { Gateway, KvReads, ReadPermit, RequestTimes } from '../../../api/gateway.ts';
+import type { NodeStatus } from '../../../api/index.ts';
 
 export class FakeGateway implements Gateway {
   readonly entries = new Map<string, StoredEntry & { readonly key: Uint8Array }>();

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { asTerm } from '../../../base/brand.ts';
 import { viewCluster } from '../../../tools/doctor/index.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
-import type { NodeStatus } from '../../../api/gateway.ts';
 import { FakeClient } from '../../cmd/fake-client.ts';
 import { addressOf, idOf, sampleLeader, sampleStatus } from '../../cmd/node-status.ts';
+import type { NodeStatus } from '../../../api/index.ts';
 
 function clientOf(statuses: Readonly<Record<string, NodeStatus>>): FakeClient {
   const client = new FakeClient();

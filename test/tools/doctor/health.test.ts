@@ -1,9 +1,13 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { diskStates, impairments, unreadyCauses } from '../../../api/index.ts';
-import { decodeStatusResponse } from '../../../client/core/codec/status-codec.ts';
+import {
+  decodeStatusResponse,
+  encodeStatus,
+  diskStates,
+  impairments,
+  unreadyCauses,
+} from '../../../api/index.ts';
 import { describeHealth, diagnose, stateOf, viewCluster } from '../../../tools/doctor/index.ts';
-import { encodeStatus } from '../../../rpc/codec/admin-codec.ts';
 import { idOf, sampleStatus } from '../../cmd/node-status.ts';
 import { healthy, stalled, unreadyFor, withDisk } from '../../support/sample-health.ts';
 import { SampleCluster } from './sample-cluster.ts';

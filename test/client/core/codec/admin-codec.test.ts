@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import * as wire from '../../../../protos/gen/admin.ts';
 import {
   decodeChangeResponse,
-  decodeMembersResponse,
   decodeTransferResponse,
 } from '../../../../client/core/codec/admin-codec.ts';
+import { decodeMembersResponse } from '../../../../api/index.ts';
 
 const id = '00000000000000a1';
 const response = { clusterId: 'a'.repeat(32), leaderId: id };

@@ -3,19 +3,19 @@ import { asLogIndex, asMonotonicMs, asNodeId } from '../../../../base/brand.ts';
 import { AdminService } from '../../../../rpc/grpc/admin/admin-service.ts';
 import {
   decodeChangeResponse,
-  decodeMembersResponse,
   decodeTransferResponse,
   encodeChangeRequest,
   encodeMembersRequest,
   encodeTransferRequest,
 } from '../../../../client/core/codec/admin-codec.ts';
-import {
-  decodeStatusResponse,
-  encodeStatusRequest,
-} from '../../../../client/core/codec/status-codec.ts';
 import { InvalidRequestError } from '../../../../api/errors.ts';
 import { FakeAdmin, sampleMembers } from '../fake-admin.ts';
 import { FakeGateway, sampleStatus } from '../fake-gateway.ts';
+import {
+  decodeMembersResponse,
+  decodeStatusResponse,
+  encodeStatusRequest,
+} from '../../../../api/index.ts';
 
 const deadline = asMonotonicMs(1);
 const head = { authorization: undefined, database: undefined };

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { StatusResponse } from '../../../../protos/gen/admin.ts';
-import { decodeStatusResponse } from '../../../../client/core/codec/status-codec.ts';
+import { StatusResponse } from '../../protos/gen/admin.ts';
+import { decodeStatusResponse } from '../../api/index.ts';
 
 const node = { nodeId: '00000000000000a1', role: 2 };
 
