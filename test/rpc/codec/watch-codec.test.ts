@@ -92,9 +92,9 @@ test('an unchanged state produces no message', () => {
 
 test("a keep-alive has no state, only the node's staleness, rounded up", () => {
   const { keepAlive, state } = WatchResponse.decode(encodeKeepAlive(12.3));
-  expect([keepAlive?.stalenessMs, state]).toEqual([13, null]);
+  expect([keepAlive?.stalenessMs, state]).toEqual([13, undefined]);
   const unknown = WatchResponse.decode(encodeKeepAlive(undefined));
-  expect(unknown.keepAlive).not.toBeNull();
+  expect(unknown.keepAlive).toBeDefined();
   expect(unknown.keepAlive?.stalenessMs ?? undefined).toBeUndefined();
 });
 

@@ -69,10 +69,14 @@ test('a cursor outlives the key by the grace period, and then fails', async () =
   await store();
   const messages = await read({ key });
   expect(textsOf(messages)).toEqual(['', 'ab', 'cd']);
-  expect(messages).toMatchObject([{ head: { bytes: 4 } }, { head: null }, { cursor: null }]);
-  const cursor = messages[1]?.cursor ?? null;
+  expect(messages).toMatchObject([
+    { head: { bytes: 4 } },
+    { head: undefined },
+    { cursor: undefined },
+  ]);
+  const cursor = messages[1]?.cursor ?? undefined;
   await commit({ kind: 'delete', key });
-  expect(await read({ key })).toMatchObject([{ head: null, cursor: null }]);
+  expect(await read({ key })).toMatchObject([{ head: undefined, cursor: undefined }]);
   await sweepAfter(uploadedBlob.graceMs - 1000);
   expect(textsOf(await read({ cursor }))).toEqual(['cd']);
   await sweepAfter(2000);
@@ -115,7 +119,7 @@ test('a read-only token only reads, and another database sees nothing', async ()
   await expect(begin(readOnly)).rejects.toThrow('read-only');
   await expect(write(blob, 0, 'ab', readOnly)).rejects.toThrow('read-only');
   await expect(abort(blob, readOnly)).rejects.toThrow('read-only');
-  const cursor = (await read({ key }, readOnly))[0]?.cursor ?? null;
+  const cursor = (await read({ key }, readOnly))[0]?.cursor ?? undefined;
   const other = { database: 1, isReadOnly: false };
   await expect(read({ cursor }, other)).rejects.toMatchObject({ code: 'BLOB_GONE' });
   await expect(write(blob, 0, 'ab', other)).rejects.toMatchObject({ code: 'BLOB_GONE' });

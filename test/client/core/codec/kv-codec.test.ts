@@ -9,7 +9,7 @@ import {
 test('a list request distinguishes an empty prefix from none, and is strong by default', () => {
   const request = ListRequest.decode(encodeListRequest({ prefix: new Uint8Array(0), limit: 3 }));
   expect(request.prefix).toHaveLength(0);
-  expect(request).toMatchObject({ start: null, limit: 3, consistency: 1 });
+  expect(request).toMatchObject({ start: undefined, limit: 3, consistency: 1 });
 });
 
 test('a write response without an outcome is rejected', () => {

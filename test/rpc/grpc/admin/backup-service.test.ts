@@ -38,7 +38,7 @@ function setUp() {
     const { call } = recordingCall();
     const sent: number[][] = [];
     vi.spyOn(call, 'tryWrite').mockImplementation((message, onSent) => {
-      sent.push([...kvorum.backup.v1.SaveResponse.decode(message).data]);
+      sent.push([...wire.SaveResponse.decode(message).data]);
       onSent();
       return true;
     });

@@ -58,8 +58,8 @@ test('a legacy enqueue stays distinct from a current one', () => {
   const today = Wire.decode(
     encodeCommand({ ...atomic({}), enqueues: [{ ...enqueue, delayMs: 0 }] }),
   );
-  expect([old.enqueuingAtomic !== null, old.queueAtomic]).toEqual([true, null]);
-  expect([today.enqueuingAtomic, today.queueAtomic !== null]).toEqual([null, true]);
+  expect([old.enqueuingAtomic !== undefined, old.queueAtomic]).toEqual([true, undefined]);
+  expect([today.enqueuingAtomic, today.queueAtomic !== undefined]).toEqual([undefined, true]);
 });
 
 test('an invalid queue name is rejected', () => {
