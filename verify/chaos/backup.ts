@@ -12,13 +12,13 @@ import { openEngines } from '../../node/index.ts';
 import { pick, seededRandom } from '../sim/index.ts';
 import { decodeHistory } from '../sim/linearizability/index.ts';
 import type { Entry } from '../sim/linearizability/index.ts';
-import { decodeRecord, formatVersionstamp, NodeDisk } from '../../storage/index.ts';
+import { decodeRecord, NodeDisk } from '../../storage/index.ts';
 import type { KvStateMachine } from '../../storage/index.ts';
 import { formatCount, summarize } from './checks/format.ts';
 import { WriteHistory } from './checks/restores.ts';
 import type { ChaosCluster } from './cluster/cluster.ts';
 import type { CheckResult, PackedHistory } from './record.ts';
-import { fromStored, fromStoredKey, toStoredKey } from './workload/encoding.ts';
+import { toEntry, toStoredRange } from './workload/encoding.ts';
 import { rangeOf } from './workload/store.ts';
 
 const restoreCount = 100;
@@ -122,23 +122,13 @@ function goalOf(versionstamp: string): {
 }
 
 async function readKeySpaces(machine: KvStateMachine): Promise<Entry[]> {
-  const { start, end } = rangeOf('registers-');
   const view = machine.openView();
-  const scan = view.scan({
-    database: 0,
-    start: toStoredKey(start),
-    end: toStoredKey(end),
-    reverse: false,
-  });
+  const scan = view.scan({ database: 0, ...toStoredRange(rangeOf('registers-')) });
   try {
     const listed = await scan.next({ countMax: Number.MAX_SAFE_INTEGER, bytesMax: Infinity });
-    return listed.map(({ key, record }) => {
+    return listed.flatMap(({ key, record }) => {
       const { value, versionstamp } = decodeRecord(record);
-      return {
-        key: fromStoredKey(Buffer.from(key, 'latin1')),
-        value: fromStored(value),
-        versionstamp: formatVersionstamp(versionstamp),
-      };
+      return toEntry({ key: Buffer.from(key, 'latin1'), value, versionstamp });
     });
   } finally {
     await scan.close();

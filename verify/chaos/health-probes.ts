@@ -1,80 +1,69 @@
 /** Asks for health reports throughout a run, over links without faults, and tests each one for the checker. */
 import { get } from 'node:http';
 import { isVoter } from '../../tools/doctor/index.ts';
-import { poll } from '../../tools/launcher/index.ts';
+import { waitFor } from '../../tools/launcher/index.ts';
 import { HealthReportChecker } from './checks/health-reports.ts';
 import type { ChaosCluster } from './cluster/cluster.ts';
 import { countSpareVoters } from './cluster/quorum.ts';
 import { NodeStore } from './workload/node-store.ts';
-import { repeat } from './workload/pacing.ts';
+import { Loops } from './workload/pacing.ts';
 import { probeKey } from './workload/probes.ts';
 import { callTimeoutMs } from './workload/store.ts';
 
 const pauseMs = 1000;
-const settleMsMax = 30_000;
 const checks = [
   { path: '/readyz', options: {} },
   { path: '/readyz/eventual', options: { consistency: 'eventual' } },
 ] as const;
 
-/** `run` returns whether the source reports full health. */
-type Probe = { readonly source: string; readonly run: () => Promise<boolean> };
-
-export class HealthProbes {
+export class HealthProbes extends Loops {
   readonly checker: HealthReportChecker;
   readonly #cluster: ChaosCluster;
   readonly #now: () => number;
   readonly #stores: NodeStore[] = [];
-  readonly #probes: readonly Probe[];
-  /** The sources that have reported full health since `expectHealthy` was called. */
-  readonly #healthy = new Set<string>();
+  /** By source: whether it has reported full health since `expectHealthy` was called. */
+  readonly #isHealthy = new Map<string, boolean>();
 
   constructor(cluster: ChaosCluster, now: () => number) {
+    super();
     this.checker = new HealthReportChecker(cluster.electionTimeoutMs);
     this.#cluster = cluster;
     this.#now = now;
-    this.#probes = [
-      ...cluster.watcherRoutes.flatMap((route) => this.#readinessProbes(route)),
-      { source: 'the status', run: async () => await this.#probeTolerance() },
-    ];
+    for (const route of cluster.watcherRoutes) this.#probeReadiness(route);
+    this.#start('the status', async () => await this.#probeTolerance());
   }
 
-  async run(signal: AbortSignal): Promise<void> {
-    const loops = this.#probes.map(async ({ source, run }) => {
-      const turn = async (): Promise<void> => {
-        if (await run()) this.#healthy.add(source);
-      };
-      await repeat(turn, { pauseMs, signal });
-    });
-    await Promise.all(loops);
+  override async stop(): Promise<void> {
+    await super.stop();
     for (const store of this.#stores) store.close();
   }
 
-  /** Waits for every source to report full health. Call it during `run`, once the cluster has recovered. */
+  /** Waits for every source to report full health. Call it once the cluster has recovered. */
   async expectHealthy(): Promise<void> {
-    this.#healthy.clear();
-    const findAlarms = (): readonly Probe[] =>
-      this.#probes.filter(({ source }) => !this.#healthy.has(source));
-    await poll(() => findAlarms().length === 0 || undefined, {
-      timeoutMs: settleMsMax,
-      intervalMs: 100,
-    });
-    for (const { source } of findAlarms()) this.checker.onFalseAlarm(source);
+    const sources = this.#isHealthy;
+    for (const source of sources.keys()) sources.set(source, false);
+    const areHealthy = (): true | undefined => [...sources.values()].every(Boolean) || undefined;
+    await waitFor('full health', areHealthy).catch(() => undefined);
+    for (const [source, isHealthy] of sources) if (!isHealthy) this.checker.onFalseAlarm(source);
   }
 
-  #readinessProbes({
-    name,
-    endpoint,
-    httpUrl,
-  }: ChaosCluster['watcherRoutes'][number]): readonly Probe[] {
+  /** `probe` returns whether the source reports full health. */
+  #start(source: string, probe: () => Promise<boolean>): void {
+    this.#isHealthy.set(source, false);
+    this.repeat(async () => {
+      if (await probe()) this.#isHealthy.set(source, true);
+    }, pauseMs);
+  }
+
+  #probeReadiness({ name, endpoint, httpUrl }: ChaosCluster['watcherRoutes'][number]): void {
     const store = new NodeStore(endpoint, this.#cluster.token);
     this.#stores.push(store);
     const { replica } = this.#cluster;
     const isReplica = name === replica?.name;
-    return checks.map(({ path, options }) => {
+    for (const { path, options } of checks) {
       const source = `${path} of ${name}`;
       let lastTerm = 0;
-      const run = async (): Promise<boolean> => {
+      this.#start(source, async () => {
         const isReady = await respondsOk(`${httpUrl}${path}`);
         const at = this.#now();
         const read = isReady ? await store.get([probeKey], options) : undefined;
@@ -86,9 +75,8 @@ export class HealthProbes {
         }
         this.checker.onReadiness(source, at, { isReady, failure, isReplica });
         return isReady;
-      };
-      return { source, run };
-    });
+      });
+    }
   }
 
   async #probeTolerance(): Promise<boolean> {

@@ -4,16 +4,16 @@ import type { ChaosNode } from './cluster/chaos-node.ts';
 import type { ChaosCluster } from './cluster/cluster.ts';
 import type { Interval } from './outages.ts';
 import type { LeaderChange } from './record.ts';
-import { repeat } from './workload/pacing.ts';
+import { Loops } from './workload/pacing.ts';
 
 const leaderPollMs = 250;
 const quorumPollMs = 50;
 
 type MonitorDeps = { readonly now: () => number; readonly onNoQuorum: (now: number) => void };
 
-export class Monitor {
+export class Monitor extends Loops {
   readonly leaders: LeaderChange[] = [];
-  /** Complete once `run` has resolved. */
+  /** Complete once `stop` has resolved. */
   readonly noQuorum: Interval[] = [];
   readonly leases: LeaseSamples = { asked: 0, held: 0 };
   readonly #cluster: ChaosCluster;
@@ -21,19 +21,16 @@ export class Monitor {
   #lostQuorumAt: number | undefined;
 
   constructor(cluster: ChaosCluster, deps: MonitorDeps) {
+    super();
     this.#cluster = cluster;
     this.#deps = deps;
+    // Polls each node separately, so that an unresponsive one does not delay the others' timestamps.
+    for (const node of cluster.nodes) this.repeat(async () => await this.#poll(node), leaderPollMs);
+    this.repeat(() => this.#onQuorum(cluster.hasMajority), quorumPollMs);
   }
 
-  async run(signal: AbortSignal): Promise<void> {
-    await Promise.all([
-      // Polls each node separately, so that an unresponsive one does not delay the others' timestamps.
-      ...this.#cluster.nodes.map(
-        async (node) =>
-          await repeat(async () => await this.#poll(node), { pauseMs: leaderPollMs, signal }),
-      ),
-      repeat(() => this.#onQuorum(this.#cluster.hasMajority), { pauseMs: quorumPollMs, signal }),
-    ]);
+  override async stop(): Promise<void> {
+    await super.stop();
     this.#onQuorum(true);
   }
 

@@ -26,8 +26,8 @@ import type { ChaosRecord, FaultSpan, HealthSample, PackedHistory } from './reco
 import { runSchedule } from './schedule.ts';
 import { watchStalls } from './stalls.ts';
 import type { Stall } from './stalls.ts';
-import { Workload } from './workload/index.ts';
-import { repeat } from './workload/pacing.ts';
+import { startWorkload } from './workload/workload.ts';
+import { Loops } from './workload/pacing.ts';
 
 const flushMs = 250;
 const notableStallMs = 1000;
@@ -117,7 +117,9 @@ class ChaosRun {
         },
       },
     );
-    const watching = new AbortController();
+    const observers: Loops[] = [];
+    const stopObserving = async (): Promise<unknown> =>
+      await Promise.all(observers.splice(0).map(async (each) => await each.stop()));
     try {
       report(`${nodes} nodes are up`);
       const { endpoints, httpUrls, replicaEndpoint } = cluster;
@@ -127,7 +129,8 @@ class ChaosRun {
           : undefined;
       const now = (): number => this.#now();
       const live = new LiveReport(report, this.#stalls);
-      const workload = new Workload({
+      const loadBegan = this.#now();
+      const workload = await startWorkload({
         target: { endpoints, httpUrls, token, replicaEndpoint },
         hasQuorum: () => cluster.hasMajority,
         seed,
@@ -139,20 +142,15 @@ class ChaosRun {
           live.onCall(call);
         },
       });
-      const loadBegan = this.#now();
       const monitor = new Monitor(cluster, { now, onNoQuorum: (at) => live.onNoQuorum(at) });
       const probes = new HealthProbes(cluster, now);
-      const flush = async (): Promise<void> => {
-        const violations = await workload.violations();
-        live.flush(now(), [...violations, ...probes.checker.violations]);
-      };
-      const { signal } = watching;
-      const watched = Promise.all([
-        monitor.run(signal),
-        probes.run(signal),
-        repeat(flush, { pauseMs: flushMs, signal }),
-      ]);
-      signal.addEventListener(
+      const reporting = new Loops();
+      observers.push(monitor, probes, reporting);
+      reporting.repeat(
+        () => live.flush(now(), [...workload.violations(), ...probes.checker.violations]),
+        flushMs,
+      );
+      reporting.signal.addEventListener(
         'abort',
         watchStalls(clock, (ms) => this.#onStall('workload', ms, now())),
       );
@@ -169,8 +167,7 @@ class ChaosRun {
       ]);
       const load = { from: loadBegan, to: this.#now() };
       await workload.stop();
-      watching.abort();
-      await watched;
+      await stopObserving();
       const { noQuorum, leaders, leases } = monitor;
       const stalls = this.#stalls.filter(({ from, to }) => to > load.from && from < load.to);
       report('checking the history');
@@ -210,8 +207,7 @@ class ChaosRun {
         histories: workload.histories,
       };
     } finally {
-      watching.abort();
-      await cluster.close();
+      await Promise.all([stopObserving(), cluster.close()]);
     }
   }
 

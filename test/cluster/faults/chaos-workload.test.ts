@@ -2,7 +2,7 @@
 import { performance } from 'node:perf_hooks';
 import { expect, onTestFailed, test } from 'vitest';
 import type { CallSample } from '../../../verify/chaos/record.ts';
-import { Workload } from '../../../verify/chaos/workload/index.ts';
+import { startWorkload } from '../../../verify/chaos/workload/workload.ts';
 import { waitFor } from '../../support/cluster/cluster-process.ts';
 import { clusterToken as token, startKvCluster } from '../../support/cluster/kv-cluster.ts';
 
@@ -24,7 +24,7 @@ test('a cluster that loses its leader passes every workload check', async () => 
   const samples: CallSample[] = [];
   const beganAt = performance.now();
   const now = (): number => performance.now() - beganAt;
-  const load = new Workload({
+  const load = await startWorkload({
     hasQuorum: () => true,
     target: {
       endpoints: cluster.nodes.map(({ endpoint }) => endpoint),

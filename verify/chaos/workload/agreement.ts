@@ -6,9 +6,9 @@ import { findDifference, checkAgreement } from '../checks/agreement.ts';
 import type { NodeEntries } from '../checks/agreement.ts';
 import { headKey } from '../checks/bulk.ts';
 import type { CheckResult } from '../record.ts';
-import type { NodeStore } from './node-store.ts';
-import { after, listedMax } from './store.ts';
-import type { ReadResult } from './store.ts';
+import type { NodeStore, ReadOptions } from './node-store.ts';
+import { nextStart } from './store.ts';
+import type { Range } from './store.ts';
 
 /** Excludes the bulk data, which is too large for these lists and has its own per-node check. */
 const end = headKey;
@@ -16,61 +16,58 @@ const end = headKey;
 const attemptsMax = 5;
 const attemptPauseMs = 1000;
 
-export type NamedNode = { readonly name: string; readonly store: NodeStore };
-
 /** Throws if a node does not respond. */
-export async function compareNodes(nodes: readonly NamedNode[]): Promise<CheckResult> {
+export async function compareNodes(nodes: readonly NodeStore[]): Promise<CheckResult> {
   const latest = await waitFor('a final write', async () => await writeLast(nodes));
   let entries = 0;
   for (let start: string | undefined = ''; start !== undefined;) {
-    const page = await comparePage(nodes, { start, latest });
-    if (page.difference !== undefined) {
-      return checkAgreement({ nodes: nodes.length, entries, difference: page.difference });
-    }
-    entries += page.entries.length;
-    const last = page.entries.at(-1);
-    start = page.entries.length < listedMax || last === undefined ? undefined : after(last.key);
+    const { page, difference } = await comparePage(nodes, { start, end }, latest);
+    if (difference !== undefined)
+      return checkAgreement({ nodes: nodes.length, entries, difference });
+    entries += page.length;
+    start = nextStart(page);
   }
   return checkAgreement({ nodes: nodes.length, entries, difference: undefined });
 }
 
 /** Commits a marker and returns its versionstamp, which every compared state must include. */
-async function writeLast(nodes: readonly NamedNode[]): Promise<string | undefined> {
+async function writeLast(nodes: readonly NodeStore[]): Promise<string | undefined> {
   const mutations = [{ kind: 'set', key: 'compared', value: 'yes' }] as const;
-  const result = await nodes[0]?.store.atomic({ checks: [], mutations });
+  const result = await nodes[0]?.atomic({ checks: [], mutations });
   return result?.kind === 'committed' ? result.versionstamp : undefined;
 }
 
-type Page = { readonly entries: readonly Entry[]; readonly difference: string | undefined };
-type PageStart = { readonly start: string; readonly latest: string };
-
-async function comparePage(nodes: readonly NamedNode[], from: PageStart): Promise<Page> {
+async function comparePage(
+  nodes: readonly NodeStore[],
+  range: Range,
+  latest: string,
+): Promise<{ readonly page: readonly Entry[]; readonly difference: string | undefined }> {
+  const local = {
+    consistency: 'eventual',
+    atLeastVersionstamp: Buffer.from(latest, 'hex'),
+  } as const;
   for (let attempt = 1; ; attempt += 1) {
-    const page = await readPage(nodes, from);
-    if (page.difference === undefined || attempt === attemptsMax) return page;
+    const lists = [...(await listEach(nodes, range, {})), ...(await listEach(nodes, range, local))];
+    const difference = findDifference(lists);
+    if (difference === undefined || attempt === attemptsMax)
+      return { page: lists[0]?.entries ?? [], difference };
     await pause(attemptPauseMs);
   }
 }
 
-async function readPage(nodes: readonly NamedNode[], { start, latest }: PageStart): Promise<Page> {
-  const range = { start, end };
-  const strong = await readEach(nodes, async ({ store }) => await store.list(range));
-  const entries = strong[0]?.entries ?? [];
-  const local = await readEach(nodes, async ({ store }) => await store.listLocal(range, latest));
-  return { entries, difference: findDifference([...strong, ...local]) };
-}
-
-async function readEach(
-  nodes: readonly NamedNode[],
-  read: (node: NamedNode) => Promise<ReadResult>,
+async function listEach(
+  nodes: readonly NodeStore[],
+  range: Range,
+  options: ReadOptions,
 ): Promise<readonly NodeEntries[]> {
   return await Promise.all(
-    nodes.map(async (node) => {
-      const entries = await waitFor(`a list from ${node.name}`, async () => {
-        const result = await read(node);
+    nodes.map(async (store, at) => {
+      const node = `node ${at + 1}`;
+      const entries = await waitFor(`a list from ${node}`, async () => {
+        const result = await store.list(range, options);
         return result.kind === 'read' ? result.entries : undefined;
       });
-      return { node: node.name, entries };
+      return { node, entries };
     }),
   );
 }

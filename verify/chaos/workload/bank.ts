@@ -1,11 +1,12 @@
 /** The bank workload: clients transfer money between accounts with checked commits, and read all balances. */
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Random } from '../../../base/random.ts';
 import { seededRandom } from '../../sim/index.ts';
 import type { Mutation } from '../../sim/linearizability/index.ts';
 import { BankChecker } from '../checks/bank.ts';
 import type { CheckResult } from '../record.ts';
 import { checkFor, pickTwo } from './key-space.ts';
-import { repeat } from './pacing.ts';
+import { Loops } from './pacing.ts';
 import { listWithRetry, rangeOf } from './store.ts';
 import type { Store } from './store.ts';
 import { pickStore } from './timed-store.ts';
@@ -20,24 +21,18 @@ export const bankTotal = accounts.length * openingBalance;
 const tellers = 3;
 const pauseMs = 20;
 
-export class BankWorkload {
+export class BankWorkload extends Loops {
   readonly #stores: readonly TimedStore[];
   readonly #checker = new BankChecker({ accounts: accounts.length, total: bankTotal });
-  readonly #stopping = new AbortController();
-  readonly #running: Promise<void>;
 
   constructor({ stores, seed }: { readonly stores: readonly TimedStore[]; readonly seed: number }) {
+    super();
     this.#stores = stores;
-    this.#running = this.#run(seed);
+    this.track(this.#run(seed));
   }
 
   get violations(): readonly string[] {
     return this.#checker.violations;
-  }
-
-  async stop(): Promise<void> {
-    this.#stopping.abort();
-    await this.#running;
   }
 
   async check(): Promise<CheckResult> {
@@ -46,21 +41,13 @@ export class BankWorkload {
   }
 
   async #run(seed: number): Promise<void> {
-    const { signal } = this.#stopping;
     const random = seededRandom(seed);
-    const opened = new AbortController();
-    await repeat(
-      async () => {
-        if (await this.#open(pickStore(random, this.#stores))) opened.abort();
-      },
-      { pauseMs, signal: AbortSignal.any([signal, opened.signal]) },
-    );
-    await Promise.all(
-      Array.from({ length: tellers }, async (_, teller) => {
-        const own = seededRandom(seed * 1000 + teller);
-        await repeat(async () => await this.#work(own), { pauseMs, signal });
-      }),
-    );
+    while (!this.signal.aborted && !(await this.#open(pickStore(random, this.#stores))))
+      await pause(pauseMs);
+    for (let teller = 0; teller < tellers; teller += 1) {
+      const own = seededRandom(seed * 1000 + teller);
+      this.repeat(async () => await this.#work(own), pauseMs);
+    }
   }
 
   /** Returns true once the accounts exist. */

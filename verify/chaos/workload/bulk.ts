@@ -7,7 +7,7 @@ import { waitFor } from '../../../tools/launcher/index.ts';
 import type { Entry } from '../../sim/linearizability/index.ts';
 import { BulkPlan, headKey, checkBulk, keysPerWrite } from '../checks/bulk.ts';
 import type { CheckResult } from '../record.ts';
-import { repeat, retryPauseMs } from './pacing.ts';
+import { Loops, retryPauseMs } from './pacing.ts';
 import { keysMax, rangeOf } from './store.ts';
 import type { Range, Store } from './store.ts';
 
@@ -20,11 +20,9 @@ export type BulkStore = Pick<Store, 'get' | 'atomic'> & {
 const cycleMsDefault = 16_000;
 const keysPerGet = keysMax - 1;
 
-export class BulkWorkload {
+export class BulkWorkload extends Loops {
   readonly #nodes: readonly BulkStore[];
   readonly #plan: BulkPlan;
-  readonly #stopping = new AbortController();
-  readonly #running: Promise<unknown>;
   #acknowledged = 0;
   #sent = 0;
   /** The head key's versionstamp after the last acknowledged write. */
@@ -37,33 +35,20 @@ export class BulkWorkload {
   #violation: string | undefined;
 
   constructor(nodes: readonly BulkStore[], dataMiB: number, cycleMs = cycleMsDefault) {
+    super();
     this.#nodes = nodes;
     this.#plan = new BulkPlan(dataMiB);
-    const { signal } = this.#stopping;
     const keyMs = cycleMs / this.#plan.keys.length;
-    const readers = nodes.flatMap((node, at) => {
+    for (const [at, node] of nodes.entries()) {
       let turn = 0;
-      const get = async (): Promise<void> => void (await this.#get(node, at, turn++));
-      const list = async (): Promise<void> => void (await this.#list(node, at, keyMs));
-      return [
-        repeat(get, { pauseMs: keysPerGet * keyMs, signal }),
-        repeat(list, { pauseMs: retryPauseMs, signal }),
-      ];
-    });
-    const write = async (): Promise<void> => await this.#write();
-    this.#running = Promise.all([
-      repeat(write, { pauseMs: keysPerWrite * keyMs, signal }),
-      ...readers,
-    ]);
+      this.repeat(async () => await this.#get(node, at, turn++), keysPerGet * keyMs);
+      this.repeat(async () => await this.#list(node, at, keyMs), retryPauseMs);
+    }
+    this.repeat(async () => await this.#write(), keysPerWrite * keyMs);
   }
 
   get violations(): readonly string[] {
     return this.#violation === undefined ? [] : [this.#violation];
-  }
-
-  async stop(): Promise<void> {
-    this.#stopping.abort();
-    await this.#running;
   }
 
   /** Reads everything once more through each node, then returns the verdict. */
@@ -121,7 +106,7 @@ export class BulkWorkload {
   /** Waits `keyMs` per entry while the workload runs. Returns undefined if the list failed. */
   async #list(node: BulkStore, at: number, keyMs: number): Promise<true | undefined> {
     const { keys } = this.#plan;
-    const { signal } = this.#stopping;
+    const { signal } = this;
     const acknowledged = this.#acknowledged;
     const entries: Entry[] = [];
     try {

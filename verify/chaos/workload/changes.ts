@@ -1,167 +1,180 @@
-/** Writes to a range while readers follow its change feed. Each reader starts on its own node and fails over. */
-import { setTimeout as pause } from 'node:timers/promises';
-import type { Kv, KvChangesEvent } from '../../../client/index.ts';
+/**
+ * Writes to a range while readers follow its change feed. Each reader starts on its own node and fails over. Short-lived
+ * readers resume from old versionstamps, and must receive what the others did.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { Random } from '../../../base/random.ts';
+import type { Kv, KvChange, KvChangesEvent } from '../../../client/index.ts';
 import { waitFor } from '../../../tools/launcher/index.ts';
+import { pick, seededRandom } from '../../sim/index.ts';
 import { checkChanges } from '../checks/changes.ts';
 import type { NumberedWrite, ReceivedChanges } from '../checks/changes.ts';
 import type { CheckResult } from '../record.ts';
-import { resultOf } from './client-store.ts';
-import { repeat, retryPauseMs } from './pacing.ts';
-import { observed } from './timed-store.ts';
+import { commitAndRecord } from './client-store.ts';
+import { Loops } from './pacing.ts';
+import { followStream } from './timed-store.ts';
 import type { CallObserver } from './timed-store.ts';
 
 const range = { start: ['changes/'], end: ['changes0'] };
 const writersMax = 2;
-const keysPerWriter = 20;
 /** Concurrent writes become separate commits within one log entry. */
 const writesAtOnce = 3;
-const pauseMs = 50;
+/** How many writes back a feed may resume, and how many it then reads. */
+const resumedAgeMax = 100_000;
+const resumedWritesMax = 200;
+const stampsPerEntry = 2 ** 16;
 
-/** The stored value: the write's id and start time, from which readers compute delivery latency. */
+/** A write's id and start time, from which readers compute its changes and the delivery latency. */
 type Written = readonly [write: number, at: number];
 
-export class ChangesWorkload {
+type ChangesOptions = {
+  /** Each client gets a reader. */
+  readonly kvs: readonly Kv[];
+  /** Precedes all writes to the range. */
+  readonly since: string;
+  readonly seed: number;
+  /** Between writes. Ten such pauses lie between resumed feeds. */
+  readonly pauseMs?: number;
+};
+
+/** `stop` ends the writers. The readers run until `check`. */
+export class ChangesWorkload extends Loops {
+  readonly resumed = { feeds: 0, gaps: 0 };
   readonly #observer: CallObserver;
-  readonly #writing = new AbortController();
-  readonly #reading = new AbortController();
-  readonly #writers: Promise<unknown>;
+  readonly #reading = new Loops();
   readonly #readers: readonly Reader[];
   readonly #acknowledged: NumberedWrite[] = [];
   readonly #unknown = new Set<number>();
   #nextWrite = 0;
+  #failedResume: CheckResult | undefined;
 
-  /**
-   * Starts one reader per client in `kvs`. `since` is the versionstamp of a commit that precedes all writes to the
-   * range.
-   */
-  constructor(
-    { kvs, since }: { readonly kvs: readonly Kv[]; readonly since: string },
-    observer: CallObserver,
-  ) {
+  constructor({ kvs, since, seed, pauseMs = 50 }: ChangesOptions, observer: CallObserver) {
+    super();
     this.#observer = observer;
-    this.#readers = kvs.map(
-      (kv, number) =>
-        new Reader(
-          { kv, name: `reader ${number + 1}`, since, signal: this.#reading.signal },
-          observer,
-        ),
-    );
-    const { signal } = this.#writing;
-    this.#writers = Promise.all(
-      kvs.slice(0, writersMax).map(async (kv, writer) => {
-        const write = async (): Promise<void> => {
-          await Promise.all(
-            Array.from({ length: writesAtOnce }, async () => await this.#write(kv, writer)),
-          );
-        };
-        await repeat(write, { pauseMs, signal });
-      }),
-    );
-  }
-
-  /** Stops the writers. The readers run until `check`. */
-  async stop(): Promise<void> {
-    this.#writing.abort();
-    await this.#writers;
+    this.#readers = kvs.map((kv, number) => {
+      const reader = new Reader(`reader ${number + 1}`, numberOf(since), Infinity, observer);
+      this.#reading.track(reader.read(kv, this.#reading.signal));
+      return reader;
+    });
+    for (const kv of kvs.slice(0, writersMax)) {
+      const write = async (): Promise<void> => await this.#write(kv);
+      this.repeat(
+        async () => await Promise.all(Array.from({ length: writesAtOnce }, write)),
+        pauseMs,
+      );
+    }
+    const random = seededRandom(seed);
+    this.repeat(async () => await this.#resume(pick(random, kvs), random), 10 * pauseMs);
   }
 
   async check(): Promise<CheckResult> {
-    const latest = this.#acknowledged.reduce((stamp, write) => Math.max(stamp, write.stamp), 0);
-    try {
-      // On a timeout, the checker reports what the slow reader missed.
-      const haveCaughtUp = (): true | undefined =>
-        this.#readers.every(({ position }) => numberOf(position) >= latest) || undefined;
-      await waitFor('the change readers', haveCaughtUp).catch(() => undefined);
-    } finally {
-      this.#reading.abort();
-    }
-    const readers = await Promise.all(this.#readers.map(async (reader) => await reader.ended()));
-    return checkChanges({ acknowledged: this.#acknowledged, unknown: this.#unknown, readers });
+    const [acknowledged, unknown, readers] = [this.#acknowledged, this.#unknown, this.#readers];
+    const latest = acknowledged.reduce((stamp, write) => Math.max(stamp, write.stamp), 0);
+    const haveCaughtUp = (): true | undefined =>
+      readers.every(({ position }) => position >= latest) || undefined;
+    // On a timeout, the checker reports what the slow reader missed.
+    await waitFor('the change readers', haveCaughtUp).catch(() => undefined);
+    await this.#reading.stop();
+    const result = checkChanges({ acknowledged, unknown, readers });
+    if (!result.passed) return result;
+    const text = `${result.text}; ${this.resumed.feeds} feeds resumed from old versionstamps`;
+    return this.#failedResume ?? { ...result, text };
   }
 
-  async #write(kv: Kv, writer: number): Promise<void> {
+  async #write(kv: Kv): Promise<void> {
     const write = this.#nextWrite++;
-    const key = [`changes/${writer}/${write % keysPerWriter}`];
-    const value: Written = [write, this.#observer.now()];
-    // A reader may receive the write before the writer has the response.
-    this.#unknown.add(write);
-    const commit = resultOf(kv.set(key, value));
-    const result = await observed(commit, { kind: 'write', transport: 'client' }, this.#observer);
-    if (result.kind === 'unknown') return;
-    this.#unknown.delete(write);
+    // The feed must leave out this key, and sort the others.
+    const operation = kv.atomic().set(range.end, write);
+    for (const change of changesOf([write, this.#observer.now()]).toReversed()) {
+      if (change.kind === 'set') operation.set(change.key, change.value);
+      else operation.delete(change.key);
+    }
+    const result = await commitAndRecord(operation, 'write', this.#observer);
+    if (result.kind === 'unknown') this.#unknown.add(write);
     if (result.kind !== 'committed') return;
     this.#acknowledged.push({ stamp: numberOf(result.versionstamp), write });
   }
+
+  async #resume(kv: Kv, random: Random): Promise<void> {
+    const { writes, gaps } = pick(random, this.#readers);
+    const recent = writes.slice(-resumedAgeMax);
+    if (recent.length === 0) return;
+    // Some feeds start an entry earlier, where there may be no commit.
+    const since = pick(random, recent).stamp - (random.next() < 0.2 ? stampsPerEntry : 0);
+    const first = writes.findLastIndex(({ stamp }) => stamp <= since) + 1;
+    const acknowledged = writes.slice(first, first + resumedWritesMax);
+    const end = acknowledged.at(-1)?.stamp;
+    if (end === undefined || gaps.some(({ upTo }) => upTo > since)) return;
+    const reader = new Reader(`a feed resumed at ${stampOf(since)}`, since, end, this.#observer);
+    await reader.read(kv, this.signal);
+    if (this.signal.aborted) return;
+    const result = checkChanges({ acknowledged, unknown: new Set(), readers: [reader] });
+    if (!result.passed) this.#failedResume ??= result;
+    this.resumed.feeds += 1;
+    this.resumed.gaps += reader.gaps.length;
+  }
 }
 
-type ReaderOptions = {
-  readonly kv: Kv;
-  readonly name: string;
-  readonly since: string;
-  readonly signal: AbortSignal;
-};
+/** Returns the sets and deletes of a write, in key order. The first one carries `written`. */
+function changesOf(written: Written): readonly KvChange<Written>[] {
+  const random = seededRandom(written[0]);
+  return Array.from({ length: 1 + (written[0] % 5) }, (_, at) => {
+    const key = [`changes/${at}/${Math.floor(random.next() * 10)}`];
+    if (random.next() < 0.8) return { kind: 'set', key, value: written };
+    return { kind: 'deleted', key: at === 0 ? [...key, ...written] : key };
+  });
+}
 
-class Reader {
-  readonly #options: ReaderOptions;
-  readonly #observer: CallObserver;
-  readonly #writes: NumberedWrite[] = [];
-  readonly #gaps: { readonly after: number; readonly upTo: number }[] = [];
-  readonly #anomalies: string[] = [];
-  readonly #running: Promise<void>;
+class Reader implements ReceivedChanges {
+  readonly reader: string;
+  readonly writes: NumberedWrite[] = [];
+  readonly gaps: { readonly after: number; readonly upTo: number }[] = [];
+  readonly anomalies: string[] = [];
   /** The versionstamp up to which the reader has received everything. */
-  position: string;
+  position: number;
+  readonly #end: number;
+  readonly #observer: CallObserver;
 
-  constructor(options: ReaderOptions, observer: CallObserver) {
-    this.#options = options;
+  constructor(name: string, since: number, end: number, observer: CallObserver) {
+    this.reader = name;
+    this.position = since;
+    this.#end = end;
     this.#observer = observer;
-    this.position = options.since;
-    this.#running = this.#run();
   }
 
-  /** Returns what the reader received, once its signal is aborted. */
-  async ended(): Promise<ReceivedChanges> {
-    await this.#running;
-    const { name: reader } = this.#options;
-    return { reader, writes: this.#writes, gaps: this.#gaps, anomalies: this.#anomalies };
-  }
-
-  async #run(): Promise<void> {
-    const { kv, signal } = this.#options;
-    const { now, onCall } = this.#observer;
-    while (!signal.aborted) {
-      const at = now();
-      try {
-        const events = kv.changes<Written>(range, { since: this.position, signal });
-        for await (const event of events) this.#onEvent(event);
-      } catch {
-        // The client fails over by itself, so every node has rejected the call.
-        const failure = { kind: 'watch', transport: 'client', outcome: 'failed' } as const;
-        onCall({ ...failure, at, tookMs: now() - at });
-        await pause(retryPauseMs);
+  async read(kv: Kv, signal: AbortSignal): Promise<void> {
+    const read = async (): Promise<void> => {
+      const since = stampOf(this.position);
+      for await (const event of kv.changes<Written>(range, { since, signal })) {
+        this.#onEvent(event);
+        if (this.position >= this.#end) return;
       }
-    }
+      if (!signal.aborted) this.anomalies.push('ended without an error');
+    };
+    await followStream(read, signal, this.#observer);
   }
 
   #onEvent(event: KvChangesEvent<Written>): void {
     const stamp = numberOf(event.versionstamp);
-    if (event.kind === 'commit') {
-      for (const change of event.changes) {
-        if (change.kind === 'set') this.#onWrite(change.value, stamp);
-        else
-          this.#anomalies.push(
-            `received an unexpected ${change.kind} event for ${change.key.join('/')}`,
-          );
-      }
-    } else if (event.kind === 'resync') {
-      if (event.reason === 'windowPassed') {
-        this.#gaps.push({ after: numberOf(this.position), upTo: stamp });
-      } else this.#anomalies.push(`had to resync: ${event.reason}`);
+    if (event.kind === 'commit') this.#onCommit(event.changes, stamp);
+    else if (event.kind === 'resync') {
+      if (event.reason === 'windowPassed') this.gaps.push({ after: this.position, upTo: stamp });
+      else this.anomalies.push(`had to resync: ${event.reason}`);
     }
-    this.position = event.versionstamp;
+    this.position = stamp;
   }
 
-  #onWrite([write, at]: Written, stamp: number): void {
-    this.#writes.push({ stamp, write });
+  #onCommit(changes: readonly KvChange<Written>[], stamp: number): void {
+    const [first] = changes;
+    const carried = first?.kind === 'set' ? first.value : first?.key.slice(1);
+    const [write, at] = [Number(carried?.[0]), Number(carried?.[1])];
+    if (!isDeepStrictEqual(changes, changesOf([write, at]))) {
+      this.anomalies.push(`received a partial or wrong commit at ${stampOf(stamp)}`);
+      return;
+    }
+    this.writes.push({ stamp, write });
+    // The age of a replayed write is no latency.
+    if (this.#end < Infinity) return;
     const tookMs = this.#observer.now() - at;
     this.#observer.onCall({ at, tookMs, kind: 'watch', transport: 'client', outcome: 'done' });
   }
@@ -169,4 +182,8 @@ class Reader {
 
 function numberOf(versionstamp: string): number {
   return Number.parseInt(versionstamp, 16);
+}
+
+function stampOf(number: number): string {
+  return number.toString(16).padStart(20, '0');
 }

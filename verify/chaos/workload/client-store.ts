@@ -2,8 +2,10 @@
 import { KvorumCallError, KvU64, OutcomeUnknownError } from '../../../client/index.ts';
 import type { AtomicOperation, Kv, KvEntryMaybe } from '../../../client/index.ts';
 import type { Entry, Mutation } from '../../sim/linearizability/index.ts';
-import { listedMax } from './store.ts';
+import { listedMax, tryRead } from './store.ts';
 import type { Range, ReadResult, Store, Write, WriteResult } from './store.ts';
+import { observed } from './timed-store.ts';
+import type { CallObserver } from './timed-store.ts';
 
 export class ClientStore implements Store {
   readonly #kv: Kv;
@@ -13,30 +15,26 @@ export class ClientStore implements Store {
   }
 
   async get(keys: readonly string[]): Promise<ReadResult> {
-    try {
+    return await tryRead(async () => {
       // Uses `get` for a single key, because the client batches it with concurrent reads.
       const entries =
         keys.length === 1
           ? [await this.#kv.get(keys)]
           : await this.#kv.getMany<unknown[]>(keys.map((key) => [key]));
-      return { kind: 'read', entries: entries.flatMap(toEntry) };
-    } catch (error) {
-      return { kind: 'failed', reason: String(error) };
-    }
+      return entries.flatMap(toEntry);
+    });
   }
 
   async list({ start, end, limit = listedMax, reverse = false }: Range): Promise<ReadResult> {
     const entries: Entry[] = [];
-    try {
+    return await tryRead(async () => {
       // A single batch reads a single state.
       const options = { limit, reverse, batchSize: limit };
       for await (const entry of this.#kv.list({ start: [start], end: [end] }, options)) {
         entries.push(...toEntry(entry));
       }
-      return { kind: 'read', entries };
-    } catch (error) {
-      return { kind: 'failed', reason: String(error) };
-    }
+      return entries;
+    });
   }
 
   async atomic({ checks, mutations }: Write): Promise<WriteResult> {
@@ -45,16 +43,22 @@ export class ClientStore implements Store {
       operation.check({ key: [key], versionstamp });
     }
     for (const mutation of mutations) add(operation, mutation);
-    return await resultOf(operation.commit());
+    return await commit(operation);
   }
 }
 
-/** Converts a commit's result or error. Never rejects. */
-export async function resultOf(
-  commit: ReturnType<AtomicOperation['commit']>,
+export async function commitAndRecord(
+  operation: AtomicOperation,
+  kind: 'write' | 'queue',
+  observer: CallObserver,
 ): Promise<WriteResult> {
+  return await observed(commit(operation), { kind, transport: 'client' }, observer);
+}
+
+/** Never rejects. */
+async function commit(operation: AtomicOperation): Promise<WriteResult> {
   try {
-    const result = await commit;
+    const result = await operation.commit();
     if (result.ok) return { kind: 'committed', versionstamp: result.versionstamp };
     return { kind: 'conflict', failedChecks: result.failedChecks ?? [] };
   } catch (error) {

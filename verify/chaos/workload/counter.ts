@@ -4,35 +4,23 @@ import type { Kv } from '../../../client/index.ts';
 import { waitFor } from '../../../tools/launcher/index.ts';
 import { checkCounter } from '../checks/counter.ts';
 import type { CheckResult } from '../record.ts';
-import { resultOf } from './client-store.ts';
-import { repeat } from './pacing.ts';
-import { observed } from './timed-store.ts';
+import { commitAndRecord } from './client-store.ts';
+import { Loops } from './pacing.ts';
 import type { CallObserver } from './timed-store.ts';
 
 const key = ['counter'];
 const pauseMs = 20;
 
-export class CounterWorkload {
+export class CounterWorkload extends Loops {
   readonly #kvs: readonly Kv[];
-  readonly #stopping = new AbortController();
-  readonly #running: Promise<unknown>;
   #acknowledged = 0;
   #unknown = 0;
 
   /** Starts one loop per client in `kvs`. */
   constructor(kvs: readonly Kv[], observer: CallObserver) {
+    super();
     this.#kvs = kvs;
-    const { signal } = this.#stopping;
-    this.#running = Promise.all(
-      kvs.map(
-        async (kv) => await repeat(async () => await this.#add(kv, observer), { pauseMs, signal }),
-      ),
-    );
-  }
-
-  async stop(): Promise<void> {
-    this.#stopping.abort();
-    await this.#running;
+    for (const kv of kvs) this.repeat(async () => await this.#add(kv, observer), pauseMs);
   }
 
   async check(): Promise<CheckResult> {
@@ -46,8 +34,7 @@ export class CounterWorkload {
   }
 
   async #add(kv: Kv, observer: CallObserver): Promise<void> {
-    const commit = resultOf(kv.atomic().sum(key, 1n).commit());
-    const { kind } = await observed(commit, { kind: 'write', transport: 'client' }, observer);
+    const { kind } = await commitAndRecord(kv.atomic().sum(key, 1n), 'write', observer);
     if (kind === 'committed') this.#acknowledged += 1;
     if (kind === 'unknown') this.#unknown += 1;
   }

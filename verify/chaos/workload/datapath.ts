@@ -3,11 +3,11 @@
  * the server's codec cannot cancel out.
  */
 import type { Entry, Mutation } from '../../sim/linearizability/index.ts';
-import { fromStored, fromStoredKey, toStored, toStoredKey } from './encoding.ts';
+import { toEntry, toStored, toStoredKey } from './encoding.ts';
 import type { Range, Write, WriteResult } from './store.ts';
 
 const mutationTypes = { set: 1, delete: 2, sum: 3, max: 4, min: 5 } as const;
-const encodings = { bytes: 3, le64: 2 } as const;
+const encodings = { v8: 1, bytes: 3, le64: 2 } as const;
 const succeeded = 1;
 const checkFailed = 2;
 
@@ -55,7 +55,7 @@ export function decodeSnapshotRead(bytes: Uint8Array): readonly Entry[] {
   let [status, isStrong] = [0, 0];
   for (const field of fieldsOf(bytes)) {
     if (field.number === 1) {
-      for (const value of fieldsOf(field.bytes)) entries.push(decodeEntry(value.bytes));
+      for (const value of fieldsOf(field.bytes)) entries.push(...decodeEntry(value.bytes));
     } else if (field.number === 4) isStrong = field.value;
     else if (field.number === 8) status = field.value;
   }
@@ -77,7 +77,7 @@ export function decodeAtomicWrite(bytes: Uint8Array): WriteResult {
   throw new Error(`the write has status ${status}`);
 }
 
-function decodeEntry(bytes: Uint8Array): Entry {
+function decodeEntry(bytes: Uint8Array): readonly Entry[] {
   let [key, value, versionstamp] = [new Uint8Array(), new Uint8Array(), new Uint8Array()];
   let encoding = 0;
   for (const field of fieldsOf(bytes)) {
@@ -86,11 +86,11 @@ function decodeEntry(bytes: Uint8Array): Entry {
     else if (field.number === 3) encoding = field.value;
     else if (field.number === 4) versionstamp = field.bytes;
   }
-  return {
-    key: fromStoredKey(key),
-    value: fromStored({ bytes: value, encoding: encoding === encodings.le64 ? 'le64' : 'bytes' }),
-    versionstamp: Buffer.from(versionstamp).toString('hex'),
-  };
+  return toEntry({
+    key,
+    value: { bytes: value, encoding: encoding === encodings.le64 ? 'le64' : 'bytes' },
+    versionstamp,
+  });
 }
 
 /** A varint field has a `value`; a length-delimited field has `bytes`. */

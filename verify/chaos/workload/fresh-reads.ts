@@ -7,7 +7,7 @@
 import { pick, seededRandom } from '../../sim/index.ts';
 import { checkFreshReads } from '../checks/fresh-reads.ts';
 import type { CheckResult } from '../record.ts';
-import { repeat } from './pacing.ts';
+import { Loops } from './pacing.ts';
 import type { Store } from './store.ts';
 
 const counterCount = 8;
@@ -23,47 +23,27 @@ type Counter = {
   known: number;
 };
 
-export class FreshReadsWorkload {
+export class FreshReadsWorkload extends Loops {
   readonly #nodes: readonly Store[];
-  readonly #stopping = new AbortController();
-  readonly #running: Promise<unknown>;
-  /** Bounded by the call timeout. */
-  readonly #inFlight = new Set<Promise<unknown>>();
-  readonly #stale: string[] = [];
+  readonly violations: string[] = [];
   #reads = 0;
 
   /** `nodes` has one store per node, without failover. */
   constructor(nodes: readonly Store[], seed: number) {
+    super();
     this.#nodes = nodes;
-    const { signal } = this.#stopping;
     const random = seededRandom(seed);
     const counters = Array.from({ length: counterCount }, (_, at): Counter => {
       return { key: `fresh/${at}`, acknowledged: 0, known: 0 };
     });
     const write = async (): Promise<void> =>
       await this.#increment(pick(random, nodes), pick(random, counters));
-    const read = (): void => this.#readEverywhere(pick(random, counters));
-    this.#running = Promise.all([
-      repeat(read, { pauseMs: readPauseMs, signal }),
-      ...Array.from(
-        { length: writerCount },
-        async () => await repeat(write, { pauseMs: writePauseMs, signal }),
-      ),
-    ]);
-  }
-
-  get violations(): readonly string[] {
-    return this.#stale;
-  }
-
-  async stop(): Promise<void> {
-    this.#stopping.abort();
-    await this.#running;
-    await Promise.all(this.#inFlight);
+    this.repeat(() => this.#readEverywhere(pick(random, counters)), readPauseMs);
+    for (let writer = 0; writer < writerCount; writer += 1) this.repeat(write, writePauseMs);
   }
 
   check(): CheckResult {
-    return checkFreshReads({ reads: this.#reads, stale: this.#stale });
+    return checkFreshReads({ reads: this.#reads, stale: this.violations });
   }
 
   async #increment(store: Store, counter: Counter): Promise<void> {
@@ -74,13 +54,10 @@ export class FreshReadsWorkload {
     this.#readEverywhere(counter);
   }
 
-  /** Does not wait, so that a node that hangs delays no read of another. */
+  /** Does not wait, so that a node that hangs delays no read of another. The call timeout bounds the reads in flight. */
   #readEverywhere(counter: Counter): void {
     for (const [position, store] of this.#nodes.entries()) {
-      const reading = this.#read(store, counter, `node ${position + 1}`).finally(() =>
-        this.#inFlight.delete(reading),
-      );
-      this.#inFlight.add(reading);
+      this.track(this.#read(store, counter, `node ${position + 1}`));
     }
   }
 
@@ -91,8 +68,8 @@ export class FreshReadsWorkload {
     const value = Number(result.entries[0]?.value ?? 0);
     this.#reads += 1;
     counter.known = Math.max(counter.known, value);
-    if (value < known && this.#stale.length < staleReportsMax) {
-      this.#stale.push(`${node} read ${key} as ${value} after it had reached ${known}`);
+    if (value < known && this.violations.length < staleReportsMax) {
+      this.violations.push(`${node} read ${key} as ${value} after it had reached ${known}`);
     }
   }
 }

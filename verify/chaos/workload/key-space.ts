@@ -9,11 +9,10 @@
  * Clients that pick random transports soon all block on a partitioned leader, just when it might serve stale reads. So
  * each node also has a pinned client, and receives reads at a fixed rate whether or not it responds.
  */
-import { setTimeout as pause } from 'node:timers/promises';
 import type { Random } from '../../../base/random.ts';
 import { pick, seededRandom } from '../../sim/index.ts';
-import type { Check, Entry, Mutation, Operation } from '../../sim/linearizability/index.ts';
-import { repeat } from './pacing.ts';
+import type { Check, Entry, Mutation } from '../../sim/linearizability/index.ts';
+import { Loops } from './pacing.ts';
 import { SpaceHistory } from './space-history.ts';
 import type { Caller } from './space-history.ts';
 import { keysMax, rangeOf } from './store.ts';
@@ -22,7 +21,7 @@ import { pickStore } from './timed-store.ts';
 import type { TimedStore } from './timed-store.ts';
 
 /** The pause between a client's operations. Nodes and clients share the cores. */
-const pauseMs = 10;
+const pauseMsDefault = 10;
 /** The same pause for pinned clients. */
 const steadyPauseMs = 100;
 const registers = ['r0', 'r1', 'r2', 'r3'] as const;
@@ -40,15 +39,12 @@ export type KeySpaceOptions = {
   readonly seed: number;
   /** Monotonic milliseconds. */
   readonly now: () => number;
-  /** Stops the clients. */
-  readonly signal: AbortSignal;
+  readonly pauseMs?: number;
 };
 
-export class KeySpace {
+export class KeySpace extends Loops {
   readonly name: string;
-  /** Resolves when every client has finished its last call. */
-  readonly ended: Promise<void>;
-  readonly #history: SpaceHistory;
+  readonly history: SpaceHistory;
   readonly #registers: readonly string[];
   readonly #counters: readonly string[];
   readonly #range: { readonly start: string; readonly end: string };
@@ -57,62 +53,48 @@ export class KeySpace {
   #nextValue = 1;
   #nextClient = 0;
 
-  constructor({ name, clients, stores, nodes, seed, now, signal }: KeySpaceOptions) {
+  constructor({ name, clients, stores, nodes, seed, now, pauseMs }: KeySpaceOptions) {
+    super();
     this.name = name;
-    this.#history = new SpaceHistory(now);
+    this.history = new SpaceHistory(now);
     this.#registers = registers.map((key) => `${name}/${key}`);
     this.#counters = counters.map((key) => `${name}/${key}`);
     this.#range = rangeOf(`${name}/`);
-    const roaming = Array.from({ length: clients }, async (_, position) => {
+    for (let position = 0; position < clients; position += 1) {
       const random = seededRandom(seed * 1000 + position);
-      await this.#work(() => pickStore(random, stores), random, { pauseMs, signal });
-    });
-    const pinned = nodes.flatMap((node, position) => {
-      const random = seededRandom(seed * 1000 + clients + position);
-      return [
-        this.#work(() => node, random, { pauseMs: steadyPauseMs, signal }),
-        this.#readSteadily(node, signal),
-      ];
-    });
-    this.ended = Promise.all([...roaming, ...pinned]).then(() => undefined);
+      this.#work(() => pickStore(random, stores), random, pauseMs ?? pauseMsDefault);
+    }
+    for (const [position, node] of nodes.entries()) {
+      this.#work(() => node, seededRandom(seed * 1000 + clients + position), steadyPauseMs);
+      this.#readSteadily(node);
+    }
   }
 
-  get operations(): readonly Operation[] {
-    return this.#history.operations;
-  }
-
-  get unknownKeys(): ReadonlySet<string> {
-    return this.#history.unknownKeys;
+  get keys(): readonly string[] {
+    return [...this.#counters, ...this.#registers, ...this.#markers];
   }
 
   /** Lists the space and records that in the history. Returns undefined if the read failed. */
   async readAll(store: Store): Promise<readonly Entry[] | undefined> {
-    return await this.#history.list({ client: this.#nextClient++, store }, this.#range);
+    return await this.history.list({ client: this.#nextClient++, store }, this.#range);
   }
 
-  async #work(
-    choose: () => Store,
-    random: Random,
-    pace: Parameters<typeof repeat>[1],
-  ): Promise<void> {
+  #work(choose: () => Store, random: Random, pauseMs: number): void {
     let client = this.#newWriter();
-    await repeat(async () => {
+    this.repeat(async () => {
       const isKnown = await this.#operate({ client, store: choose() }, random);
       if (!isKnown) client = this.#newWriter();
-    }, pace);
+    }, pauseMs);
   }
 
   /** Issues each read under an idle client id. The call deadline bounds the number of ids. */
-  async #readSteadily(store: Store, signal: AbortSignal): Promise<void> {
+  #readSteadily(store: Store): void {
     const keys = [...this.#counters, ...this.#registers];
     const idle: number[] = [];
-    const reads: Promise<unknown>[] = [];
-    while (!signal.aborted) {
+    this.repeat(() => {
       const client = idle.pop() ?? this.#nextClient++;
-      reads.push(this.#history.get({ client, store }, keys).then(() => idle.push(client)));
-      await pause(steadyPauseMs);
-    }
-    await Promise.all(reads);
+      this.track(this.history.get({ client, store }, keys).then(() => idle.push(client)));
+    }, steadyPauseMs);
   }
 
   #newWriter(): number {
@@ -155,7 +137,7 @@ export class KeySpace {
   /** Reads two registers, then writes both and a counter if they are unchanged. */
   async #replaceTwo(caller: Caller, random: Random): Promise<boolean> {
     const keys = pickTwo(random, this.#registers);
-    const entries = await this.#history.get(caller, keys);
+    const entries = await this.history.get(caller, keys);
     if (entries === undefined) return true;
     const counter = pick(random, this.#counters);
     return await this.#write(
@@ -166,15 +148,14 @@ export class KeySpace {
   }
 
   async #get(caller: Caller, random: Random): Promise<void> {
-    const all = [...this.#counters, ...this.#registers, ...this.#markers];
-    const keys = all.filter(() => random.next() < 0.5).slice(0, keysMax);
-    await this.#history.get(caller, keys.length === 0 ? this.#registers : keys);
+    const keys = this.keys.filter(() => random.next() < 0.5).slice(0, keysMax);
+    await this.history.get(caller, keys.length === 0 ? this.#registers : keys);
   }
 
   async #list(caller: Caller, random: Random): Promise<void> {
     const range = { ...this.#range, reverse: random.next() < 0.5 };
     const limit = 1 + Math.floor(random.next() * listLimitMax);
-    await this.#history.list(caller, random.next() < 0.5 ? range : { ...range, limit });
+    await this.history.list(caller, random.next() < 0.5 ? range : { ...range, limit });
   }
 
   async #write(
@@ -183,7 +164,7 @@ export class KeySpace {
     mutations: readonly Mutation[],
   ): Promise<boolean> {
     const marker = this.#setFresh(`${this.name}/m${caller.client}`);
-    const result = await this.#history.atomic(caller, {
+    const result = await this.history.atomic(caller, {
       checks,
       mutations: [...mutations, marker],
     });

@@ -26,13 +26,29 @@ export class Backoff {
   }
 }
 
-/** Calls `turn` repeatedly, `pauseMs` apart, until `signal` is aborted. */
-export async function repeat(
-  turn: () => Promise<void> | void,
-  { pauseMs, signal }: { readonly pauseMs: number; readonly signal: AbortSignal },
-): Promise<void> {
-  while (!signal.aborted) {
-    await turn();
-    await pause(pauseMs);
+/** Concurrent tasks that stop together. */
+export class Loops {
+  readonly #stopping = new AbortController();
+  readonly #running = new Set<Promise<unknown>>();
+  readonly signal: AbortSignal = this.#stopping.signal;
+
+  /** Makes `stop` wait for `task`, which must end soon after `signal` is aborted. */
+  track(task: Promise<unknown>): void {
+    const tracked: Promise<unknown> = task.then(() => this.#running.delete(tracked));
+    this.#running.add(tracked);
+  }
+
+  /** Calls `turn` repeatedly, `pauseMs` apart. */
+  repeat(turn: () => unknown, pauseMs: number): void {
+    const loop = async (): Promise<void> => {
+      for (; !this.signal.aborted; await pause(pauseMs)) await turn();
+    };
+    this.track(loop());
+  }
+
+  /** Resolves when every task has ended. */
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    while (this.#running.size > 0) await Promise.all(this.#running);
   }
 }

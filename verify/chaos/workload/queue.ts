@@ -9,11 +9,10 @@ import { AdminClient, QueueClient } from '../../../client/core/index.ts';
 import { waitFor } from '../../../tools/launcher/index.ts';
 import { checkQueue } from '../checks/queue.ts';
 import type { CheckResult } from '../record.ts';
-import { resultOf } from './client-store.ts';
-import { repeat, retryPauseMs } from './pacing.ts';
+import { commitAndRecord } from './client-store.ts';
+import { Loops, retryPauseMs } from './pacing.ts';
 import { listAll, rangeOf } from './store.ts';
 import type { Store } from './store.ts';
-import { observed } from './timed-store.ts';
 import type { CallObserver } from './timed-store.ts';
 
 const topic = 'chaos';
@@ -33,69 +32,41 @@ export type QueueOptions = {
   readonly token: string;
 };
 
-export class QueueWorkload {
+/** `stop` ends the enqueuing. The handlers run until `check`. */
+export class QueueWorkload extends Loops {
   readonly #options: QueueOptions;
   readonly #observer: CallObserver;
-  readonly #sending = new AbortController();
-  readonly #handling = new AbortController();
-  readonly #senders: Promise<unknown>;
-  readonly #handlers: Promise<unknown>;
+  readonly #handling = new Loops();
   readonly #unknown = new Set<number>();
   readonly #notSent = new Set<number>();
   #count = 0;
 
   constructor(options: QueueOptions, observer: CallObserver) {
+    super();
     this.#options = options;
     this.#observer = observer;
-    const { signal } = this.#sending;
-    const { kvs } = options;
-    this.#senders = Promise.all(
-      kvs.map(async (kv) => await repeat(async () => await this.#send(kv), { pauseMs, signal })),
-    );
-    this.#handlers = Promise.all(kvs.map(async (kv) => await this.#listen(kv)));
-  }
-
-  /** Stops enqueuing. The handlers run until `check`. */
-  async stop(): Promise<void> {
-    this.#sending.abort();
-    await this.#senders;
+    for (const kv of options.kvs) {
+      this.repeat(async () => await this.#send(kv), pauseMs);
+      // Restarts after any failure, because every fault heals eventually.
+      this.#handling.repeat(async () => await this.#listen(kv), retryPauseMs);
+    }
   }
 
   async check(): Promise<CheckResult> {
     const { endpoints, token, stores } = this.#options;
-    const clock = new SystemClock();
-    const options = { endpoints, token, timeoutMs: 10_000 };
-    const admin = new AdminClient(options, { clock });
-    const queues = new QueueClient(options, { admin, clock });
-    try {
-      const isEmpty = async (): Promise<true | undefined> => {
-        const stats = await queues.stats().catch(() => undefined);
-        if (stats === undefined) return undefined;
-        const own = stats.find((queue) => queue.topic === topic);
-        return (own?.messages ?? 0) === 0 ? true : undefined;
-      };
-      await waitFor('the queue to be empty', isEmpty, { timeoutMs: drainMsMax });
-      this.#handling.abort();
-      await this.#handlers;
-      const deadLetters = (await queues.deadLetters(topic)).length;
-      const effects = new Map<number, number>();
-      for await (const { key, value } of listAll(stores, rangeOf('handled/'))) {
-        effects.set(Number(key.slice('handled/'.length)), Number(value));
-      }
-      const [count, unknown, notSent] = [this.#count, this.#unknown, this.#notSent];
-      return checkQueue({ count, unknown, notSent, effects, deadLetters });
-    } finally {
-      this.#handling.abort();
-      admin.close();
-    }
+    const deadLetters = await drainQueue({ endpoints, token }, topic, drainMsMax).finally(
+      async () => await this.#handling.stop(),
+    );
+    const [count, unknown, notSent] = [this.#count, this.#unknown, this.#notSent];
+    return checkQueue({ count, unknown, notSent, effects: await readEffects(stores), deadLetters });
   }
 
   async #send(kv: Kv): Promise<void> {
     const message = this.#count++;
     // Unknown until the response arrives.
     this.#unknown.add(message);
-    const commit = resultOf(kv.atomic().enqueue(message, { topic, backoffSchedule }).commit());
-    const { kind } = await observed(commit, { kind: 'queue', transport: 'client' }, this.#observer);
+    const operation = kv.atomic().enqueue(message, { topic, backoffSchedule });
+    const { kind } = await commitAndRecord(operation, 'queue', this.#observer);
     if (kind === 'unknown') return;
     this.#unknown.delete(message);
     if (kind !== 'committed') this.#notSent.add(message);
@@ -105,10 +76,7 @@ export class QueueWorkload {
     const { signal } = this.#handling;
     const handler = async (number: number, message: KvMessage): Promise<void> =>
       await this.#handle(number, message);
-    // Restarts after any failure, because every fault heals eventually.
-    const listen = async (): Promise<void> =>
-      await kv.listenQueue<number>(handler, { topic, concurrency, signal }).catch(() => undefined);
-    await repeat(listen, { pauseMs: retryPauseMs, signal });
+    await kv.listenQueue<number>(handler, { topic, concurrency, signal }).catch(() => undefined);
   }
 
   /**
@@ -117,20 +85,42 @@ export class QueueWorkload {
    */
   async #handle(number: number, message: KvMessage): Promise<void> {
     while (!this.#handling.signal.aborted) {
-      const commit = resultOf(
-        message
-          .atomic()
-          .sum([`handled/${number}`], 1n)
-          .commit(),
-      );
-      const { kind } = await observed(
-        commit,
-        { kind: 'queue', transport: 'client' },
-        this.#observer,
-      );
+      const operation = message.atomic().sum([`handled/${number}`], 1n);
+      const { kind } = await commitAndRecord(operation, 'queue', this.#observer);
       if (kind === 'committed' || kind === 'conflict') return;
       await pause(retryPauseMs);
     }
     throw new Error('the workload has stopped');
   }
+}
+
+/** Waits until the queue `name` is empty, and returns the number of its dead letters. */
+export async function drainQueue(
+  target: { readonly endpoints: readonly string[]; readonly token?: string },
+  name: string,
+  timeoutMs: number,
+): Promise<number> {
+  const clock = new SystemClock();
+  const options = { ...target, timeoutMs: 10_000 };
+  const admin = new AdminClient(options, { clock });
+  const queues = new QueueClient(options, { admin, clock });
+  const isEmpty = async (): Promise<true | undefined> => {
+    const stats = await queues.stats().catch(() => undefined);
+    return stats?.every(({ messages }) => messages === 0) === true || undefined;
+  };
+  try {
+    await waitFor('the queue to be empty', isEmpty, { timeoutMs });
+    return (await queues.deadLetters(name)).length;
+  } finally {
+    admin.close();
+  }
+}
+
+/** Returns how often each message was handled. */
+export async function readEffects(stores: readonly Store[]): Promise<ReadonlyMap<number, number>> {
+  const effects = new Map<number, number>();
+  for await (const { key, value } of listAll(stores, rangeOf('handled/'))) {
+    effects.set(Number(key.slice('handled/'.length)), Number(value));
+  }
+  return effects;
 }

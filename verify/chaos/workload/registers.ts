@@ -15,37 +15,28 @@ import type { RetiredSpace } from '../checks/linearizability.ts';
 import type { CheckResult, PackedHistory } from '../record.ts';
 import { KeySpace } from './key-space.ts';
 import type { KeySpaceOptions } from './key-space.ts';
+import { Loops } from './pacing.ts';
 import { listWithRetry, rangeOf } from './store.ts';
 
 const spaceMs = 10_000;
 const pack = promisify(gzip);
 const unpack = promisify(gunzip);
 
-export type RegisterOptions = Omit<KeySpaceOptions, 'name' | 'signal'>;
+export type RegisterOptions = Omit<KeySpaceOptions, 'name'>;
 
-export class RegisterWorkload {
+export class RegisterWorkload extends Loops {
   readonly #options: RegisterOptions;
-  readonly #stopping = new AbortController();
   readonly #checker = new LinearizabilityChecker();
   readonly #retired: RetiredSpace[] = [];
   /** Retired spaces whose final read has not succeeded yet. */
   readonly #unread: KeySpace[] = [];
-  readonly #packed: PackedHistory[] = [];
-  readonly #running: Promise<void>;
+  /** Complete only after `readLast`. */
+  readonly histories: PackedHistory[] = [];
 
   constructor(options: RegisterOptions) {
+    super();
     this.#options = options;
-    this.#running = this.#run();
-  }
-
-  /** Complete only after `readLast`. */
-  get histories(): readonly PackedHistory[] {
-    return this.#packed;
-  }
-
-  async stop(): Promise<void> {
-    this.#stopping.abort();
-    await this.#running;
+    this.track(this.#run());
   }
 
   /** Reads all spaces a last time and returns the durability verdict. */
@@ -68,34 +59,30 @@ export class RegisterWorkload {
 
   /** Checks linearizability. Call it after `readLast`; it does not contact the cluster. */
   async check(): Promise<CheckResult> {
-    for (const { space, history } of this.#packed) {
+    for (const { space, history } of this.histories) {
       this.#checker.check(space, decodeHistory((await unpack(history)).toString()));
     }
     return this.#checker.result();
   }
 
   async #run(): Promise<void> {
-    const { signal } = this.#stopping;
-    const retiring: Promise<void>[] = [];
+    const { signal } = this;
     for (let number = 0; !signal.aborted; number += 1) {
-      const end = new AbortController();
       const seed = this.#options.seed * 1000 + number;
       const name = `registers-${number}`;
-      const space = new KeySpace({ ...this.#options, name, seed, signal: end.signal });
+      const space = new KeySpace({ ...this.#options, name, seed });
       await pause(spaceMs, undefined, { signal }).catch(() => undefined);
-      end.abort();
-      retiring.push(this.#retire(space));
+      this.track(this.#retire(space));
     }
-    await Promise.all(retiring);
   }
 
   async #retire(space: KeySpace): Promise<void> {
-    await space.ended;
+    await space.stop();
     for (const store of this.#options.stores) {
-      if (this.#stopping.signal.aborted) break;
+      if (this.signal.aborted) break;
       const entries = await space.readAll(store);
       if (entries === undefined) continue;
-      this.#retired.push({ space: space.name, entries, unknownKeys: space.unknownKeys });
+      this.#retired.push({ space: space.name, entries, unknownKeys: space.history.unknownKeys });
       await this.#keep(space);
       return;
     }
@@ -103,7 +90,7 @@ export class RegisterWorkload {
   }
 
   async #keep(space: KeySpace): Promise<void> {
-    const history = await pack(encodeHistory(space.operations));
-    this.#packed.push({ space: space.name, history });
+    const history = await pack(encodeHistory(space.history.operations));
+    this.histories.push({ space: space.name, history });
   }
 }

@@ -62,14 +62,6 @@ export class SpaceHistory {
 type Entries = readonly Entry[] | undefined;
 
 function toOutcome(result: WriteResult, completedAt: number): Atomic['outcome'] {
-  switch (result.kind) {
-    case 'committed':
-      return { kind: 'committed', completedAt, versionstamp: result.versionstamp };
-    case 'conflict':
-      return { kind: 'conflict', completedAt, failedChecks: result.failedChecks };
-    case 'notApplied':
-      return { kind: 'notApplied', completedAt };
-    case 'unknown':
-      return { kind: 'unknown' };
-  }
+  if (result.kind === 'committed' || result.kind === 'conflict') return { ...result, completedAt };
+  return result.kind === 'unknown' ? { kind: 'unknown' } : { kind: 'notApplied', completedAt };
 }

@@ -43,6 +43,14 @@ export const callTimeoutMs = 3000;
 /** KV Connect's limit on keys per read. */
 export const keysMax = 10;
 
+export async function tryRead(read: () => Promise<readonly Entry[]>): Promise<ReadResult> {
+  try {
+    return { kind: 'read', entries: await read() };
+  } catch (error) {
+    return { kind: 'failed', reason: String(error) };
+  }
+}
+
 /** Returns the range of all keys that start with `prefix`, which must not be empty. */
 export function rangeOf(prefix: string): { readonly start: string; readonly end: string } {
   const last = prefix.charCodeAt(prefix.length - 1);
@@ -69,12 +77,11 @@ export async function* listAll(
   for (let from: string | undefined = start; from !== undefined;) {
     const entries: readonly Entry[] = await listWithRetry(stores, { start: from, end });
     yield* entries;
-    const last = entries.at(-1);
-    from = entries.length < listedMax || last === undefined ? undefined : after(last.key);
+    from = nextStart(entries);
   }
 }
 
-/** Returns the smallest key after `key`. */
-export function after(key: string): string {
-  return `${key}\0`;
+/** Returns where the page after `page` starts; undefined after the last one. */
+export function nextStart(page: readonly Entry[]): string | undefined {
+  return page.length < listedMax ? undefined : `${page.at(-1)?.key}\0`;
 }

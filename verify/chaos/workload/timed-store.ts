@@ -3,6 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Random } from '../../../base/random.ts';
 import { pick } from '../../sim/index.ts';
 import type { CallSample, Transport } from '../record.ts';
+import { retryPauseMs } from './pacing.ts';
 import type { Backoff } from './pacing.ts';
 import type { Range, ReadResult, Store, Write, WriteResult } from './store.ts';
 
@@ -74,6 +75,23 @@ export async function observed<T extends ReadResult | WriteResult>(
   const result = await call;
   onCall({ ...what, at, tookMs: now() - at, outcome: outcomeOf(result) });
   return result;
+}
+
+/** Runs `read` until it resolves, and records each failure. */
+export async function followStream(
+  read: () => Promise<void>,
+  signal: AbortSignal,
+  { onCall, now }: CallObserver,
+): Promise<void> {
+  for (let at = now(); !signal.aborted; at = now()) {
+    try {
+      return await read();
+    } catch {
+      // The client fails over by itself, so every node has rejected the call.
+      onCall({ kind: 'watch', transport: 'client', outcome: 'failed', at, tookMs: now() - at });
+      await pause(retryPauseMs);
+    }
+  }
 }
 
 function outcomeOf({ kind }: ReadResult | WriteResult): CallSample['outcome'] {

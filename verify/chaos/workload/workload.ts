@@ -1,4 +1,11 @@
-/** Runs all workloads concurrently, through every node and every transport. */
+/**
+ * The workloads of a chaos run. Each one records facts for its checker in verify/chaos/checks/, keeping only what that needs.
+ * They call through three implementations of `Store`: node-store.ts (raw gRPC), client-store.ts (the Kvorum client) and
+ * connect-store.ts (KV Connect).
+ *
+ * A write that the cluster reports as not applied must never appear; without such a report its outcome is unknown.
+ * Every call has a deadline, and no cluster failure stops a client.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { openKv } from '../../../client/index.ts';
 import type { Kv } from '../../../client/index.ts';
@@ -13,7 +20,7 @@ import { CounterWorkload } from './counter.ts';
 import { FreshReadsWorkload } from './fresh-reads.ts';
 import { NodeStore } from './node-store.ts';
 import { Backoff, retryPauseMs } from './pacing.ts';
-import { ProbeWorkload } from './probes.ts';
+import { startProbes } from './probes.ts';
 import { QueueWorkload } from './queue.ts';
 import { RegisterWorkload } from './registers.ts';
 import { TimedStore } from './timed-store.ts';
@@ -44,136 +51,86 @@ type WorkloadOptions = CallObserver & {
   readonly bulkMiB: number;
 };
 
-export class Workload {
-  readonly #options: WorkloadOptions;
-  readonly #nodes: readonly NodeStore[];
-  /** Separate connections, so that large values do not delay other calls. */
-  readonly #bulkNodes: readonly NodeStore[];
-  readonly #replicas: readonly NodeStore[];
-  readonly #parts: Promise<Parts>;
-  #registers: RegisterWorkload | undefined;
-
-  /** Starts the clients as soon as the cluster responds. */
-  constructor(options: WorkloadOptions) {
-    this.#options = options;
-    const { endpoints, token, replicaEndpoint } = options.target;
-    this.#nodes = endpoints.map((endpoint) => new NodeStore(endpoint, token));
-    this.#bulkNodes = endpoints.map((endpoint) => new NodeStore(endpoint, token));
-    this.#replicas = replicaEndpoint === undefined ? [] : [new NodeStore(replicaEndpoint, token)];
-    this.#parts = this.#begin();
-    // `stop` reports the failure.
-    this.#parts.catch(() => undefined);
-  }
-
-  /** The history of each key space, available after `check`. */
-  get histories(): readonly PackedHistory[] {
-    return this.#registers?.histories ?? [];
-  }
-
+export type Workload = {
+  /** The history of each key space, complete after `check`. */
+  readonly histories: readonly PackedHistory[];
   /** Returns the findings so far of the checkers that need no complete history. */
-  async violations(): Promise<readonly string[]> {
-    const parts = await this.#parts.catch(() => undefined);
-    return [parts?.bank, parts?.watches, parts?.bulk, parts?.fresh].flatMap(
-      (part) => part?.violations ?? [],
-    );
-  }
-
-  /** Resolves when every client has finished its last call. Rejects if the cluster never accepted a call. */
-  async stop(): Promise<void> {
-    const { registers, bank, counter, queue, changes, bulk, fresh, probes } = await this.#parts;
-    await Promise.all(
-      [registers, bank, counter, queue, changes, bulk, fresh, probes].map(
-        async (part) => await part?.stop(),
-      ),
-    );
-  }
-
+  violations(): readonly string[];
+  /** Resolves when every client has finished its last call. */
+  stop(): Promise<void>;
   /**
    * Runs the checkers and closes all connections. Call it once, after `stop`, on a healthy cluster: a node that does
    * not respond for 30 s fails its checks.
    */
-  async check(): Promise<readonly CheckResult[]> {
-    const { registers, bank, counter, queue, changes, watches, bulk, fresh, kvs } =
-      await this.#parts;
-    const nodes = this.#nodes.map((store, at) => ({ name: `node ${at + 1}`, store }));
-    const results: CheckResult[] = [];
-    try {
-      // Sequential, because the agreement check needs all other writers to have stopped.
-      results.push(await runCheck('durability', async () => await registers.readLast()));
-      results.push(await runCheck('bank', async () => await bank.check()));
-      results.push(await runCheck('exactly once', async () => await counter.check()));
-      results.push(await runCheck('queue', async () => await queue.check()));
-      results.push(await runCheck('changes', async () => await changes.check()));
-      results.push(await runCheck('watch', async () => await watches.check()));
-      results.push(await runCheck('agreement', async () => await compareNodes(nodes)));
-      results.push(await runCheck('bulk data', async () => await bulk.check()));
-      if (fresh !== undefined) results.push(fresh.check());
-    } finally {
-      for (const node of [...this.#nodes, ...this.#bulkNodes, ...this.#replicas]) node.close();
-      await Promise.all(kvs.map(async (kv) => await kv[Symbol.asyncDispose]()));
-    }
-    return [await runCheck('linearizability', async () => await registers.check()), ...results];
-  }
-
-  async #begin(): Promise<Parts> {
-    const { target, seed, clients, bulkMiB, now, onCall } = this.#options;
-    const { endpoints, httpUrls, token } = target;
-    const observer: CallObserver = { now, onCall };
-    const kvs = await Promise.all(
-      rotations(endpoints).map(async (ordered) => await openWithRetry(ordered, token)),
-    );
-    const backoff = new Backoff(this.#options.hasQuorum);
-    const stores: readonly TimedStore[] = [
-      ...this.#nodes.map((store) => new TimedStore(store, 'grpc', observer, backoff)),
-      ...kvs.map((kv) => new TimedStore(new ClientStore(kv), 'client', observer, backoff)),
-      ...rotations(httpUrls).map(
-        (urls) => new TimedStore(new ConnectStore(urls, token), 'kv-connect', observer, backoff),
-      ),
-    ];
-    const began = await kvs[0]?.set(['began'], true);
-    const since = began?.versionstamp ?? '';
-    const nodes = [...this.#nodes, ...this.#replicas];
-    this.#registers = new RegisterWorkload({ clients, stores, nodes, seed, now });
-    return {
-      registers: this.#registers,
-      bank: new BankWorkload({ stores, seed }),
-      counter: new CounterWorkload(kvs, observer),
-      queue: new QueueWorkload({ kvs, stores, endpoints, token }, observer),
-      changes: new ChangesWorkload({ kvs, since }, observer),
-      watches: new WatchWorkload(kvs, observer),
-      bulk: new BulkWorkload(this.#bulkNodes, bulkMiB),
-      fresh: this.#replicas.length === 0 ? undefined : new FreshReadsWorkload(nodes, seed),
-      probes: new ProbeWorkload(stores),
-      kvs,
-    };
-  }
-}
-
-type Parts = {
-  readonly registers: RegisterWorkload;
-  readonly bank: BankWorkload;
-  readonly counter: CounterWorkload;
-  readonly queue: QueueWorkload;
-  readonly changes: ChangesWorkload;
-  readonly watches: WatchWorkload;
-  readonly bulk: BulkWorkload;
-  /** Only in a run with regions. */
-  readonly fresh: FreshReadsWorkload | undefined;
-  readonly probes: ProbeWorkload;
-  /** One client per node, which it tries first. */
-  readonly kvs: readonly Kv[];
+  check(): Promise<readonly CheckResult[]>;
 };
 
+/** Starts the clients as soon as the cluster responds. Rejects if it never does. */
+export async function startWorkload(options: WorkloadOptions): Promise<Workload> {
+  const { target, seed, clients, bulkMiB, now, onCall } = options;
+  const { endpoints, httpUrls, token, replicaEndpoint } = target;
+  const observer: CallObserver = { now, onCall };
+  const kvs = await Promise.all(
+    rotations(endpoints).map(async (ordered) => await openWithRetry(ordered, token)),
+  );
+  const voters = endpoints.map((endpoint) => new NodeStore(endpoint, token));
+  const replicas = replicaEndpoint === undefined ? [] : [new NodeStore(replicaEndpoint, token)];
+  const nodes = [...voters, ...replicas];
+  // Separate connections, so that large values do not delay other calls.
+  const bulkNodes = endpoints.map((endpoint) => new NodeStore(endpoint, token));
+  const backoff = new Backoff(options.hasQuorum);
+  const stores: readonly TimedStore[] = [
+    ...voters.map((store) => new TimedStore(store, 'grpc', observer, backoff)),
+    ...kvs.map((kv) => new TimedStore(new ClientStore(kv), 'client', observer, backoff)),
+    ...rotations(httpUrls).map(
+      (urls) => new TimedStore(new ConnectStore(urls, token), 'kv-connect', observer, backoff),
+    ),
+  ];
+  const since = (await kvs[0]?.set(['began'], true))?.versionstamp ?? '';
+  const registers = new RegisterWorkload({ clients, stores, nodes, seed, now });
+  const bank = new BankWorkload({ stores, seed });
+  const counter = new CounterWorkload(kvs, observer);
+  const queue = new QueueWorkload({ kvs, stores, endpoints, token }, observer);
+  const changes = new ChangesWorkload({ kvs, since, seed }, observer);
+  const watches = new WatchWorkload(kvs, observer);
+  const bulk = new BulkWorkload(bulkNodes, bulkMiB);
+  const fresh = replicas.length === 0 ? undefined : new FreshReadsWorkload(nodes, seed);
+  const writers = [registers, bank, counter, queue, changes, bulk, fresh, startProbes(stores)];
+  return {
+    histories: registers.histories,
+    violations: () => [bank, watches, bulk, fresh].flatMap((part) => part?.violations ?? []),
+    stop: async () => void (await Promise.all(writers.map(async (part) => await part?.stop()))),
+    check: async () => {
+      // Sequential, because the agreement check needs all other writers to have stopped.
+      const results = [
+        await runCheck('durability', registers.readLast()),
+        await runCheck('bank', bank.check()),
+        await runCheck('exactly once', counter.check()),
+        await runCheck('queue', queue.check()),
+        await runCheck('changes', changes.check()),
+        await runCheck('watch', watches.check()),
+        await runCheck('agreement', compareNodes(voters)),
+        await runCheck('bulk data', bulk.check()),
+        ...(fresh === undefined ? [] : [fresh.check()]),
+      ];
+      for (const node of [...nodes, ...bulkNodes]) node.close();
+      await Promise.all(kvs.map(async (kv) => await kv[Symbol.asyncDispose]()));
+      return [await runCheck('linearizability', registers.check()), ...results];
+    },
+  };
+}
+
 /** Turns an error in a checker into a failed check. */
-async function runCheck(name: string, check: () => Promise<CheckResult>): Promise<CheckResult> {
+async function runCheck(name: string, check: Promise<CheckResult>): Promise<CheckResult> {
   try {
-    return await check();
+    return await check;
   } catch (error) {
     return { name, passed: false, text: `the check could not run: ${String(error)}` };
   }
 }
 
-function rotations<T>(list: readonly T[]): readonly (readonly T[])[] {
+/** Returns one order of `list` for each item, which starts with that item. */
+export function rotations<T>(list: readonly T[]): readonly (readonly T[])[] {
   return list.map((_, first) => [...list.slice(first), ...list.slice(0, first)]);
 }
 

@@ -23,12 +23,13 @@ async function isLinearizable(fault?: InjectedBug): Promise<boolean> {
   const observer = { now, onCall: () => undefined };
   const store = new TimedStore(new MemoryStore(onCall, fault), 'grpc', observer);
   const options = { name: 's', clients: 40, stores: [store], nodes: [store], seed: 1, now };
-  const space = new KeySpace({ ...options, signal: end.signal });
-  await space.ended;
+  const space = new KeySpace(options);
+  await once(end.signal, 'abort');
+  await space.stop();
   await space.readAll(store);
   const checker = new LinearizabilityChecker();
-  checker.check(space.name, space.operations);
-  expect(space.operations.length).toBeGreaterThanOrEqual(callsMin);
+  checker.check(space.name, space.history.operations);
+  expect(space.history.operations.length).toBeGreaterThanOrEqual(callsMin);
   return checker.result().passed;
 }
 
@@ -57,12 +58,13 @@ test('detects a node that blocks every client and then serves a stale read', asy
     atomic: async () => await woken.then(() => ({ kind: 'notApplied', reason: 'paused' }) as const),
   };
   let space: KeySpace | undefined = undefined;
-  const completed = (): KeySpace['operations'] => space?.operations ?? [];
+  const completed = (): KeySpace['history']['operations'] => space?.history.operations ?? [];
   const stores = [new TimedStore(paused, 'grpc', { now, onCall: () => undefined })];
   const nodes = [paused, new MemoryStore(() => undefined)];
-  space = new KeySpace({ name: 's', clients: 8, stores, nodes, seed: 1, now, signal: end.signal });
-  await space.ended;
+  space = new KeySpace({ name: 's', clients: 8, stores, nodes, seed: 1, now });
+  await woken;
+  await space.stop();
   const checker = new LinearizabilityChecker();
-  checker.check(space.name, space.operations);
+  checker.check(space.name, space.history.operations);
   expect(checker.result().passed).toBe(false);
 });
