@@ -2,18 +2,20 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, test } from 'vitest';
+import { SpaceHistory } from '../verify/chaos/workload/space-history.ts';
+import type { Caller } from '../verify/chaos/workload/space-history.ts';
 import { decodeHistory } from '../verify/sim/linearizability/history-codec.ts';
 import type { Check, Mutation } from '../verify/sim/linearizability/history.ts';
 import { stringKey } from './support/cluster/cluster-client.ts';
 import type { ClientEntry, ReadResult, WriteResult } from './support/cluster/cluster-client.ts';
-import { ClusterHistory, findViolation } from './support/cluster/cluster-history.ts';
-import type { Caller } from './support/cluster/cluster-history.ts';
+import { findViolation } from './support/cluster/cluster-load.ts';
+import { unaryStore } from './support/cluster/stores.ts';
 
 const set = (key: string, value: string): Mutation => ({ kind: 'set', key, value });
 const add = (key: string): Mutation => ({ kind: 'sum', key, operand: 1 });
 const checkAt = (key: string, index: number): Check => ({ key, versionstamp: stamp(index) });
 
-type Step = (history: ClusterHistory) => Promise<unknown>;
+type Step = (history: SpaceHistory) => Promise<unknown>;
 
 /** Returns a caller that gets the same result from every call. */
 function scripted(result: ReadResult | WriteResult): Caller {
@@ -27,7 +29,7 @@ function scripted(result: ReadResult | WriteResult): Caller {
       result.kind === 'failed' ? { outcome: 'unknown', ...result } : result,
     );
   };
-  return { client: 1, via: { get: read, list: read, atomic } };
+  return { client: 1, store: unaryStore({ get: read, list: read, atomic }) };
 }
 
 function stamp(index: number): string {
@@ -76,8 +78,8 @@ function list(limit: number, ...entries: readonly ClientEntry[]): Step {
 }
 
 /** Runs the steps in sequence, so that no two calls overlap. */
-async function record(steps: readonly Step[]): Promise<ClusterHistory> {
-  const history = new ClusterHistory();
+async function record(steps: readonly Step[]): Promise<SpaceHistory> {
+  const history = new SpaceHistory(() => performance.now());
   for (const step of steps) await step(history);
   return history;
 }
@@ -177,9 +179,9 @@ test('a history that a single copy could have produced passes', async () => {
 });
 
 test('a failed read is left out of the history', async () => {
-  const history = new ClusterHistory();
+  const history = new SpaceHistory(() => performance.now());
   const caller = scripted({ kind: 'failed', error: 'planted' });
   expect(await history.get(caller, ['a'])).toBeUndefined();
   expect(await history.list(caller, { start: 'a', end: 'b', reverse: false })).toBeUndefined();
-  expect(history.length).toBe(0);
+  expect(history.operations).toEqual([]);
 });

@@ -3,24 +3,22 @@ import { expect, onTestFailed, test } from 'vitest';
 
 import { KvorumClient } from '../../client/core/client.ts';
 import { encodeKey } from '../../storage/index.ts';
-import { resumeOften } from '../support/cluster/changes-readers.ts';
+import { runChanges } from '../support/cluster/chaos-presets.ts';
 import { TestCluster, TestProcess, waitFor } from '../support/cluster/cluster-process.ts';
 import { systemClock } from '../support/rpc/peer-nodes.ts';
 
 const linesOf = (output: string): readonly string[] => output.trimEnd().split('\n');
 
 /** `npm run soak -- changes` runs more. */
-const resumeCount = 100;
+const resumes = 100;
 
 test('a feed resumed at random versionstamps on random nodes under load equals the log', async () => {
   await using cluster = await TestCluster.start();
   onTestFailed(() => {
     process.stderr.write(`${cluster.logs()}\n`);
   });
-  const options = { cluster, resumeCount, kills: 1, seed: 1 };
-  const { faults, resumed, commits } = await resumeOften(options);
-  expect(faults).toEqual([]);
-  expect(resumed).toBe(resumeCount);
+  const { passed, text, commits } = await runChanges(cluster, { resumes, kills: 1, seed: 1 });
+  expect(passed ? undefined : text).toBeUndefined();
   expect(commits).toBeGreaterThan(100);
 });
 

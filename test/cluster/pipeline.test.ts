@@ -3,14 +3,13 @@ import { expect, onTestFailed, test } from 'vitest';
 import { KvorumClient } from '../../client/core/client.ts';
 import { KvorumCallError } from '../../client/core/errors.ts';
 import { encodeKey } from '../../storage/index.ts';
-import { findViolation } from '../support/cluster/cluster-history.ts';
 import { RecordedLoad } from '../support/cluster/cluster-load.ts';
 import { TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
 import { DroppingProxy } from '../support/net/dropping-proxy.ts';
 import { u64 } from '../support/storage/kv-fixture.ts';
 import { hiddenHost, loseReplies } from '../support/cluster/lost-replies.ts';
 import { systemClock } from '../support/rpc/peer-nodes.ts';
-import { PipelinedClient } from '../support/cluster/pipelined-client.ts';
+import { pipelinedStore } from '../support/cluster/stores.ts';
 
 const counter = encodeKey(['counter']);
 const none = new Uint8Array();
@@ -37,15 +36,12 @@ test('leaders killed under pipelined load leave a linearizable history', async (
   await using cluster = await startCluster();
   const endpoints = cluster.nodes.map(({ endpoint }) => endpoint);
   // One client that knows all nodes and finds the leader, and one client per node.
-  const via = [endpoints, ...endpoints.map((endpoint) => [endpoint])].map(
-    (known) => new PipelinedClient(known),
+  const via = [endpoints, ...endpoints.map((endpoint) => [endpoint])].map((known) =>
+    pipelinedStore(known),
   );
   const load = new RecordedLoad({ nodes: cluster.nodes, clients: 24, space: 'load', seed: 5, via });
   for (let kills = 0; kills < 2; kills += 1) {
-    const count = load.history.length;
-    await waitFor('the load to continue', () =>
-      load.history.length > count + 500 ? true : undefined,
-    );
+    await load.advance(500);
     const leader = await cluster.waitForLeader();
     const killedAt = performance.now();
     await leader.kill();
@@ -53,10 +49,8 @@ test('leaders killed under pipelined load leave a linearizable history', async (
     leader.start();
     await cluster.waitForCatchUp(leader);
   }
-  await load.stop();
-  await load.readAll();
+  expect(await load.check()).toBeUndefined();
   for (const client of via) client.close();
-  expect(findViolation(load.history.operations)).toBeUndefined();
 });
 
 function open(endpoints: readonly string[]): KvorumClient {

@@ -5,7 +5,7 @@ import { TestCluster, TestProcess, waitFor } from '../support/cluster/cluster-pr
 import type { TestNode } from '../support/cluster/cluster-process.ts';
 import { QueueClient } from '../support/cluster/queue-client.ts';
 import type { Listening, QueueMessage } from '../support/cluster/queue-client.ts';
-import { runQueueLoop } from '../support/cluster/queue-loop.ts';
+import { runQueueLoop } from '../support/cluster/chaos-presets.ts';
 
 async function startCluster(): Promise<TestCluster> {
   const cluster = await TestCluster.start();
@@ -127,7 +127,7 @@ test('the queue commands send, handle and show messages', async () => {
 test('every message takes effect exactly once while leaders and consumers are killed', async () => {
   await using cluster = await startCluster();
   const result = await runQueueLoop(cluster, { messages: 2000, batch: 20, kills: 3 });
-  expect(result).toMatchObject({ wrong: [], deadLetters: 0 });
+  expect(result.passed ? undefined : result.text).toBeUndefined();
   expect(result.heldByKilled).toBeGreaterThanOrEqual(3);
   // Not all of them: some were acknowledged just before the kill.
   expect(result.doneLater).toBeGreaterThan(0);

@@ -1,24 +1,25 @@
 /** `npm run soak -- <name> [options]`: the checks that run for longer than a test may. */
 import { delegateTo, runScenario } from '../../scripts/lib/runner.ts';
+import type { presets } from './presets.ts';
 
 const networkChaos = delegateTo(
   () => import('../../cmd/kvorum.ts'),
   ['chaos', '--faults', 'network'],
 );
+const preset = (name: keyof typeof presets) => async () => ({
+  command: (await import('./presets.ts')).presets[name],
+});
 
 await runScenario('soak', {
   storage: ['the state machine on LevelDB against a model', () => import('./storage.ts')],
-  'crash-loop': ['linearizability while nodes crash and pause', () => import('./crash-loop.ts')],
-  'queue-loop': ['queues while leaders and consumers crash', () => import('./queue-loop.ts')],
+  'crash-loop': ['linearizability while nodes crash and pause', preset('crashLoop')],
+  'queue-loop': ['queues while leaders and consumers crash', preset('queueLoop')],
   'lost-replies': [
     'exactly-once commits while responses are lost',
     () => import('./lost-replies.ts'),
   ],
-  changes: ['change feeds resumed while leaders crash', () => import('./changes.ts')],
-  'rolling-restart': [
-    'client errors and latency in a rolling restart',
-    () => import('./rolling-restart.ts'),
-  ],
+  changes: ['change feeds resumed while leaders crash', preset('changes')],
+  'rolling-restart': ['client errors and latency in a rolling restart', preset('rollingRestart')],
   endurance: ['an hour of churn on small disks, then a restore', () => import('./endurance.ts')],
   partition: ['kvorum chaos with network faults only', () => Promise.resolve(networkChaos)],
   'core-walk': ['random walks over the Raft core', () => import('./core-walk.ts')],

@@ -2,7 +2,6 @@
 import { performance } from 'node:perf_hooks';
 import { expect, onTestFailed, test } from 'vitest';
 import { stringKey, textOf } from '../../support/cluster/cluster-client.ts';
-import { findViolation } from '../../support/cluster/cluster-history.ts';
 import { RecordedLoad } from '../../support/cluster/cluster-load.ts';
 import { TestCluster, waitFor } from '../../support/cluster/cluster-process.ts';
 import { writeMany } from '../../support/cluster/many-writes.ts';
@@ -39,33 +38,27 @@ test('every node accepts writes and strong reads, whether or not it leads', asyn
 test('killing the leader under load loses no acknowledged write, and writes resume within 2 s', async () => {
   await using cluster = await startCluster();
   const load = startLoad(cluster, 1);
-  await waitFor('the load to be under way', () => (load.history.length > 200 ? true : undefined));
+  await load.advance(200);
   const leader = await cluster.waitForLeader();
   const killedAt = performance.now();
   await leader.kill();
   const resumedAt = await waitFor('a write after the kill', () => load.acknowledgedAfter(killedAt));
   expect(resumedAt - killedAt).toBeLessThan(writePauseMsMax);
-  const count = load.history.length;
-  await waitFor('the load to continue', () =>
-    load.history.length > count + 200 ? true : undefined,
-  );
+  await load.advance(200);
   leader.start();
   await cluster.waitForCatchUp(leader);
-  await load.stop();
-  await load.readAll();
-  expect(findViolation(load.history.operations)).toBeUndefined();
+  expect(await load.check()).toBeUndefined();
 });
 
 test('killing all nodes at once loses no acknowledged write', async () => {
   await using cluster = await startCluster();
   const load = startLoad(cluster, 2);
-  await waitFor('the load to be under way', () => (load.history.length > 300 ? true : undefined));
+  await load.advance(300);
   await Promise.all(cluster.nodes.map(async (node) => await node.kill()));
   await load.stop();
   for (const node of cluster.nodes) node.start();
   await cluster.waitForLeader();
-  await load.readAll();
-  expect(findViolation(load.history.operations)).toBeUndefined();
+  expect(await load.check()).toBeUndefined();
 });
 
 test('a paused leader serves no stale strong read when it resumes', async () => {

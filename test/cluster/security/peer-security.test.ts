@@ -6,7 +6,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { openKv } from '../../../client/index.ts';
-import { findViolation } from '../../support/cluster/cluster-history.ts';
 import { RecordedLoad } from '../../support/cluster/cluster-load.ts';
 import { TestCluster, waitFor } from '../../support/cluster/cluster-process.ts';
 import type { TestNode } from '../../support/cluster/cluster-process.ts';
@@ -147,12 +146,6 @@ async function progress(load: RecordedLoad): Promise<void> {
   await waitFor('an acknowledged write', () => load.acknowledgedAfter(now), stepMs);
 }
 
-async function finish(load: RecordedLoad): Promise<void> {
-  await load.stop();
-  await load.readAll();
-  expect(findViolation(load.history.operations)).toBeUndefined();
-}
-
 /** Runs `rotation` under load, and asserts that it causes no election and no failed write. */
 async function withoutDowntime(
   site: Site,
@@ -172,7 +165,7 @@ async function withoutDowntime(
   // Connections that use a withdrawn credential close within this time, which could trigger an election.
   const end = performance.now() + closingMs;
   await waitFor('writes after the last reconnection', () => load.acknowledgedAfter(end), stepMs);
-  await finish(load);
+  expect(await load.check()).toBeUndefined();
   expect(await term()).toBe(before);
   const outcomes = load.history.operations.map(({ outcome }) => outcome.kind);
   expect(outcomes.filter((kind) => !['committed', 'read', 'conflict'].includes(kind))).toEqual([]);
@@ -188,7 +181,7 @@ test('a cluster of the released build migrates to a secret, then admits only nod
   const secret = (node: TestNode) => site.write(node, { 'cluster-secret-file': oldSecret });
   await site.restartAll(load, (node) => ({ ...secret(node), 'peer-allow-clear-text': true }));
   await site.restartAll(load, secret);
-  await finish(load);
+  expect(await load.check()).toBeUndefined();
 
   expect(
     await site.refusal(

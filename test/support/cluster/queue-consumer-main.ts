@@ -23,7 +23,7 @@ await kv.listenQueue<string>(
       await new Promise(() => undefined);
     }
     try {
-      const commit = message.atomic().sum([`effect ${text}`], 1n);
+      const commit = message.atomic().sum([`handled/${text}`], 1n);
       if (message.attempt > 1) commit.sum(['later'], 1n);
       await commit.commit();
     } finally {

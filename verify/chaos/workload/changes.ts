@@ -39,7 +39,9 @@ type ChangesOptions = {
 
 /** `stop` ends the writers. The readers run until `check`. */
 export class ChangesWorkload extends Loops {
-  readonly resumed = { feeds: 0, gaps: 0 };
+  resumedFeeds = 0;
+  /** The announced gaps in all feeds. Complete after `check`. */
+  gaps = 0;
   readonly #observer: CallObserver;
   readonly #reading = new Loops();
   readonly #readers: readonly Reader[];
@@ -75,9 +77,10 @@ export class ChangesWorkload extends Loops {
     // On a timeout, the checker reports what the slow reader missed.
     await waitFor('the change readers', haveCaughtUp).catch(() => undefined);
     await this.#reading.stop();
+    for (const { gaps } of readers) this.gaps += gaps.length;
     const result = checkChanges({ acknowledged, unknown, readers });
     if (!result.passed) return result;
-    const text = `${result.text}; ${this.resumed.feeds} feeds resumed from old versionstamps`;
+    const text = `${result.text}; ${this.resumedFeeds} feeds resumed from old versionstamps`;
     return this.#failedResume ?? { ...result, text };
   }
 
@@ -110,8 +113,8 @@ export class ChangesWorkload extends Loops {
     if (this.signal.aborted) return;
     const result = checkChanges({ acknowledged, unknown: new Set(), readers: [reader] });
     if (!result.passed) this.#failedResume ??= result;
-    this.resumed.feeds += 1;
-    this.resumed.gaps += reader.gaps.length;
+    this.resumedFeeds += 1;
+    this.gaps += reader.gaps.length;
   }
 }
 
