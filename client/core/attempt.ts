@@ -1,4 +1,5 @@
-/** One attempt of a call at one endpoint, and the timing constants of the retry loops. */
+/** One attempt of a call at one endpoint, and the loop that retries it. */
+import { pause } from '../../base/clock.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
@@ -15,6 +16,31 @@ export const backoffMsMax = 500;
 export const attemptMsMin = 50;
 /** The same when there may be no leader: a node reports NO_LEADER only shortly before the deadline. */
 export const leaderlessAttemptMsMin = 500;
+
+type Attempts<Value> = {
+  readonly attempt: (backoffMs: number) => Promise<Value>;
+  /** Throws to give up. Otherwise returns the pause before the next attempt: usually `backoffMs`, or 0 for none. */
+  readonly onFailure: (error: KvorumCallError, backoffMs: number) => number;
+  /** Saves a hot path the promise of a `then`. */
+  readonly onSuccess?: () => void;
+};
+
+/** Repeats an attempt while it rejects with `KvorumCallError`. The backoff is twice the last pause, up to a maximum. */
+export async function retry<Value>(clock: Clock, attempts: Attempts<Value>): Promise<Value> {
+  for (let backoffMs = firstBackoffMs; ;) {
+    try {
+      const value = await attempts.attempt(backoffMs);
+      attempts.onSuccess?.();
+      return value;
+    } catch (error) {
+      if (!(error instanceof KvorumCallError)) throw error;
+      const pauseMs = attempts.onFailure(error, backoffMs);
+      if (pauseMs === 0) continue;
+      await pause(clock, pauseMs);
+      backoffMs = Math.min(2 * pauseMs, backoffMsMax);
+    }
+  }
+}
 
 /** Chooses the error to report on timeout: the last one, but a node's own error is preferred to UNREACHABLE. */
 export class LastFailure {

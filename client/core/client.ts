@@ -13,10 +13,7 @@ import { Channel, type ChannelOptions, type ClientChannel } from './channel.ts';
 import { ClusterPin } from './cluster-pin.ts';
 import {
   decodeAtomicResponse,
-  decodeOpenSessionResponse,
   encodeAtomicRequest,
-  encodeCloseSessionRequest,
-  encodeOpenSessionRequest,
   type AtomicOutcome,
   type AtomicWrite,
   type ClientEntry,
@@ -27,9 +24,9 @@ import {
 } from './codec/kv-codec.ts';
 import { KvorumCallError } from './errors.ts';
 import { Reads, type ListOptions, type ReadOptions } from './reads.ts';
-import { Router, type CallOptions } from './router.ts';
+import { Router, type CallOptions, type RetryPolicy } from './router.ts';
 import { SeenCommits } from './streams/seen-commits.ts';
-import { ClientSession, SessionAttempts } from './session.ts';
+import { ClientSession, SessionAttempts, type SessionCalls } from './session.ts';
 import { followChanges, type ChangesEvent, type KeyRange } from './streams/changes.ts';
 import { watchKeys } from './streams/watch.ts';
 import { WriteTimeout } from './write-timeout.ts';
@@ -37,9 +34,15 @@ import { WriteTimeout } from './write-timeout.ts';
 /** A large request gets more time, as on a link this slow, and twice that on each retry. */
 const slowBytesPerMs = 256;
 
-const atomicPath = '/kvorum.kv.v1.KV/Atomic';
-const openSessionPath = '/kvorum.kv.v1.KV/OpenSession';
-const closeSessionPath = '/kvorum.kv.v1.KV/CloseSession';
+const { Atomic, OpenSession, CloseSession } = kvMethods;
+
+const policies: Readonly<Record<'read' | 'write', RetryPolicy>> = {
+  read: { purpose: 'strong', mayRetry: ({ retryable }) => retryable },
+  write: {
+    purpose: 'write',
+    mayRetry: ({ retryable, outcome }) => retryable && outcome === 'not-applied',
+  },
+};
 
 export type KvorumClientOptions = {
   /** At least one `host:port` or `https://host:port`. Tried in order, starting with the last one that worked. */
@@ -103,6 +106,20 @@ export class KvorumClient {
     this.#router.useNearestNodes(this.#seen);
   }
 
+  /** Calls a unary method of `api/methods.ts` at any node, and retries as its row allows. */
+  call<Request, Response>(
+    method: Method<Request, Response>,
+    request: NoInfer<Request>,
+    options: CallOptions = {},
+  ): Promise<Response> {
+    const { path, retry, response } = method;
+    const bytes = method.request.encode(request).finish();
+    if (retry === 'idempotent') return this.#callIdempotent(path, bytes, options, response.decode);
+    return this.#router
+      .call(options, policies[retry], (channel, timing) => channel.unary(path, bytes, timing))
+      .then(response.decode);
+  }
+
   /** Returns one entry per key, from one snapshot. Like all calls, rejects with `KvorumCallError`. */
   async get(
     keys: readonly Uint8Array[],
@@ -154,43 +171,23 @@ export class KvorumClient {
   /** Applies all mutations if all checks pass. A failed check is a result, not an error. */
   async atomic(write: AtomicWrite, options: CallOptions = {}): Promise<AtomicOutcome> {
     const request = this.#encodeWrite(write);
-    const response = await this.#router.call(
-      options,
-      { mayRetry: mayRetryWrite, purpose: 'write' },
-      (channel, timing) => channel.unary(atomicPath, request, timing),
+    const response = await this.#router.call(options, policies.write, (channel, timing) =>
+      channel.unary(Atomic.path, request, timing),
     );
     return this.#decodeOutcome(response);
   }
 
   /** Opens a session, which deduplicates resent writes. A failure to open one is always "not-applied". */
   async openSession(ttlMs: number, options: CallOptions = {}): Promise<ClientSession<CallOptions>> {
-    return await ClientSession.open<CallOptions>(
-      ttlMs,
-      {
-        open: (ttl, callOptions) =>
-          this.#callIdempotent(
-            openSessionPath,
-            encodeOpenSessionRequest(ttl),
-            callOptions,
-            decodeOpenSessionResponse,
-          ),
-        close: (session, callOptions) =>
-          this.#callIdempotent(
-            closeSessionPath,
-            encodeCloseSessionRequest(session),
-            callOptions,
-            () => undefined,
-          ),
-        atomic: (write, session, callOptions) =>
-          this.#callIdempotent(
-            atomicPath,
-            this.#encodeWrite(write, session),
-            callOptions,
-            this.#decodeOutcome,
-          ),
+    const calls: SessionCalls<CallOptions> = {
+      open: async (ttl, limits) => (await this.call(OpenSession, { ttlMs: ttl }, limits)).session,
+      close: (session, limits) => this.call(CloseSession, { session }, limits),
+      atomic: (write, session, limits) => {
+        const request = this.#encodeWrite(write, session);
+        return this.#callIdempotent(Atomic.path, request, limits, this.#decodeOutcome);
       },
-      options,
-    );
+    };
+    return await ClientSession.open(ttlMs, calls, options);
   }
 
   /** Makes an idempotent call, which is retried even after an unknown outcome. */
@@ -225,7 +222,7 @@ export class KvorumClient {
       })
       .then(onResponse, (error: unknown) => {
         if (!(error instanceof KvorumCallError)) throw error;
-        throw path === openSessionPath
+        throw path === OpenSession.path
           ? error.withOutcome('not-applied')
           : attempts.conclude(error);
       });
@@ -263,8 +260,4 @@ export class KvorumClient {
       },
     );
   }
-}
-
-function mayRetryWrite(error: KvorumCallError): boolean {
-  return error.retryable && error.outcome === 'not-applied';
 }

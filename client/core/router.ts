@@ -3,16 +3,15 @@
  * that can serve it, and a write to the leader. While neither is known, calls go to the endpoints in turn.
  */
 import { asMonotonicMs, type MonotonicMs } from '../../base/brand.ts';
-import { pause, type Clock } from '../../base/clock.ts';
+import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import {
   attemptMsMin,
-  backoffMsMax,
   connectAndCall,
-  firstBackoffMs,
   idempotentAttemptMs,
   LastFailure,
   leaderlessAttemptMsMin,
+  retry,
 } from './attempt.ts';
 import type { CallTiming, ClientChannel } from './channel.ts';
 import { KvorumCallError } from './errors.ts';
@@ -88,11 +87,7 @@ export class Router {
     this.#nearest?.noteStaleness(channel, stalenessMs);
   }
 
-  async call<Value>(
-    options: CallOptions,
-    policy: RetryPolicy,
-    attempt: Attempt<Value>,
-  ): Promise<Value> {
+  call<Value>(options: CallOptions, policy: RetryPolicy, call: Attempt<Value>): Promise<Value> {
     const { clock } = this.#deps;
     const limits = { deadline: this.#deadlineOf(options), signal: options.signal };
     // Capped at half the timeout, so that a call with a short timeout still retries.
@@ -101,21 +96,23 @@ export class Router {
       (limits.deadline - clock.monotonic()) / 2,
     );
     let { purpose } = policy;
-    let backoffMs = firstBackoffMs;
+    let near: ClientChannel | undefined;
+    let channel: ClientChannel;
+    let failures = 0;
     const lastFailure = new LastFailure();
-    for (let failures = 1; ; failures++) {
-      const near = this.#nearFor(purpose);
-      const channel = near ?? this.#otherFor(purpose);
-      let failure: KvorumCallError;
-      try {
-        return await connectAndCall(channel, limits, { clock, call: attempt });
-      } catch (error) {
-        if (!(error instanceof KvorumCallError)) throw error;
-        failure = explainUnknownMutation(error);
-      } finally {
-        // Near nodes take turns, and each would repeat the others' news.
-        if (near === undefined) this.#route.learn(channel);
-      }
+    const attempt = (): Promise<Value> => {
+      near = this.#nearFor(purpose);
+      channel = near ?? this.#otherFor(purpose);
+      return connectAndCall(channel, limits, { clock, call });
+    };
+    const learn = (): void => {
+      // Near nodes take turns, and each would repeat the others' news.
+      if (near === undefined) this.#route.learn(channel);
+    };
+    const onFailure = (error: KvorumCallError, backoffMs: number): number => {
+      learn();
+      failures += 1;
+      const failure = explainUnknownMutation(error);
       const reported = lastFailure.record(failure);
       const hasOthers = near !== undefined || failures < this.#channels.length;
       const shouldRetry = policy.mayRetry(failure) || (hasOthers && isDiverged(failure));
@@ -131,10 +128,9 @@ export class Router {
       // Not before this point: a call that has run out of time may just have had too little.
       if (policy.mayBeImpossible !== true) this.#nearest?.avoid(channel);
       else if (this.#nearest !== undefined) purpose = 'write';
-      if (pauseMs === 0) continue;
-      await pause(clock, pauseMs);
-      backoffMs = Math.min(2 * backoffMs, backoffMsMax);
-    }
+      return pauseMs;
+    };
+    return retry(clock, { attempt, onFailure, onSuccess: learn });
   }
 
   /** Makes one attempt at a configured endpoint. */

@@ -16,7 +16,7 @@ const outstandingMax = 64;
 /** Each call retries until its outcome is known or it times out. */
 export type SessionCalls<Options> = {
   readonly open: (ttlMs: number, options: Options) => Promise<number>;
-  readonly close: (session: number, options: Options) => Promise<void>;
+  readonly close: (session: number, options: Options) => Promise<unknown>;
   readonly atomic: (
     write: AtomicWrite,
     session: SessionRequest,

@@ -1,13 +1,9 @@
 /** Tests sessions on real processes: a retried write is applied once, whichever node leads or receives it. */
+import { OpenSessionRequest, OpenSessionResponse } from '../../protos/gen/kv.ts';
 import { expect, onTestFailed, test } from 'vitest';
 import { Channel } from '../../client/core/channel.ts';
 import { KvorumClient } from '../../client/core/client.ts';
-import {
-  decodeAtomicResponse,
-  decodeOpenSessionResponse,
-  encodeAtomicRequest,
-  encodeOpenSessionRequest,
-} from '../../client/core/codec/kv-codec.ts';
+import { decodeAtomicResponse, encodeAtomicRequest } from '../../client/core/codec/kv-codec.ts';
 import type { AtomicOutcome } from '../../client/core/codec/kv-codec.ts';
 import { KvorumCallError } from '../../client/core/errors.ts';
 import type { SessionRequest } from '../../storage/index.ts';
@@ -56,9 +52,8 @@ async function call(node: TestNode, method: string, request: Uint8Array): Promis
 }
 
 async function openSession(node: TestNode, ttlMs: number): Promise<number> {
-  return decodeOpenSessionResponse(
-    await call(node, 'OpenSession', encodeOpenSessionRequest(ttlMs)),
-  );
+  const request = OpenSessionRequest.encode({ ttlMs }).finish();
+  return OpenSessionResponse.decode(await call(node, 'OpenSession', request)).session;
 }
 
 async function send(node: TestNode, session: SessionRequest): Promise<AtomicOutcome> {

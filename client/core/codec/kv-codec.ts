@@ -11,9 +11,7 @@ import type {
 
 const { AtomicRequest, AtomicResponse, Consistency, GetRequest, GetResponse, MutationKind } =
   kvWire;
-const { CloseSessionRequest, ListRequest, ListResponse, OpenSessionRequest, OpenSessionResponse } =
-  kvWire;
-const { WatchRequest, WatchResponse } = kvWire;
+const { ListRequest, ListResponse, WatchRequest, WatchResponse } = kvWire;
 const wireEncodings = kvWire.ValueEncoding;
 
 const numberByKind = {
@@ -238,19 +236,6 @@ export function decodeAtomicResponse(bytes: Uint8Array): AtomicOutcome {
     };
   }
   throw new Error('the write response has no outcome');
-}
-
-export function encodeOpenSessionRequest(ttlMs: number): Uint8Array {
-  return OpenSessionRequest.encode({ ttlMs }).finish();
-}
-
-/** Returns the session id. */
-export function decodeOpenSessionResponse(bytes: Uint8Array): number {
-  return OpenSessionResponse.decode(bytes).session;
-}
-
-export function encodeCloseSessionRequest(session: number): Uint8Array {
-  return CloseSessionRequest.encode({ session }).finish();
 }
 
 function encodeEnqueue({ backoffMs, ...enqueue }: EnqueueRequest): kvWire.IEnqueue {

@@ -1,13 +1,10 @@
 /** Every kind of data that the release can store, written and read back with the release's own clients. */
 /* oxlint-disable vitest/no-standalone-expect -- the methods run inside a test. */
 // Vitest's own comparison takes seconds for large byte arrays.
+import { OpenSessionRequest, OpenSessionResponse } from '../../../protos/gen/kv.ts';
 import { deepStrictEqual } from 'node:assert';
 import { expect } from 'vitest';
 import type { Kv, KvEntry, KvKey, KvReadOptions } from '../../../client/index.ts';
-import {
-  decodeOpenSessionResponse,
-  encodeOpenSessionRequest,
-} from '../../../client/core/codec/kv-codec.ts';
 import type { TokenKind } from '../../../storage/index.ts';
 import { encodeKey } from '../../../storage/index.ts';
 import { hashOf, tokenIdOf, uuidOf } from '../rpc/catalog-fixture.ts';
@@ -63,8 +60,12 @@ export class ReleasedData {
     await this.#fillEntries(shop);
     await this.#fillQueues(kv);
     const [first = ''] = this.#endpoints;
-    const opened = await this.#call(first, 'OpenSession', encodeOpenSessionRequest(hourMs));
-    const id = decodeOpenSessionResponse(opened);
+    const opened = await this.#call(
+      first,
+      'OpenSession',
+      OpenSessionRequest.encode({ ttlMs: hourMs }).finish(),
+    );
+    const id = OpenSessionResponse.decode(opened).session;
     const request = this.#release.rpc.encodeAtomicRequest(countOnce, { id, seq: 1, ackedUpTo: 0 });
     this.#inSession = { request, response: await this.#call(first, 'Atomic', request) };
     const { versionstamp } = await kv.set([...prefix, 'last'], true);
