@@ -6,7 +6,13 @@ import type { SessionRequest } from '../../storage/index.ts';
 import type { NodeStatus } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
-import { decodeStatusResponse, encodeStatusRequest, requestBytesMax } from '../../api/index.ts';
+import {
+  decodeStatusResponse,
+  encodeStatusRequest,
+  requestBytesMax,
+  kvMethods,
+  type Method,
+} from '../../api/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { BlobClient } from './blob-client.ts';
 import { Channel, type ChannelOptions, type ClientChannel } from './channel.ts';
