@@ -8,7 +8,9 @@ import { build } from 'esbuild';
 import { writeLicenses } from './lib/licenses.mjs';
 
 const tree = resolve(process.argv[2] ?? join(import.meta.dirname, '..', 'dist'));
-const entry = join(tree, 'cmd', 'kvorum.js');
+const entry = join(tree, 'cmd', 'main.js');
+/** A child process of `kvorum chaos`. It shares the simulator's chunks. */
+const proxies = join(tree, 'verify', 'chaos', 'cluster', 'proxies-main.js');
 const outdir = join(tree, 'bundle');
 
 /** The packages that every command or every node loads. The others stay in node_modules. */
@@ -56,7 +58,7 @@ function keepErrorNames(source) {
 rmSync(outdir, { recursive: true, force: true });
 const { metafile } = await build({
   absWorkingDir: tree,
-  entryPoints: [entry],
+  entryPoints: { kvorum: entry, 'proxies-main': proxies },
   outdir,
   bundle: true,
   splitting: true,

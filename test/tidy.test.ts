@@ -137,10 +137,10 @@ const table: readonly {
     name: 'the CLI and the client load no server packages at startup',
     rule: rules.eagerServerImports,
     bad: sample({
-      'cmd/kvorum.ts': importing('../rpc/index.ts'),
+      'cmd/main.ts': importing('../rpc/index.ts'),
       'rpc/index.ts': importing('classic-level'),
     }),
-    reason: 'cmd/kvorum.ts loads classic-level',
+    reason: 'cmd/main.ts loads classic-level',
   },
   {
     name: 'each document has one first-level heading',

@@ -66,7 +66,7 @@ function createDirectory(name: string, owner = 0): string {
 
 test("the build context has no cluster's secrets or data", () => {
   const paths = ['deploy/kvorum-cluster/ca-key.pem', 'kvorum-data/token', '.git/config'];
-  expect([...paths, 'cmd/kvorum.ts'].filter(isIgnored)).toEqual(paths);
+  expect([...paths, 'cmd/main.ts'].filter(isIgnored)).toEqual(paths);
 });
 
 describe.skipIf(lacksNamespaces)('the image', () => {

@@ -3,7 +3,7 @@ import { delegateTo, runScenario } from '../../scripts/lib/runner.ts';
 import type { presets } from './presets.ts';
 
 const networkChaos = delegateTo(
-  () => import('../../cmd/kvorum.ts'),
+  () => import('../../cmd/main.ts'),
   ['chaos', '--faults', 'network'],
 );
 const preset = (name: keyof typeof presets) => async () => ({

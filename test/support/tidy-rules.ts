@@ -311,7 +311,7 @@ export function indexBypasses(tree: Tree): readonly string[] {
 }
 
 /** The entry points that must load quickly, and the packages that only a server needs. */
-const lightEntries = ['cmd/kvorum.ts', 'client/index.ts'];
+const lightEntries = ['cmd/main.ts', 'client/index.ts'];
 const serverPackage = /^(?:@grpc|classic-level|pino)\b/;
 const valueImport = /^(?:import|export)\s(?!type\b)[^'";=]*?\bfrom\s*['"]([^'"\n]+)['"]/gm;
 

@@ -51,7 +51,7 @@ async function profileOn(
   profiler.searchParams.set('folder', folder);
   const nodeArgs = ['--import', profiler.href];
   // Not the bundle, because the areas are told apart by the paths of their modules.
-  const program = join(buildRoot, 'cmd', 'kvorum.js');
+  const program = join(buildRoot, 'cmd', 'main.js');
   const launch = { ...data, processes, basePort, nodeArgs, program };
   const cluster = await MeasuredCluster.start('kvorum', launch);
   const signal = (): void => {

@@ -5,8 +5,10 @@
 import { execFile, execFileSync } from 'node:child_process';
 import {
   cpSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   rmSync,
   symlinkSync,
@@ -24,14 +26,15 @@ import {
   startKvCluster,
   startTlsNode,
 } from '../../support/cluster/kv-cluster.ts';
+import { importsOf } from '../../support/tidy-rules.ts';
 import { denoPath, root } from '../client-process.ts';
 import { packBuild } from './tarball.ts';
 
 const project = mkdtempSync(join(tmpdir(), 'kvorum-package-'));
+const installed = join(project, 'node_modules', 'kvorum');
 let cluster: TestCluster | undefined;
 
 beforeAll(async () => {
-  const installed = join(project, 'node_modules', 'kvorum');
   mkdirSync(installed, { recursive: true });
   const archive = await packBuild(project);
   execFileSync('tar', ['-xzf', archive, '-C', installed, '--strip-components=1'], { cwd: project });
@@ -76,6 +79,52 @@ async function run(
   const { stdout } = await promisify(execFile)(command, [...args], options);
   return stdout;
 }
+
+test('the package has the command only as a bundle, and no types of the server', () => {
+  const files = readdirSync(join(installed, 'dist'), { recursive: true, encoding: 'utf8' });
+  const needed = [
+    'bundle/licenses.txt',
+    'bundle/proxies-main.js',
+    'client/preload.d.ts',
+    'cmd/init/chart-secrets-main.js',
+    'protos/kv.proto',
+    'tools/console/public/index.html',
+    'tools/launcher/routes-preload.js',
+    'verify/chaos/cluster/harness.js',
+  ];
+  expect(needed.filter((path) => !files.includes(path))).toEqual([]);
+  const unbundled = /^(?:cmd\/(?:main|serve)|verify\/sim|tools\/console\/server|scripts|test)\b/;
+  expect(files.filter((path) => unbundled.test(path))).toEqual([]);
+  const internalTypes = /^(?:cmd|node|service|tools|verify)\/.*\.d\.ts$/;
+  expect(files.filter((path) => internalTypes.test(path))).toEqual([]);
+});
+
+test('every relative import of a shipped module or declaration is shipped', () => {
+  const dist = join(installed, 'dist');
+  const missing = readdirSync(dist, { recursive: true, encoding: 'utf8' })
+    .filter((path) => /\.[jt]s$/.test(path))
+    .flatMap((path) =>
+      importsOf(readFileSync(join(dist, path), 'utf8'))
+        .filter((name) => name.startsWith('.'))
+        .map((name) => join(path, '..', name.replace(/\.ts$/, '.d.ts'))),
+    )
+    .filter((path) => !existsSync(join(dist, path)));
+  expect(missing).toEqual([]);
+});
+
+test.each([
+  ['base/system.js', 'SystemClock'],
+  ['client/core/index.js', 'AdminClient'],
+  ['rpc/client/index.js', 'KvorumClient'],
+])('dist/%s still exports %s', async (path, name) => {
+  const script = `import { ${name} } from './node_modules/kvorum/dist/${path}'; console.log(typeof ${name})`;
+  expect(await run(process.execPath, ['--input-type=module', '-e', script])).toBe('function\n');
+});
+
+test('dist/cmd/kvorum.js still runs the command', async () => {
+  const command = join(installed, 'dist/cmd/kvorum.js');
+  expect(await run(process.execPath, [command, '--version'])).toMatch(/^\d+\.\d+\.\d+\n$/);
+});
 
 /** Both runs share a database, so the count accumulates. */
 test.each([

@@ -1,0 +1,59 @@
+// Completes dist/, and lists in .npmignore files what the package ships: the paths below, and what they import.
+// The other modules and declarations serve only a checkout.
+import { chmodSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, posix } from 'node:path';
+
+const root = join(import.meta.dirname, '..');
+const dist = join(root, 'dist');
+
+/** Shipped whole. */
+const folders = ['bundle', 'protos', 'tools/console/public'];
+const entries = [
+  // The exports.
+  ...['index', 'deno', 'preload'].flatMap((name) => [`client/${name}.js`, `client/${name}.d.ts`]),
+  // Scripts and the Helm chart use these by their paths.
+  'base/system.js',
+  'cmd/init/chart-secrets-main.js',
+  'cmd/kvorum.js',
+  'rpc/client/index.js',
+  // `up` and `chaos` preload these into their nodes.
+  'tools/launcher/routes-preload.js',
+  'verify/chaos/cluster/harness.js',
+];
+
+function write(path, ...lines) {
+  mkdirSync(dirname(join(dist, path)), { recursive: true });
+  writeFileSync(join(dist, path), `${lines.join('\n')}\n`);
+}
+
+/** Returns the modules that a compiled module imports, or the declarations that a declaration imports. */
+function importsOf(path) {
+  if (path.startsWith('bundle/')) return [];
+  const extension = path.endsWith('.d.ts') ? '.d.ts' : '.js';
+  const text = readFileSync(join(dist, path), 'utf8');
+  return [...text.matchAll(/\b(?:from |import |import\()['"](\.[^'"]+)\.[jt]s['"]/g)].map(
+    ([, name]) => posix.join(path, '..', name + extension),
+  );
+}
+
+const protos = join(dist, 'protos');
+cpSync(join(root, 'protos'), protos, { recursive: true, filter: (path) => !path.endsWith('.ts') });
+// Scripts for 0.1.0 use these two paths, and an npx cache may still link to the second.
+write('rpc/client/index.js', "export * from '../../client/core/index.js';");
+write('cmd/kvorum.js', '#!/usr/bin/env node', "import '../bundle/kvorum.js';");
+chmodSync(join(dist, 'cmd/kvorum.js'), 0o755);
+
+const shipped = new Set(entries);
+// The iteration includes the paths that are added during it.
+for (const path of shipped) for (const next of importsOf(path)) shipped.add(next);
+
+// One list for each folder, because npm matches every file against every line above it.
+const outside = [...shipped].filter((path) => !folders.some((name) => path.startsWith(`${name}/`)));
+const listed = new Set([...folders, ...outside]);
+const linesByFolder = new Map();
+for (const path of listed) {
+  const { dir, base } = posix.parse(path);
+  linesByFolder.set(dir, [...(linesByFolder.get(dir) ?? ['/*']), `!/${base}`]);
+  if (dir !== '') listed.add(dir);
+}
+for (const [folder, lines] of linesByFolder) write(join(folder, '.npmignore'), ...lines);
