@@ -2,10 +2,10 @@
 import { PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
 import type { ClusterId, NodeId } from '../../base/brand.ts';
 import { isNodeId } from '../../base/brand.ts';
-import { hexOf } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { FetchRecordRequest, FetchRecordResponse } from '../../protos/gen/raft.ts';
+import { textOfBytes } from '../../storage/index.ts';
 import type { RecordCopy } from '../../storage/index.ts';
 import { peerMethods, UnknownMethodError } from './channel.ts';
 import type { CallPeer } from './channel.ts';
@@ -43,7 +43,7 @@ export async function fetchRecord(
       FetchRecordResponse.decode(new Uint8Array(response)),
     );
     return {
-      stored: record.length === 0 ? undefined : hexOf(record),
+      stored: record.length === 0 ? undefined : textOfBytes(record),
       index: fromU64(index),
       isHealthy,
     };
@@ -66,7 +66,7 @@ export function serveRecord(
   );
   if (clusterId !== cluster.clusterId || !isNodeId(nodeId))
     throw new PeerRefusedError('the caller is not a node of this cluster');
-  const copy = cluster.readRecord?.(nodeId, hexOf(key));
+  const copy = cluster.readRecord?.(nodeId, textOfBytes(key));
   if (copy === undefined) throw new PeerUnreachableError('this node sends the caller no records');
   const { stored = '', index, isHealthy } = copy;
   return FetchRecordResponse.encode({

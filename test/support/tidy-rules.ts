@@ -18,7 +18,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   'raft/core': ['base'],
   raft: ['raft/core', 'base'],
   storage: ['storage/disk', 'storage/wal', 'storage/engine', 'storage/kv', 'base', 'raft'],
-  'storage/disk': ['storage'],
+  'storage/disk': ['storage', 'base'],
   'storage/wal': ['storage', 'storage/disk', 'raft', 'base'],
   'storage/engine': ['storage', 'storage/disk', 'base'],
   'storage/kv': ['storage', 'storage/engine', 'raft', 'base', 'protos/gen'],
