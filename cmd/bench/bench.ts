@@ -76,20 +76,11 @@ export async function runBench(raw: RawBenchOptions, context: BenchContext): Pro
   const monitor = await ClusterMonitor.open(context.global.endpoints, { ...deps, fields, tls });
   try {
     const endpoints = await findTargets(monitor, options, context.global);
-    const client = await LoadClient.open(
-      { endpoints, connectionsPerEndpoint: options.connections, fields, tls },
-      deps,
-    );
-    const connect = async (endpoint: string): Promise<LoadClient> =>
-      await LoadClient.open(
-        { endpoints: [endpoint], connectionsPerEndpoint: 1, fields, tls },
-        deps,
-      );
-    try {
-      await measure(options, { ...context, client, monitor, connect, signal: interrupt.signal });
-    } finally {
-      client.close();
-    }
+    const open = (at: readonly string[], connectionsPerEndpoint: number): Promise<LoadClient> =>
+      LoadClient.open({ endpoints: at, connectionsPerEndpoint, fields, tls }, deps);
+    using client = await open(endpoints, options.connections);
+    const connect = (endpoint: string): Promise<LoadClient> => open([endpoint], 1);
+    await measure(options, { ...context, client, monitor, connect, signal: interrupt.signal });
     return interrupt.signal.aborted ? exitCodes.interrupted : exitCodes.done;
   } finally {
     monitor.close();

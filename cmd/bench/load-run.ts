@@ -4,6 +4,7 @@
  * cluster that is down.
  */
 import type { Clock } from '../../base/clock.ts';
+import { grpcCodes } from '../../base/error-codes.ts';
 import type { CallEnd, CallHandler, LoadClient } from '../../net/index.ts';
 import { Tally, type LoadResult, type MeasuredTime } from './tally.ts';
 import type { NextOperation, Operation } from './workload.ts';
@@ -11,6 +12,9 @@ import type { NextOperation, Operation } from './workload.ts';
 const failurePauseMs = 100;
 const progressIntervalMs = 1000;
 const drainMsMax = 2000;
+const statusNames = new Map<number, string>(
+  Object.entries(grpcCodes).map(([name, code]) => [code, name]),
+);
 
 /** Receives the calls: a `LoadClient`, or a client of another protocol. */
 export type LoadTarget = Pick<LoadClient, 'call'>;
@@ -73,7 +77,7 @@ class Run {
     signal?.addEventListener('abort', onAbort);
     if (signal?.aborted === true) this.#finish();
     this.#callersLeft = options.concurrency;
-    for (let count = 0; count < options.concurrency; count += 1) new Caller(this).proceed();
+    for (let count = 0; count < options.concurrency; count += 1) this.send(new Caller(this));
     await finished;
     this.#isFinished = true;
     warmup.cancel();
@@ -151,10 +155,6 @@ class Caller implements CallHandler {
     this.#run = run;
   }
 
-  proceed(): void {
-    this.#run.send(this);
-  }
-
   begin(operation: Operation, sentMs: number): void {
     this.#operation = operation;
     this.#sentMs = sentMs;
@@ -196,13 +196,6 @@ export async function callOnce(
 function failureOf(end: CallEnd, isExpected: boolean): string | undefined {
   if (end.kind === 'unsent') return 'UNSENT';
   if (end.kind === 'unknown') return `UNKNOWN_${end.reason.toUpperCase()}`;
-  if (end.code !== 0) return statusNames[end.code] ?? `STATUS_${end.code}`;
+  if (end.code !== 0) return statusNames.get(end.code) ?? `STATUS_${end.code}`;
   return isExpected ? undefined : 'UNEXPECTED_ANSWER';
 }
-
-/** Names of the gRPC status codes, by number. */
-const statusNames: readonly string[] = [
-  'OK CANCELLED UNKNOWN INVALID_ARGUMENT DEADLINE_EXCEEDED NOT_FOUND ALREADY_EXISTS',
-  'PERMISSION_DENIED RESOURCE_EXHAUSTED FAILED_PRECONDITION ABORTED OUT_OF_RANGE UNIMPLEMENTED',
-  'INTERNAL UNAVAILABLE DATA_LOSS UNAUTHENTICATED',
-].flatMap((line) => line.split(' '));

@@ -129,6 +129,10 @@ export class LoadClient {
     for (const { connection } of this.#slots) connection.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   #reopenOnClose(slot: Slot): void {
     void slot.connection.closed.then(() => this.#reopenLater(slot));
   }

@@ -1,7 +1,10 @@
 /** A three-node cluster of Kvorum or etcd on loopback, at default settings, whose nodes can be stopped and restarted one by one. */
-import { SystemClock, SystemRandom } from '../../base/system.ts';
+import type { NodeStatus } from '../../api/index.ts';
+import { KvorumClient } from '../../client/core/client.ts';
+import { openKv } from '../../client/index.ts';
+import type { Kv } from '../../client/index.ts';
 import { ClusterMonitor } from '../../cmd/bench/cluster-monitor.ts';
-import { kvorumDialect, runLoad, startFill, type Dialect } from '../../cmd/bench/index.ts';
+import { kvorumDialect, startFill, type Dialect } from '../../cmd/bench/index.ts';
 import {
   nodeCommand,
   planJoiningNode,
@@ -10,20 +13,16 @@ import {
   waitFor,
 } from '../../tools/launcher/index.ts';
 import type { LocalProcess, NodePlan } from '../../tools/launcher/index.ts';
-import { LoadClient } from '../../net/grpc/load-client.ts';
 import { ConnectError } from '../../net/socket/errors.ts';
-import { findEtcdLeader, isEtcdServing, planEtcdNodes } from './etcd-nodes.ts';
+import { findEtcdLeader, planEtcdNodes, waitForEtcd } from './etcd-nodes.ts';
 import { etcdDialect } from './load/etcd-dialect.ts';
+import { clock, loadAt, random } from './load/grpc-load.ts';
 import { makeMixedValues, valueBytes } from './load/workloads.ts';
 import type { Processes } from './processes.ts';
 
-export const clock = new SystemClock();
-export const random = new SystemRandom();
-export { valueBytes };
-
 const defaultBasePort = 25_790;
 /** From the ports of etcd to those of Kvorum. */
-const kvorumPortOffset = 722;
+export const kvorumPortOffset = 722;
 const fillMsMax = 3_600_000;
 const quiet = '--log-level=error';
 
@@ -32,24 +31,15 @@ export type ClusterName = 'etcd' | 'kvorum';
 export type BenchClusterOptions = {
   readonly processes: Processes;
   /** Start of the range of about 750 ports that the two databases use. */
-  readonly basePort?: number;
+  readonly basePort?: number | undefined;
   /** For Kvorum: options of Node.js, flags of `kvorum start`, and the program of another build. */
   readonly nodeArgs?: readonly string[];
   readonly flags?: readonly string[];
   readonly program?: string;
+  readonly environment?: Readonly<Record<string, string>>;
   /** Returns the words to put before a node's command. */
   readonly wrapperOf?: (endpoint: string) => readonly string[];
 };
-
-export async function connectTo(
-  endpoint: string | readonly string[],
-  connections: number,
-): Promise<LoadClient> {
-  return await LoadClient.open(
-    { endpoints: [endpoint].flat(), connectionsPerEndpoint: connections },
-    { clock },
-  );
-}
 
 /** Writes each of `keys` keys once, through the node at `endpoint`. */
 export async function fillThrough(
@@ -62,11 +52,10 @@ export async function fillThrough(
   },
 ): Promise<void> {
   const { keys, dialect, concurrency } = fill;
-  const client = await connectTo(endpoint, 4);
   const nextValue = fill.hasMixedSizes === true ? makeMixedValues(random) : undefined;
   const next = startFill({ keys, valueBytes }, { dialect, random, nextValue });
   const options = { concurrency, warmupMs: 0, durationMs: fillMsMax };
-  const { errors } = await runLoad(next, options, { client, clock }).finally(() => client.close());
+  const { errors } = await loadAt(endpoint, next, options);
   if (Object.keys(errors).length > 0)
     throw new Error(`filling through ${endpoint} failed: ${JSON.stringify(errors)}`);
 }
@@ -83,6 +72,8 @@ export class BenchCluster {
   /** By endpoint. */
   readonly #commands: ReadonlyMap<string, readonly string[]>;
   readonly #running = new Map<string, LocalProcess>();
+  readonly #statusClients = new Map<string, KvorumClient>();
+  #nextPosition = 3;
 
   /** Spawns all nodes without waiting for them. `processes` stops them. */
   constructor(name: ClusterName, options: BenchClusterOptions) {
@@ -126,8 +117,11 @@ export class BenchCluster {
   start(endpoint: string): void {
     const command = this.#commands.get(endpoint);
     if (command === undefined) throw new Error(`no node at ${endpoint}`);
-    const { processes, wrapperOf } = this.#options;
-    this.#running.set(endpoint, processes.start([...(wrapperOf?.(endpoint) ?? []), ...command]));
+    const { processes, wrapperOf, environment } = this.#options;
+    this.#running.set(
+      endpoint,
+      processes.start([...(wrapperOf?.(endpoint) ?? []), ...command], environment),
+    );
   }
 
   /** Signals a node at once, and resolves when it has exited. */
@@ -135,31 +129,42 @@ export class BenchCluster {
     await this.#running.get(endpoint)?.stop(signal);
   }
 
-  /** Spawns a fourth Kvorum node, which joins through the first. `endpoints` and `pids` do not include it. */
-  join(): { readonly endpoint: string; readonly child: LocalProcess } {
-    const node = {
-      name: 'n4',
-      ports: portsOf(this.#kvorumPort, 3),
-      members: this.#plans.slice(0, 1),
-    };
-    const { grpcAddress, args } = planJoiningNode(node, this.#folder, [quiet]);
-    return {
-      endpoint: grpcAddress,
-      child: this.#options.processes.start(nodeCommand(args, this.#options)),
-    };
+  /** Spawns another Kvorum node, which joins through the first. `endpoints` and `pids` do not include it. */
+  join(flags: readonly string[] = []): { readonly endpoint: string; readonly child: LocalProcess } {
+    const { processes, environment } = this.#options;
+    const ports = portsOf(this.#kvorumPort, this.#nextPosition++);
+    const node = { name: `n${this.#nextPosition}`, ports, members: this.#plans.slice(0, 1) };
+    const { grpcAddress: endpoint, args } = planJoiningNode(node, this.#folder, [quiet, ...flags]);
+    return { endpoint, child: processes.start(nodeCommand(args, this.#options), environment) };
+  }
+
+  /** Returns undefined while that Kvorum node does not respond. */
+  async statusOf(endpoint: string): Promise<NodeStatus | undefined> {
+    const client =
+      this.#statusClients.get(endpoint) ??
+      this.#options.processes.own(
+        new KvorumClient({ endpoints: [endpoint], timeoutMs: 1000 }, { clock }),
+      );
+    this.#statusClients.set(endpoint, client);
+    return await client.status(endpoint).catch(() => undefined);
+  }
+
+  /** Waits for a leader, and opens the client library. */
+  async openKv(options?: { readonly timeoutMs: number }): Promise<Kv> {
+    await this.findLeader();
+    return await openKv({ endpoints: this.endpoints, ...options });
+  }
+
+  async kill(): Promise<void> {
+    await Promise.all(this.endpoints.map(async (endpoint) => await this.stop(endpoint, 'SIGKILL')));
   }
 
   /** Restarts all etcd nodes at once, and waits until they serve. */
   async restartEtcd(): Promise<void> {
     // In a graceful stop, each would spend seconds transferring leadership to nodes that are gone.
-    await Promise.all(this.endpoints.map(async (endpoint) => await this.stop(endpoint, 'SIGKILL')));
+    await this.kill();
     for (const endpoint of this.endpoints) this.start(endpoint);
-    for (const endpoint of this.endpoints) {
-      await waitFor(
-        `etcd at ${endpoint}`,
-        async () => (await isEtcdServing(endpoint, { clock })) || undefined,
-      );
-    }
+    await waitForEtcd(this.endpoints);
   }
 
   /** Waits for a leader and returns its endpoint. */
@@ -180,7 +185,7 @@ export class BenchCluster {
 
   async #tryFindLeader(): Promise<string | undefined> {
     try {
-      if (this.name === 'etcd') return await findEtcdLeader(this.endpoints, { clock });
+      if (this.name === 'etcd') return await findEtcdLeader(this.endpoints);
       const monitor = await ClusterMonitor.open(this.endpoints, { clock });
       const nodes = await monitor.sample();
       monitor.close();

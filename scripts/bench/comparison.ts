@@ -20,7 +20,6 @@ const metrics = {
   generatorCpuUs: (run: Run): number => run.generatorCpuUs,
   memoryMiB: (run: Run): number => run.memoryMiB,
 } as const;
-type Metric = keyof typeof metrics;
 
 /** A ratio to etcd. Its target, if any, is a minimum for `perSecond` and a maximum for the other metrics. */
 type Ratio = Case & {
@@ -131,7 +130,7 @@ export function formatComparison(runs: readonly Run[]): string {
     one.subjects.flatMap((subject) => {
       const found = runsOf(runs, one, subject);
       if (found.length === 0) return [];
-      const cells = metricNames.map((name) => median(found.map(metrics[name])));
+      const cells = Object.values(metrics).map((metric) => median(found.map(metric)));
       const errors = sum(found.flatMap((run) => Object.values(run.errors)));
       return [[subject, one.workload, one.concurrency, ...cells, errors]];
     }),
@@ -154,12 +153,3 @@ function targetOf({ metric, target }: Ratio): string {
   if (target === undefined) return '';
   return `${metric === 'perSecond' ? '≥' : '≤'} ${target}`;
 }
-
-const metricNames = [
-  'perSecond',
-  'p50Us',
-  'p99Us',
-  'serverCpuUs',
-  'generatorCpuUs',
-  'memoryMiB',
-] as const satisfies readonly Metric[];

@@ -1,10 +1,12 @@
 /** etcd nodes on loopback: their arguments, leader discovery and compaction. */
 import { spawnSync } from 'node:child_process';
-import protobuf from 'protobufjs/minimal.js';
 
-import type { Clock } from '../../base/clock.ts';
-import { ConnectError } from '../../net/socket/errors.ts';
-import { LoadClient } from '../../net/grpc/load-client.ts';
+import type { UnaryResult } from '../../net/grpc/load-client.ts';
+import { waitFor } from '../../tools/launcher/index.ts';
+import { encodeEtcd, etcdSchema } from './load/etcd-dialect.ts';
+import { tryAt } from './load/grpc-load.ts';
+
+const noFields = new Uint8Array();
 
 export type EtcdNode = {
   readonly name: string;
@@ -68,35 +70,33 @@ export function planEtcdNodes(
   }));
 }
 
+type EtcdStatus = {
+  readonly header?: { readonly memberId: number; readonly revision: number };
+  readonly leader?: number;
+  readonly term?: number;
+};
+
+/** Returns undefined if the node does not respond. Ids keep 53 of their 64 random bits. */
+export async function fetchEtcdStatus(endpoint: string): Promise<EtcdStatus | undefined> {
+  const result = await call(endpoint, 'Maintenance/Status', noFields);
+  if (result?.kind !== 'ok') return undefined;
+  const type = etcdSchema.lookupType('Status');
+  return type.toObject(type.decode(result.message), { longs: Number });
+}
+
 /** Returns the address of the node that reports being leader. Skips nodes that do not respond. */
-export async function findEtcdLeader(
-  endpoints: readonly string[],
-  deps: { readonly clock: Clock },
-): Promise<string | undefined> {
+export async function findEtcdLeader(endpoints: readonly string[]): Promise<string | undefined> {
   for (const endpoint of endpoints) {
-    const message = await fetchStatus(endpoint, deps);
-    if (message !== undefined && isLeader(message)) return endpoint;
+    const { leader, header } = (await fetchEtcdStatus(endpoint)) ?? {};
+    if (leader !== undefined && leader === header?.memberId) return endpoint;
   }
   return undefined;
 }
 
 /** An etcd node responds only after it has loaded its data and caught up. */
-export async function isEtcdServing(
-  endpoint: string,
-  deps: { readonly clock: Clock },
-): Promise<boolean> {
-  return (await fetchStatus(endpoint, deps)) !== undefined;
-}
-
-/** Returns undefined if the node does not respond. */
-export async function fetchEtcdTerm(
-  endpoint: string,
-  deps: { readonly clock: Clock },
-): Promise<number | undefined> {
-  const status = await fetchStatus(endpoint, deps);
-  // StatusResponse: 6 raftTerm.
-  const term = status && findVarint(status, 6);
-  return term === undefined ? undefined : protobuf.Reader.create(Buffer.from(term, 'hex')).uint32();
+export async function waitForEtcd(endpoints: readonly string[]): Promise<void> {
+  for (const endpoint of endpoints)
+    await waitFor(`etcd at ${endpoint}`, () => fetchEtcdStatus(endpoint));
 }
 
 /**
@@ -105,80 +105,27 @@ export async function fetchEtcdTerm(
  */
 export async function compactEtcd(
   endpoints: readonly string[],
-  deps: { readonly clock: Clock; readonly leader: string; readonly settle: () => Promise<void> },
+  leader: string,
+  settle: () => Promise<void>,
 ): Promise<void> {
-  const status = await fetchStatus(deps.leader, deps);
-  if (status === undefined) throw new Error(`etcd at ${deps.leader} did not report its revision`);
-  // CompactionRequest: 1 revision (3 of the header), 2 physical.
-  const request = Buffer.from(`08${findVarint(headerOf(status), 3) ?? ''}1001`, 'hex');
-  const callOrThrow = async (
-    endpoint: string,
-    path: string,
-    message: Uint8Array,
-  ): Promise<void> => {
-    const result = await callEtcd({ endpoint, path, message }, deps);
-    // After a timeout etcd keeps working, and `settle` waits for it.
-    if (result?.kind === 'ok' || result?.end.kind === 'unknown') return;
-    throw new Error(
-      `etcd at ${endpoint} has refused ${path}: ${result?.end.message ?? 'not reached'}`,
-    );
-  };
-  await callOrThrow(deps.leader, '/etcdserverpb.KV/Compact', request);
-  await deps.settle();
-  await Promise.all(
-    endpoints.map(
-      async (endpoint) =>
-        await callOrThrow(endpoint, '/etcdserverpb.Maintenance/Defragment', new Uint8Array()),
-    ),
-  );
+  const revision = (await fetchEtcdStatus(leader))?.header?.revision;
+  if (revision === undefined) throw new Error(`etcd at ${leader} did not report its revision`);
+  await maintain(leader, 'KV/Compact', encodeEtcd('Compaction', { revision, physical: true }));
+  await settle();
+  await Promise.all(endpoints.map((each) => maintain(each, 'Maintenance/Defragment', noFields)));
 }
 
-async function fetchStatus(
+async function maintain(endpoint: string, method: string, message: Uint8Array): Promise<void> {
+  const result = await call(endpoint, method, message);
+  // After a timeout etcd keeps working, and `settle` waits for it.
+  if (result?.kind === 'ok' || result?.end.kind === 'unknown') return;
+  throw new Error(`etcd at ${endpoint} refused ${method}: ${result?.end.message ?? 'not reached'}`);
+}
+
+async function call(
   endpoint: string,
-  deps: { readonly clock: Clock },
-): Promise<Uint8Array | undefined> {
-  const path = '/etcdserverpb.Maintenance/Status';
-  const result = await callEtcd({ endpoint, path, message: new Uint8Array() }, deps);
-  return result?.kind === 'ok' ? result.message : undefined;
-}
-
-/** Returns undefined if the node is unreachable. */
-async function callEtcd(
-  call: { readonly endpoint: string; readonly path: string; readonly message: Uint8Array },
-  deps: { readonly clock: Clock },
-): Promise<Awaited<ReturnType<LoadClient['unary']>> | undefined> {
-  try {
-    const options = { endpoints: [call.endpoint], connectionsPerEndpoint: 1 };
-    const client = await LoadClient.open(options, deps);
-    const result = await client.unary(call.path, call.message);
-    client.close();
-    return result;
-  } catch (error) {
-    if (error instanceof ConnectError) return undefined;
-    throw error;
-  }
-}
-
-function headerOf(message: Uint8Array): Uint8Array {
-  const reader = protobuf.Reader.create(message);
-  reader.uint32();
-  return reader.bytes();
-}
-
-/** StatusResponse: 1 header (with 2 member_id), 4 leader. Both are uint64; compared as bytes. */
-function isLeader(message: Uint8Array): boolean {
-  const leader = findVarint(message, 4);
-  return leader !== undefined && leader === findVarint(headerOf(message), 2);
-}
-
-/** Returns a varint field's bytes as hex, because etcd's ids need all 64 bits. */
-function findVarint(message: Uint8Array, field: number): string | undefined {
-  const reader = protobuf.Reader.create(message);
-  while (reader.pos < reader.len) {
-    const tag = reader.uint32();
-    const start = reader.pos;
-    reader.skipType(tag & 7);
-    if (tag === field * 8) return Buffer.from(message.subarray(start, reader.pos)).toString('hex');
-  }
-  return undefined;
+  method: string,
+  message: Uint8Array,
+): Promise<UnaryResult | undefined> {
+  return await tryAt(endpoint, (client) => client.unary(`/etcdserverpb.${method}`, message));
 }

@@ -8,47 +8,37 @@ import { serialize } from 'node:v8';
 import { invariant } from '../../base/invariant.ts';
 import { openKv } from '../../client/index.ts';
 import {
+  callOnce,
   runLoad,
-  workloadNames,
+  Tally,
   type LoadResult,
   type LoadTarget,
   type MeasuredTime,
   type NextOperation,
   type Operation,
   type WorkloadName,
+  workloadNames,
 } from '../../cmd/bench/index.ts';
-import type { LoadClient } from '../../net/grpc/load-client.ts';
+import type { Field } from '../../net/index.ts';
 import { stateMachineDefaults } from '../../storage/index.ts';
-import {
-  BenchCluster,
-  clock,
-  connectTo,
-  random,
-  valueBytes,
-  type BenchClusterOptions,
-  type ClusterName,
-} from './cluster.ts';
+import { waitFor } from '../../tools/launcher/index.ts';
+import { BenchCluster, type BenchClusterOptions, type ClusterName } from './cluster.ts';
 import { isReadOnly, type Case, type DataSet, type Subject } from './cases.ts';
-import { clientWatches, runClientConsumers, runClientLoad } from './load/client-load.ts';
+import { callInTurn, callOf, clientWatches, runClientConsumers } from './load/client-load.ts';
 import type { Run } from './comparison.ts';
 import { etcdPrefixWatch, etcdWatch } from './load/etcd-dialect.ts';
 import { compactEtcd } from './etcd-nodes.ts';
+import { clock, connectionsPerNode, connectTo, loadAt, random, tryAt } from './load/grpc-load.ts';
 import {
   connectDialect,
   connectEnqueue,
   connectWatches,
+  httpEndpointOf,
   openConnectAccess,
-  type ConnectAccess,
 } from './load/kv-connect.ts';
 import { cpuUs, residentMiB } from './processes.ts';
 import { PlainClient } from './load/plain-client.ts';
-import {
-  enqueue,
-  messageOf,
-  runConsumers,
-  runDequeueLoad,
-  type DequeueLoad,
-} from './load/queue-load.ts';
+import { enqueue, fillQueue, queueMessage, runConsumers } from './load/queue-load.ts';
 import {
   kvorumPrefixWatch,
   kvorumWatch,
@@ -56,8 +46,7 @@ import {
   runWatchLoad,
   type Watches,
 } from './load/watch-load.ts';
-import { startCalls } from './load/workloads.ts';
-import { timeUntilServing } from './restart.ts';
+import { startCalls, valueBytes } from './load/workloads.ts';
 
 /** A cluster is idle when it uses less than `coreShareMax` of a core for `ms`. */
 const idle = { ms: 300, coreShareMax: 0.3, waitMsMax: 30_000 };
@@ -66,51 +55,37 @@ const lastCheckpointMs = 2 * stateMachineDefaults.checkpointIntervalMs;
 
 /** The compactor notices a pause in the writes within two of its ticks. */
 const collectionMs = 6000;
+/** A new node of a large cluster must receive a snapshot first. */
+const servingMsMax = 1_800_000;
 const prefixWriters = 16;
 
-type Options = DataSet & {
-  /** Calls go to all nodes in turn, instead of to the leader. */
-  readonly isSpread?: boolean;
-};
+type Options = BenchClusterOptions &
+  DataSet & {
+    /** Calls go to all nodes in turn, instead of to the leader. */
+    readonly isSpread?: boolean;
+  };
 
-export type Connections = { readonly count: number; readonly protocol: 'http1' | 'http2' };
-const usualConnections: Connections = { count: 4, protocol: 'http2' };
-
-export class MeasuredCluster {
-  readonly name: ClusterName;
-  readonly #cluster: BenchCluster;
+export class MeasuredCluster extends BenchCluster {
   readonly #options: Options;
-  #access: ConnectAccess | undefined = undefined;
+  #connectFields: readonly Field[] | undefined;
   /** Since the nodes last started. */
   #wasWritten = true;
 
   /** Starts a cluster and preloads `keys` keys, which the workloads read and write. */
-  static async start(
-    name: ClusterName,
-    options: BenchClusterOptions & Options,
-  ): Promise<MeasuredCluster> {
-    const cluster = new BenchCluster(name, options);
+  static async start(name: ClusterName, options: Options): Promise<MeasuredCluster> {
+    const cluster = new MeasuredCluster(name, options);
     await cluster.fill(options.keys, options.hasMixedSizes);
-    return new MeasuredCluster(cluster, options);
+    return cluster;
   }
 
-  private constructor(cluster: BenchCluster, options: Options) {
-    this.name = cluster.name;
-    this.#cluster = cluster;
+  private constructor(name: ClusterName, options: Options) {
+    super(name, options);
     this.#options = options;
   }
 
   /** User and system time of all nodes since they started. */
   get cpuUs(): number {
-    return cpuUs(this.#cluster.pids);
-  }
-
-  get pids(): readonly number[] {
-    return this.#cluster.pids;
-  }
-
-  get httpUrls(): readonly string[] {
-    return this.#cluster.httpUrls;
+    return cpuUs(this.pids);
   }
 
   /** Waits for background work such as compactions, which would take CPU from the next run. */
@@ -136,12 +111,11 @@ export class MeasuredCluster {
     subject: Subject,
     one: Case,
     time: MeasuredTime & { readonly isContinuation?: boolean },
-    connections: Connections = usualConnections,
   ): Promise<Run> {
     if (time.isContinuation !== true) await this.#resetEtcd(one);
     await this.settle();
-    const leader = await this.#cluster.findLeader();
-    const { endpoints } = this.#cluster;
+    const leader = await this.findLeader();
+    const { endpoints } = this;
     const follower = endpoints.find((each) => each !== leader);
     invariant(follower !== undefined, 'a cluster has followers');
     const usual = this.#options.isSpread === true ? endpoints : [leader];
@@ -152,7 +126,7 @@ export class MeasuredCluster {
       cpuAtStart = this.cpuUs;
     };
     const load = { ...one, ...time, onMeasure };
-    const result = await this.#load(subject, load, { nodes, leader, follower, connections });
+    const result = await this.#load(subject, load, { nodes, leader, follower });
     const serverCpu = this.cpuUs - cpuAtStart;
     return {
       cluster: subject,
@@ -164,22 +138,31 @@ export class MeasuredCluster {
   }
 
   /** Adds a node to Kvorum, and times it until it serves. */
-  async join(): Promise<LoadResult> {
-    const { dialect } = this.#cluster;
-    return await timeUntilServing(() => this.#cluster.join().endpoint, {
-      dialect,
-      intervalMs: 200,
-    });
+  async measureJoin(): Promise<LoadResult> {
+    return await this.#timeUntilServing(() => this.join().endpoint, 200);
   }
 
   async #restart(load: Load, { follower }: Route): Promise<LoadResult> {
-    await this.#cluster.stop(follower, 'SIGTERM');
+    await this.stop(follower, 'SIGTERM');
     const spawn = (): string => {
-      this.#cluster.start(follower);
+      this.start(follower);
       load.onMeasure?.();
       return follower;
     };
-    return await timeUntilServing(spawn, { dialect: this.#cluster.dialect, intervalMs: 10 });
+    return await this.#timeUntilServing(spawn, 10);
+  }
+
+  /** Calls `spawn`, which returns a node's endpoint. The only latency of the result is the time to a strong get. */
+  async #timeUntilServing(spawn: () => string, intervalMs: number): Promise<LoadResult> {
+    const tally = new Tally(clock);
+    tally.begin();
+    const startedAt = clock.monotonic();
+    const endpoint = spawn();
+    const get = async (client: LoadTarget): Promise<true | undefined> =>
+      (await callOnce(client, this.dialect.get(0, 'strong'))) === undefined || undefined;
+    await waitFor(endpoint, () => tryAt(endpoint, get), { timeoutMs: servingMsMax, intervalMs });
+    tally.succeed(startedAt);
+    return tally.result();
   }
 
   /**
@@ -189,10 +172,8 @@ export class MeasuredCluster {
    */
   async #resetEtcd({ workload }: Case): Promise<void> {
     if (this.name === 'etcd' && this.#wasWritten && this.#options.isGrowing !== true) {
-      const leader = await this.#cluster.findLeader();
-      const settle = async (): Promise<void> => await this.settle();
-      await compactEtcd(this.#cluster.endpoints, { clock, leader, settle });
-      await this.#cluster.restartEtcd();
+      await compactEtcd(this.endpoints, await this.findLeader(), () => this.settle());
+      await this.restartEtcd();
     }
     this.#wasWritten = !isReadOnly(workload);
   }
@@ -204,9 +185,8 @@ export class MeasuredCluster {
   }
 
   async #loadOverGrpc(load: Load, route: Route): Promise<LoadResult> {
-    const { dialectFor, endpoints } = this.#cluster;
+    const { dialectFor, endpoints } = this;
     const { workload } = load;
-    const { leader, connections } = route;
     if (workload === 'restart') return await this.#restart(load, route);
     if (workload === 'first-second') {
       await this.#restart(load, route);
@@ -217,69 +197,44 @@ export class MeasuredCluster {
       const watchDialect = watchDialects[workload][this.name];
       return await this.#writeWatched(load, route, await openGrpcWatches(endpoints, watchDialect));
     }
-    if (workload === 'dequeue') {
-      const consumers = { ...load, endpoint: leader, connections: connections.count };
-      return await this.#dequeue(
-        load,
-        route,
-        async (onHandled) => await runConsumers(consumers, { clock, onHandled }),
-      );
-    }
+    if (workload === 'dequeue')
+      return await this.#dequeue(load, route, (count) => runConsumers(load, route.leader, count));
     const next =
       workload === 'enqueue'
-        ? always(enqueue(valueBytes, 1))
+        ? always(enqueue(1))
         : startCalls(workload, this.#options.keys, { dialectFor, random });
-    return await this.#withClient(
-      route,
-      async (client) => await runLoad(next, load, { client, clock }),
-    );
+    return await loadAt(route.nodes, next, load);
   }
 
   /** The client gets all endpoints and finds the leader itself. */
   async #loadThroughClient(load: Load, route: Route): Promise<LoadResult> {
     const { keys } = this.#options;
     const { workload } = load;
-    const kv = await openKv({ endpoints: this.#cluster.endpoints });
+    const kv = await openKv({ endpoints: this.endpoints });
     try {
       if (workload === 'watch') return await this.#writeWatched(load, route, clientWatches(kv));
-      if (workload === 'dequeue') {
-        return await this.#dequeue(
-          load,
-          route,
-          async (onHandled) => await runClientConsumers(load, { kv, clock, onHandled }),
-        );
-      }
-      const shape = { keys, valueBytes };
-      return await runClientLoad(
-        { ...load, workload: basicOf(workload), shape },
-        { kv, clock, random },
-      );
+      if (workload === 'dequeue')
+        return await this.#dequeue(load, route, (count) => runClientConsumers(load, kv, count));
+      return await callInTurn(load, callOf(basicOf(workload), { keys, valueBytes }, kv));
     } finally {
       kv.close();
     }
   }
 
   async #loadOverConnect(load: Load, route: Route): Promise<LoadResult> {
-    const { nodes, leader, connections } = route;
-    this.#access ??= await openConnectAccess(leader);
-    const { fields, endpointOf } = this.#access;
-    const { protocol } = connections;
-    const open = async (at: string, count: number): Promise<PlainClient> =>
-      await PlainClient.open({ endpoint: endpointOf(at), fields, protocol, connections: count });
-    if (load.workload === 'watch') {
-      const clients = await Promise.all(
-        this.#cluster.endpoints.map(async (each) => await open(each, 1)),
+    const fields = (this.#connectFields ??= await openConnectAccess(route.leader));
+    const open = (nodes: readonly string[], connections: number): Promise<PlainClient[]> =>
+      Promise.all(
+        nodes.map((at) => PlainClient.open({ endpoint: httpEndpointOf(at), fields, connections })),
       );
-      return await this.#writeWatched(load, route, connectWatches(clients));
-    }
+    if (load.workload === 'watch')
+      return await this.#writeWatched(load, route, connectWatches(await open(this.endpoints, 1)));
     const workload = basicOf(load.workload);
     const next =
       workload === 'enqueue'
-        ? always(connectEnqueue(serialize(messageOf(valueBytes)), clock.wall()))
+        ? always(connectEnqueue(serialize(queueMessage), clock.wall()))
         : startCalls(workload, this.#options.keys, { dialectFor: connectDialect, random });
-    const clients = await Promise.all(
-      nodes.map(async (node) => await open(node, connections.count)),
-    );
+    const clients = await open(route.nodes, connectionsPerNode);
     let count = 0;
     const client: LoadTarget = {
       call: (path, message, handler) =>
@@ -296,33 +251,22 @@ export class MeasuredCluster {
   async #writeWatched(load: Load, route: Route, watches: Watches): Promise<LoadResult> {
     const { keys } = this.#options;
     const prefix = load.workload === 'prefix-watch' ? { keys, writers: prefixWriters } : undefined;
-    const written = { ...load, valueBytes, prefix, dialect: this.#cluster.dialect };
-    return await this.#withClient(
-      route,
-      async (client) => await runWatchLoad(written, { client, watches, clock, random }),
-    );
+    const written = { ...load, valueBytes, prefix, dialect: this.dialect };
+    using client = await connectTo(route.nodes, connectionsPerNode);
+    return await runWatchLoad(written, client, watches);
   }
 
-  /** The load generator always fills the queue. */
-  async #dequeue(load: Load, route: Route, consume: DequeueLoad['consume']): Promise<LoadResult> {
-    const settle = async (): Promise<void> => await this.settle();
-    const filled = { ...load, characters: valueBytes, settle, consume };
-    return await this.#withClient(
-      { ...route, nodes: [route.leader] },
-      async (client) => await runDequeueLoad(filled, { client, clock }),
-    );
-  }
-
-  async #withClient<T>(
-    { nodes, connections }: Route,
-    use: (client: LoadClient) => Promise<T>,
-  ): Promise<T> {
-    const client = await connectTo(nodes, connections.count);
-    try {
-      return await use(client);
-    } finally {
-      client.close();
-    }
+  /** The load generator always fills the queue. `consume` calls `onHandled` for each message, also during the warm-up. */
+  async #dequeue(
+    load: Load,
+    { leader }: Route,
+    consume: (onHandled: () => void) => Promise<LoadResult>,
+  ): Promise<LoadResult> {
+    let left = await fillQueue(load, leader);
+    await this.settle();
+    const result = await consume(() => (left -= 1));
+    if (left <= 0) throw new Error('the queue ran empty while it was measured');
+    return result;
   }
 }
 
@@ -332,7 +276,6 @@ type Route = {
   readonly nodes: readonly string[];
   readonly leader: string;
   readonly follower: string;
-  readonly connections: Connections;
 };
 
 const watchDialects = {

@@ -14,6 +14,7 @@ const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 /** Owns the processes and the temporary directory of a benchmark. */
 export class Processes {
   readonly #children: LocalProcess[] = [];
+  readonly #clients: { close(): unknown }[] = [];
   readonly #folder = mkdtempSync(join(tmpdir(), 'kvorum-bench-'));
 
   constructor() {
@@ -41,8 +42,15 @@ export class Processes {
     return child;
   }
 
+  /** Closes `client` before the processes stop. */
+  own<T extends { close(): unknown }>(client: T): T {
+    this.#clients.push(client);
+    return client;
+  }
+
   /** Stops all processes gracefully, kills those that take too long, and removes the directory. */
   async [Symbol.asyncDispose](): Promise<void> {
+    for (const client of this.#clients.toReversed()) await client.close();
     for (const child of this.#children) child.signal('SIGTERM');
     const haveExited = (): true | undefined =>
       this.#children.every(({ exit }) => exit !== undefined) || undefined;

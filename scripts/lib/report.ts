@@ -47,3 +47,13 @@ export function percentile(values: readonly number[], share: number): number {
   const sorted = values.toSorted((a, b) => a - b);
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? Number.NaN;
 }
+
+export type Target = { readonly text: string; readonly isMet: boolean };
+
+/** Prints each target, and fails if one is missed. */
+export function reportTargets(targets: readonly Target[]): void {
+  for (const { text, isMet } of targets) {
+    if (isMet) print(`met     ${text}`);
+    else fail(`MISSED  ${text}`);
+  }
+}

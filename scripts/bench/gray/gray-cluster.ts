@@ -4,14 +4,15 @@ import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import type { NodeStatus } from '../../../api/index.ts';
 import { callOnce } from '../../../cmd/bench/index.ts';
 import { pace } from '../../../cmd/bench/pace.ts';
 import { ClusterClient } from '../../../cmd/cluster/cluster-client.ts';
 import { buildRoot, waitFor } from '../../../tools/launcher/index.ts';
-import { BenchCluster, clock, connectTo, valueBytes } from '../cluster.ts';
+import { BenchCluster } from '../cluster.ts';
 import type { BenchClusterOptions, ClusterName } from '../cluster.ts';
-import { fetchEtcdTerm } from '../etcd-nodes.ts';
+import { fetchEtcdStatus } from '../etcd-nodes.ts';
+import { clock, connectTo } from '../load/grpc-load.ts';
+import { valueBytes } from '../load/workloads.ts';
 
 /** etcd's default. */
 export const electionTimeoutMs = 1000;
@@ -36,7 +37,6 @@ type Options = Pick<BenchClusterOptions, 'processes' | 'basePort'> & {
 export class GrayCluster {
   readonly nodes: BenchCluster;
   readonly #options: Options;
-  readonly #client: ClusterClient;
   #nextKey = 0;
 
   /** Spawns the nodes without waiting for them. */
@@ -47,8 +47,6 @@ export class GrayCluster {
       flags: [`--election-timeout=${electionTimeoutMs}ms`, `--region=${region}`],
       wrapperOf: (endpoint) => [options.slowSync, this.#delayPath(endpoint)],
     });
-    const { endpoints } = this.nodes;
-    this.#client = new ClusterClient({ endpoints, timeoutMs: callTimeoutMs }, { clock });
   }
 
   setSyncMs(syncMs: number, endpoints: readonly string[] = this.nodes.endpoints): void {
@@ -60,18 +58,17 @@ export class GrayCluster {
 
   /** Waits until every node responds, and returns the highest term. */
   async term(): Promise<number> {
-    const termOf = async (endpoint: string): Promise<number | undefined> =>
-      this.nodes.name === 'etcd'
-        ? await fetchEtcdTerm(endpoint, { clock })
-        : (await this.#statusOf(endpoint))?.term;
-    const terms = this.nodes.endpoints.map(
-      async (endpoint) => await waitFor(endpoint, async () => await termOf(endpoint)),
-    );
+    const { nodes } = this;
+    const termOf = async (at: string): Promise<number | undefined> =>
+      (await (nodes.name === 'etcd' ? fetchEtcdStatus(at) : nodes.statusOf(at)))?.term;
+    const terms = nodes.endpoints.map((endpoint) => waitFor(endpoint, () => termOf(endpoint)));
     return Math.max(...(await Promise.all(terms)));
   }
 
   async enableReadLeases(): Promise<void> {
-    await this.#client.setPlacement({ leaderRegions: [], readLeaseRegions: [region] });
+    const options = { endpoints: this.nodes.endpoints, timeoutMs: callTimeoutMs };
+    const client = this.#options.processes.own(new ClusterClient(options, { clock }));
+    await client.setPlacement({ leaderRegions: [], readLeaseRegions: [region] });
     await this.find('holder');
   }
 
@@ -81,7 +78,7 @@ export class GrayCluster {
     if (role === 'leader') return leader;
     return await waitFor(`a ${role}`, async () => {
       for (const endpoint of this.nodes.endpoints.filter((each) => each !== leader)) {
-        if (role === 'follower' || (await this.#statusOf(endpoint))?.holdsReadLease === true)
+        if (role === 'follower' || (await this.nodes.statusOf(endpoint))?.holdsReadLease === true)
           return endpoint;
       }
       return undefined;
@@ -107,15 +104,7 @@ export class GrayCluster {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#client.close();
-    const { nodes } = this;
-    await Promise.all(
-      nodes.endpoints.map(async (endpoint) => await nodes.stop(endpoint, 'SIGKILL')),
-    );
-  }
-
-  async #statusOf(endpoint: string): Promise<NodeStatus | undefined> {
-    return await this.#client.status(endpoint).catch(() => undefined);
+    await this.nodes.kill();
   }
 
   #delayPath(endpoint: string): string {

@@ -1,5 +1,6 @@
 /** The table and the targets of the benchmark of gray failures. Pure. */
 import { table } from '../../lib/report.ts';
+import type { Target } from '../../lib/report.ts';
 import type { ClusterName } from '../cluster.ts';
 
 /** Whose disk is slow. */
@@ -34,8 +35,6 @@ export function formatResults(results: readonly GrayResult[]): string {
     ]),
   );
 }
-
-type Target = { readonly text: string; readonly isMet: boolean };
 
 /** Without a result of etcd, no put may fail. */
 export function checkTargets(results: readonly GrayResult[]): readonly Target[] {

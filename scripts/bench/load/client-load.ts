@@ -4,9 +4,7 @@
  */
 import { setMaxListeners } from 'node:events';
 
-import type { Clock } from '../../../base/clock.ts';
 import { assertNever } from '../../../base/invariant.ts';
-import type { Random } from '../../../base/random.ts';
 import { OutcomeUnknownError, type Kv, type KvKey } from '../../../client/index.ts';
 import {
   listEntries,
@@ -15,31 +13,20 @@ import {
   Tally,
   type LoadResult,
   type LoadShape,
-  type MeasuredTime,
   type WorkloadName,
 } from '../../../cmd/bench/index.ts';
+import type { LoadOptions } from '../../../cmd/bench/load-run.ts';
 import type { CallHandler } from '../../../net/grpc/call.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
-import { messageOf, topic } from './queue-load.ts';
+import { clock, random } from './grpc-load.ts';
+import { queueMessage, topic } from './queue-load.ts';
 import { watchedKey, type Watches } from './watch-load.ts';
-
-type Callers = MeasuredTime & { readonly concurrency: number };
-export type ClientLoad = Callers & {
-  readonly workload: WorkloadName | 'enqueue';
-  readonly shape: LoadShape;
-};
-
-export async function runClientLoad(
-  load: ClientLoad,
-  { kv, clock, random }: { kv: Kv; clock: Clock; random: Random },
-): Promise<LoadResult> {
-  return await callInTurn(load, callOf(load, { kv, random }), { clock });
-}
 
 /** Runs consumers that each receive and accept one message at a time. The latency covers both calls. */
 export async function runClientConsumers(
-  load: Callers,
-  { kv, clock, onHandled }: { kv: Kv; clock: Clock; onHandled: () => void },
+  load: LoadOptions,
+  kv: Kv,
+  onHandled: () => void,
 ): Promise<LoadResult> {
   const queue = kv.queue({ topic, concurrency: load.concurrency });
   const handle = async (): Promise<void> => {
@@ -48,7 +35,7 @@ export async function runClientConsumers(
     if (!(await message.accept())) throw new Error('a message was not acknowledged');
   };
   try {
-    return await callInTurn(load, handle, { clock });
+    return await callInTurn(load, handle);
   } finally {
     await queue.close();
   }
@@ -77,11 +64,11 @@ export function clientWatches(kv: Kv): Watches {
 
 /** Mirrors the workloads of `startWorkload`. */
 export function callOf(
-  { workload, shape }: Pick<ClientLoad, 'workload' | 'shape'>,
-  { kv, random }: { kv: Kv; random: Random },
+  workload: WorkloadName | 'enqueue',
+  shape: LoadShape,
+  kv: Kv,
 ): () => Promise<unknown> {
   const value = new Uint8Array(shape.valueBytes).fill(0xa5);
-  const message = messageOf(shape.valueBytes);
   const nextKey = (): KvKey => keyOf(Math.floor(random.next() * shape.keys));
   const put = (): Promise<unknown> => kv.set(nextKey(), value);
   const get = (): Promise<unknown> => kv.get(nextKey());
@@ -103,7 +90,7 @@ export function callOf(
         if (!ok) throw new Error('the check of an absent key failed');
       };
     case 'enqueue':
-      return () => kv.enqueue(message, { topic });
+      return () => kv.enqueue(queueMessage, { topic });
     default:
       return assertNever(workload);
   }
@@ -132,10 +119,9 @@ export function keyOf(n: number): KvKey {
   return ['bench', n];
 }
 
-async function callInTurn(
-  load: Callers,
+export async function callInTurn(
+  load: LoadOptions,
   call: () => Promise<unknown>,
-  { clock }: { clock: Clock },
 ): Promise<LoadResult> {
   const tally = new Tally(clock);
   const time = { isOver: false };

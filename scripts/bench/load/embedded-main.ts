@@ -2,49 +2,42 @@
  * Measures a local database in this Deno process: `embedded-main.js sqlite|kvorum PATH PLAN`, where PLAN is JSON. Prints
  * the calls per second of each case as a JSON array.
  */
-import { SystemRandom } from '../../../base/system.ts';
 import { openKv, type Kv } from '../../../client/index.ts';
+import type { WorkloadName } from '../../../cmd/bench/index.ts';
 import { print } from '../../lib/report.ts';
 import { callOf, keyOf } from './client-load.ts';
-import type { EmbeddedPlan } from './embedded-plan.ts';
+import { random } from './grpc-load.ts';
+import { commitAll, elapsed, keepCalling } from './kv-load.ts';
 import { makeMixedValues } from './workloads.ts';
 
+/** What it measures, in order. */
+export type EmbeddedPlan = {
+  readonly keys: number;
+  readonly durationMs: number;
+  readonly cases: readonly {
+    readonly label: string;
+    readonly workload: WorkloadName;
+    readonly concurrency: number;
+    /** Of the values that it writes. */
+    readonly valueBytes: number;
+  }[];
+};
+
 declare const Deno: { openKv(path: string): Promise<Kv> };
-
-const setsPerCommit = 100;
-const random = new SystemRandom();
-
-async function fill(kv: Kv, keys: number): Promise<void> {
-  const nextValue = makeMixedValues(random);
-  for (let first = 0; first < keys; first += setsPerCommit) {
-    const commit = kv.atomic();
-    for (let key = first; key < Math.min(keys, first + setsPerCommit); key += 1)
-      commit.set(keyOf(key), nextValue().slice());
-    await commit.commit();
-  }
-}
-
-/** Reads the clock instead of setting a timer, which calls that never leave the process would starve. */
-async function rateOf(call: () => Promise<unknown>, callers: number, ms: number): Promise<number> {
-  const startedAt = performance.now();
-  let count = 0;
-  const keepCalling = async (): Promise<void> => {
-    for (; performance.now() < startedAt + ms; count += 1) await call();
-  };
-  await Promise.all(Array.from({ length: callers }, keepCalling));
-  return Math.round((count * 1000) / (performance.now() - startedAt));
-}
 
 const [database, path = '', text = ''] = process.argv.slice(2);
 // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by scenarios/embedded.ts.
 const { keys, cases, durationMs } = JSON.parse(text) as EmbeddedPlan;
 const kv = database === 'sqlite' ? await Deno.openKv(path) : await openKv(path);
-await fill(kv, keys);
+const nextValue = makeMixedValues(random);
+await commitAll(kv, { to: keys, perCommit: 100, callers: 1 }, (commit, key) =>
+  commit.set(keyOf(key), nextValue().slice()),
+);
 const rates: number[] = [];
 for (const { workload, concurrency, valueBytes } of cases) {
-  const call = callOf({ workload, shape: { keys, valueBytes } }, { kv, random });
-  await rateOf(call, concurrency, durationMs / 2);
-  rates.push(await rateOf(call, concurrency, durationMs));
+  const call = callOf(workload, { keys, valueBytes }, kv);
+  await keepCalling(concurrency, elapsed(durationMs / 2), call);
+  rates.push(Math.round(await keepCalling(concurrency, elapsed(durationMs), call)));
 }
 kv.close();
 print(JSON.stringify(rates));

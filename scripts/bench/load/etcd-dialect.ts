@@ -1,14 +1,4 @@
-/**
- * The load's requests for etcd's KV service (etcdserverpb), with only the
- * fields that are needed.
- *
- *     PutRequest    1 key, 2 value
- *     RangeRequest  1 key, 2 range_end, 3 limit, 7 serializable
- *     TxnRequest    1 compare, 2 success          RequestOp  2 request_put
- *     Compare       1 result, 2 target, 3 key, 5 create_revision
- *     WatchRequest  1 create_request (1 key, 2 range_end)
- *     WatchResponse 11 events
- */
+/** The load's requests for etcd. */
 import protobuf from 'protobufjs/minimal.js';
 
 import {
@@ -20,32 +10,50 @@ import {
 } from '../../../cmd/bench/index.ts';
 import { countField, type WatchDialect } from './watch-load.ts';
 
+/** The fields of etcdserverpb that the benchmarks use. */
+export const { root: etcdSchema } = protobuf.parse(`
+  edition = "2023";
+  message Put { bytes key = 1; bytes value = 2; }
+  message Range { bytes key = 1; bytes end = 2; int64 limit = 3; bool serializable = 7; }
+  message Compare { int32 target = 2; bytes key = 3; int64 createRevision = 5; }
+  message Op { Put put = 2; }
+  message Txn { repeated Compare compare = 1; repeated Op success = 2; }
+  message Watch { Range create = 1; }
+  message Compaction { int64 revision = 1; bool physical = 2; }
+  message Header { uint64 memberId = 2; int64 revision = 3; }
+  message Status { Header header = 1; uint64 leader = 4; uint64 term = 6; }
+`);
+/** Tag of `WatchResponse.events`. */
+const eventsTag = 0x5a;
+
+export function encodeEtcd(type: string, fields: object): Uint8Array {
+  return etcdSchema.lookupType(type).encode(fields).finish();
+}
+
 const putPath = '/etcdserverpb.KV/Put';
 const rangePath = '/etcdserverpb.KV/Range';
 const txnPath = '/etcdserverpb.KV/Txn';
-/** Wire type of strings, bytes and messages. */
-const delimited = 2;
 const targetCreateRevision = 1;
 const acceptAny = (): boolean => true;
 
-type Writer = protobuf.Writer;
-
 export function etcdDialect(valueBytes: number): Dialect {
   const put = new Template({ keys: 1, valueBytes }, ([key], value) =>
-    writePut(protobuf.Writer.create(), key, value).finish(),
+    encodeEtcd('Put', { key, value }),
   );
   const gets = {
-    strong: new Template({ keys: 1, valueBytes: 0 }, ([key]) => encodeRange({ key })),
+    strong: new Template({ keys: 1, valueBytes: 0 }, ([key]) => encodeEtcd('Range', { key })),
     eventual: new Template({ keys: 1, valueBytes: 0 }, ([key]) =>
-      encodeRange({ key, serializable: true }),
+      encodeEtcd('Range', { key, serializable: true }),
     ),
   };
   // The range ends at the limit, because etcd counts the entries of the whole range regardless of the limit.
-  const list = new Template({ keys: 2, valueBytes: 0 }, ([key, rangeEnd]) =>
-    encodeRange({ key, rangeEnd, limit: listEntries }),
+  const list = new Template({ keys: 2, valueBytes: 0 }, ([key, end]) =>
+    encodeEtcd('Range', { key, end, limit: listEntries }),
   );
+  // The default comparison is EQUAL; the creation revision of an absent key is 0.
+  const compare = [{ target: targetCreateRevision, key: encodeBenchKey(-1), createRevision: 0 }];
   const atomic = new Template({ keys: 2, valueBytes }, (keys, value) =>
-    encodeTxn({ absent: encodeBenchKey(-1), puts: keys.map((key) => [key, value]) }),
+    encodeEtcd('Txn', { compare, success: keys.map((key) => ({ put: { key, value } })) }),
   );
   return {
     put: (key, value) => ({
@@ -59,37 +67,26 @@ export function etcdDialect(valueBytes: number): Dialect {
       range(list.key(0, key).key(1, key + count), count * valueBytes),
     atomic: ([first, second], value) =>
       txn(atomic.key(0, first).key(1, second).value(value).message),
-    setAll: (keys, nextValue) =>
-      txn(encodeTxn({ puts: keys.map((key) => [encodeBenchKey(key), nextValue()]) })),
+    setAll: (keys, nextValue) => {
+      const success = keys.map((key) => ({
+        put: { key: encodeBenchKey(key), value: nextValue() },
+      }));
+      return txn(encodeEtcd('Txn', { success }));
+    },
   };
 }
 
 export const etcdWatch: WatchDialect = {
   path: '/etcdserverpb.Watch/Watch',
-  request: (key) => {
-    const writer = protobuf.Writer.create().uint32(tag(1)).fork();
-    return writer.uint32(tag(1)).bytes(key).ldelim().finish();
-  },
+  request: (key) => encodeEtcd('Watch', { create: { key } }),
   isOpenEnded: true,
-  countEvents: (message) => countField(message, tag(11)),
+  countEvents: (message) => countField(message, eventsTag),
 };
 
 export const etcdPrefixWatch: WatchDialect = {
   ...etcdWatch,
-  request: (key, end) => {
-    const writer = protobuf.Writer.create().uint32(tag(1)).fork();
-    return writer.uint32(tag(1)).bytes(key).uint32(tag(2)).bytes(end).ldelim().finish();
-  },
+  request: (key, end) => encodeEtcd('Watch', { create: { key, end } }),
 };
-
-function range(template: Template, responseBytesMin: number): Operation {
-  return {
-    path: rangePath,
-    message: template.message,
-    responseBytesMin: responseBytesMin,
-    accepts: acceptAny,
-  };
-}
 
 function txn(message: Uint8Array): Operation {
   return { path: txnPath, message, responseBytesMin: 1, accepts: hasSucceeded };
@@ -101,48 +98,6 @@ function hasSucceeded(message: Uint8Array): boolean {
   return message[succeededAt] === 0x10 && message[succeededAt + 1] === 1;
 }
 
-function writePut(writer: Writer, key: Uint8Array | undefined, value: Uint8Array): Writer {
-  return writer
-    .uint32(tag(1))
-    .bytes(key ?? new Uint8Array())
-    .uint32(tag(2))
-    .bytes(value);
-}
-
-function encodeRange(request: {
-  key: Uint8Array | undefined;
-  rangeEnd?: Uint8Array | undefined;
-  limit?: number;
-  serializable?: boolean;
-}): Uint8Array {
-  const writer = protobuf.Writer.create()
-    .uint32(tag(1))
-    .bytes(request.key ?? new Uint8Array());
-  if (request.rangeEnd !== undefined) writer.uint32(tag(2)).bytes(request.rangeEnd);
-  if (request.limit !== undefined) writer.uint32(tag(3, 0)).int64(request.limit);
-  if (request.serializable === true) writer.uint32(tag(7, 0)).bool(true);
-  return writer.finish();
-}
-
-function encodeTxn(request: {
-  absent?: Uint8Array;
-  puts: readonly (readonly [Uint8Array, Uint8Array])[];
-}): Uint8Array {
-  const writer = protobuf.Writer.create();
-  if (request.absent !== undefined) {
-    // Result EQUAL is the default; the creation revision of an absent key is 0.
-    writer.uint32(tag(1)).fork();
-    writer.uint32(tag(2, 0)).int32(targetCreateRevision);
-    writer.uint32(tag(3)).bytes(request.absent);
-    writer.uint32(tag(5, 0)).int64(0).ldelim();
-  }
-  for (const [key, value] of request.puts) {
-    writer.uint32(tag(2)).fork().uint32(tag(2)).fork();
-    writePut(writer, key, value).ldelim().ldelim();
-  }
-  return writer.finish();
-}
-
-function tag(field: number, wireType: number = delimited): number {
-  return field * 8 + wireType;
+function range({ message }: Template, responseBytesMin: number): Operation {
+  return { path: rangePath, message, responseBytesMin, accepts: acceptAny };
 }

@@ -5,9 +5,9 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import type { Clock } from '../../../base/clock.ts';
 import type { Dialect, Operation } from '../../../cmd/bench/index.ts';
-import { LoadClient } from '../../../net/grpc/load-client.ts';
+import type { LoadClient } from '../../../net/index.ts';
+import { valueBytes } from './workloads.ts';
 
 const hedgeAfterMs = 25;
 const retryPauseMs = 5;
@@ -16,7 +16,6 @@ const key = 0;
 export class Writer {
   readonly #dialect: Dialect;
   readonly #clients: readonly LoadClient[];
-  readonly #valueBytes: number;
   readonly #loop: Promise<void>;
   #isStopped = false;
   #writes = 0;
@@ -24,25 +23,10 @@ export class Writer {
   #failures = 0;
   #waiting: { readonly since: number; readonly resolve: (at: number) => void } | undefined;
 
-  static async start(
-    endpoints: readonly string[],
-    deps: { readonly dialect: Dialect; readonly clock: Clock; readonly valueBytes: number },
-  ): Promise<Writer> {
-    const clients: LoadClient[] = [];
-    for (const endpoint of endpoints) {
-      const options = { endpoints: [endpoint], connectionsPerEndpoint: 1 };
-      clients.push(await LoadClient.open(options, deps));
-    }
-    return new Writer(clients, deps);
-  }
-
-  private constructor(
-    clients: readonly LoadClient[],
-    deps: { readonly dialect: Dialect; readonly valueBytes: number },
-  ) {
+  /** Closes `clients` when it stops. */
+  constructor(clients: readonly LoadClient[], dialect: Dialect) {
     this.#clients = clients;
-    this.#dialect = deps.dialect;
-    this.#valueBytes = deps.valueBytes;
+    this.#dialect = dialect;
     this.#loop = this.#run();
   }
 
@@ -65,7 +49,7 @@ export class Writer {
       const client = this.#clients[this.#failures % this.#clients.length];
       if (client === undefined) return;
       this.#writes += 1;
-      const value = Buffer.alloc(this.#valueBytes, `${this.#writes}.`);
+      const value = Buffer.alloc(valueBytes, `${this.#writes}.`);
       const attempt = this.#try(client, this.#dialect.put(key, value));
       const isDone = await Promise.race([attempt, sleep(hedgeAfterMs, 'late' as const)]);
       if (isDone === true) continue;

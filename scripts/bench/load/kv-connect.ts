@@ -82,12 +82,7 @@ function write(message: Uint8Array): Operation {
 }
 
 function read(message: Uint8Array, responseBytesMin: number): Operation {
-  return {
-    path: '/v2/snapshot_read',
-    message,
-    responseBytesMin: responseBytesMin,
-    accepts: hasRanges,
-  };
+  return { path: '/v2/snapshot_read', message, responseBytesMin, accepts: hasRanges };
 }
 
 function hasRanges(response: Uint8Array): boolean {
@@ -99,35 +94,26 @@ function isCommitted(response: Uint8Array): boolean {
   return response[0] === 0x08 && response[1] === 1;
 }
 
-/** Maps a node to its KV Connect address, and holds the headers that each request needs. */
-export type ConnectAccess = {
-  readonly endpointOf: (grpcAddress: string) => string;
-  readonly fields: readonly Field[];
-};
-
-/** Creates a token for the default database and performs the metadata exchange. */
-export async function openConnectAccess(grpcAddress: string): Promise<ConnectAccess> {
+/** Creates a token for the default database and performs the metadata exchange. Returns the headers of a request. */
+export async function openConnectAccess(grpcAddress: string): Promise<readonly Field[]> {
   const args = [kvorumProgram, 'token', 'create', '--output', 'raw', '--endpoint', grpcAddress];
   const { stdout } = await run(process.execPath, args);
   const authorization = `Bearer ${stdout.trim()}`;
-  const response = await fetch(`http://${endpointOf(grpcAddress)}/`, {
+  const response = await fetch(`http://${httpEndpointOf(grpcAddress)}/`, {
     method: 'POST',
     headers: { authorization },
     body: JSON.stringify({ supportedVersions: [3] }),
   });
   const databaseId = databaseIdIn(await response.json());
-  return {
-    endpointOf,
-    fields: [
-      ['authorization', authorization],
-      ['x-denokv-database-id', databaseId],
-      ['x-denokv-version', '3'],
-    ],
-  };
+  return [
+    ['authorization', authorization],
+    ['x-denokv-database-id', databaseId],
+    ['x-denokv-version', '3'],
+  ];
 }
 
 /** The launcher puts a node's HTTP port just below its gRPC port. */
-function endpointOf(grpcAddress: string): string {
+export function httpEndpointOf(grpcAddress: string): string {
   const { host, port } = parseEndpoint(grpcAddress);
   return `${host}:${port - 1}`;
 }

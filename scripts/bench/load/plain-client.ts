@@ -1,5 +1,5 @@
 /**
- * A minimal HTTP client on raw sockets, so that the load costs less than the servers. It ignores a response's status,
+ * A minimal HTTP/2 client on raw sockets, so that the load costs less than the servers. It ignores a response's status,
  * because callers detect errors from the body.
  */
 import { once } from 'node:events';
@@ -13,32 +13,24 @@ import {
   FrameReader,
   frameType,
   FrameWriter,
+  initialWindowBytes,
   preface,
   settingId,
   windowBytesMax,
 } from '../../../net/http2/frames.ts';
 
-const initialWindowBytes = 65_535;
 const creditAtBytes = 2 ** 24;
 
 export type PlainClientOptions = {
   readonly endpoint: string;
-  readonly protocol: 'http1' | 'http2';
-  /** With HTTP/1.1, at least the number of concurrent calls. */
   readonly connections: number;
   /** Extra headers for every request, in lower case. */
   readonly fields: readonly Field[];
 };
 
-interface PlainConnection {
-  readonly socket: Socket;
-  readonly isIdle: boolean;
-  call(path: string, body: Uint8Array, handler: CallHandler): void;
-}
-
 /** Assigns calls to connections round-robin. A closed connection fails its calls as unknown and is not reopened. */
 export class PlainClient {
-  readonly #connections: readonly PlainConnection[];
+  readonly #connections: readonly Http2Connection[];
   #next = 0;
 
   static async open(options: PlainClientOptions): Promise<PlainClient> {
@@ -46,16 +38,11 @@ export class PlainClient {
     const sockets = Array.from({ length: options.connections }, () =>
       connect({ host, port, noDelay: true }),
     );
-    await Promise.all(
-      sockets.map(async (socket) => {
-        await once(socket, 'connect');
-      }),
-    );
-    const Connection = options.protocol === 'http1' ? Http1Connection : Http2Connection;
-    return new PlainClient(sockets.map((socket) => new Connection(socket, options)));
+    await Promise.all(sockets.map((socket) => once(socket, 'connect')));
+    return new PlainClient(sockets.map((socket) => new Http2Connection(socket, options)));
   }
 
-  private constructor(connections: readonly PlainConnection[]) {
+  private constructor(connections: readonly Http2Connection[]) {
     this.#connections = connections;
   }
 
@@ -65,11 +52,11 @@ export class PlainClient {
     for (let tried = 0; tried < count; tried += 1) {
       this.#next = (this.#next + 1) % count;
       const connection = this.#connections[this.#next];
-      if (connection?.isIdle !== true) continue;
+      if (connection?.socket.destroyed !== false) continue;
       connection.call(path, body, handler);
       return;
     }
-    handler.onEnd({ kind: 'unsent', message: 'no connection is free' });
+    handler.onEnd({ kind: 'unsent', message: 'no connection is open' });
   }
 
   close(): void {
@@ -79,7 +66,7 @@ export class PlainClient {
 
 type Waiting = { readonly path: string; readonly body: Uint8Array; readonly handler: CallHandler };
 
-class Http2Connection implements PlainConnection {
+class Http2Connection {
   readonly socket: Socket;
   readonly #options: PlainClientOptions;
   readonly #reader = new FrameReader();
@@ -111,10 +98,6 @@ class Http2Connection implements PlainConnection {
       for (const handler of this.#calls.values()) handler.onEnd(lost);
       this.#calls.clear();
     });
-  }
-
-  get isIdle(): boolean {
-    return !this.socket.destroyed;
   }
 
   call(path: string, body: Uint8Array, handler: CallHandler): void {
@@ -190,56 +173,6 @@ class Http2Connection implements PlainConnection {
   #end(streamId: number, end: typeof responded | typeof lost): void {
     const handler = this.#calls.get(streamId);
     this.#calls.delete(streamId);
-    handler?.onEnd(end);
-  }
-}
-
-/** One call at a time. */
-class Http1Connection implements PlainConnection {
-  readonly socket: Socket;
-  readonly #options: PlainClientOptions;
-  #handler: CallHandler | undefined = undefined;
-  #received: Buffer = Buffer.alloc(0);
-
-  constructor(socket: Socket, options: PlainClientOptions) {
-    this.socket = socket;
-    this.#options = options;
-    socket.on('data', (bytes: Buffer) => this.#receive(bytes));
-    socket.on('error', () => undefined);
-    socket.on('close', () => this.#end(lost));
-  }
-
-  get isIdle(): boolean {
-    return this.#handler === undefined && !this.socket.destroyed;
-  }
-
-  call(path: string, body: Uint8Array, handler: CallHandler): void {
-    this.#handler = handler;
-    const head = [
-      `POST ${path} HTTP/1.1`,
-      `host: ${this.#options.endpoint}`,
-      `content-length: ${body.length}`,
-      ...this.#options.fields.map(([name, value]) => `${name}: ${value}`),
-    ];
-    this.socket.write(Buffer.concat([Buffer.from(`${head.join('\r\n')}\r\n\r\n`, 'latin1'), body]));
-  }
-
-  #receive(bytes: Buffer): void {
-    this.#received = this.#received.length === 0 ? bytes : Buffer.concat([this.#received, bytes]);
-    const headEnd = this.#received.indexOf('\r\n\r\n');
-    if (headEnd === -1) return;
-    const head = this.#received.toString('latin1', 0, headEnd).toLowerCase();
-    const length = Number(/content-length: (\d+)/.exec(head)?.[1]);
-    const body = this.#received.subarray(headEnd + 4);
-    if (body.length < length) return;
-    this.#received = Buffer.alloc(0);
-    this.#handler?.onMessage(body);
-    this.#end(responded);
-  }
-
-  #end(end: typeof responded | typeof lost): void {
-    const handler = this.#handler;
-    this.#handler = undefined;
     handler?.onEnd(end);
   }
 }

@@ -1,24 +1,16 @@
 /** Queue load: enqueues with one message per commit, and consumers that acknowledge one message at a time. */
 import { serialize } from 'node:v8';
 
-import type { Clock } from '../../../base/clock.ts';
-import {
-  measure,
-  runLoad,
-  Tally,
-  type LoadResult,
-  type LoadTarget,
-  type MeasuredTime,
-  type Operation,
-} from '../../../cmd/bench/index.ts';
+import { measure, Tally, type LoadResult, type Operation } from '../../../cmd/bench/index.ts';
+import type { LoadOptions } from '../../../cmd/bench/load-run.ts';
+import type { Connection } from '../../../net/index.ts';
 import * as kvWire from '../../../protos/gen/kv.ts';
 import * as queueWire from '../../../protos/gen/queue.ts';
-import { Connection, type RequestStream } from '../../../net/grpc/client-connection.ts';
-import { parseEndpoint } from '../../../net/socket/endpoint.ts';
+import { clock, connectionsPerNode, loadAt, openConnections } from './grpc-load.ts';
+import { valueBytes } from './workloads.ts';
 
 const { ListenRequest, ListenResponse } = queueWire;
 export const topic = 'bench';
-const openMsMax = 10_000;
 /**
  * Batches of this size are enqueued many times faster than they are consumed, so a fraction of the run's time suffices
  * to fill the queue.
@@ -28,13 +20,11 @@ const fillTimeRatio = 0.5;
 /** Tag of `AtomicResponse.committed`. */
 const committedTag = 0x0a;
 
-export function messageOf(characters: number): string {
-  return 'm'.repeat(characters);
-}
+export const queueMessage = 'm'.repeat(valueBytes);
 
 /** Returns a gRPC commit that enqueues `messages` messages. */
-export function enqueue(characters: number, messages: number): Operation {
-  const payload = serialize(messageOf(characters));
+export function enqueue(messages: number): Operation {
+  const payload = serialize(queueMessage);
   const enqueues = Array.from({ length: messages }, () => ({ payload, topic }));
   return {
     path: '/kvorum.kv.v1.KV/Atomic',
@@ -44,54 +34,26 @@ export function enqueue(characters: number, messages: number): Operation {
   };
 }
 
-export type DequeueLoad = MeasuredTime & {
-  /** The number of consumers. */
-  readonly concurrency: number;
-  /** The length of each message. */
-  readonly characters: number;
-  /** Waits for the compactions after the fill, which would take CPU from the consumers. */
-  readonly settle: () => Promise<void>;
-  /** Runs the consumers. They call `onHandled` for each message, also during the warm-up. */
-  readonly consume: (onHandled: () => void) => Promise<LoadResult>;
-};
-
-/** Fills the queue through `client`, then runs the consumers. Throws if the messages run out. */
-export async function runDequeueLoad(
-  load: DequeueLoad,
-  deps: { client: LoadTarget; clock: Clock },
-): Promise<LoadResult> {
-  const messages = await fill(load, deps);
-  await load.settle();
-  let handled = 0;
-  const result = await load.consume(() => {
-    handled += 1;
-  });
-  if (handled >= messages) throw new Error('the queue ran empty while it was measured');
-  return result;
+/** Enqueues enough for `load`. Returns a lower bound on the number of messages. */
+export async function fillQueue(load: LoadOptions, endpoint: string): Promise<number> {
+  const operation = enqueue(fillBatch);
+  const durationMs = (load.warmupMs + load.durationMs) * fillTimeRatio;
+  const options = { concurrency: load.concurrency, warmupMs: 0, durationMs };
+  return (await loadAt(endpoint, () => operation, options)).operations * fillBatch;
 }
 
 /** Runs gRPC consumers at `endpoint`. */
 export async function runConsumers(
-  load: MeasuredTime & {
-    readonly endpoint: string;
-    readonly connections: number;
-    readonly concurrency: number;
-  },
-  { clock, onHandled }: { clock: Clock; onHandled: () => void },
+  load: LoadOptions,
+  endpoint: string,
+  onHandled: () => void,
 ): Promise<LoadResult> {
   const tally = new Tally(clock);
-  const connections = await Promise.all(
-    Array.from(
-      { length: load.connections },
-      async () =>
-        await Connection.open(parseEndpoint(load.endpoint), AbortSignal.timeout(openMsMax)),
-    ),
-  );
+  const connections = await openConnections(Array<string>(connectionsPerNode).fill(endpoint));
   try {
     for (let at = 0; at < load.concurrency; at += 1) {
       const connection = connections[at % connections.length];
-      if (connection !== undefined)
-        new Consumer(connection, { tally, clock, onHandled }).subscribe();
+      if (connection !== undefined) consume(connection, tally, onHandled);
     }
     return await measure(tally, load, { clock });
   } finally {
@@ -99,60 +61,25 @@ export async function runConsumers(
   }
 }
 
-/** Returns a lower bound on the number of messages. */
-async function fill(
-  load: DequeueLoad,
-  deps: { client: LoadTarget; clock: Clock },
-): Promise<number> {
-  const operation = enqueue(load.characters, fillBatch);
-  const { operations } = await runLoad(
-    () => operation,
-    {
-      concurrency: load.concurrency,
-      warmupMs: 0,
-      durationMs: (load.warmupMs + load.durationMs) * fillTimeRatio,
-    },
-    deps,
-  );
-  return operations * fillBatch;
-}
-
 /** Handles one message at a time. */
-class Consumer {
-  readonly #tally: Tally;
-  readonly #clock: Clock;
-  readonly #onHandled: () => void;
-  readonly #stream: RequestStream;
-  #sentMs = 0;
-
-  constructor(connection: Connection, deps: { tally: Tally; clock: Clock; onHandled: () => void }) {
-    this.#onHandled = deps.onHandled;
-    this.#tally = deps.tally;
-    this.#clock = deps.clock;
-    this.#stream = connection.stream('/kvorum.queue.v1.Queue/Listen', {
-      onMessage: (message) => this.#take(message),
-      onEnd: () => this.#tally.fail('CONSUMER_ENDED'),
-    });
-  }
-
-  subscribe(): void {
-    this.#send({ subscribe: { topic, maxInFlight: 1 } });
-  }
-
-  #take(message: Uint8Array): void {
-    const { delivered, settled } = ListenResponse.decode(message);
-    if (settled !== undefined) {
-      this.#onHandled();
-      if ((settled.failedAcknowledge ?? []).length > 0) this.#tally.fail('NOT_ACKNOWLEDGED');
-      else this.#tally.succeed(this.#sentMs);
-    }
-    for (const { delivery } of delivered?.messages ?? []) {
-      this.#sentMs = this.#clock.monotonic();
-      this.#send({ settle: { acknowledge: [delivery ?? new Uint8Array()] } });
-    }
-  }
-
-  #send(request: queueWire.IListenRequest): void {
-    this.#stream.write(ListenRequest.encode(request).finish(), () => undefined);
-  }
+function consume(connection: Connection, tally: Tally, onHandled: () => void): void {
+  let sentMs = 0;
+  const send = (request: queueWire.IListenRequest): void =>
+    stream.write(ListenRequest.encode(request).finish(), () => undefined);
+  const stream = connection.stream('/kvorum.queue.v1.Queue/Listen', {
+    onMessage: (message) => {
+      const { delivered, settled } = ListenResponse.decode(message);
+      if (settled) {
+        onHandled();
+        if (settled.failedAcknowledge.length > 0) tally.fail('NOT_ACKNOWLEDGED');
+        else tally.succeed(sentMs);
+      }
+      for (const { delivery } of delivered?.messages ?? []) {
+        sentMs = clock.monotonic();
+        send({ settle: { acknowledge: [delivery] } });
+      }
+    },
+    onEnd: () => tally.fail('CONSUMER_ENDED'),
+  });
+  send({ subscribe: { topic, maxInFlight: 1 } });
 }

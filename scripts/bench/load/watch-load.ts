@@ -5,8 +5,6 @@
  */
 import protobuf from 'protobufjs/minimal.js';
 
-import type { Clock } from '../../../base/clock.ts';
-import type { Random } from '../../../base/random.ts';
 import {
   encodeBenchKey,
   makeValues,
@@ -20,11 +18,9 @@ import {
   type Operation,
 } from '../../../cmd/bench/index.ts';
 import * as wire from '../../../protos/gen/kv.ts';
-import { Connection } from '../../../net/grpc/client-connection.ts';
-import { parseEndpoint } from '../../../net/socket/endpoint.ts';
 import { type CallEnd, type CallHandler } from '../../../net/grpc/call.ts';
+import { clock, openConnections, random } from './grpc-load.ts';
 
-const openMsMax = 10_000;
 export const watchedKey = 0;
 /** Of the watches of a prefix, one in this many times its events. More would take the servers' CPU. */
 const timedEvery = 10;
@@ -90,12 +86,7 @@ export async function openGrpcWatches(
   endpoints: readonly string[],
   { path, request, isOpenEnded, countEvents }: WatchDialect,
 ): Promise<Watches> {
-  const connections = await Promise.all(
-    endpoints.map(
-      async (endpoint) =>
-        await Connection.open(parseEndpoint(endpoint), AbortSignal.timeout(openMsMax)),
-    ),
-  );
+  const connections = await openConnections(endpoints);
   const message = request(encodeBenchKey(watchedKey), encodeBenchKey(Infinity));
   return {
     countEvents,
@@ -123,9 +114,9 @@ export type WatchLoad = MeasuredTime & {
 /** `client` is for the writer. Closes `watches`. */
 export async function runWatchLoad(
   load: WatchLoad,
-  deps: { client: LoadTarget; watches: Watches; clock: Clock; random: Random },
+  client: LoadTarget,
+  watches: Watches,
 ): Promise<LoadResult> {
-  const { client, watches, clock, random } = deps;
   const tally = new Tally(clock);
   try {
     const { keys, writers } = load.prefix ?? { keys: 1, writers: 1 };

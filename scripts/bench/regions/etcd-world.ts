@@ -11,10 +11,11 @@ import { callOnce } from '../../../cmd/bench/index.ts';
 import type { Operation } from '../../../cmd/bench/index.ts';
 import { dialDirectly, RegionLinks, waitFor } from '../../../tools/launcher/index.ts';
 import type { LocalProcess } from '../../../tools/launcher/index.ts';
-import { clock, connectTo, valueBytes } from '../cluster.ts';
-import { findEtcdLeader, isEtcdServing, planEtcdNodes } from '../etcd-nodes.ts';
+import { findEtcdLeader, planEtcdNodes, waitForEtcd } from '../etcd-nodes.ts';
 import type { EtcdNode } from '../etcd-nodes.ts';
 import { etcdDialect } from '../load/etcd-dialect.ts';
+import { clock, connectTo } from '../load/grpc-load.ts';
+import { valueBytes } from '../load/workloads.ts';
 import type { Processes } from '../processes.ts';
 import { runMixedLoad } from './mixed-load.ts';
 import type { MixedLoad, Samples } from './mixed-load.ts';
@@ -63,13 +64,8 @@ export class EtcdWorld {
   /** Waits until all nodes serve and the first leads, and returns its endpoint. */
   async findLeader(): Promise<string> {
     const endpoints = this.#nodes.map(({ client }) => client);
-    for (const endpoint of endpoints) {
-      await waitFor(endpoint, async () => (await isEtcdServing(endpoint, { clock })) || undefined);
-    }
-    return await waitFor(
-      "etcd's first node to lead",
-      async () => await findEtcdLeader(endpoints.slice(0, 1), { clock }),
-    );
+    await waitForEtcd(endpoints);
+    return await waitFor("etcd's first node to lead", () => findEtcdLeader(endpoints.slice(0, 1)));
   }
 
   /** Runs the load through a node in `region`. */

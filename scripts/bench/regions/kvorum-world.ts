@@ -1,8 +1,6 @@
 /** Kvorum in the benchmark's regions, and applications that run in one of them. */
-import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 
 import { invariant } from '../../../base/invariant.ts';
 import { ClusterClient } from '../../../cmd/cluster/cluster-client.ts';
@@ -19,8 +17,9 @@ import {
 } from '../../../tools/launcher/index.ts';
 import type { LocalProcess, NodePlan } from '../../../tools/launcher/index.ts';
 import { sum } from '../../lib/report.ts';
-import { clock, valueBytes } from '../cluster.ts';
-import { findDeno } from '../deno.ts';
+import { runDeno, runProgram } from '../deno.ts';
+import { clock } from '../load/grpc-load.ts';
+import { valueBytes } from '../load/workloads.ts';
 import type { Processes } from '../processes.ts';
 import type { MixedLoad, Samples } from './mixed-load.ts';
 import type { ProgramOptions } from './program-main.ts';
@@ -104,20 +103,14 @@ export class KvorumWorld {
   /** Runs our client in `region`. It gets all endpoints, and its connections to other regions are delayed. */
   async runClient(region: string, load: MixedLoad): Promise<Samples> {
     const { nodeArgs, environment } = launchWithRoutes(this.#links.routesFrom(region));
-    const command = nodeCommand([], { program, nodeArgs });
-    return await runProgram(command, environment, { ...load, valueBytes, target: this.#endpoints });
+    const args = [argumentOf(load, this.#endpoints)];
+    return await runProgram(nodeCommand(args, { program, nodeArgs }), environment);
   }
 
   /** Runs Deno's own client, with the URL of a node in `region`. */
   async runDeno(region: string, load: MixedLoad): Promise<Samples> {
-    const command = [findDeno(), 'run', '-A', '--unstable-kv', '--no-lock', program];
-    const environment = {
-      DENO_KV_ACCESS_TOKEN: token,
-      DENO_DIR: this.#processes.folder('deno'),
-      DENO_NO_UPDATE_CHECK: '1',
-    };
-    const target = [this.nodeIn(region).httpUrl];
-    return await runProgram(command, environment, { ...load, valueBytes, target });
+    const environment = { DENO_KV_ACCESS_TOKEN: token, DENO_DIR: this.#processes.folder('deno') };
+    return await runDeno([program, argumentOf(load, [this.nodeIn(region).httpUrl])], environment);
   }
 
   /** Returns how many strong reads the first node of `region` has served, and how many of them at once under a read lease. */
@@ -148,15 +141,6 @@ export class KvorumWorld {
   }
 }
 
-async function runProgram(
-  [file = '', ...args]: readonly string[],
-  env: Readonly<Record<string, string>>,
-  options: ProgramOptions,
-): Promise<Samples> {
-  const { stdout } = await promisify(execFile)(file, [...args, JSON.stringify(options)], {
-    env,
-    maxBuffer: 256 * 1024 * 1024,
-  });
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by program-main.ts
-  return JSON.parse(stdout) as Samples;
+function argumentOf(load: MixedLoad, target: readonly string[]): string {
+  return JSON.stringify({ ...load, valueBytes, target } satisfies ProgramOptions);
 }

@@ -1,6 +1,7 @@
 /** Formats the results of the regions benchmark, and judges them by its targets. Pure. */
 import { roundTripBetween } from '../../../tools/launcher/index.ts';
 import { percentile, sum, table } from '../../lib/report.ts';
+import type { Target } from '../../lib/report.ts';
 import type { Samples } from './mixed-load.ts';
 import {
   electionTimeoutMs,
@@ -41,8 +42,6 @@ export type Results = {
   readonly regionLosses: readonly Outage[];
   readonly holderLosses: readonly Outage[];
 };
-
-type Target = { readonly text: string; readonly isMet: boolean };
 
 /** `times` is sorted. */
 export function longestGap(times: readonly number[]): number {

@@ -3,12 +3,13 @@ import { rmSync, statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Command } from 'commander';
 
-import { openKv } from '../../../client/index.ts';
-import type { Kv } from '../../../client/index.ts';
 import { nodeCommand } from '../../../tools/launcher/index.ts';
 import { passOrMiss, print, progress, table } from '../../lib/report.ts';
 import { duration, integer } from '../../lib/runner.ts';
-import { BenchCluster, clock, random, valueBytes } from '../cluster.ts';
+import { BenchCluster } from '../cluster.ts';
+import { clock, random } from '../load/grpc-load.ts';
+import { commitAll, keepCalling } from '../load/kv-load.ts';
+import { valueBytes } from '../load/workloads.ts';
 import { Processes, residentMiB } from '../processes.ts';
 
 type Options = {
@@ -20,8 +21,6 @@ type Options = {
 /** Memory is the peak of anonymous memory: the kernel can reclaim LevelDB's mapped files. */
 type Cost = { readonly seconds: number; readonly commandMiB: number; readonly nodeMiB: number };
 
-const perCommit = 1000;
-const fillers = 4;
 const sampleMs = 50;
 
 /** Too long a stretch of random bytes for gzip to find a value twice. */
@@ -30,35 +29,6 @@ const noise = Uint8Array.from({ length: 1 << 20 }, () => Math.floor(random.next(
 function valueOf(number: number): Uint8Array {
   const start = (number * valueBytes) % (noise.length - valueBytes);
   return noise.subarray(start, start + valueBytes);
-}
-
-/** Ascending keys spare LevelDB its compactions. */
-async function fill(kv: Kv, from: number, to: number): Promise<void> {
-  let next = from;
-  const filler = async (): Promise<void> => {
-    while (next < to) {
-      const operation = kv.atomic();
-      for (const end = Math.min(next + perCommit, to); next < end; next += 1)
-        operation.set(['saved', next], valueOf(next));
-      await operation.commit();
-    }
-  };
-  await Promise.all(Array.from({ length: fillers }, filler));
-}
-
-/** Returns the puts per second while `work` runs. */
-async function writeDuring(kv: Kv, callers: number, work: Promise<unknown>): Promise<number> {
-  const startedAt = clock.monotonic();
-  const ended = new AbortController();
-  let puts = 0;
-  const caller = async (_: unknown, number: number): Promise<void> => {
-    for (; !ended.signal.aborted; puts += 1) await kv.set(['written', number], valueOf(puts));
-  };
-  await Promise.all([
-    work.finally(() => ended.abort()),
-    ...Array.from({ length: callers }, caller),
-  ]);
-  return (1000 * puts) / (clock.monotonic() - startedAt);
 }
 
 function sampleMiB(pid: number | undefined): number {
@@ -91,49 +61,42 @@ async function runBackup(
 async function main({ entries: sizes, callers, duration: ms }: Options): Promise<void> {
   await using processes = new Processes();
   const cluster = new BenchCluster('kvorum', { processes });
-  await cluster.findLeader();
-  await using kv = await openKv({ endpoints: cluster.endpoints });
+  await using kv = await cluster.openKv();
   const [file, restored] = [processes.folder('saved.kvbackup'), processes.folder('restored')];
   const run = async (...args: readonly string[]): Promise<Cost> =>
     await runBackup(args, cluster, processes);
-  const columns: (readonly number[])[] = [];
+  const putsDuring = (work: Promise<unknown>): Promise<number> =>
+    keepCalling(callers, work, (count, caller) => kv.set(['written', caller], valueOf(count)));
+  const columns: Record<string, number>[] = [];
   const shares: number[] = [];
   for (const [at, entries] of sizes.entries()) {
     progress(`growing to ${entries} entries`);
-    await fill(kv, sizes[at - 1] ?? 0, entries);
+    // Ascending keys spare LevelDB its compactions.
+    await commitAll(kv, { from: sizes[at - 1] ?? 0, to: entries }, (commit, number) =>
+      commit.set(['saved', number], valueOf(number)),
+    );
     progress('warming up, then saving under writes');
-    await writeDuring(kv, callers, sleep(ms));
-    const usual = await writeDuring(kv, callers, sleep(ms));
-    const during = await writeDuring(kv, callers, run('save', file));
+    await putsDuring(sleep(ms));
+    const usual = await putsDuring(sleep(ms));
+    const during = await putsDuring(run('save', file));
     shares.push(during / usual);
     progress('saving and restoring without writes');
     const save = await run('save', file);
     const restore = await run('restore', file, '--data', restored);
     rmSync(restored, { recursive: true });
-    const fileMiB = statSync(file).size / 2 ** 20;
-    columns.push([
-      usual,
-      during,
-      fileMiB,
-      save.seconds,
-      save.commandMiB,
-      save.nodeMiB,
-      restore.seconds,
-      restore.commandMiB,
-    ]);
+    columns.push({
+      'puts/s before': usual,
+      'puts/s during a save': during,
+      'backup MiB': statSync(file).size / 2 ** 20,
+      'save s': save.seconds,
+      'save MiB, command': save.commandMiB,
+      'save MiB, largest node': save.nodeMiB,
+      'restore s': restore.seconds,
+      'restore MiB': restore.commandMiB,
+    });
   }
-  const names = [
-    'puts/s before',
-    'puts/s during a save',
-    'backup MiB',
-    'save s',
-    'save MiB, command',
-    'save MiB, largest node',
-    'restore s',
-    'restore MiB',
-  ];
-  const rows = names.map((name, row) => {
-    const values = columns.map((column) => column[row] ?? NaN);
+  const rows = Object.keys(columns[0] ?? {}).map((name) => {
+    const values = columns.map((column) => column[name] ?? NaN);
     const growth = (values.at(-1) ?? NaN) / (values[0] ?? NaN);
     return [name, ...values.map((value) => value.toFixed(value < 100 ? 1 : 0)), growth.toFixed(2)];
   });

@@ -11,7 +11,9 @@ import { encodeKey } from '../../../storage/kv/model/index.ts';
 import type { KeyPart, Mutation } from '../../../storage/kv/model/index.ts';
 import { fail, median, passOrMiss, print, progress, table } from '../../lib/report.ts';
 import { integer } from '../../lib/runner.ts';
-import { BenchCluster, clock } from '../cluster.ts';
+import { BenchCluster } from '../cluster.ts';
+import { clock } from '../load/grpc-load.ts';
+import { timeOf } from '../load/kv-load.ts';
 import { Processes } from '../processes.ts';
 
 type Options = { readonly entries: number; readonly rounds: number };
@@ -78,9 +80,8 @@ async function measure(get: Get, paths: readonly string[], rounds: number): Prom
   const times = paths.map((): number[] => []);
   for (let round = -warmUpRounds; round < rounds; round += 1) {
     for (const [at, path] of paths.entries()) {
-      const startedAt = clock.monotonic();
-      await get(path);
-      if (round >= 0) times[at]?.push(clock.monotonic() - startedAt);
+      const ms = await timeOf(() => get(path));
+      if (round >= 0) times[at]?.push(ms);
     }
   }
   return times.map((each) => median(each) ?? NaN);
@@ -92,51 +93,41 @@ async function main({ entries, rounds }: Options): Promise<void> {
   await cluster.findLeader();
   const backend = connectToCluster({ endpoints: cluster.endpoints, timeoutMs: 60_000 }, clock);
   const secret = randomUUID();
-  const running = await startConsole(backend, {
-    secret,
-    host: '127.0.0.1',
-    port: 0,
-    version: 'bench',
-  });
-  try {
-    const get = await signIn(running.url, secret);
-    const sizes = [smallEntries, entries];
-    const rows: string[][] = [];
-    for (const [shape, { keyOf, middle }] of Object.entries(shapes)) {
-      progress(`${shape}: writing the entries`);
-      for (const [at, size] of sizes.entries()) {
-        const name = `${shape}${at}`;
-        await new CatalogClient(backend.cluster().admin).createDatabase({ name, id: randomUUID() });
-        await fill(backend.database(name).kv, size, keyOf);
-      }
-      const pages: Readonly<Record<string, (size: number) => string>> = {
-        'all keys': () => '',
-        'first page': () => 'prefix=users',
-        'a later page': (size) => `prefix=users&from=%23${middle(size)}`,
-        'last page': () => 'prefix=users&last=1',
-      };
-      for (const [page, queryOf] of Object.entries(pages)) {
-        const paths = sizes.map((size, at) => `/folder?db=${shape}${at}&${queryOf(size)}`);
-        const [small = NaN, large = NaN] = await measure(get, paths, rounds);
-        const ratio = large / small;
-        const figures = [small, large, ratio].map((figure) => figure.toFixed(2));
-        rows.push([shape, page, ...figures, passOrMiss(ratio <= ratioMax)]);
-      }
+  const options = { secret, host: '127.0.0.1', port: 0, version: 'bench' };
+  const running = processes.own(await startConsole(processes.own(backend), options));
+  const get = await signIn(running.url, secret);
+  const sizes = [smallEntries, entries];
+  const rows: string[][] = [];
+  for (const [shape, { keyOf, middle }] of Object.entries(shapes)) {
+    progress(`${shape}: writing the entries`);
+    for (const [at, size] of sizes.entries()) {
+      const name = `${shape}${at}`;
+      await new CatalogClient(backend.cluster().admin).createDatabase({ name, id: randomUUID() });
+      await fill(backend.database(name).kv, size, keyOf);
     }
-    const head = [
-      'keys',
-      'page',
-      ...sizes.map((size) => `${size} keys, ms`),
-      'ratio',
-      `at most ${ratioMax}`,
-    ];
-    print(table(head, rows));
-    if (rows.some((row) => row.includes(passOrMiss(false))))
-      fail('a page is slower than it may be');
-  } finally {
-    await running.close();
-    backend.close();
+    const pages: Readonly<Record<string, (size: number) => string>> = {
+      'all keys': () => '',
+      'first page': () => 'prefix=users',
+      'a later page': (size) => `prefix=users&from=%23${middle(size)}`,
+      'last page': () => 'prefix=users&last=1',
+    };
+    for (const [page, queryOf] of Object.entries(pages)) {
+      const paths = sizes.map((size, at) => `/folder?db=${shape}${at}&${queryOf(size)}`);
+      const [small = NaN, large = NaN] = await measure(get, paths, rounds);
+      const ratio = large / small;
+      const figures = [small, large, ratio].map((figure) => figure.toFixed(2));
+      rows.push([shape, page, ...figures, passOrMiss(ratio <= ratioMax)]);
+    }
   }
+  const head = [
+    'keys',
+    'page',
+    ...sizes.map((size) => `${size} keys, ms`),
+    'ratio',
+    `at most ${ratioMax}`,
+  ];
+  print(table(head, rows));
+  if (rows.some((row) => row.includes(passOrMiss(false)))) fail('a page is slower than it may be');
 }
 
 export const command = new Command()

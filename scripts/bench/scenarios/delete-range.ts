@@ -1,96 +1,45 @@
 /** Measures the deletion of a large prefix against a single put, and what reclaiming its space costs other clients. */
 import { Command } from 'commander';
 
-import { openKv } from '../../../client/index.ts';
-import type { Kv } from '../../../client/index.ts';
-import { print, progress, table } from '../../lib/report.ts';
+import { percentile, print, progress, table } from '../../lib/report.ts';
 import { duration, integer } from '../../lib/runner.ts';
-import { BenchCluster, clock, valueBytes } from '../cluster.ts';
+import { BenchCluster } from '../cluster.ts';
+import { commitAll, elapsed, latenciesOf, timeOf } from '../load/kv-load.ts';
+import { valueBytes } from '../load/workloads.ts';
 import { Processes } from '../processes.ts';
 
 type Options = { readonly entries: number; readonly callers: number; readonly duration: number };
 
-const perCommit = 1000;
-const fillers = 4;
 const value = new Uint8Array(valueBytes).fill(7);
 
-async function fill(kv: Kv, entries: number): Promise<void> {
-  let next = 0;
-  const filler = async (): Promise<void> => {
-    while (next < entries) {
-      const operation = kv.atomic();
-      const end = Math.min(next + perCommit, entries);
-      for (; next < end; next += 1) operation.set(['doomed', next], value);
-      await operation.commit();
-    }
-  };
-  await Promise.all(Array.from({ length: fillers }, filler));
-}
-
-async function timeOf(call: () => Promise<unknown>): Promise<number> {
-  const startedAt = clock.monotonic();
-  await call();
-  return clock.monotonic() - startedAt;
-}
-
-/** Returns the sorted latencies of callers that each make one call at a time. */
-async function measure(
-  callers: number,
-  ms: number,
-  call: (turn: number) => Promise<unknown>,
-): Promise<readonly number[]> {
-  const latencies: number[] = [];
-  const endsAt = clock.monotonic() + ms;
-  let turn = 0;
-  const caller = async (): Promise<void> => {
-    while (clock.monotonic() < endsAt)
-      latencies.push(await timeOf(async () => await call((turn += 1))));
-  };
-  await Promise.all(Array.from({ length: callers }, caller));
-  return latencies.toSorted((a, b) => a - b);
-}
-
-function quantile(sorted: readonly number[], fraction: number): number {
-  return sorted[Math.floor(sorted.length * fraction)] ?? NaN;
+function rowOf(name: string, before: number, after: number): readonly string[] {
+  return [name, ...[before, after, after / before].map((number) => number.toFixed(2))];
 }
 
 async function main({ entries, callers, duration: ms }: Options): Promise<void> {
   await using processes = new Processes();
   const cluster = new BenchCluster('kvorum', { processes });
-  await cluster.findLeader();
-  await using kv = await openKv({ endpoints: cluster.endpoints });
+  await using kv = await cluster.openKv();
   const put = async (turn: number): Promise<unknown> => await kv.set(['other', turn % 1000], value);
   const get = async (turn: number): Promise<unknown> => await kv.get(['other', turn % 1000]);
   const load = async (): Promise<readonly (readonly number[])[]> =>
-    await Promise.all([put, get].map(async (call) => await measure(callers, ms, call)));
+    await Promise.all([put, get].map((call) => latenciesOf(callers, elapsed(ms), call)));
   progress('writing the entries');
-  await fill(kv, entries);
+  await commitAll(kv, { to: entries }, (commit, number) => commit.set(['doomed', number], value));
   progress('warming up, while compactions end');
   await load();
   progress('measuring');
-  const usual = await load();
-  const putMs = quantile(await measure(1, 2000, put), 0.5);
+  const [usualPuts = [], usualGets = []] = await load();
+  const putMs = percentile(await latenciesOf(1, elapsed(2000), put), 0.5);
   const deleteMs = await timeOf(async () => await kv.deleteRange({ prefix: ['doomed'] }));
   const countMs = await timeOf(async () => await kv.count({ prefix: ['doomed'] }));
-  const during = await load();
+  const [puts = [], gets = []] = await load();
   const rows = [
-    ['deleteRange against a put', putMs, deleteMs],
-    ...['put', 'get'].map(
-      (name, at) =>
-        [`${name} p99`, quantile(usual[at] ?? [], 0.99), quantile(during[at] ?? [], 0.99)] as const,
-    ),
-  ] as const;
-  print(
-    table(
-      ['', 'usual ms', 'deleting ms', 'ratio'],
-      rows.map(([name, before, after]) => [
-        name,
-        before.toFixed(2),
-        after.toFixed(2),
-        (after / before).toFixed(2),
-      ]),
-    ),
-  );
+    rowOf('deleteRange against a put', putMs, deleteMs),
+    rowOf('put p99', percentile(usualPuts, 0.99), percentile(puts, 0.99)),
+    rowOf('get p99', percentile(usualGets, 0.99), percentile(gets, 0.99)),
+  ];
+  print(table(['', 'usual ms', 'deleting ms', 'ratio'], rows));
   print(`counting the deleted prefix took ${countMs.toFixed(2)} ms`);
 }
 

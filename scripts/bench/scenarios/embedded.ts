@@ -1,15 +1,13 @@
 /** Compares the embedded database with Deno's local KV, which is SQLite: the same program under Deno, on new files in each round. */
-import { execFile } from 'node:child_process';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 
 import { Command } from 'commander';
 
 import { median, print, progress, table } from '../../lib/report.ts';
 import { duration, integer } from '../../lib/runner.ts';
 import { dataSets } from '../cases.ts';
-import { findDeno } from '../deno.ts';
-import type { EmbeddedPlan } from '../load/embedded-plan.ts';
+import { runDeno } from '../deno.ts';
+import type { EmbeddedPlan } from '../load/embedded-main.ts';
 import { valueBytes } from '../load/workloads.ts';
 import { Processes } from '../processes.ts';
 import type { PlotRow } from '../ratio-plot.ts';
@@ -58,14 +56,7 @@ export async function compareEmbedded(options: Options): Promise<readonly PlotRo
 async function measure(database: string, plan: EmbeddedPlan): Promise<number[]> {
   await using processes = new Processes();
   const args = [program, database, processes.folder(database), JSON.stringify(plan)];
-  const env = { DENO_DIR: processes.folder('deno'), DENO_NO_UPDATE_CHECK: '1' };
-  const { stdout } = await promisify(execFile)(
-    findDeno(),
-    ['run', '-A', '--unstable-kv', '--no-lock', ...args],
-    { env },
-  );
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by embedded-main.ts.
-  return JSON.parse(stdout) as number[];
+  return await runDeno(args, { DENO_DIR: processes.folder('deno') });
 }
 
 export const command = new Command()

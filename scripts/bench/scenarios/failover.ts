@@ -7,14 +7,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { Command } from 'commander';
 
-import { ConnectError } from '../../../net/socket/errors.ts';
 import type { LoadClient } from '../../../net/grpc/load-client.ts';
 import { waitFor } from '../../../tools/launcher/index.ts';
 import { print, progress } from '../../lib/report.ts';
 import { integer } from '../../lib/runner.ts';
-import { BenchCluster, clock, connectTo, random, valueBytes } from '../cluster.ts';
+import { BenchCluster } from '../cluster.ts';
 import { formatTrials, plotTrials, type Trial } from '../failover-stats.ts';
 import { Writer } from '../load/failover-writer.ts';
+import { connectTo, random, tryAt } from '../load/grpc-load.ts';
+import { valueBytes } from '../load/workloads.ts';
 import { Processes } from '../processes.ts';
 
 const markKey = 1;
@@ -46,8 +47,7 @@ async function main(options: Options): Promise<void> {
 async function runTrial(cluster: BenchCluster): Promise<number> {
   const leader = await cluster.findLeader();
   const survivors = cluster.endpoints.filter((endpoint) => endpoint !== leader);
-  for (const endpoint of survivors) (await waitForNode(endpoint)).close();
-  const writer = await Writer.start(survivors, { clock, dialect: cluster.dialect, valueBytes });
+  const writer = new Writer(await Promise.all(survivors.map(waitForNode)), cluster.dialect);
   try {
     await withLimit(
       writer.acknowledgedSince(performance.now()),
@@ -79,7 +79,7 @@ async function waitUntilCaughtUp(
   endpoint: string,
   writer: Writer,
 ): Promise<void> {
-  const client = await waitForNode(endpoint);
+  using client = await waitForNode(endpoint);
   await writer.stop();
   const mark = Buffer.alloc(valueBytes, `${performance.now()} `);
   let isWritten = false;
@@ -90,38 +90,20 @@ async function waitUntilCaughtUp(
     const result = await client.unary(path, message);
     return (result.kind === 'ok' && Buffer.from(result.message).includes(mark)) || undefined;
   };
-  await waitFor(`${endpoint} to catch up`, hasMark, { timeoutMs: caughtUpMsMax }).finally(() =>
-    client.close(),
-  );
+  await waitFor(`${endpoint} to catch up`, hasMark, { timeoutMs: caughtUpMsMax });
 }
 
 /** Connects as soon as the node accepts connections. */
 async function waitForNode(endpoint: string): Promise<LoadClient> {
-  const tryConnect = async (): Promise<LoadClient | undefined> => {
-    try {
-      return await connectTo(endpoint, 1);
-    } catch (error) {
-      if (error instanceof ConnectError) return undefined;
-      throw error;
-    }
-  };
-  return await waitFor(`${endpoint} to listen`, tryConnect, { timeoutMs: caughtUpMsMax });
+  await waitFor(endpoint, () => tryAt(endpoint, () => true), { timeoutMs: caughtUpMsMax });
+  return await connectTo(endpoint, 1);
 }
 
 async function withLimit<T>(promise: Promise<T>, failure: string): Promise<T> {
-  const limit = new AbortController();
-  const late = sleep(outageMsMax, undefined, { signal: limit.signal }).then(
-    () => {
-      throw new Error(`${failure} for ${outageMsMax} ms`);
-    },
-    // Aborted: `promise` settled first.
-    () => promise,
-  );
-  try {
-    return await Promise.race([promise, late]);
-  } finally {
-    limit.abort();
-  }
+  const late = sleep(outageMsMax, undefined, { ref: false }).then(() => {
+    throw new Error(`${failure} for ${outageMsMax} ms`);
+  });
+  return await Promise.race([promise, late]);
 }
 
 export const command = new Command()

@@ -1,7 +1,7 @@
 /** Measures writes while all disks are slow, and while one is, on Kvorum and etcd side by side. Fails if a target is missed. */
 import { Command, Option } from 'commander';
 
-import { fail, median, print, progress } from '../../lib/report.ts';
+import { median, print, progress, reportTargets } from '../../lib/report.ts';
 import { integer } from '../../lib/runner.ts';
 import type { ClusterName } from '../cluster.ts';
 import { etcdVersion } from '../etcd-nodes.ts';
@@ -43,10 +43,7 @@ async function main(options: Options): Promise<void> {
     results.push(...(await Promise.all(runs)));
   }
   print(`${formatResults(results)}\n`);
-  for (const { text, isMet } of checkTargets(results)) {
-    if (isMet) print(`met     ${text}`);
-    else fail(`MISSED  ${text}`);
-  }
+  reportTargets(checkTargets(results));
 }
 
 async function measure(cluster: GrayCluster, slow: GrayCase, syncMs: number): Promise<GrayResult> {

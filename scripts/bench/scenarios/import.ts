@@ -1,15 +1,17 @@
 /** Measures `kvorum import` against single puts, and how its time and memory grow with the size of the source. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
 import { Command } from 'commander';
 
-import { openKv } from '../../../client/index.ts';
 import { kvorumProgram } from '../../../tools/launcher/index.ts';
 import { encodeKey } from '../../../storage/kv/model/index.ts';
 import { writeFile, type Format, type Item } from '../../../tools/transfer/index.ts';
 import { passOrMiss, print, progress, table } from '../../lib/report.ts';
 import { duration, integer } from '../../lib/runner.ts';
-import { BenchCluster, clock, valueBytes } from '../cluster.ts';
+import { BenchCluster } from '../cluster.ts';
+import { clock } from '../load/grpc-load.ts';
+import { elapsed, keepCalling } from '../load/kv-load.ts';
+import { valueBytes } from '../load/workloads.ts';
 import { Processes } from '../processes.ts';
 
 type Options = {
@@ -37,37 +39,14 @@ async function* generate(entries: number): AsyncGenerator<readonly Item[]> {
   }
 }
 
-/** Each measurement has a new cluster. */
-async function withCluster<T>(
-  { basePort }: Options,
-  measure: (endpoints: readonly string[], processes: Processes) => Promise<T>,
-): Promise<T> {
-  await using processes = new Processes();
-  const cluster = new BenchCluster('kvorum', {
-    processes,
-    ...(basePort !== undefined && { basePort }),
-  });
-  await cluster.findLeader();
-  return await measure(cluster.endpoints, processes);
-}
-
 /** Returns puts per second, after a warm-up. */
-async function measurePuts(
-  endpoints: readonly string[],
-  { callers, duration: ms }: Options,
-): Promise<number> {
-  await using kv = await openKv({ endpoints });
+async function measurePuts({ callers, duration: ms, basePort }: Options): Promise<number> {
+  await using processes = new Processes();
+  await using kv = await new BenchCluster('kvorum', { processes, basePort }).openKv();
   let next = 0;
-  const load = async (): Promise<number> => {
-    const [before, startedAt] = [next, clock.monotonic()];
-    const caller = async (): Promise<void> => {
-      while (clock.monotonic() < startedAt + ms) await kv.set(['bench', next++], bytes);
-    };
-    await Promise.all(Array.from({ length: callers }, caller));
-    return ((next - before) * 1000) / (clock.monotonic() - startedAt);
-  };
-  await load();
-  return await load();
+  const put = (): Promise<unknown> => kv.set(['bench', next++], bytes);
+  await keepCalling(callers, elapsed(ms), put);
+  return await keepCalling(callers, elapsed(ms), put);
 }
 
 /** The time is that of the whole command, with its start and its validation. */
@@ -76,35 +55,22 @@ async function measureImport(
   entries: number,
   options: Options,
 ): Promise<{ readonly seconds: number; readonly mib: number }> {
-  return await withCluster(options, async (endpoints, processes) => {
-    const file = processes.folder('source');
-    await writeFile(file, generate(entries), { format, notes: new Set(), mayReplace: false });
-    const args = [
-      '--import',
-      printPeak,
-      kvorumProgram,
-      'import',
-      file,
-      '--endpoint',
-      endpoints.join(','),
-    ];
-    const startedAt = clock.monotonic();
-    const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
-    let output = '';
-    child.stdout.on('data', (text: Buffer) => (output += text.toString()));
-    await once(child, 'close');
-    const [result, peakKib] = output.split('\n');
-    if (result !== `imported ${entries} entries`) throw new Error(`the import failed: ${output}`);
-    return { seconds: (clock.monotonic() - startedAt) / 1000, mib: Number(peakKib) / 1024 };
-  });
+  await using processes = new Processes();
+  const cluster = new BenchCluster('kvorum', { processes, basePort: options.basePort });
+  await cluster.findLeader();
+  const file = processes.folder('source');
+  await writeFile(file, generate(entries), { format, notes: new Set(), mayReplace: false });
+  const args = [kvorumProgram, 'import', file, '--endpoint', cluster.endpoints.join(',')];
+  const startedAt = clock.monotonic();
+  const { stdout } = await promisify(execFile)(process.execPath, ['--import', printPeak, ...args]);
+  const [result, peakKib] = stdout.split('\n');
+  if (result !== `imported ${entries} entries`) throw new Error(`the import failed: ${stdout}`);
+  return { seconds: (clock.monotonic() - startedAt) / 1000, mib: Number(peakKib) / 1024 };
 }
 
 async function main(options: Options): Promise<void> {
   progress('measuring single puts');
-  const putRate = await withCluster(
-    options,
-    async (endpoints) => await measurePuts(endpoints, options),
-  );
+  const putRate = await measurePuts(options);
   const rows: string[][] = [];
   for (const format of formats) {
     let first;

@@ -8,13 +8,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Command } from 'commander';
 
 import type { NodeStatus } from '../../../api/index.ts';
-import { KvorumClient } from '../../../client/core/client.ts';
-import { kvorumDialect, runLoad, startWorkload } from '../../../cmd/bench/index.ts';
-import type { LoadClient } from '../../../net/grpc/load-client.ts';
+import { kvorumDialect, startWorkload } from '../../../cmd/bench/index.ts';
+import type { NextOperation } from '../../../cmd/bench/index.ts';
 import { waitFor } from '../../../tools/launcher/index.ts';
 import { passOrMiss, print, progress, table } from '../../lib/report.ts';
 import { duration, integer } from '../../lib/runner.ts';
-import { BenchCluster, clock, connectTo, random, valueBytes } from '../cluster.ts';
+import { BenchCluster } from '../cluster.ts';
+import { loadAt, random } from '../load/grpc-load.ts';
+import { valueBytes } from '../load/workloads.ts';
 import { Processes, residentMiB } from '../processes.ts';
 
 /** The writers overwrite few keys, so that the state keeps its size. */
@@ -26,8 +27,6 @@ const installMsMax = 120_000;
 const installMsTarget = 30_000;
 const shareTarget = 0.7;
 const growthMiBTarget = 100;
-/** By endpoint. */
-const clients = new Map<string, KvorumClient>();
 
 type Options = { readonly keys: number; readonly callers: number; readonly baseline: number };
 
@@ -37,22 +36,15 @@ class Writers {
   readonly #done: Promise<unknown>;
   #operations = 0;
 
-  constructor(client: LoadClient, callers: number) {
+  constructor(endpoint: string, callers: number) {
     const shape = { keys: writtenKeys, valueBytes };
     const next = startWorkload('put', shape, { dialect: kvorumDialect(valueBytes), random });
-    this.#done = runLoad(
-      () => {
-        this.#operations += 1;
-        return next();
-      },
-      {
-        concurrency: callers,
-        warmupMs: 0,
-        durationMs: 600_000,
-        signal: this.#stop.signal,
-      },
-      { client, clock },
-    );
+    const counted: NextOperation = () => {
+      this.#operations += 1;
+      return next();
+    };
+    const options = { concurrency: callers, warmupMs: 0, durationMs: 600_000 };
+    this.#done = loadAt(endpoint, counted, { ...options, signal: this.#stop.signal });
   }
 
   /** Runs `task`, and returns its result, its duration and the write rate meanwhile. */
@@ -104,15 +96,6 @@ class MemoryWatch {
   }
 }
 
-/** Returns undefined while the node does not respond. */
-async function statusOf(endpoint: string): Promise<NodeStatus | undefined> {
-  const client =
-    clients.get(endpoint) ??
-    new KvorumClient({ endpoints: [endpoint], timeoutMs: 1000 }, { clock });
-  clients.set(endpoint, client);
-  return await client.status(endpoint).catch(() => undefined);
-}
-
 function growthRow(node: string, before: Memory, after: Memory): readonly string[] {
   const own = after.own - before.own;
   const seen = `${Math.round(own)} MiB, and ${Math.round(after.files - before.files)} MiB of mapped files`;
@@ -126,22 +109,21 @@ async function main({ keys, callers, baseline: baselineMs }: Options): Promise<v
   progress('filling');
   await cluster.fill(keys);
   const leader = await cluster.findLeader();
-  const load = await connectTo(leader, 4);
-  const writers = new Writers(load, callers);
+  const writers = new Writers(leader, callers);
   const leaderMemory = new MemoryWatch(cluster.pids[cluster.endpoints.indexOf(leader)] ?? 0);
   await sleep(baselineMs / 2);
   leaderMemory.take();
   progress('measuring without the new node');
   const before = await writers.during(async () => await sleep(baselineMs));
   const leaderBefore = leaderMemory.take();
-  const goal = (await statusOf(leader))?.commitIndex ?? 0;
+  const goal = (await cluster.statusOf(leader))?.commitIndex ?? 0;
   progress('a new node joins');
   const { endpoint, child } = cluster.join();
-  await waitFor('the new node', async () => await statusOf(endpoint), { intervalMs });
+  await waitFor('the new node', async () => await cluster.statusOf(endpoint), { intervalMs });
   const newBefore = memoryOf(child.pid ?? 0);
   const newMemory = new MemoryWatch(child.pid ?? 0);
   const caughtUp = async (): Promise<NodeStatus | undefined> => {
-    const status = await statusOf(endpoint);
+    const status = await cluster.statusOf(endpoint);
     return status !== undefined && status.appliedIndex >= goal ? status : undefined;
   };
   const install = await writers.during(
@@ -156,7 +138,7 @@ async function main({ keys, callers, baseline: baselineMs }: Options): Promise<v
   child.signal('SIGKILL');
   progress('measuring without it again');
   await sleep(baselineMs / 2);
-  const members = (await statusOf(leader))?.members ?? [];
+  const members = (await cluster.statusOf(leader))?.members ?? [];
   if (members.filter(({ voter }) => voter).length !== 3) {
     throw new Error(
       'the new node became a voter, so throughput before and after is not comparable',
@@ -180,8 +162,6 @@ async function main({ keys, callers, baseline: baselineMs }: Options): Promise<v
     ['writes per second', writes, `>= ${shareTarget}`, passOrMiss(share >= shareTarget)],
   ];
   print(table([`${keys} keys, ${callers} writers`, 'seen', 'target', ''], [...rows, ...growth]));
-  load.close();
-  for (const client of clients.values()) client.close();
 }
 
 export const command = new Command()

@@ -7,10 +7,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Command } from 'commander';
 
 import { kvorumDialect } from '../../../cmd/bench/index.ts';
-import { fail, print, progress } from '../../lib/report.ts';
+import { print, progress, reportTargets } from '../../lib/report.ts';
 import { duration, integer } from '../../lib/runner.ts';
-import { fillThrough, valueBytes } from '../cluster.ts';
+import { fillThrough } from '../cluster.ts';
 import { etcdVersion } from '../etcd-nodes.ts';
+import { valueBytes } from '../load/workloads.ts';
 import { machineCpuUs, Processes } from '../processes.ts';
 import { EtcdWorld } from '../regions/etcd-world.ts';
 import { KvorumWorld } from '../regions/kvorum-world.ts';
@@ -44,10 +45,7 @@ async function main(options: Options): Promise<void> {
   const theirs = options.etcd ? await measureEtcd(processes, load) : [];
   const results = { ...ours, runs: [...ours.runs, ...theirs] };
   print(`${formatResults(results)}\n`);
-  for (const { text, isMet } of judge(results)) {
-    if (isMet) print(`met     ${text}`);
-    else fail(`MISSED  ${text}`);
-  }
+  reportTargets(judge(results));
 }
 
 async function measureKvorum(

@@ -3,27 +3,23 @@ import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Command } from 'commander';
 
+import { formatSeconds } from '../../../base/format.ts';
 import { openBackupRepository } from '../../../storage/backup/continuous/index.ts';
 import { listRepository } from '../../../storage/backup/index.ts';
 import { planGoal, replay, sourceOfPlan } from '../../../storage/backup/restore/index.ts';
 import { DirectoryStore } from '../../../storage/backup/stores/directory-store.ts';
 import type { ObjectReader } from '../../../storage/backup/stores/store.ts';
-import { asClusterId, asLogIndex, asTerm } from '../../../base/brand.ts';
+import { asClusterId, asLogIndex } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
-import { silentLogger } from '../../../base/logger.ts';
 import { openEngines } from '../../../node/index.ts';
-import {
-  encodeCommand,
-  encodeKey,
-  entryChecksum,
-  KvStateMachine,
-  NodeDisk,
-  stateMachineDefaults,
-} from '../../../storage/index.ts';
+import { encodeKey, NodeDisk } from '../../../storage/index.ts';
 import { passOrMiss, print, progress } from '../../lib/report.ts';
 import { duration, integer } from '../../lib/runner.ts';
-import { clock, valueBytes } from '../cluster.ts';
+import { clock } from '../load/grpc-load.ts';
+import { timeOf } from '../load/kv-load.ts';
+import { valueBytes } from '../load/workloads.ts';
 import { Processes } from '../processes.ts';
+import { entryWith, openStateMachine } from '../state-machine.ts';
 
 type Options = { readonly segments: number; readonly latency: number };
 
@@ -32,13 +28,7 @@ const disk = new NodeDisk();
 
 /** Writes a full backup, and segments of one commit each. */
 async function fill(target: string, statePath: string, segments: number): Promise<void> {
-  const directory = await openEngines(statePath, { disk, clock });
-  const stateMachine = await KvStateMachine.open(stateMachineDefaults, {
-    directory,
-    clock,
-    logger: silentLogger,
-    onFatal: () => undefined,
-  });
+  const stateMachine = await openStateMachine(statePath);
   const clusterId = asClusterId('a'.repeat(32));
   const repository = await openBackupRepository(
     { target, recipients: [], clusterId, stateMachine, clock },
@@ -47,27 +37,13 @@ async function fill(target: string, statePath: string, segments: number): Promis
   const value = { bytes: new Uint8Array(valueBytes), encoding: 'bytes' } as const;
   for (let number = 0; number <= segments; number += 1) {
     const mutations = [{ kind: 'set', key: encodeKey([number]), value }] as const;
-    const command = encodeCommand({ kind: 'atomic', database: 0, checks: [], mutations });
     const index = asLogIndex(number + 1);
-    const fields = {
-      index,
-      term: asTerm(1),
-      kind: 'normal',
-      stampedAt: clock.wall(),
-      command,
-    } as const;
-    const entries = [{ ...fields, crc: entryChecksum(fields) }];
+    const entries = [entryWith(index, mutations)];
     stateMachine.apply(entries);
     if (number === 0) await repository.putFull(signal, () => undefined);
     else await repository.putSegment({ entries, hash: stateMachine.hashAt(index) }, signal);
   }
   await stateMachine.close();
-}
-
-async function secondsOf(work: () => Promise<void>): Promise<number> {
-  const startedAt = clock.monotonic();
-  await work();
-  return (clock.monotonic() - startedAt) / 1000;
 }
 
 async function main({ segments, latency }: Options): Promise<void> {
@@ -88,17 +64,17 @@ async function main({ segments, latency }: Options): Promise<void> {
   const { plan } = planGoal(objects, goal);
   invariant(plan?.segments.length === segments, 'the plan has every segment');
   progress('replaying, then fetching one by one');
-  const replayed = await secondsOf(async () => {
+  const replayed = await timeOf(async () => {
     const directory = await openEngines(processes.folder('restored'), { disk, clock });
     const source = sourceOfPlan(plan, { store, identities: [], signal });
     await (await replay(source, goal, { directory, clock, signal })).machine.close();
   });
-  const fetched = await secondsOf(async () => {
+  const fetched = await timeOf(async () => {
     for (const { name } of plan.segments) await buffer(store.get(name));
   });
   const ratio = fetched / replayed;
   print(
-    `replay ${replayed.toFixed(1)} s, one by one ${fetched.toFixed(1)} s: ${ratio.toFixed(1)} times as fast (at least 10: ${passOrMiss(ratio >= 10)})`,
+    `replay ${formatSeconds(replayed)}, one by one ${formatSeconds(fetched)}: ${ratio.toFixed(1)} times as fast (at least 10: ${passOrMiss(ratio >= 10)})`,
   );
 }
 

@@ -60,7 +60,7 @@ async function measure(keys: number, options: Options): Promise<Figures> {
   const memoryMiB = Math.max(...cluster.pids.map((pid) => residentMiB(pid, 'RssAnon')));
   await cluster.quiesce();
   const restart = await cluster.measure('kvorum', { workload: 'restart', concurrency: 1 }, time);
-  const joinMs = (await cluster.join()).elapsedMs;
+  const joinMs = (await cluster.measureJoin()).elapsedMs;
   return { gets, puts, memoryMiB, restartMs: restart.elapsedMs, joinMs };
 }
 

@@ -5,11 +5,24 @@ import { Command } from 'commander';
 import { asLogIndex, asNodeId } from '../../../base/brand.ts';
 import type { Entry, SnapshotMeta } from '../../../raft/index.ts';
 import { encodeKey, type KvStateMachine } from '../../../storage/index.ts';
+import { print, table } from '../../lib/report.ts';
 import { integer } from '../../lib/runner.ts';
+import { timeOf } from '../load/kv-load.ts';
 import { Processes, residentMiB } from '../processes.ts';
-import { entryWith, openStateMachine, report, scatter } from '../state-machine.ts';
+import { entryWith, openStateMachine } from '../state-machine.ts';
 
 const keysPerEntry = 100;
+
+const rows: string[][] = [];
+
+function report(what: string, value: number, unit: string): void {
+  rows.push([what, `${value.toFixed(2)} ${unit}`]);
+}
+
+/** Spreads consecutive numbers over the key space. */
+function scatter(number: number): number {
+  return Math.imul(number, 0x9e_37_79_b1) >>> 0;
+}
 
 /** Returns an entry that sets `keysPerEntry` keys to 100 bytes each. */
 function entryOf(index: number): Entry {
@@ -18,7 +31,7 @@ function entryOf(index: number): Entry {
     const value = { bytes: new Uint8Array(100).fill(number), encoding: 'bytes' } as const;
     return { kind: 'set', key: encodeKey(['bench', scatter(number)]), value } as const;
   });
-  return entryWith(index, { kind: 'atomic', database: 0, checks: [], mutations });
+  return entryWith(index, mutations);
 }
 
 async function fill(machine: KvStateMachine, keyCount: number): Promise<void> {
@@ -52,9 +65,7 @@ async function measure(what: string, work: () => Promise<void>): Promise<void> {
   }, 20);
   const delay = monitorEventLoopDelay({ resolution: 1 });
   delay.enable();
-  const startedAt = performance.now();
-  await work();
-  report(`${what}, time`, (performance.now() - startedAt) / 1000, 's');
+  report(`${what}, time`, (await timeOf(work)) / 1000, 's');
   delay.disable();
   clearInterval(sampler);
   report(`${what}, growth of memory`, peak - before, 'MiB');
@@ -86,13 +97,12 @@ async function main({ keys }: { readonly keys: number }): Promise<void> {
       await sink.write(chunk);
     }
     snapshot.close();
-    const startedAt = performance.now();
-    await sink.finish();
-    report('of that, verifying and syncing', (performance.now() - startedAt) / 1000, 's');
+    report('of that, verifying and syncing', (await timeOf(() => sink.finish())) / 1000, 's');
     await sink.install();
   });
   if (target.lastApplied !== source.lastApplied)
     throw new Error('the installed state differs from its source');
+  print(table([`${keys} keys`, 'seen'], rows));
   await source.close();
   await target.close();
 }

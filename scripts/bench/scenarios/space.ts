@@ -2,13 +2,14 @@
 import { randomBytes } from 'node:crypto';
 import { Command, Option } from 'commander';
 
-import { openKv } from '../../../client/index.ts';
 import type { Kv } from '../../../client/index.ts';
 import { pause } from '../../../base/clock.ts';
 import { systemStats } from '../../../node/index.ts';
-import { print, progress, table } from '../../lib/report.ts';
+import { percentile, print, progress, table } from '../../lib/report.ts';
 import { duration, integer } from '../../lib/runner.ts';
-import { BenchCluster, clock } from '../cluster.ts';
+import { BenchCluster } from '../cluster.ts';
+import { clock } from '../load/grpc-load.ts';
+import { commitAll, latenciesOf } from '../load/kv-load.ts';
 import { Processes } from '../processes.ts';
 
 type Options = {
@@ -23,52 +24,16 @@ const commitMutationsMax = 1000;
 const callers = 4;
 const usualMs = 5000;
 
-type Operation = ReturnType<Kv['atomic']>;
-
-/** Calls `add` for each number below `count`, in commits of `perCommit`. */
-async function commitAll(
-  kv: Kv,
-  { count, perCommit }: { readonly count: number; readonly perCommit: number },
-  add: (operation: Operation, number: number) => void,
-): Promise<void> {
-  let next = 0;
-  const caller = async (): Promise<void> => {
-    while (next < count) {
-      const operation = kv.atomic();
-      for (const end = Math.min(next + perCommit, count); next < end; next += 1)
-        add(operation, next);
-      await operation.commit();
-    }
-  };
-  await Promise.all(Array.from({ length: callers }, caller));
-}
-
 /** Writes until `work` ends. Returns the median, the 99th percentile and the maximum of the latencies. */
 async function latenciesDuring(kv: Kv, work: Promise<void>): Promise<readonly string[]> {
-  const latencies: number[] = [];
-  const state = { isDone: false };
-  const caller = async (): Promise<void> => {
-    while (!state.isDone) {
-      const startedAt = clock.monotonic();
-      await kv.set(['other', latencies.length % 1000], 1);
-      latencies.push(clock.monotonic() - startedAt);
-    }
-  };
-  const ended = work.finally(() => {
-    state.isDone = true;
-  });
-  await Promise.all([ended, ...Array.from({ length: callers }, caller)]);
-  const sorted = latencies.toSorted((a, b) => a - b);
-  return [0.5, 0.99, 1].map((share) =>
-    (sorted[Math.floor((sorted.length - 1) * share)] ?? NaN).toFixed(2),
-  );
+  const latencies = await latenciesOf(callers, work, (count) => kv.set(['other', count % 1000], 1));
+  return [0.5, 0.99, 1].map((share) => percentile(latencies, share).toFixed(2));
 }
 
 async function main({ megabytes, valueBytes, delete: how, limit }: Options): Promise<void> {
   await using processes = new Processes();
   const cluster = new BenchCluster('kvorum', { processes });
-  await cluster.findLeader();
-  await using kv = await openKv({ endpoints: cluster.endpoints, timeoutMs: 60_000 });
+  await using kv = await cluster.openKv({ timeoutMs: 60_000 });
   const count = Math.floor((megabytes * 1e6) / valueBytes);
   const perCommit = Math.min(commitMutationsMax, Math.ceil(commitBytes / valueBytes));
   const keyOf = (number: number): readonly (string | number)[] => [
@@ -82,7 +47,7 @@ async function main({ megabytes, valueBytes, delete: how, limit }: Options): Pro
     return Math.max(...(await Promise.all(sizes))) / 1e6;
   };
   progress('writing the entries');
-  await commitAll(kv, { count, perCommit }, (operation, number) => {
+  await commitAll(kv, { to: count, perCommit }, (operation, number) => {
     operation.set(keyOf(number), new Uint8Array(randomBytes(valueBytes)));
   });
   const usual = await latenciesDuring(kv, pause(clock, usualMs));
@@ -90,7 +55,7 @@ async function main({ megabytes, valueBytes, delete: how, limit }: Options): Pro
   progress('deleting');
   if (how === 'prefix') await kv.deleteRange({ prefix: ['doomed'] });
   else {
-    await commitAll(kv, { count, perCommit: commitMutationsMax }, (operation, number) => {
+    await commitAll(kv, { to: count }, (operation, number) => {
       if (number % 10 !== 0) operation.delete(keyOf(number));
     });
   }
