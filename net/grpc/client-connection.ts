@@ -10,7 +10,7 @@ import { connect, type LookupFunction, type Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 
 import { InFlight } from '../../base/in-flight.ts';
-import { HeaderBlockBuffer } from '../http2/header-block.ts';
+import { HeaderBlockReader } from '../http2/header-block.ts';
 import { Call, type CallEnd, type CallHandler } from './call.ts';
 import { ClientOutput } from './client-output.ts';
 import { formatAuthority, formatEndpoint, type Endpoint } from '../socket/endpoint.ts';
@@ -116,7 +116,7 @@ export class Connection {
   #uncreditedBytes = 0;
   /** Nothing has arrived since the last PING. */
   #isSilent = false;
-  #headerBlock: HeaderBlockBuffer | undefined = undefined;
+  readonly #blocks = new HeaderBlockReader(headerBlockBytesMax, this.#onHeaderBlock.bind(this));
   readonly #onFrame = (frame: Frame): void => {
     if (this.#state !== 'closed') this.#dispatch(frame);
   };
@@ -397,7 +397,7 @@ export class Connection {
     if (this.#state === 'opening' && type !== frameType.settings) {
       throw violation('the first frame is not SETTINGS');
     }
-    if (this.#headerBlock !== undefined && type !== frameType.continuation) {
+    if (this.#blocks.isOpen && type !== frameType.continuation) {
       throw violation('a header block was interrupted');
     }
     switch (type) {
@@ -405,10 +405,10 @@ export class Connection {
         this.#onData(streamId, flags, payload);
         break;
       case frameType.headers:
-        this.#onHeaders(streamId, flags, payload);
+        this.#blocks.onHeaders(streamId, flags, payload);
         break;
       case frameType.continuation:
-        this.#onContinuation(streamId, flags, payload);
+        this.#blocks.onContinuation(streamId, flags, payload);
         break;
       case frameType.settings:
         this.#onSettings(streamId, flags, payload);
@@ -455,34 +455,6 @@ export class Connection {
     if (call.isPaused || call.uncreditedBytes <= this.#creditAtBytes) return;
     this.#output.credit(streamId, call.uncreditedBytes);
     call.uncreditedBytes = 0;
-  }
-
-  #onHeaders(streamId: number, flags: number, payload: Buffer): void {
-    let block = unpadded(payload, flags);
-    if ((flags & frameFlag.priority) !== 0) {
-      if (block.length < 5) throw violation('HEADERS is too short', errorCode.frameSize);
-      block = block.subarray(5);
-    }
-    const endStream = (flags & frameFlag.endStream) !== 0;
-    if ((flags & frameFlag.endHeaders) !== 0) {
-      this.#onHeaderBlock(streamId, endStream, block);
-    } else {
-      this.#headerBlock = new HeaderBlockBuffer({
-        streamId,
-        endStream,
-        bytesMax: headerBlockBytesMax,
-      });
-      this.#headerBlock.add(block);
-    }
-  }
-
-  #onContinuation(streamId: number, flags: number, payload: Buffer): void {
-    const begun = this.#headerBlock;
-    if (begun?.streamId !== streamId) throw violation('CONTINUATION without an open header block');
-    begun.add(payload);
-    if ((flags & frameFlag.endHeaders) === 0) return;
-    this.#headerBlock = undefined;
-    this.#onHeaderBlock(streamId, begun.endStream, begun.concat());
   }
 
   #onHeaderBlock(streamId: number, endStream: boolean, block: Buffer): void {

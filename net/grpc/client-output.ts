@@ -16,7 +16,6 @@ import {
   settingId,
   violation,
   windowBytesMax,
-  zeroTableSize,
 } from '../http2/frames.ts';
 
 /** The connection is closed when the socket buffers more than this. */
@@ -35,7 +34,6 @@ export class ClientOutput {
   #whenWritten: (() => void)[] = [];
   #flushIsDue = false;
   #isClosed = false;
-  #hasSentHeaders = false;
 
   /** `onStuck` is called when the socket buffers more than `waitingBytesMax`. */
   constructor(socket: Socket, onStuck: () => void) {
@@ -64,18 +62,8 @@ export class ClientOutput {
     this.flush();
   }
 
-  /** The first block sets our unused dynamic table to size 0, which satisfies any peer limit (RFC 9113 §4.3.1). */
   headers(streamId: number, block: Uint8Array): void {
-    const updateBytes = this.#hasSentHeaders ? 0 : 1;
-    this.#writer.frame(
-      frameType.headers,
-      frameFlag.endHeaders,
-      streamId,
-      updateBytes + block.length,
-    );
-    if (!this.#hasSentHeaders) this.#writer.appendUInt8(zeroTableSize);
-    this.#hasSentHeaders = true;
-    this.#writer.append(block);
+    this.#writer.headers(streamId, frameFlag.endHeaders, block);
     this.#scheduleFlush();
   }
 

@@ -1,13 +1,9 @@
 /** Turns HTTP/2 requests into gRPC calls, or into the header block that rejects them. */
+import { grpcCodes } from '../../base/error-codes.ts';
 import type { Quota } from '../socket/server-limits.ts';
 import { parseGrpcTimeout } from './grpc-timeout.ts';
 import type { RequestHead } from '../http2/request-head.ts';
-import {
-  encodeHttpStatus,
-  encodeTrailersOnly,
-  grpcStatus,
-  type CallFailure,
-} from '../http2/response.ts';
+import { encodeHttpStatus, encodeTrailersOnly, type CallFailure } from '../http2/response.ts';
 import { ServerStream, type CallHead, type MethodHandler } from './server-stream.ts';
 import type { Stream } from '../http2/stream.ts';
 import type { BeginDeps, Protocol, StreamStart } from '../http2/protocol.ts';
@@ -70,12 +66,12 @@ export class GrpcProtocol implements Protocol {
     if (handler === undefined) {
       const path = head.path.slice(0, pathCharactersMax);
       const message = `the method ${path} is not implemented here`;
-      return encodeTrailersOnly({ code: grpcStatus.unimplemented, message });
+      return encodeTrailersOnly({ code: grpcCodes.UNIMPLEMENTED, message });
     }
     const timeoutMs = parseGrpcTimeout(head.grpcTimeout);
     if (timeoutMs === 'malformed') {
       const message = 'grpc-timeout is malformed';
-      return encodeTrailersOnly({ code: grpcStatus.invalidArgument, message });
+      return encodeTrailersOnly({ code: grpcCodes.INVALID_ARGUMENT, message });
     }
     const probes = this.#probeQuotaFor(handler, deps);
     const isUnauthenticated =

@@ -67,13 +67,12 @@ export class LoadClient {
     // Each opening connection adds a listener.
     setMaxListeners(0, closing.signal);
     const attempts = await Promise.allSettled(
-      targets.map(async (target) => await openConnection(target, deps, closing.signal)),
+      targets.map(async (target) => ({
+        target,
+        connection: await openConnection(target, deps, closing.signal),
+      })),
     );
-    const slots = attempts.flatMap((attempt, index) => {
-      const target = targets[index];
-      if (attempt.status === 'rejected' || target === undefined) return [];
-      return [{ target, connection: attempt.value }];
-    });
+    const slots = attempts.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []));
     for (const attempt of attempts) {
       if (attempt.status === 'fulfilled') continue;
       for (const { connection } of slots) connection.close();

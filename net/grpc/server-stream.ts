@@ -3,6 +3,7 @@
  * handlers see it as a `ServerCall`.
  */
 import { copyOf, sliceOf } from '../../base/bytes.ts';
+import { grpcCodes } from '../../base/error-codes.ts';
 import { messagePrefixBytes } from '../http2/frames.ts';
 import type { ServerBounds, ServerLoad, Quota } from '../socket/server-limits.ts';
 import { GrowingBuffer } from '../socket/growing-buffer.ts';
@@ -12,13 +13,12 @@ import {
   responseHeaders,
   encodeTrailers,
   encodeTrailersOnly,
-  grpcStatus,
   successTrailers,
   type CallFailure,
 } from '../http2/response.ts';
 import type { ServerOutput } from '../http2/server-output.ts';
 import type { Stream, UnsentChunk } from '../http2/stream.ts';
-import type { StreamDeps } from '../http2/protocol.ts';
+import type { StreamDeps, StreamStart } from '../http2/protocol.ts';
 
 /** The request metadata that handlers can read. */
 export type CallHead = Pick<RequestHead, 'authorization' | 'database' | 'cluster'>;
@@ -138,13 +138,7 @@ export class ServerStream implements ServerCall, Stream {
 
   constructor(
     handler: MethodHandler,
-    start: {
-      readonly id: number;
-      readonly timeoutMs: number | undefined;
-      readonly head: RequestHead;
-      readonly sinceMs: number;
-      readonly sendWindow: number;
-    },
+    start: StreamStart & { readonly timeoutMs: number | undefined; readonly head: RequestHead },
     deps: StreamDeps & {
       readonly scheduler: ReadScheduler;
       readonly refusal: (message: string) => CallFailure;
@@ -433,11 +427,11 @@ export class ServerStream implements ServerCall, Stream {
     const length = bytes.readUInt32BE(at + 1);
     if (bytes[at] !== 0) {
       const message = 'compressed messages are not supported';
-      return { code: grpcStatus.unimplemented, message, sendsAcceptEncoding: true };
+      return { code: grpcCodes.UNIMPLEMENTED, message, sendsAcceptEncoding: true };
     }
     if (length > messageBytesMax) {
       const message = `the request message has ${length} bytes, ${messageBytesMax} are allowed`;
-      return { code: grpcStatus.resourceExhausted, message };
+      return { code: grpcCodes.RESOURCE_EXHAUSTED, message };
     }
     return this.#request === undefined ? undefined : cardinality('the request has two messages');
   }
@@ -472,7 +466,7 @@ export class ServerStream implements ServerCall, Stream {
 
 /** gRPC prescribes UNIMPLEMENTED for a wrong number of messages. */
 function cardinality(message: string): CallFailure {
-  return { code: grpcStatus.unimplemented, message };
+  return { code: grpcCodes.UNIMPLEMENTED, message };
 }
 
 /** Returns the end offset of the message at `at`, if it is complete. */

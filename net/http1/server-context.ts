@@ -32,7 +32,7 @@ export interface ServerContext {
   /** If set, a connection is held to `anonymousBounds` until it authenticates. */
   readonly gate?: ConnectionGate | undefined;
   /** Responses carry `Connection: close`. */
-  readonly isDraining: boolean;
+  isDraining: boolean;
   /** The time of the last sweep. */
-  readonly nowMs: number;
+  nowMs: number;
 }

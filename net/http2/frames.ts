@@ -60,7 +60,7 @@ export const windowBytesMax = 2 ** 31 - 1;
 export const initialWindowBytes = 65_535;
 
 /** An HPACK dynamic table size update to 0 (RFC 7541 §6.3). */
-export const zeroTableSize = 0x20;
+const zeroTableSize = 0x20;
 
 /** The gRPC message prefix: a compression flag byte and a 4-byte length. */
 export const messagePrefixBytes = 5;
@@ -84,6 +84,7 @@ export class FrameWriter {
   /** Allocated lazily, since most connections are idle. */
   #bytes = emptyBuffer;
   #length = 0;
+  #hasSentHeaders = false;
 
   get length(): number {
     return this.#length;
@@ -125,6 +126,14 @@ export class FrameWriter {
   appendUInt32(value: number): void {
     const at = this.#reserve(4);
     storeUInt32(this.#bytes, at, value);
+  }
+
+  /** The first block sets our unused dynamic table to size 0, which satisfies any peer limit (RFC 9113 §4.3.1). */
+  headers(streamId: number, flags: number, block: Uint8Array): void {
+    this.frame(frameType.headers, flags, streamId, block.length + (this.#hasSentHeaders ? 0 : 1));
+    if (!this.#hasSentHeaders) this.appendUInt8(zeroTableSize);
+    this.#hasSentHeaders = true;
+    this.append(block);
   }
 
   /** Writes RST_STREAM or WINDOW_UPDATE. */

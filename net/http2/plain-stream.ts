@@ -2,6 +2,7 @@
  * Plain (non-gRPC) HTTP exchanges over HTTP/2: admission, the body, the response and quota accounting. The server's own
  * rejections have a status and no body.
  */
+import { grpcCodes } from '../../base/error-codes.ts';
 import type {
   Admission,
   Admit,
@@ -13,12 +14,7 @@ import type {
 import type { ServerBounds, ServerLoad, Quota } from '../socket/server-limits.ts';
 import { GrowingBuffer } from '../socket/growing-buffer.ts';
 import type { RequestHead } from './request-head.ts';
-import {
-  ResponseHeadEncoder,
-  encodeHttpStatus,
-  encodeTrailersOnly,
-  grpcStatus,
-} from './response.ts';
+import { ResponseHeadEncoder, encodeHttpStatus, encodeTrailersOnly } from './response.ts';
 import type { ServerOutput } from './server-output.ts';
 import type { Stream, UnsentChunk } from './stream.ts';
 import type { BeginDeps, Protocol, StreamDeps, StreamStart } from './protocol.ts';
@@ -33,7 +29,7 @@ const refusals = {
 const continueBlock = encodeHttpStatus(100);
 /** Sent at once, because a streaming client would never end its request. */
 const wrongPortBlock = encodeTrailersOnly({
-  code: grpcStatus.unimplemented,
+  code: grpcCodes.UNIMPLEMENTED,
   message:
     'this is the HTTP port of a node, and no gRPC listener of Kvorum: that is the next port by default',
 });

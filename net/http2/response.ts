@@ -2,13 +2,6 @@
 import type { ResponseHead } from '../socket/exchange.ts';
 import { encodeFields, type Field } from './hpack.ts';
 
-/** The gRPC status codes that the transport itself sends. */
-export const grpcStatus = {
-  invalidArgument: 3,
-  resourceExhausted: 8,
-  unimplemented: 12,
-} as const;
-
 export type CallFailure = {
   /** gRPC status code, not 0. */
   readonly code: number;

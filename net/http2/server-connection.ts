@@ -8,7 +8,7 @@
 import type { Socket } from 'node:net';
 import { InFlight } from '../../base/in-flight.ts';
 import { anonymousBounds, narrowQuota } from '../socket/anonymous-limits.ts';
-import { HeaderBlockBuffer } from './header-block.ts';
+import { HeaderBlockReader } from './header-block.ts';
 import { FrameBudget } from './frame-budget.ts';
 import type { ConnectionGate } from '../socket/connection-gate.ts';
 import { PeerProtocolError } from '../socket/errors.ts';
@@ -94,7 +94,7 @@ export class ServerConnection implements OutputOwner {
   readonly #quotaOf = (pool: Quota): Quota =>
     this.#isAnonymous ? (this.#anonymousQuota ??= narrowQuota(pool)) : pool;
   #receiveWindow: number;
-  #headerBlock: HeaderBlockBuffer | undefined = undefined;
+  readonly #blocks = new HeaderBlockReader(headerBlockBytesMax, this.#onHeaderBlock.bind(this));
   #headerBlockSinceMs = 0;
   readonly #budget: FrameBudget;
   readonly #sinceMs: number;
@@ -244,10 +244,7 @@ export class ServerConnection implements OutputOwner {
     } else if (waitingMs >= bounds.unreadMsMax) this.destroy();
     else if (!this.#hasSettings && nowMs - this.#sinceMs >= bounds.arrivalMsMax) {
       throw violation('the client sends no preface');
-    } else if (
-      this.#headerBlock !== undefined &&
-      nowMs - this.#headerBlockSinceMs >= bounds.arrivalMsMax
-    ) {
+    } else if (this.#blocks.isOpen && nowMs - this.#headerBlockSinceMs >= bounds.arrivalMsMax) {
       throw violation('a header block does not end', errorCode.enhanceYourCalm);
     } else {
       this.#keepAlive(silentMs);
@@ -341,7 +338,7 @@ export class ServerConnection implements OutputOwner {
       throw violation('the first frame is not SETTINGS');
     }
     // The frames of a header block must be contiguous (RFC 9113 §4.3).
-    if (this.#headerBlock !== undefined && type !== frameType.continuation) {
+    if (this.#blocks.isOpen && type !== frameType.continuation) {
       throw violation('a header block was interrupted');
     }
     switch (type) {
@@ -349,10 +346,12 @@ export class ServerConnection implements OutputOwner {
         this.#onData(streamId, flags, payload);
         break;
       case frameType.headers:
-        this.#onHeaders(streamId, flags, payload);
+        if (streamId % 2 === 0) throw violation('HEADERS on an even stream id');
+        this.#headerBlockSinceMs = this.nowMs;
+        this.#blocks.onHeaders(streamId, flags, payload);
         break;
       case frameType.continuation:
-        this.#onContinuation(streamId, flags, payload);
+        this.#blocks.onContinuation(streamId, flags, payload);
         break;
       case frameType.priority:
         this.#onPriority(streamId, payload);
@@ -426,37 +425,6 @@ export class ServerConnection implements OutputOwner {
     if (takenBytes < bytesMin) return;
     this.#output.credit(0, takenBytes);
     this.#receiveWindow = connectionWindowBytes;
-  }
-
-  #onHeaders(streamId: number, flags: number, payload: Buffer): void {
-    if (streamId % 2 === 0) throw violation('HEADERS on an even stream id');
-    let block = unpadded(payload, flags);
-    if ((flags & frameFlag.priority) !== 0) {
-      if (block.length < 5) throw violation('HEADERS is too short', errorCode.frameSize);
-      // Priorities are deprecated and ignored (RFC 9113 §5.3.2).
-      block = block.subarray(5);
-    }
-    const endStream = (flags & frameFlag.endStream) !== 0;
-    if ((flags & frameFlag.endHeaders) !== 0) {
-      this.#onHeaderBlock(streamId, endStream, block);
-    } else {
-      this.#headerBlock = new HeaderBlockBuffer({
-        streamId,
-        endStream,
-        bytesMax: headerBlockBytesMax,
-      });
-      this.#headerBlockSinceMs = this.nowMs;
-      this.#headerBlock.add(block);
-    }
-  }
-
-  #onContinuation(streamId: number, flags: number, payload: Buffer): void {
-    const begun = this.#headerBlock;
-    if (begun?.streamId !== streamId) throw violation('CONTINUATION without an open header block');
-    begun.add(payload);
-    if ((flags & frameFlag.endHeaders) === 0) return;
-    this.#headerBlock = undefined;
-    this.#onHeaderBlock(streamId, begun.endStream, begun.concat());
   }
 
   #onHeaderBlock(streamId: number, endStream: boolean, block: Buffer): void {

@@ -16,7 +16,6 @@ import {
   messagePrefixBytes,
   settingId,
   windowBytesMax,
-  zeroTableSize,
 } from './frames.ts';
 import type { Stream } from './stream.ts';
 
@@ -51,7 +50,6 @@ export class ServerOutput {
   #sent: (() => void)[] = [];
   #sendWindow = initialWindowBytes;
   #streamWindow = initialWindowBytes;
-  #hasSentHeaders = false;
   #isFlushDue = false;
   #isClosed = false;
   readonly #flushNow = (): void => {
@@ -94,7 +92,7 @@ export class ServerOutput {
 
   headers(stream: Stream, block: Uint8Array): void {
     if (this.#isClosed) return;
-    this.#block(stream.id, frameFlag.endHeaders, block);
+    this.#writer.headers(stream.id, frameFlag.endHeaders, block);
     this.#scheduleFlush();
   }
 
@@ -150,7 +148,7 @@ export class ServerOutput {
     }
     stream.trailers = undefined;
     if (trailers.length > 0) {
-      this.#block(stream.id, frameFlag.endHeaders | frameFlag.endStream, trailers);
+      this.#writer.headers(stream.id, frameFlag.endHeaders | frameFlag.endStream, trailers);
     } else this.#writer.frame(frameType.data, frameFlag.endStream, stream.id, 0);
     this.#ended.push(stream);
     this.#owner.onStreamEnded(stream);
@@ -164,7 +162,7 @@ export class ServerOutput {
 
   /** Rejects a request with one header block. */
   refuse(streamId: number, block: Uint8Array): void {
-    this.#block(streamId, frameFlag.endHeaders | frameFlag.endStream, block);
+    this.#writer.headers(streamId, frameFlag.endHeaders | frameFlag.endStream, block);
     this.#scheduleFlush();
   }
 
@@ -278,15 +276,6 @@ export class ServerOutput {
     this.#writer.frame(frameType.data, flags, stream.id, bytes);
     if (onSent !== undefined) this.#sent.push(onSent);
     this.#scheduleFlush();
-  }
-
-  /** The first block sets our unused dynamic table to size 0, which satisfies any client limit (RFC 9113 §4.3.1). */
-  #block(streamId: number, flags: number, block: Uint8Array): void {
-    const updateBytes = this.#hasSentHeaders ? 0 : 1;
-    this.#writer.frame(frameType.headers, flags, streamId, updateBytes + block.length);
-    if (!this.#hasSentHeaders) this.#writer.appendUInt8(zeroTableSize);
-    this.#hasSentHeaders = true;
-    this.#writer.append(block);
   }
 
   #resume(): void {

@@ -163,7 +163,7 @@ export class HttpServer {
     // Close the listener first: drained clients reconnect at once and would race with its closing.
     this.#isStopping = true;
     this.#deps.onDraining();
-    this.#http1.drain();
+    this.#http1.setDraining(true);
     this.#http2.drain();
     const { clock } = this.#deps;
     let timer = clock.after(graceMs, () => {
@@ -246,14 +246,14 @@ export class HttpServer {
   #drainIfUnready(): void {
     if (this.#deps.health().unready === undefined) {
       this.#unreadyMs = undefined;
-      this.#http1.isDraining = false;
+      this.#http1.setDraining(false);
       return;
     }
     const nowMs = this.#deps.clock.monotonic();
     this.#unreadyMs ??= nowMs;
     if (nowMs - this.#unreadyMs < this.#bounds.unreadyMsMax) return;
     this.#unreadyMs = nowMs;
-    this.#http1.drain();
+    this.#http1.setDraining(true);
     this.#http2.drain();
   }
 }
