@@ -14,6 +14,7 @@ import type { Address } from '../input/address.ts';
 import { parseBoolean, parseChoice } from '../input/choice.ts';
 import { dayMs, parseDuration } from '../input/duration.ts';
 import { parseInteger } from '../input/number.ts';
+import type { Parsed, Range } from '../input/parsed.ts';
 import { parseSize } from '../input/size.ts';
 import { parseName, parseRegion, readCluster, readJoin } from './cluster-settings.ts';
 import type { Advertised, JoinConfig } from './cluster-settings.ts';
@@ -86,19 +87,24 @@ export type NodeConfig = {
   readonly logLevel: LogLevel;
 };
 
-const ranges = {
-  electionTimeoutMs: { min: 1, max: electionTimeoutMsMax },
-  heartbeatMs: { min: 10, max: dayMs },
-  clockSkewMs: { min: 1000, max: dayMs },
-  replicaTimeoutMs: { min: 1000, max: dayMs },
-  replaceDeadAfterMs: { min: 1000, max: 365 * dayMs },
-  compactAfter: { min: 100, max: 1e9 },
-  changeLogBytes: { max: 2 ** 40 },
-  changeLogAgeMs: { max: dayMs },
-  watchdogMs: { min: 1000, max: dayMs },
-  slowRequestMs: { max: dayMs },
-  clusterVersion: { min: 1, max: latestClusterVersion },
-};
+/** The parser, default and range of each numeric setting. */
+const numbers = {
+  'replica-timeout': [parseDuration, '1m', { min: 1000, max: dayMs }],
+  'max-clock-skew': [parseDuration, '10s', { min: 1000, max: dayMs }],
+  'compact-after': [parseInteger, '100000', { min: 100, max: 1e9 }],
+  'change-log-size': [parseSize, '256MiB', { max: 2 ** 40 }],
+  'change-log-age': [parseDuration, '24h', { max: dayMs }],
+  'max-cluster-version': [
+    parseInteger,
+    String(latestClusterVersion),
+    { min: 1, max: latestClusterVersion },
+  ],
+  'slow-request-threshold': [parseDuration, '500ms', { max: dayMs }],
+  'replace-dead-after': [parseDuration, '5m', { min: 1000, max: 365 * dayMs }],
+  'election-timeout': [parseDuration, '500ms', { min: 1, max: electionTimeoutMsMax }],
+  heartbeat: [parseDuration, '50ms', { min: 10, max: dayMs }],
+  'watchdog-timeout': [parseDurationOrZero, '0', { min: 1000, max: dayMs }],
+} as const;
 const heartbeatsPerElectionTimeoutMin = 10;
 
 export type ResolvedConfig = {
@@ -136,55 +142,24 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
   const { peerCredentialPaths, peerAcceptsClearText } = readPeerSecurity(reader);
   const { advertised, initialCluster } = readCluster(reader, { name, grpc, peer, joins });
   const join = readJoin(reader, advertised?.peer, isReplica);
-  const healing = readHealing(reader);
-  const replicaTimeoutMs = reader.read(
-    'replica-timeout',
-    (text) => parseDuration(text, ranges.replicaTimeoutMs),
-    byDefault('1m'),
-  );
+  const autoHeal = reader.read('auto-heal', parseBoolean, byDefault('false'));
+  const replaceDeadAfterMs = readNumber(reader, 'replace-dead-after');
+  const replicaTimeoutMs = readNumber(reader, 'replica-timeout');
   const region = reader.read('region', parseRegion);
   const zone = reader.read('zone', parseRegion);
   checkListeners(reader, { http, grpc, peer });
   const { electionTimeoutMs, heartbeatMs } = readTimes(reader);
-  const clockSkewMsMax = reader.read(
-    'max-clock-skew',
-    (text) => parseDuration(text, ranges.clockSkewMs),
-    byDefault('10s'),
-  );
-  const compactAfterEntries = reader.read(
-    'compact-after',
-    (text) => parseInteger(text, ranges.compactAfter),
-    byDefault('100000'),
-  );
-  const changeLogBytesMax = reader.read(
-    'change-log-size',
-    (text) => parseSize(text, ranges.changeLogBytes),
-    byDefault('256MiB'),
-  );
-  const changeLogAgeMsMax = reader.read(
-    'change-log-age',
-    (text) => parseDuration(text, ranges.changeLogAgeMs),
-    byDefault('24h'),
-  );
-  const maxClusterVersion = reader.read(
-    'max-cluster-version',
-    (text) => parseInteger(text, ranges.clusterVersion),
-    byDefault(String(latestClusterVersion)),
-  );
+  const clockSkewMsMax = readNumber(reader, 'max-clock-skew');
+  const compactAfterEntries = readNumber(reader, 'compact-after');
+  const changeLogBytesMax = readNumber(reader, 'change-log-size');
+  const changeLogAgeMsMax = readNumber(reader, 'change-log-age');
+  const maxClusterVersion = readNumber(reader, 'max-cluster-version');
   const tokenFile = reader.readPath('token-file');
   const adminTokenFile = reader.readPath('admin-token-file');
   reader.refuseBlank(['admin-token-file'], 'accept gRPC calls without a token');
   const metricsTokenFile = reader.readPath('metrics-token-file');
-  const watchdogMs = reader.read(
-    'watchdog-timeout',
-    (text) => parseDuration(text, /[1-9]/.test(text) ? ranges.watchdogMs : {}),
-    byDefault('0'),
-  );
-  const slowRequestMs = reader.read(
-    'slow-request-threshold',
-    (text) => parseDuration(text, ranges.slowRequestMs),
-    byDefault('500ms'),
-  );
+  const watchdogMs = readNumber(reader, 'watchdog-timeout');
+  const slowRequestMs = readNumber(reader, 'slow-request-threshold');
   const logLevel = reader.read(
     'log-level',
     (text) => parseChoice(text, logLevels),
@@ -202,15 +177,6 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
     peer === undefined ||
     advertised === undefined ||
     initialCluster === undefined ||
-    electionTimeoutMs === undefined ||
-    heartbeatMs === undefined ||
-    clockSkewMsMax === undefined ||
-    replicaTimeoutMs === undefined ||
-    compactAfterEntries === undefined ||
-    changeLogBytesMax === undefined ||
-    changeLogAgeMsMax === undefined ||
-    maxClusterVersion === undefined ||
-    slowRequestMs === undefined ||
     logLevel === undefined
   ) {
     return { kind: 'invalid', problems, origins, tlsFiles, peerCredentialPaths };
@@ -236,7 +202,8 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
     heartbeatMs,
     clockSkewMsMax,
     replicaTimeoutMs,
-    ...healing,
+    autoHeal,
+    replaceDeadAfterMs,
     compactAfterEntries,
     changeLogBytesMax,
     isChangeLogSizeFixed: reader.has('change-log-size') || undefined,
@@ -252,6 +219,16 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
   return { kind: 'valid', config, origins, tlsFiles, peerCredentialPaths };
 }
 
+/** Returns NaN if the setting is invalid, in which case a problem is recorded. */
+function readNumber(reader: SettingReader, name: keyof typeof numbers): number {
+  const [parse, fallback, range] = numbers[name];
+  return reader.read(name, (text) => parse(text, range), byDefault(fallback)) ?? NaN;
+}
+
+function parseDurationOrZero(text: string, range: Range): Parsed<number> {
+  return parseDuration(text, /[1-9]/.test(text) ? range : {});
+}
+
 /** A read replica needs neither a name nor a directory. */
 function readIdentity(reader: SettingReader): {
   readonly isReplica: boolean;
@@ -265,17 +242,6 @@ function readIdentity(reader: SettingReader): {
   const generated = { text: `replica-${randomBytes(4).toString('hex')}`, source: 'generated' };
   const name = reader.read('name', parseName, generated);
   return { isReplica, name, data: reader.readPath('data') ?? tmpdir() };
-}
-
-function readHealing(reader: SettingReader): Pick<NodeConfig, 'autoHeal' | 'replaceDeadAfterMs'> {
-  return {
-    autoHeal: reader.read('auto-heal', parseBoolean, byDefault('false')),
-    replaceDeadAfterMs: reader.read(
-      'replace-dead-after',
-      (text) => parseDuration(text, ranges.replaceDeadAfterMs),
-      byDefault('5m'),
-    ),
-  };
 }
 
 function readTls(reader: SettingReader): TlsFiles | undefined {
@@ -345,21 +311,11 @@ function checkListeners(
   }
 }
 
-function readTimes(
-  reader: SettingReader,
-): Readonly<Record<'electionTimeoutMs' | 'heartbeatMs', number | undefined>> {
-  const electionTimeoutMs = reader.read(
-    'election-timeout',
-    (text) => parseDuration(text, ranges.electionTimeoutMs),
-    byDefault('500ms'),
-  );
-  const heartbeatMs = reader.read(
-    'heartbeat',
-    (text) => parseDuration(text, ranges.heartbeatMs),
-    byDefault('50ms'),
-  );
-  const leastMs = heartbeatsPerElectionTimeoutMin * (heartbeatMs ?? 0);
-  if (electionTimeoutMs !== undefined && electionTimeoutMs < leastMs) {
+function readTimes(reader: SettingReader): Pick<NodeConfig, 'electionTimeoutMs' | 'heartbeatMs'> {
+  const electionTimeoutMs = readNumber(reader, 'election-timeout');
+  const heartbeatMs = readNumber(reader, 'heartbeat');
+  const leastMs = heartbeatsPerElectionTimeoutMin * heartbeatMs;
+  if (electionTimeoutMs < leastMs) {
     reader.report(
       `election-timeout: must be at least ${heartbeatsPerElectionTimeoutMin} heartbeats ` +
         `(${leastMs}ms), but is ${electionTimeoutMs}ms`,

@@ -3,10 +3,10 @@ import { isIPv6 } from 'node:net';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { shellWord } from '../../base/format.ts';
+import { defaultPorts as ports } from '../config/settings.ts';
 import { formatAddress } from '../input/address.ts';
 import type { NodeHost } from './hosts.ts';
 
-const ports = { http: 4512, grpc: 4513, peer: 4514 };
 /** Where a node's directory is installed on its host. */
 const configDirectory = '/etc/kvorum';
 
