@@ -240,12 +240,8 @@ export class Cluster {
   /** Calls the `onLeading` listeners if the node on `host` is a leader. */
   notifyLeading(host: Host): void {
     if (this.onLeading.size === 0 || !host.isAlive) return;
-    const { role, term } = this.#processes.get(host.number)?.leadership() ?? {
-      role: 'follower',
-      term: 0,
-    };
-    if (role !== 'leader') return;
-    for (const listener of this.onLeading) listener(host, term);
+    const state = this.processOn(host.number)?.leadership();
+    if (state?.role === 'leader') for (const listener of this.onLeading) listener(host, state.term);
   }
 
   /** Writes the bootstrap state to the initial hosts and returns their first log entry. */

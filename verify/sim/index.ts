@@ -10,9 +10,10 @@
  */
 export { chooseFaults, parseFaults, parseNumbers, noChoice, secondsDefault } from './options.ts';
 export type { RunChoice } from './options.ts';
-export { addStats, describeFailure, describeStats, zeroStats, statsFrom } from './report.ts';
+export { describeFailure, describeStats } from './report.ts';
 export { simulate } from './run.ts';
 export type { RunResult } from './run.ts';
+export { addStats, statsFrom, zeroStats } from './stats.ts';
 export type { RunStats } from './stats.ts';
 export { shrink } from './shrink.ts';
 export { between, pick, seededRandom, streamOf } from './seeded-random.ts';

@@ -18,7 +18,7 @@ import { findLeftovers } from './oracle/leftovers.ts';
 import { loadIdleMs } from './oracle/model/catalog-model.ts';
 import { modelValue, splitModelKey, textOf } from './oracle/model/model-key.ts';
 import { findMisplacement } from './oracle/misplacement.ts';
-import { between, chance, streamOf } from './seeded-random.ts';
+import { between, chance, pick, streamOf } from './seeded-random.ts';
 import { expireInMsMax } from './workload/expiry-script.ts';
 import type { OperationResult, Operation } from './workload/operation.ts';
 import type { QueueUsers } from './workload/queue-users.ts';
@@ -80,10 +80,7 @@ export class Recovery {
     const healthy = voters.filter((host) => cluster.mayStart(host));
     const needed = Math.floor(voters.length / 2) + 1;
     const chosen = new Set<Host>();
-    while (chosen.size < needed && chosen.size < healthy.length) {
-      const host = healthy[Math.floor(random.next() * healthy.length)];
-      if (host !== undefined) chosen.add(host);
-    }
+    while (chosen.size < needed && chosen.size < healthy.length) chosen.add(pick(random, healthy));
     cluster.heal();
     for (const host of cluster.hosts) {
       if (chosen.has(host)) continue;

@@ -41,45 +41,6 @@ function describeRegions(stats: RunStats): readonly string[] {
   ];
 }
 
-/** Builds stats from the value of each counter. */
-export function statsFrom(valueOf: (name: keyof RunStats) => number): RunStats {
-  return {
-    simulatedMs: valueOf('simulatedMs'),
-    events: valueOf('events'),
-    injections: valueOf('injections'),
-    elections: valueOf('elections'),
-    crashes: valueOf('crashes'),
-    snapshots: valueOf('snapshots'),
-    membershipChanges: valueOf('membershipChanges'),
-    transfers: valueOf('transfers'),
-    committed: valueOf('committed'),
-    checked: valueOf('checked'),
-    entriesExpired: valueOf('entriesExpired'),
-    sessionRetries: valueOf('sessionRetries'),
-    sessionRepeats: valueOf('sessionRepeats'),
-    sessionsExpired: valueOf('sessionsExpired'),
-    statesWatched: valueOf('statesWatched'),
-    viewsRead: valueOf('viewsRead'),
-    databases: valueOf('databases'),
-    messagesDelivered: valueOf('messagesDelivered'),
-    commitsStreamed: valueOf('commitsStreamed'),
-    rangesDeleted: valueOf('rangesDeleted'),
-    blobsRead: valueOf('blobsRead'),
-    segmentsShipped: valueOf('segmentsShipped'),
-    holderReads: valueOf('holderReads'),
-    holderWaits: valueOf('holderWaits'),
-    pausedReads: valueOf('pausedReads'),
-    replicasRemoved: valueOf('replicasRemoved'),
-    neighborSnapshots: valueOf('neighborSnapshots'),
-  };
-}
-
-export function addStats(left: RunStats, right: RunStats): RunStats {
-  return statsFrom((name) => left[name] + right[name]);
-}
-
-export const zeroStats: RunStats = statsFrom(() => 0);
-
 function seconds(ms: number): string {
   return (ms / 1000).toFixed(3);
 }

@@ -7,6 +7,7 @@ import { decodeMembership } from '../../raft/index.ts';
 import type { Entry, EntryId, Envelope, LogWrite } from '../../raft/index.ts';
 import type { Applied, Delivery } from '../../storage/index.ts';
 import { Cluster } from './cluster.ts';
+import type { Tally } from './node/node-process.ts';
 import type { NodeProbe } from './node/probe.ts';
 import { grayFailures, slowSync } from './faults/gray-faults.ts';
 import { FaultSchedule } from './faults/schedule.ts';
@@ -27,7 +28,6 @@ import type { Plan } from './plan.ts';
 import { Recovery } from './recovery.ts';
 import { drawRegionPlan } from './region-plan.ts';
 import { chance, pick, streamOf } from './seeded-random.ts';
-import { regionCounts } from './stats.ts';
 import type { RunStats } from './stats.ts';
 import { Users } from './workload/users.ts';
 import { withoutEntropy } from './world/entropy-guard.ts';
@@ -95,22 +95,11 @@ class Run implements NodeProbe {
     const { seed, onTraceLine } = options;
     this.#plan = options.regions === true ? drawRegionPlan(seed) : drawPlan(seed);
     this.#trace = new Trace(onTraceLine);
-    const { clockRates, initialCount, node } = this.#plan;
+    const { node, regions } = this.#plan;
+    const { upgradeAtMs = this.#plan.upgradeAtMs } = options;
     this.#cluster = new Cluster(
-      {
-        seed,
-        clockRates,
-        initialCount,
-        node,
-        upgradeAtMs: options.upgradeAtMs ?? this.#plan.upgradeAtMs,
-        geography: this.#plan.regions?.geography,
-      },
-      {
-        scheduler: this.#scheduler,
-        trace: this.#trace,
-        findings: this.#findings,
-        probe: this,
-      },
+      { ...this.#plan, seed, upgradeAtMs, geography: regions?.geography },
+      { scheduler: this.#scheduler, trace: this.#trace, findings: this.#findings, probe: this },
     );
     this.#users = new Users(seed, this.#plan, {
       cluster: this.#cluster,
@@ -171,6 +160,9 @@ class Run implements NodeProbe {
     if (this.#findings.first === undefined) {
       this.#history.check(this.#findings, (write) => this.#oracle.indexOf(write));
     }
+    const { tallies, hosts, view } = cluster;
+    const sumOf = (countOf: (tally: Tally) => number): number =>
+      tallies.reduce((sum, tally) => sum + countOf(tally), 0);
     return {
       options: this.#options,
       finding: this.#findings.first,
@@ -192,7 +184,13 @@ class Run implements NodeProbe {
         messagesDelivered: this.#oracle.queues.deliveredCount,
         rangesDeleted: this.#oracle.model.deletedRangeCount,
         ...this.#users.counts,
-        ...regionCounts(cluster),
+        holderReads: sumOf(({ reads }) => reads.readLease),
+        holderWaits: sumOf(({ reads }) => reads.readLeaseWaited),
+        pausedReads: sumOf(({ pausedReads }) => pausedReads),
+        replicasRemoved: hosts.filter(
+          (host) => cluster.isReplica(host) && view.isRemoved(host.number),
+        ).length,
+        neighborSnapshots: sumOf(({ neighborSnapshots }) => neighborSnapshots),
       },
       lastLines: this.#trace.last(),
     };

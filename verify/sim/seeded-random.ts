@@ -66,3 +66,17 @@ export function exponential(random: Random, mean: number): number {
 export function isWorkloadEnabled(seed: number, workload: string): boolean {
   return chance(streamOf(seed, `${workload}: present`), 1 / 3);
 }
+
+/** Picks one item of the non-empty `list`, in proportion to its weight. */
+export function pickWeighted<T extends { weight: number }>(random: Random, list: readonly T[]): T {
+  let left = random.next() * list.reduce((sum, { weight }) => sum + weight, 0);
+  const item = list.find(({ weight }) => (left -= weight) < 0);
+  if (item === undefined) throw new Error('nothing to choose from');
+  return item;
+}
+
+/** Returns `list`, starting at a random item and wrapping around. */
+export function rotated<T>(random: Random, list: readonly T[]): readonly T[] {
+  const first = Math.floor(random.next() * list.length);
+  return [...list.slice(first), ...list.slice(0, first)];
+}

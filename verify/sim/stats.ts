@@ -1,70 +1,66 @@
 /** What a run counts, to show that it reached each feature. */
-import type { Cluster } from './cluster.ts';
-import type { Tally } from './node/node-process.ts';
 
-export type RunStats = RegionCounts & {
-  readonly simulatedMs: number;
-  readonly events: number;
+export const zeroStats = {
+  simulatedMs: 0,
+  events: 0,
   /** Faults injected. */
-  readonly injections: number;
-  readonly elections: number;
-  readonly crashes: number;
-  readonly snapshots: number;
+  injections: 0,
+  elections: 0,
+  crashes: 0,
+  snapshots: 0,
   /** A joint change counts once, when it completes. */
-  readonly membershipChanges: number;
+  membershipChanges: 0,
   /** Elections won through a leadership transfer. */
-  readonly transfers: number;
-  readonly committed: number;
+  transfers: 0,
+  committed: 0,
   /** Client operations checked. */
-  readonly checked: number;
+  checked: 0,
   /** Retries of session writes. */
-  readonly sessionRetries: number;
-  readonly entriesExpired: number;
+  sessionRetries: 0,
+  entriesExpired: 0,
   /** Duplicate session requests that got their stored result. */
-  readonly sessionRepeats: number;
+  sessionRepeats: 0,
   /** Requests that were applied after their session had expired. */
-  readonly sessionsExpired: number;
+  sessionsExpired: 0,
   /** States that watchers received. */
-  readonly statesWatched: number;
+  statesWatched: 0,
   /** Views that the slow reader read to the end. */
-  readonly viewsRead: number;
+  viewsRead: 0,
   /** Databases created besides the default one. */
-  readonly databases: number;
+  databases: 0,
   /** Queue messages delivered to consumers. */
-  readonly messagesDelivered: number;
+  messagesDelivered: 0,
   /** Commits that change readers received. */
-  readonly commitsStreamed: number;
-  readonly rangesDeleted: number;
+  commitsStreamed: 0,
+  rangesDeleted: 0,
   /** Blobs that a client read to the end. */
-  readonly blobsRead: number;
+  blobsRead: 0,
   /** Log segments that reached the backup store. */
-  readonly segmentsShipped: number;
-};
+  segmentsShipped: 0,
 
-/** All are 0 in a run without regions. */
-type RegionCounts = {
+  // The rest are 0 in a run without regions.
   /** Strong reads that a holder of a read lease served at once. */
-  readonly holderReads: number;
+  holderReads: 0,
   /** Strong reads that a holder served after it had applied the entries that touch them. */
-  readonly holderWaits: number;
+  holderWaits: 0,
   /** Reads in the middle of which the process was paused. */
-  readonly pausedReads: number;
+  pausedReads: 0,
   /** Replicas that joined and were removed again. */
-  readonly replicasRemoved: number;
+  replicasRemoved: 0,
   /** Snapshots that replicas requested from a node other than the leader. */
-  readonly neighborSnapshots: number;
+  neighborSnapshots: 0,
 };
 
-export function regionCounts(cluster: Cluster): RegionCounts {
-  const { tallies, hosts, view } = cluster;
-  const sumOf = (countOf: (tally: Tally) => number): number =>
-    tallies.reduce((sum, tally) => sum + countOf(tally), 0);
-  return {
-    holderReads: sumOf(({ reads }) => reads.readLease),
-    holderWaits: sumOf(({ reads }) => reads.readLeaseWaited),
-    pausedReads: sumOf(({ pausedReads }) => pausedReads),
-    replicasRemoved: hosts.filter((host) => cluster.isReplica(host) && view.isRemoved(host.number))
-      .length,
-    neighborSnapshots: sumOf(({ neighborSnapshots }) => neighborSnapshots),
-  };
+export type RunStats = Readonly<typeof zeroStats>;
+
+/** Builds stats from the value of each counter. */
+export function statsFrom(valueOf: (name: keyof RunStats) => number): RunStats {
+  const stats = { ...zeroStats };
+  let name: keyof RunStats;
+  for (name in stats) stats[name] = valueOf(name);
+  return stats;
+}
+
+export function addStats(left: RunStats, right: RunStats): RunStats {
+  return statsFrom((name) => left[name] + right[name]);
 }

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { noChoice } from '../../../verify/sim/options.ts';
-import { addStats, describeFailure, describeStats, zeroStats } from '../../../verify/sim/report.ts';
+import { describeFailure, describeStats } from '../../../verify/sim/report.ts';
+import { addStats, zeroStats } from '../../../verify/sim/stats.ts';
 
 const stats = {
   ...zeroStats,

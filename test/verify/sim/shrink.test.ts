@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { zeroStats } from '../../../verify/sim/report.ts';
 import type { RunChoice } from '../../../verify/sim/options.ts';
 import type { RunResult } from '../../../verify/sim/run.ts';
 import { shrink } from '../../../verify/sim/shrink.ts';
+import { zeroStats } from '../../../verify/sim/stats.ts';
 
 const kinds = ['crash', 'drop', 'pause'];
 

@@ -1,7 +1,7 @@
 /** The type of a fault kind, and helpers for injecting faults. */
 import type { Random } from '../../../base/random.ts';
 import type { Cluster } from '../cluster.ts';
-import { between, chance } from '../seeded-random.ts';
+import { between, chance, pick } from '../seeded-random.ts';
 import type { Host } from '../world/host.ts';
 
 export type FaultContext = {
@@ -30,9 +30,7 @@ export function logUniform(random: Random, minMs: number, maxMs: number): number
 export function victim({ cluster, random }: FaultContext): Host {
   const { hosts, leader } = cluster;
   if (leader !== undefined && chance(random, 0.4)) return leader;
-  const host = hosts[Math.floor(random.next() * hosts.length)];
-  if (host === undefined) throw new Error('the cluster has no hosts');
-  return host;
+  return pick(random, hosts);
 }
 
 /** Draws the seed that decides what survives a crash. */

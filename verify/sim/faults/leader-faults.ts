@@ -7,6 +7,8 @@ import { chance, pick } from '../seeded-random.ts';
 import type { Host } from '../world/host.ts';
 import { drawSeed, logUniform, later } from './fault.ts';
 import type { FaultKind, FaultContext } from './fault.ts';
+import { bothWays } from './network-faults.ts';
+import { startAgain } from './process-faults.ts';
 
 /** How long a fault waits for further leaders. */
 const waitMsMax = 10_000;
@@ -121,7 +123,7 @@ function depose(context: FaultContext, leader: Host): () => void {
     : undefined;
   const links = others
     .filter((other) => other !== spared)
-    .flatMap(({ number }) => [[leader.number, number] as const, [number, leader.number] as const]);
+    .flatMap(({ number }) => bothWays(leader.number, number));
   const crash = pick(random, ['none', 'none', 'process crash', 'power loss'] as const);
   const crashSeed = drawSeed(random);
   const crashAfterMs = logUniform(random, 0.1, 100);
@@ -138,9 +140,7 @@ function depose(context: FaultContext, leader: Host): () => void {
     isBack = true;
     for (const [from, to] of links) cluster.network.unblock(from, to);
     // Restart after the crash, which may still be pending.
-    later(context, crashAfterMs, () => {
-      if (cluster.mayStart(leader)) cluster.start(leader);
-    });
+    later(context, crashAfterMs, () => startAgain(context, leader));
   };
   later(context, logUniform(random, 500, awayMsMax), undo);
   return undo;

@@ -1,6 +1,7 @@
 /** Faults of links and of the messages on them. */
 import { between, chance, pick } from '../seeded-random.ts';
 import type { Host } from '../world/host.ts';
+import type { FaultRates } from '../world/network.ts';
 import { logUniform, later, victim } from './fault.ts';
 import type { FaultKind, FaultContext } from './fault.ts';
 
@@ -12,24 +13,8 @@ const tailMsMax = 2500;
 const leftBehindMsMax = 1200;
 
 export const networkFaults: readonly FaultKind[] = [
-  {
-    name: 'drop',
-    weight: 2,
-    inject: (context) => {
-      const dropShare = between(context.random, 0.01, 0.3);
-      return changeRates(context, { dropShare }, { dropShare: 0 });
-    },
-  },
-  {
-    name: 'double',
-    weight: 2,
-    inject: (context) =>
-      changeRates(
-        context,
-        { duplicateShare: between(context.random, 0.05, 0.5) },
-        { duplicateShare: 0 },
-      ),
-  },
+  { name: 'drop', weight: 2, inject: raiseShare('dropShare', 0.01, 0.3) },
+  { name: 'double', weight: 2, inject: raiseShare('duplicateShare', 0.05, 0.5) },
   {
     name: 'delay',
     weight: 3,
@@ -39,16 +24,7 @@ export const networkFaults: readonly FaultKind[] = [
       return changeRates(context, { tailShare, tailMs }, { tailShare: 0 });
     },
   },
-  {
-    name: 'wrong-bits',
-    weight: 2,
-    inject: (context) =>
-      changeRates(
-        context,
-        { corruptShare: between(context.random, 0.05, 0.5) },
-        { corruptShare: 0 },
-      ),
-  },
+  { name: 'wrong-bits', weight: 2, inject: raiseShare('corruptShare', 0.05, 0.5) },
   {
     name: 'cut-one-way',
     weight: 3,
@@ -62,11 +38,7 @@ export const networkFaults: readonly FaultKind[] = [
     weight: 4,
     inject: (context) => {
       const [a, b] = twoNumbers(context);
-      if (a === b) return undefined;
-      return blockFor(context, [
-        [a, b],
-        [b, a],
-      ]);
+      return a === b ? undefined : blockFor(context, bothWays(a, b));
     },
   },
   {
@@ -113,11 +85,7 @@ export const networkFaults: readonly FaultKind[] = [
       );
     },
   },
-  {
-    name: 'left-behind',
-    weight: 4,
-    inject: (context) => leaveBehind(context),
-  },
+  { name: 'left-behind', weight: 4, inject: leaveBehind },
   {
     name: 'reset',
     weight: 2,
@@ -129,10 +97,15 @@ export const networkFaults: readonly FaultKind[] = [
   },
 ];
 
+function raiseShare(name: keyof FaultRates, min: number, max: number): FaultKind['inject'] {
+  return (context) =>
+    changeRates(context, { [name]: between(context.random, min, max) }, { [name]: 0 });
+}
+
 function changeRates(
   context: FaultContext,
-  change: Partial<FaultContext['cluster']['network']['rates']>,
-  back: Partial<FaultContext['cluster']['network']['rates']>,
+  change: Partial<FaultRates>,
+  back: Partial<FaultRates>,
 ): string {
   const { network } = context.cluster;
   network.rates = { ...network.rates, ...change };
@@ -198,8 +171,7 @@ function leaveBehind(context: FaultContext): string | undefined {
 }
 
 function twoNumbers(context: FaultContext): readonly [number, number] {
-  const { hosts } = context.cluster;
-  const other = hosts[Math.floor(context.random.next() * hosts.length)]?.number ?? 1;
+  const other = pick(context.random, context.cluster.hosts).number;
   return [victim(context).number, other];
 }
 
@@ -214,4 +186,11 @@ export function allPairs({ cluster }: FaultContext): readonly Link[] {
 /** Returns the links to and from `hosts`. */
 export function linksOf(context: FaultContext, hosts: readonly Host[]): readonly Link[] {
   return allPairs(context).filter((link) => hosts.some(({ number }) => link.includes(number)));
+}
+
+export function bothWays(a: number, b: number): readonly Link[] {
+  return [
+    [a, b],
+    [b, a],
+  ];
 }

@@ -6,7 +6,7 @@ import type { NodeId } from '../../../base/brand.ts';
 import type { Random } from '../../../base/random.ts';
 import type { Cluster } from '../cluster.ts';
 import { nodeDirectory } from '../node/addresses.ts';
-import { chance, pick } from '../seeded-random.ts';
+import { chance, pick, rotated } from '../seeded-random.ts';
 import type { Host } from '../world/host.ts';
 import { logUniform, later, victim } from './fault.ts';
 import type { FaultKind } from './fault.ts';
@@ -143,7 +143,6 @@ function lostMembers(cluster: Cluster): readonly Host[] {
 
 /** Picks one of `nodes` half of the time, and otherwise up to `max`. */
 function some(random: Random, nodes: readonly NodeId[], max: number): readonly NodeId[] {
-  const first = Math.floor(random.next() * nodes.length);
-  const count = chance(random, 0.5) ? 1 : 1 + Math.floor(random.next() * max);
-  return [...nodes.slice(first), ...nodes.slice(0, first)].slice(0, count);
+  const order = rotated(random, nodes);
+  return order.slice(0, chance(random, 0.5) ? 1 : 1 + Math.floor(random.next() * max));
 }

@@ -6,6 +6,7 @@ import type { Host } from '../world/host.ts';
 import { damageableFiles } from './disk-faults.ts';
 import { logUniform, later, victim } from './fault.ts';
 import type { FaultKind } from './fault.ts';
+import { bothWays } from './network-faults.ts';
 
 /** A node need not notice shorter freezes (T-4). */
 const freezeMsMin = 100;
@@ -32,10 +33,7 @@ export const rareFaults: readonly FaultKind[] = [
       const far = chance(random, 0.5) ? others : [pick(random, others)];
       const bytesPerMs = logUniform(random, 1, 200);
       const forMs = logUniform(random, 200, 6000);
-      const links = far.flatMap((other) => [
-        [number, other.number] as const,
-        [other.number, number] as const,
-      ]);
+      const links = far.flatMap((other) => bothWays(number, other.number));
       for (const [from, to] of links) cluster.network.throttle(from, to, bytesPerMs);
       later(context, forMs, () => {
         for (const [from, to] of links) cluster.network.unthrottle(from, to);

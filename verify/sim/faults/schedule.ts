@@ -3,7 +3,7 @@
  * does not change the others. Shrinking relies on that.
  */
 import type { Cluster } from '../cluster.ts';
-import { chance, exponential, pick, streamOf } from '../seeded-random.ts';
+import { chance, exponential, pick, pickWeighted, streamOf } from '../seeded-random.ts';
 import { clockFaults, diskFaults } from './disk-faults.ts';
 import type { FaultKind } from './fault.ts';
 import { grayFaults } from './gray-faults.ts';
@@ -110,7 +110,7 @@ export class FaultSchedule {
     this.#count += 1;
     const number = this.#count;
     const random = streamOf(this.#seed, `strike ${number}`);
-    const kind = this.#pickKind(random.next());
+    const kind = pickWeighted(random, this.#kinds);
     const { without, skip } = this.#choice;
     if (without.has(kind.name) || skip.has(number)) return;
     const hasEnded = (): boolean => this.#hasEnded;
@@ -118,17 +118,5 @@ export class FaultSchedule {
     if (what === undefined) return;
     this.injections.push({ number, kind: kind.name });
     this.#cluster.trace(undefined, () => `fault ${number}, ${kind.name}: ${what}`);
-  }
-
-  #pickKind(draw: number): FaultKind {
-    const total = this.#kinds.reduce((sum, { weight }) => sum + weight, 0);
-    let left = draw * total;
-    for (const kind of this.#kinds) {
-      left -= kind.weight;
-      if (left < 0) return kind;
-    }
-    const [first] = this.#kinds;
-    if (first === undefined) throw new Error('no fault kinds');
-    return first;
   }
 }

@@ -17,41 +17,31 @@ type PortDeps = {
 
 export function peerPortOf(service: PeerService, deps: PortDeps): PeerPort {
   const { network, onFatal } = deps;
-  return (method, side) => {
-    if (method === peerMethods.join) {
-      return acceptCall(side, async (bytes) => await service.join(bytes), onFatal);
-    }
-    if (method === peerMethods.hello) {
-      return acceptCall(side, async () => await Promise.resolve(service.hello()), onFatal);
-    }
-    if (method === peerMethods.replica) {
-      return acceptCall(side, async (bytes) => await service.replica(bytes), onFatal);
-    }
-    if (method === peerMethods.fetchRecord) {
-      return acceptCall(
-        side,
-        async (bytes) => await Promise.resolve(service.fetchRecord(bytes)),
-        onFatal,
-      );
-    }
-    if (method === peerMethods.fetchSnapshot) {
+  const calls: Record<string, Parameters<typeof acceptCall>[1]> = {
+    [peerMethods.join]: async (bytes) => await service.join(bytes),
+    [peerMethods.hello]: async () => await Promise.resolve(service.hello()),
+    [peerMethods.replica]: async (bytes) => await service.replica(bytes),
+    [peerMethods.fetchRecord]: async (bytes) => await Promise.resolve(service.fetchRecord(bytes)),
+  };
+  const streams: Record<string, Parameters<typeof acceptStream>[1]> = {
+    [peerMethods.forward]: (sink) => service.forward(sink),
+    [peerMethods.dispatch]: (sink) => service.dispatch(sink),
+    [peerMethods.probe]: (sink) => service.probe(sink),
+    [peerMethods.fetchSnapshot]: (sink) => {
       deps.onSnapshotRequest();
-      return acceptStream(side, (sink) => service.fetchSnapshot(sink), onFatal);
-    }
-    return acceptStream(
-      side,
-      (sink) => {
-        if (method === peerMethods.forward) return service.forward(sink);
-        if (method === peerMethods.dispatch) return service.dispatch(sink);
-        if (method === peerMethods.probe) return service.probe(sink);
-        if (method !== peerMethods.snapshot) return service.exchange(sink);
-        const receiving = service.snapshot(sink);
-        return {
-          ...receiving,
-          onMessage: (bytes) => receiving.onMessage(network.maybeCorruptChunk(bytes)),
-        };
-      },
-      onFatal,
-    );
+      return service.fetchSnapshot(sink);
+    },
+    [peerMethods.snapshot]: (sink) => {
+      const receiving = service.snapshot(sink);
+      return {
+        ...receiving,
+        onMessage: (bytes) => receiving.onMessage(network.maybeCorruptChunk(bytes)),
+      };
+    },
+  };
+  return (method, side) => {
+    const call = calls[method];
+    if (call !== undefined) return acceptCall(side, call, onFatal);
+    return acceptStream(side, streams[method] ?? ((sink) => service.exchange(sink)), onFatal);
   };
 }

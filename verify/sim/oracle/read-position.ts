@@ -1,6 +1,7 @@
 /** Finds the log positions at which the model agrees with a read. */
 import type { Found, Read } from '../workload/operation.ts';
 import type { KvModel, Version } from './model/kv-model.ts';
+import { printable } from './result-text.ts';
 
 /** Returns the lowest position from `floor` on whose state matches `seen`. */
 export function positionOf(
@@ -64,8 +65,4 @@ export function describeFound(seen: readonly Found[]): string {
       return `${printable(`${key}=${value ?? 'absent'}`)}@${index ?? '-'}${expiry}`;
     })
     .join(' ');
-}
-
-function printable(text: string): string {
-  return text.replaceAll(/[^ -~]/g, '');
 }

@@ -46,3 +46,7 @@ export function describeConflict(conflict: {
   const missing = missingEntries.length === 0 ? '' : `, missing entries ${missingEntries.join()}`;
   return `conflict ${failedChecks.join()}${missing}`;
 }
+
+export function printable(text: string): string {
+  return text.replaceAll(/[^ -~]/g, '');
+}

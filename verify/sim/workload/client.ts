@@ -29,8 +29,8 @@ import {
 } from '../oracle/model/model-key.ts';
 import type { ClientOracle } from '../oracle/client-oracle.ts';
 import { describeFound } from '../oracle/read-position.ts';
-import { describeConflict } from '../oracle/result-text.ts';
-import { between, chance, exponential } from '../seeded-random.ts';
+import { describeConflict, printable } from '../oracle/result-text.ts';
+import { between, chance, exponential, pick } from '../seeded-random.ts';
 import type { Host } from '../world/host.ts';
 import type { OperationResult, Call, Found, Operation, Read } from './operation.ts';
 import type { SessionWriter } from './session-writer.ts';
@@ -108,9 +108,7 @@ export class Client {
   #begin(): void {
     const { cluster, random, script } = this.#deps;
     const operation = script.next(this.#options.number);
-    const host = cluster.hosts[Math.floor(random.next() * cluster.hosts.length)];
-    if (host === undefined) return;
-    this.call(host, operation, () => this.#think());
+    this.call(pick(random, cluster.hosts), operation, () => this.#think());
   }
 
   /** Runs one operation on the node of `host`, and calls `done` once. */
@@ -289,8 +287,4 @@ function describeResult(response: OperationResult): string {
     case 'unknown':
       return 'unknown outcome';
   }
-}
-
-function printable(key: string): string {
-  return key.replaceAll(/[^ -~]/g, '');
 }

@@ -7,11 +7,10 @@ import type { Random } from '../../../base/random.ts';
 import type { AtomicWrite } from '../../../client/core/index.ts';
 import { encodeKey } from '../../../storage/index.ts';
 import type { Expiry, Mutation } from '../../../storage/index.ts';
-import { textOf, versionstampAt } from '../oracle/model/model-key.ts';
+import { textOf } from '../oracle/model/model-key.ts';
 import { chance, pick } from '../seeded-random.ts';
-import { bytesOf } from './client.ts';
 import type { Script } from './client.ts';
-import { increment, markedWrite, remove, setCounter } from './mutations.ts';
+import { checkOf, increment, markedWrite, remove, setCounter } from './mutations.ts';
 import type { OperationResult, Found, Operation } from './operation.ts';
 
 /** Number of clients that run this script. */
@@ -54,8 +53,7 @@ export class ExpiryScript implements Script {
     }
     if (draw < 0.85) {
       const index = this.#lastSeen.get(`${client} ${key}`)?.index;
-      const versionstamp = index === undefined ? undefined : versionstampAt(index);
-      return this.#write(client, [{ key: bytesOf(key), versionstamp }], [this.#set(key)]);
+      return this.#write(client, [checkOf(key, index)], [this.#set(key)]);
     }
     if (draw < 0.95) return this.#write(client, [], [increment(key)]);
     return this.#write(client, [], [remove(key)]);

@@ -6,11 +6,11 @@ import type { Random } from '../../../base/random.ts';
 import type { AtomicWrite } from '../../../client/core/index.ts';
 import { encodeKey } from '../../../storage/index.ts';
 import type { Mutation } from '../../../storage/index.ts';
-import { textOf, versionstampAt } from '../oracle/model/model-key.ts';
-import { chance, pick } from '../seeded-random.ts';
+import { textOf } from '../oracle/model/model-key.ts';
+import { chance, pick, pickWeighted } from '../seeded-random.ts';
 import { bytesOf } from './client.ts';
 import type { Script } from './client.ts';
-import { increment, markedWrite, remove } from './mutations.ts';
+import { checkOf, increment, markedWrite, remove } from './mutations.ts';
 import type { OperationResult, Found, Operation } from './operation.ts';
 
 /** The balance of an account that has not been written yet. */
@@ -61,13 +61,7 @@ export class MixedScript implements Script {
   }
 
   next(client: number): Operation {
-    const total = this.#kinds.reduce((sum, { weight }) => sum + weight, 0);
-    let draw = this.#random.next() * total;
-    for (const { weight, make } of this.#kinds) {
-      draw -= weight;
-      if (draw < 0) return make(client);
-    }
-    return get(this.#registers, 'strong');
+    return pickWeighted(this.#random, this.#kinds).make(client);
   }
 
   onResult(client: number, _operation: Operation, response: OperationResult): void {
@@ -143,11 +137,7 @@ export class MixedScript implements Script {
   }
 
   #checkOf(client: number, key: string): AtomicWrite['checks'][number] {
-    const index = this.#lastSeen.get(`${client} ${key}`)?.index;
-    return {
-      key: bytesOf(key),
-      versionstamp: index === undefined ? undefined : versionstampAt(index),
-    };
+    return checkOf(key, this.#lastSeen.get(`${client} ${key}`)?.index);
   }
 
   #write(client: number, checks: AtomicWrite['checks'], mutations: readonly Mutation[]): Operation {

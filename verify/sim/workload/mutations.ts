@@ -3,7 +3,7 @@ import type { AtomicWrite } from '../../../client/core/index.ts';
 import { encodeKey } from '../../../storage/index.ts';
 import type { Expiry, Mutation, Value } from '../../../storage/index.ts';
 import { markPrefix } from '../oracle/client-oracle.ts';
-import { textOf } from '../oracle/model/model-key.ts';
+import { textOf, versionstampAt } from '../oracle/model/model-key.ts';
 import { bytesOf } from './client.ts';
 import type { Operation } from './operation.ts';
 
@@ -35,4 +35,10 @@ function counter(count: number): Value {
   const bytes = Buffer.alloc(8);
   bytes.writeBigUInt64LE(BigInt(count));
   return { encoding: 'le64', bytes };
+}
+
+/** Checks that `key` was last written at `index`, or is absent. */
+export function checkOf(key: string, index: number | undefined): AtomicWrite['checks'][number] {
+  const versionstamp = index === undefined ? undefined : versionstampAt(index);
+  return { key: bytesOf(key), versionstamp };
 }

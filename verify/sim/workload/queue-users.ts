@@ -18,11 +18,13 @@ import {
   between,
   chance,
   exponential,
-  pick,
-  streamOf,
   isWorkloadEnabled,
+  pick,
+  rotated,
+  streamOf,
 } from '../seeded-random.ts';
 import { clientClock } from './client-channel.ts';
+import { increment } from './mutations.ts';
 import { queueChannel } from './queue-channel.ts';
 import { callOnce, ignoreCallError } from './single-call.ts';
 
@@ -41,29 +43,12 @@ type Enqueue = NonNullable<AtomicWrite['enqueues']>[number];
 
 export type QueueUsersDeps = { readonly cluster: Cluster; readonly checker: QueueChecker };
 
-/** One call of a consumer. */
-class Listening {
-  readonly #left = new AbortController();
-  readonly #lost = new AbortController();
+/** One call of a consumer. `left` is aborted when it accepts no more messages, and `lost` when it vanishes. */
+type Listening = Readonly<Record<'left' | 'lost', AbortController>>;
 
-  /** Aborted when the consumer accepts no more messages. */
-  get left(): AbortSignal {
-    return this.#left.signal;
-  }
-
-  /** Aborted when the consumer vanishes. */
-  get lost(): AbortSignal {
-    return this.#lost.signal;
-  }
-
-  leave(): void {
-    this.#left.abort();
-  }
-
-  vanish(): void {
-    this.#lost.abort();
-    this.#left.abort();
-  }
+function vanish({ left, lost }: Listening): void {
+  lost.abort();
+  left.abort();
 }
 
 export class QueueUsers {
@@ -118,7 +103,7 @@ export class QueueUsers {
   }
 
   #hangUp(): void {
-    for (const call of this.#listening) call.vanish();
+    for (const call of this.#listening) vanish(call);
   }
 
   async #send(random: Random): Promise<void> {
@@ -154,14 +139,14 @@ export class QueueUsers {
 
   async #consume(topic: string, random: Random): Promise<void> {
     for (let turn = 0; !this.#isEnded; turn += 1) {
-      const call = new Listening();
+      const call = { left: new AbortController(), lost: new AbortController() };
       this.#listening.add(call);
       if (!this.#isStopped) {
         const { scheduler } = this.#deps.cluster;
         scheduler.after(exponential(random, listenMs), () => {
           if (this.#isStopped) return;
-          if (turn % 2 === 0) call.vanish();
-          else call.leave();
+          if (turn % 2 === 0) vanish(call);
+          else call.left.abort();
         });
       }
       await this.#listen(topic, random, call).catch(ignoreCallError);
@@ -175,10 +160,7 @@ export class QueueUsers {
     const { cluster } = this.#deps;
     // During recovery, call only healthy members.
     const hosts = this.#isStopped ? cluster.healthyMembers : cluster.hosts;
-    const first = Math.floor(random.next() * hosts.length);
-    const byName = new Map(
-      [...hosts.slice(first), ...hosts.slice(0, first)].map((host) => [host.name, host]),
-    );
+    const byName = new Map(rotated(random, hosts).map((host) => [host.name, host]));
     const client = new QueueClient(
       { endpoints: [...byName.keys()], timeoutMs: listenTimeoutMs },
       {
@@ -187,7 +169,7 @@ export class QueueUsers {
         openChannel: (endpoint) => {
           const host = byName.get(endpoint);
           if (host === undefined) throw new Error(`unknown endpoint ${endpoint}`);
-          return queueChannel(host, call.lost, { cluster, random });
+          return queueChannel(host, call.lost.signal, { cluster, random });
         },
       },
     );
@@ -196,9 +178,13 @@ export class QueueUsers {
       topic,
       inFlightMax,
       leaseMs,
-      signal: call.left,
+      signal: call.left.signal,
       handle: async ({ payload }, delivery) =>
-        await this.#handle(random, { payload: textOf(payload), delivery, signal: call.lost }),
+        await this.#handle(random, {
+          payload: textOf(payload),
+          delivery,
+          signal: call.lost.signal,
+        }),
     });
   }
 
@@ -234,11 +220,9 @@ export class QueueUsers {
     { payload, delivery }: { readonly payload: string; readonly delivery: Uint8Array },
   ): Promise<void> {
     const key = encodeKey(['worked', pick(random, ['0', '1'])]);
-    const one = { encoding: 'le64', bytes: Uint8Array.of(1, 0, 0, 0, 0, 0, 0, 0) } as const;
-    const none = new Uint8Array();
     const response = await this.#write(random, {
       checks: [],
-      mutations: [{ kind: 'sum', key, value: one, min: none, max: none, clamp: false }],
+      mutations: [increment(textOf(key))],
       acknowledge: [delivery],
     });
     // Otherwise the delivery had already ended: through an attempt whose response was lost, or another consumer.

@@ -6,12 +6,12 @@ import type { Random } from '../../../base/random.ts';
 import type { AtomicWrite } from '../../../client/core/index.ts';
 import { encodeKey } from '../../../storage/index.ts';
 import type { Expiry, Mutation } from '../../../storage/index.ts';
-import { textOf, versionstampAt } from '../oracle/model/model-key.ts';
+import { textOf } from '../oracle/model/model-key.ts';
 import type { ModelRange } from '../oracle/model/model-key.ts';
 import { chance, pick } from '../seeded-random.ts';
 import { bytesOf } from './client.ts';
 import type { Script } from './client.ts';
-import { increment, markedWrite, remove, setCounter } from './mutations.ts';
+import { checkOf, increment, markedWrite, remove, setCounter } from './mutations.ts';
 import type { Operation, OperationResult } from './operation.ts';
 
 const keyOf = (...parts: readonly string[]): string => textOf(encodeKey(['d', ...parts]));
@@ -122,10 +122,6 @@ export class RangeScript implements Script {
 
   #check(): AtomicWrite['checks'][number] {
     const key = pick(this.#random, rangeKeys);
-    const index = this.#lastSeen.get(key);
-    return {
-      key: bytesOf(key),
-      versionstamp: index === undefined ? undefined : versionstampAt(index),
-    };
+    return checkOf(key, this.#lastSeen.get(key));
   }
 }

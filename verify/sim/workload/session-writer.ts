@@ -8,7 +8,7 @@ import { KvorumCallError, KvorumClient } from '../../../client/core/index.ts';
 import type { AtomicWrite } from '../../../client/core/index.ts';
 import type { Cluster } from '../cluster.ts';
 import { indexOfVersionstamp } from '../oracle/model/model-key.ts';
-import { pick } from '../seeded-random.ts';
+import { pick, rotated } from '../seeded-random.ts';
 import type { Findings } from '../world/findings.ts';
 import { clientChannel, clientClock } from './client-channel.ts';
 import type { OperationResult } from './operation.ts';
@@ -51,9 +51,7 @@ export class SessionWriter {
       if (this.#sent.has(request)) this.retryCount += 1;
       this.#sent.add(request);
     };
-    const first = Math.floor(random.next() * cluster.hosts.length);
-    const hosts = [...cluster.hosts.slice(first), ...cluster.hosts.slice(0, first)];
-    const byName = new Map(hosts.map((host) => [host.name, host]));
+    const byName = new Map(rotated(random, cluster.hosts).map((host) => [host.name, host]));
     this.#client = new KvorumClient(
       { endpoints: [...byName.keys()], timeoutMs: pick(random, timeoutsMs) },
       {

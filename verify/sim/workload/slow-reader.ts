@@ -16,6 +16,7 @@ import {
 } from '../oracle/model/model-key.ts';
 import type { KvModel } from '../oracle/model/kv-model.ts';
 import type { CatalogModel } from '../oracle/model/catalog-model.ts';
+import { printable } from '../oracle/result-text.ts';
 import { between, chance, exponential, pick, streamOf } from '../seeded-random.ts';
 import type { Findings } from '../world/findings.ts';
 import type { Host } from '../world/host.ts';
@@ -92,7 +93,7 @@ export class SlowReader {
       }
       await scan.close();
       const slot = this.#deps.catalog.slotOf(database, appliedIndex);
-      this.#check({ host, index: appliedIndex, database: slot }, found);
+      this.#check(host, appliedIndex, slot, found);
     } catch (error) {
       if (!(error instanceof ViewEndedError) && !process.isClosing) throw error;
     } finally {
@@ -100,14 +101,7 @@ export class SlowReader {
     }
   }
 
-  #check(
-    {
-      host,
-      index,
-      database,
-    }: { readonly host: Host; readonly index: number; readonly database: number },
-    found: readonly ListedEntry[],
-  ): void {
+  #check(host: Host, index: number, database: number, found: readonly ListedEntry[]): void {
     const { model, findings } = this.#deps;
     this.count += 1;
     const byKey = new Map(
@@ -128,7 +122,7 @@ export class SlowReader {
         isRight,
         'I-14',
         () =>
-          `a view at index ${index} on ${host.name} has ${describe(key)} ` +
+          `a view at index ${index} on ${host.name} has ${printable(key)} ` +
           (entry === undefined
             ? 'missing'
             : `of index ${indexOfVersionstamp(entry.versionstamp)}`) +
@@ -139,11 +133,7 @@ export class SlowReader {
       byKey.size === 0,
       'I-14',
       () =>
-        `a view at index ${index} on ${host.name} has keys that were never written: ${[...byKey.keys()].map(describe).join(' ')}`,
+        `a view at index ${index} on ${host.name} has keys that were never written: ${[...byKey.keys()].map(printable).join(' ')}`,
     );
   }
-}
-
-function describe(key: string): string {
-  return key.replaceAll(/[^ -~]/g, '');
 }
