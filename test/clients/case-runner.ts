@@ -13,11 +13,10 @@ import type { Case, CaseContext, Client, ClientKv, CrossCase, TargetKind } from 
 import { reasonNotToRun } from './case.ts';
 import { catalog } from './cases/catalog.ts';
 import { pause } from './expectations.ts';
+import { waitFor } from '../support/wait-for.ts';
 
 /** The timeout of one case; most take milliseconds. */
 const caseMsMax = 180_000;
-/** How late Kvorum may remove an expired entry: one second, plus slack for a busy CPU or disk. */
-const expiryLatenessMs = 3_000;
 /** With maximum-length keys, this is half of a commit's size limit. */
 const deletesPerCommit = 200;
 
@@ -154,10 +153,10 @@ async function runTask(program: ClientProgram, target: Target, task: Task): Prom
     openWithToken: async (token) => await program.open(path, token),
     u64: (value) => program.u64(value),
     isU64: (value) => program.isU64(value),
-    afterExpiry: async (deadlineMs) => {
-      if (target.kind === 'local') await sweep(program, kv, { path, deadlineMs });
-      else await pause(deadlineMs + expiryLatenessMs - Date.now());
-    },
+    afterExpiry: async (deadlineMs) =>
+      await afterExpiry(kv, deadlineMs, async () =>
+        target.kind === 'local' ? await program.open(path) : undefined,
+      ),
   };
   try {
     if (target.step === 'run' && task.waits !== true && path !== ':memory:') await clear(kv);
@@ -191,23 +190,27 @@ async function clear(kv: ClientKv): Promise<void> {
 }
 
 /**
- * Makes a SQLite database remove what has expired by `deadlineMs`. It sweeps whenever it is opened; a sentinel entry
- * that expires too shows when the sweep has finished.
+ * Waits until the entries that expire by `deadlineMs` are gone, which a sentinel with a later expiry shows. SQLite
+ * removes them when `reopen` opens it again.
  */
-async function sweep(
-  program: ClientProgram,
+async function afterExpiry(
   kv: ClientKv,
-  { path, deadlineMs }: { readonly path: string; readonly deadlineMs: number },
+  deadlineMs: number,
+  reopen: () => Promise<ClientKv | undefined>,
 ): Promise<void> {
   await pause(deadlineMs - Date.now());
   const sentinel = ['swept', deadlineMs];
-  await kv.set(sentinel, 1, { expireIn: 1 });
-  await pause(5);
-  const another = await program.open(path);
+  await kv.set(sentinel, 1, { expireIn: 5 });
+  await pause(10);
+  const another = await reopen();
   try {
-    while ((await kv.get(sentinel)).versionstamp !== null) await pause(5);
+    await waitFor(
+      'the expiry',
+      async () => (await kv.get(sentinel)).versionstamp === null,
+      caseMsMax,
+    );
   } finally {
-    another.close();
+    another?.close();
   }
 }
 

@@ -91,6 +91,9 @@ export async function holdsU64(context: CaseContext, key: KvKey, value: bigint):
   same((stored as { readonly value: bigint }).value, value);
 }
 
+/** The lifetime of an entry that a case must use before it expires. */
+export const lifetimeMs = 6000;
+
 export async function pause(ms: number): Promise<void> {
   await new Promise((resolve) => setTimeout(resolve, ms));
 }

@@ -17,10 +17,11 @@ import { clients } from './case.ts';
 import type { Target } from './client-process.ts';
 import { findViolations, summarize } from './failover/checker.ts';
 import type { EndState } from './failover/checker.ts';
-import { operationKinds } from './failover/operation.ts';
+import { isWatch, operationKinds } from './failover/operation.ts';
 import type { OperationKind, OperationRecord } from './failover/operation.ts';
 import { RegisterWriter } from './failover/register-writer.ts';
 import { RunningClient } from './failover/running-client.ts';
+import { Stopwatch } from '../support/stopwatch.ts';
 
 /** The longest allowed latency: one election, plus slack for a busy machine. */
 const waitMsMax = 5000;
@@ -34,6 +35,7 @@ class Run implements AsyncDisposable {
   readonly cluster: TestCluster;
   readonly clients: readonly RunningClient[];
   readonly #writer: RegisterWriter;
+  readonly #stopwatch = new Stopwatch();
   /** Returns the operations expected to make progress under this run's faults. */
   readonly #kindsOf: (client: RunningClient) => readonly OperationKind[];
 
@@ -119,7 +121,7 @@ class Run implements AsyncDisposable {
   async end(): Promise<{ readonly violations: readonly string[]; readonly longestMs: number }> {
     await this.#writer.stop();
     const { last, writes } = this.#writer;
-    await waitFor('every watch to deliver the last values', () => this.#areWatchesAt(last), 20_000);
+    await waitFor('every watch to deliver the last values', () => this.#areWatchesAt(last));
     for (const client of this.clients) await client.stop();
     const violations: string[] = [];
     let longestMs = 0;
@@ -128,15 +130,16 @@ class Run implements AsyncDisposable {
       violations.push(
         ...findViolations({ client, records, writes }, end).map((text) => `${client}, ${text}`),
       );
-      const summary = summarize(records);
-      longestMs = Math.max(longestMs, summary.longestMs);
-      process.stdout.write(`${client}: ${summary.text}\n`);
+      for (const { beginMs, endMs } of records.filter(({ kind }) => !isWatch(kind)))
+        longestMs = Math.max(longestMs, this.#stopwatch.elapsed(beginMs, endMs));
+      process.stdout.write(`${client}: ${summarize(records)}\n`);
     }
     return { violations, longestMs };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const client of this.clients) await client.kill();
+    await this.#stopwatch[Symbol.asyncDispose]();
     await this.#writer.stop();
   }
 

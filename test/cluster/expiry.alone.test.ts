@@ -7,6 +7,7 @@ import { TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
 import type { TestNode } from '../support/cluster/cluster-process.ts';
 import { u64 } from '../support/storage/kv-fixture.ts';
 import { systemClock } from '../support/rpc/peer-nodes.ts';
+import { Stopwatch } from '../support/stopwatch.ts';
 
 async function startCluster(): Promise<TestCluster> {
   const cluster = await TestCluster.start();
@@ -48,28 +49,28 @@ test('entries remain until their deadline, and leave an idle cluster within a se
   await set(client, 'kept');
   await set(client, 'longer', { kind: 'in', ms: 600_000 });
   await set(client, 'past', { kind: 'at', ms: 1 });
+  await using stopwatch = new Stopwatch();
   const setAt = Date.now();
   await set(client, 'span', { kind: 'in', ms: 1500 });
   await set(client, 'time', { kind: 'at', ms: Date.now() + 1500 });
   const acknowledgedAt = Date.now();
+  // The start of the last read that found one, so that a slow read cannot count as a late expiry.
+  let seenAt = acknowledgedAt;
   const goneAt = await Promise.all(
     cluster.nodes.map(async (node) => {
       // A node may lag, and an entry that has not arrived yet looks like one that has expired.
-      await waitFor('all entries to arrive', async () =>
-        (await seenBy(node, names)).length === names.length ? true : undefined,
-      );
-      for (;;) {
-        const seen = await seenBy(node, names);
-        const now = Date.now();
-        if (seen.join() === 'kept,longer') return now;
-        if (now > acknowledgedAt + 10_000) return Infinity;
-      }
+      await cluster.waitForCatchUp(node);
+      await waitFor('the entries to expire', async () => {
+        const askedAt = Date.now();
+        const isGone = (await seenBy(node, names)).join() === 'kept,longer';
+        if (!isGone) seenAt = Math.max(seenAt, askedAt);
+        return isGone;
+      });
+      return Date.now();
     }),
   );
-  for (const at of goneAt) {
-    expect(at).toBeGreaterThanOrEqual(setAt + 1500);
-    expect(at).toBeLessThanOrEqual(acknowledgedAt + 1500 + 1000);
-  }
+  expect(Math.min(...goneAt)).toBeGreaterThanOrEqual(setAt + 1500);
+  expect(stopwatch.elapsed(acknowledgedAt + 1500, seenAt)).toBeLessThanOrEqual(1000);
   const [past] = await client.get([encodeKey(['past'])]);
   expect(past?.versionstamp).toBeUndefined();
   client.close();

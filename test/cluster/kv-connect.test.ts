@@ -1,6 +1,5 @@
 /** Tests KV Connect over real sockets on every node of a cluster, with and without a leader. */
 import { connect } from 'node:http2';
-import { performance } from 'node:perf_hooks';
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from 'vitest';
 import { encodeKey } from '../../storage/index.ts';
 import {
@@ -25,6 +24,7 @@ import {
   slowElections,
   startKvCluster,
 } from '../support/cluster/kv-cluster.ts';
+import { Stopwatch } from '../support/stopwatch.ts';
 
 const wrongToken = 'a-token-that-nobody-gave';
 const key = encodeKey(['k']);
@@ -181,14 +181,15 @@ test('without a quorum a node serves metadata, and holds a write and then refuse
     (await left.status()).leader_id === '' ? true : undefined,
   );
   expect((await postMetadata(left.httpUrl, token)).status).toBe(200);
-  const began = performance.now();
+  await using stopwatch = new Stopwatch();
+  const began = Date.now();
   const { status, body } = await post(`${left.httpUrl}/v2/atomic_write`, setOf('lost'), headers);
   expect({ status, text: body.toString() }).toEqual({
     status: 503,
     text: 'No leader could be reached in time. Nothing was written.',
   });
-  expect(performance.now() - began).toBeGreaterThan(heldMs.min);
-  expect(performance.now() - began).toBeLessThan(heldMs.max);
+  expect(Date.now() - began).toBeGreaterThan(heldMs.min);
+  expect(stopwatch.elapsed(began)).toBeLessThan(heldMs.max);
 });
 
 test('a stopping node responds to every request that is waiting for the leader', async () => {

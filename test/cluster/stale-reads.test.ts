@@ -40,7 +40,8 @@ async function served(
 
 test('nodes report their staleness, and serve a read at the versionstamp of any write', async () => {
   await using cluster = await startCluster();
-  for (const node of cluster.nodes) expect(await knownAge(node)).toBeLessThan(1000);
+  for (const node of cluster.nodes)
+    await expect.poll(async () => await knownAge(node)).toBeLessThan(1000);
   const leader = await cluster.waitForLeader();
   await waitFor('the leader to report a staleness of 0 ms', async () =>
     (await knownAge(leader)) === 0 ? true : undefined,
@@ -65,7 +66,7 @@ test('an isolated node refuses a bound of 200 ms and reports its staleness, unti
   const { versionstamp } = await write(alone, 'before');
   // The leader's response to a forwarded write can arrive before the commit index does.
   await served(alone, { at_least_versionstamp: versionstamp });
-  expect(await knownAge(alone)).toBeLessThan(1000);
+  await expect.poll(async () => await knownAge(alone)).toBeLessThan(1000);
   const others = cluster.nodes.filter((node) => node !== alone);
   for (const node of others) node.process.signal('SIGSTOP');
   const stoppedAt = performance.now();

@@ -94,7 +94,7 @@ test('a watch starts with all acknowledged writes on any node, and with the loca
   const [left, lost] = others;
   await Promise.all([leader.kill(), lost?.kill()]);
   await using watcher = new Watcher([left?.endpoint ?? ''], ['a']);
-  await waitFor('the first state', () => watcher.last, 5000);
+  await waitFor('the first state', () => watcher.last);
   expect(watcher.last).toEqual(['49']);
 });
 

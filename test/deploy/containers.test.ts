@@ -54,7 +54,7 @@ afterAll(() => {
 
 /** Polls gently, because most checks start a process. */
 async function until(what: string, check: () => Promise<boolean> | boolean): Promise<void> {
-  await expect.poll(check, { message: what, interval: 200, timeout: 120_000 }).toBe(true);
+  await waitFor(what, check, 120_000, 200);
 }
 
 function createDirectory(name: string, owner = 0): string {
@@ -159,6 +159,7 @@ const nameOf = (ordinal: number): string => `kvorum-${ordinal}.kvorum-nodes.shop
 const program = `
 import { createInterface } from 'node:readline';
 import { openKv } from 'kvorum';
+import { waitFor } from '../support/wait-for.ts';
 const { endpoints, token, ca } = JSON.parse(process.argv[1]);
 const kv = await openKv({ endpoints, token, tls: { ca }, timeoutMs: 120_000 });
 for await (const _ of createInterface(process.stdin)) {

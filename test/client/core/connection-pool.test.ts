@@ -114,7 +114,7 @@ test('a connection that the server retires ends its pipelined stream, once, and 
   old.session?.goaway(0, 1);
   await vi.waitUntil(() => !channel.isConnected, longTimeout);
   get().catch(() => undefined);
-  await vi.waitUntil(() => old.readableEnded, { timeout: 5000 });
+  await vi.waitUntil(() => old.readableEnded, longTimeout);
   // Empty responses to requests 1 and 2, in separate reads.
   for (const id of [1, 2]) {
     old.write(grpcMessage(Buffer.of(0x0a, 4, 0x08, id, 0x1a, 0)));

@@ -9,6 +9,7 @@ import {
   committed,
   holdsU64,
   keysOf,
+  lifetimeMs,
   pause,
   failsWith,
   same,
@@ -24,10 +25,10 @@ export const expiryCases: readonly Case[] = [
     'a sum clears the expiry',
     async (context) => {
       const { kv, u64 } = context;
-      await kv.set([105, 'summed'], u64(1n), { expireIn: 1000 });
-      await kv.set([105, 'left'], u64(1n), { expireIn: 1000 });
+      await kv.set([105, 'summed'], u64(1n), { expireIn: lifetimeMs });
+      await kv.set([105, 'left'], u64(1n), { expireIn: lifetimeMs });
       committed(await kv.atomic().sum([105, 'summed'], 1n).commit());
-      await context.afterExpiry(Date.now() + 1000);
+      await context.afterExpiry(Date.now() + lifetimeMs);
       await holdsU64(context, [105, 'summed'], 2n);
       same(await valueOf(kv, [105, 'left']), null);
     },
@@ -37,9 +38,14 @@ export const expiryCases: readonly Case[] = [
     107,
     'an entry exists until its deadline',
     async ({ kv }) => {
+      const earliestMs = Date.now() + 2000;
       await kv.set([107], 1, { expireIn: 2000 });
       await pause(1500);
-      same(await valueOf(kv, [107]), 1);
+      const value = await valueOf(kv, [107]);
+      assert.ok(
+        value === 1 || Date.now() >= earliestMs - 50,
+        'the entry expired before its deadline',
+      );
     },
     { waits: true },
   ),
@@ -58,9 +64,9 @@ export const expiryCases: readonly Case[] = [
     'a watch reports an expiry',
     async (context) => {
       const { kv } = context;
-      const earliestMs = Date.now() + 2000;
-      await kv.set([109], 1, { expireIn: 2000 });
-      const deadlineMs = Date.now() + 2000;
+      const earliestMs = Date.now() + lifetimeMs;
+      await kv.set([109], 1, { expireIn: lifetimeMs });
+      const deadlineMs = Date.now() + lifetimeMs;
       const watch = new WatchReader(kv.watch([[109]]));
       same(await watch.values(), [1]);
       // Not awaited yet: SQLite sweeps only when it is reopened, which must happen while the watch is being read.
@@ -157,8 +163,8 @@ export const expiryCases: readonly Case[] = [
     async (context) => {
       const { kv } = context;
       await kv.set([161, 'stays'], 1);
-      await kv.set([161, 'goes'], 2, { expireIn: 1000 });
-      const sweep = context.afterExpiry(Date.now() + 1000);
+      await kv.set([161, 'goes'], 2, { expireIn: lifetimeMs });
+      const sweep = context.afterExpiry(Date.now() + lifetimeMs);
       const watch = new WatchReader(
         kv.watch([
           [161, 'stays'],

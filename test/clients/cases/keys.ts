@@ -2,7 +2,7 @@
 import type { KvKey, KvKeyPart } from '@deno/kv';
 import type { Case, ClientKv } from '../case.ts';
 import { defineCase } from '../case.ts';
-import { keysOf, failsWith, same, stampOf, valueOf } from '../expectations.ts';
+import { keysOf, lifetimeMs, failsWith, same, stampOf, valueOf } from '../expectations.ts';
 
 const noVersionstampedKeys = 'has no commitVersionstamp()';
 const normalizesZero = 'encodes -0 as 0 itself';
@@ -124,10 +124,10 @@ export const keyCases: readonly Case[] = [
       const prefix = [21, new Uint8Array(2037).fill(7)];
       // The entry has to expire: its key is too long for a delete.
       const { versionstamp } = await kv.set([...prefix, kv.commitVersionstamp()], 1, {
-        expireIn: 1000,
+        expireIn: lifetimeMs,
       });
       same(await keysOf(kv, { prefix: [21] }), [[...prefix, versionstamp]]);
-      await afterExpiry(Date.now() + 1000);
+      await afterExpiry(Date.now() + lifetimeMs);
       same(await keysOf(kv, { prefix: [21] }), []);
     },
     { waits: true, without: { npm: noVersionstampedKeys } },

@@ -2,6 +2,10 @@
 import type { Case, SkippedCase } from '../case.ts';
 import { defineCase, skipCase } from '../case.ts';
 import { pause, failsWith, same, stampOf, valueOf } from '../expectations.ts';
+import { waitFor } from '../../support/wait-for.ts';
+
+/** How long a case watches for a delivery that must not come. It outlasts the first backoff of every client. */
+const redeliveryMs = 1200;
 
 export const queueCases: readonly (Case | SkippedCase)[] = [
   defineCase(
@@ -13,7 +17,8 @@ export const queueCases: readonly (Case | SkippedCase)[] = [
         delivered.push(value);
       });
       await kv.enqueue({ order: 1 });
-      await pause(3000);
+      await waitFor('the message', () => delivered[0]);
+      await pause(redeliveryMs);
       same(delivered, [{ order: 1 }]);
     },
     { waits: true, only: 'local' },
@@ -30,7 +35,7 @@ export const queueCases: readonly (Case | SkippedCase)[] = [
       const check = { key: [171], versionstamp: null };
       same((await kv.atomic().check(check).enqueue('never').commit()).ok, false);
       await kv.enqueue('fence');
-      await pause(1000);
+      await waitFor('the fence', () => delivered.includes('fence'));
       same(delivered, ['fence']);
     },
     { waits: true, only: 'local' },
@@ -46,7 +51,8 @@ export const queueCases: readonly (Case | SkippedCase)[] = [
       });
       const options = { backoffSchedule: [100, 200], keysIfUndelivered: [[175]] };
       await kv.enqueue({ order: 2 }, options);
-      await pause(3000);
+      await waitFor('the last attempt', async () => (await valueOf(kv, [175])) !== null);
+      await pause(redeliveryMs);
       same(deliveries, 3);
       same(await valueOf(kv, [175]), { order: 2 });
       await stampOf(kv, [175]);

@@ -237,14 +237,18 @@ export const readCases: readonly Case[] = [
   ),
   defineCase(147, 'a get does not scan the keys that follow', async ({ kv }) => {
     await fill(kv, 20_000);
+    // The fastest of many reads, because noise only adds time.
     const timeOf = async (key: KvKey): Promise<number> => {
-      const beginMs = performance.now();
-      for (let round = 0; round < 50; round += 1) await kv.get(key);
-      return performance.now() - beginMs;
+      let fastestMs = Infinity;
+      for (let round = 0; round < 50; round += 1) {
+        const beginMs = performance.now();
+        await kv.get(key);
+        fastestMs = Math.min(fastestMs, performance.now() - beginMs);
+      }
+      return fastestMs;
     };
-    await timeOf(['a', 1]);
     const [first, last] = [await timeOf(['a', 1]), await timeOf(['a', 20_000])];
-    assert.ok(first < 20 * last + 200, `${first} ms for the first key, ${last} ms for the last`);
+    assert.ok(first < 20 * last + 4, `${first} ms for the first key, ${last} ms for the last`);
   }),
   defineCase(148, 'an eventual read returns the entry', async ({ kv, client }) => {
     const { versionstamp } = await kv.set(['a'], 1);

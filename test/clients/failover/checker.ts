@@ -95,10 +95,7 @@ function findDoubledSums({ stored, counter }: EndState): readonly string[] {
 }
 
 /** Summarizes the longest latency of each kind of operation except watches, and counts each distinct error. */
-export function summarize(records: readonly OperationRecord[]): {
-  readonly longestMs: number;
-  readonly text: string;
-} {
+export function summarize(records: readonly OperationRecord[]): string {
   const kinds = [...new Set(records.map(({ kind }) => kind))].filter((kind) => !isWatch(kind));
   const waits = kinds.map((kind) => {
     const own = records.filter((record) => record.kind === kind);
@@ -110,11 +107,8 @@ export function summarize(records: readonly OperationRecord[]): {
     const what = `${kind}: ${error}`;
     errors.set(what, (errors.get(what) ?? 0) + 1);
   }
-  return {
-    longestMs: Math.max(...waits.map(({ ms }) => ms)),
-    text: [
-      `${records.length} operations; longest: ${waits.map(({ kind, ms }) => `${kind} ${ms} ms`).join(', ')}`,
-      ...[...errors].map(([what, count]) => `  ${count} times ${what}`),
-    ].join('\n'),
-  };
+  return [
+    `${records.length} operations; longest: ${waits.map(({ kind, ms }) => `${kind} ${ms} ms`).join(', ')}`,
+    ...[...errors].map(([what, count]) => `  ${count} times ${what}`),
+  ].join('\n');
 }

@@ -96,14 +96,22 @@ test('a power failure loses data that was neither synced nor written durably', a
 
 test('clocks are offset and run at another rate', async () => {
   const code = `
-    const [wall, now, began] = [Date.now(), performance.now(), process.hrtime.bigint()];
-    setTimeout(() => process.send({ wall, rate: (performance.now() - now) / (Number(process.hrtime.bigint() - began) / 1e6) }), 50);`;
+    const real = () => Number(process.hrtime.bigint()) / 1e6;
+    // Real time is read on both sides, so a stall between the reads only widens the range.
+    const read = () => ({ before: real(), now: performance.now(), after: real() });
+    const [wall, a] = [Date.now(), read()];
+    setTimeout(() => {
+      const b = read();
+      process.send({ wall, rateMin: (b.now - a.now) / (b.after - a.before), rateMax: (b.now - a.now) / (b.before - a.after) });
+    }, 50);`;
   const seen = (await run(under({ wallOffsetMs: 3_600_000, clockRate: 1.5 }), code)) as {
     readonly wall: number;
-    readonly rate: number;
+    readonly rateMin: number;
+    readonly rateMax: number;
   };
   expect(seen.wall - Date.now()).toBeGreaterThan(3_500_000);
-  expect(seen.rate).toBeCloseTo(1.5, 1);
+  expect(seen.rateMin).toBeLessThan(1.55);
+  expect(seen.rateMax).toBeGreaterThan(1.45);
 });
 
 test('connections are redirected to the configured ports', async () => {

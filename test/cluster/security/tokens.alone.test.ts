@@ -1,5 +1,4 @@
 /** Tests that token and database changes made through one node apply on all, even across a failover. */
-import { performance } from 'node:perf_hooks';
 import { expect, test } from 'vitest';
 import { AdminClient } from '../../../client/core/admin/admin-client.ts';
 import { CatalogClient } from '../../../client/core/admin/catalog-client.ts';
@@ -12,6 +11,7 @@ import { TestCluster, waitFor } from '../../support/cluster/cluster-process.ts';
 import type { TestNode } from '../../support/cluster/cluster-process.ts';
 import { encodeWatch } from '../../rpc/kvconnect/datapath-reference.ts';
 import { systemClock } from '../../support/rpc/peer-nodes.ts';
+import { Stopwatch } from '../../support/stopwatch.ts';
 
 const key = encodeKey(['k']);
 const value = { encoding: 'bytes', bytes: Buffer.from('v') } as const;
@@ -45,7 +45,8 @@ async function timeUntil(
   claims: CallerClaims,
   expected: string,
 ): Promise<number> {
-  const since = performance.now();
+  await using stopwatch = new Stopwatch();
+  const since = Date.now();
   await Promise.all(
     nodes.map(
       async (node) =>
@@ -54,7 +55,7 @@ async function timeUntil(
         ),
     ),
   );
-  return performance.now() - since;
+  return stopwatch.elapsed(since);
 }
 
 async function withCatalog<T>(
@@ -212,11 +213,12 @@ test('revoking a token or dropping a database ends its watches on all nodes with
     await start('a-token-of-the-shop', { token: 'a-token-of-the-shop' }),
   ];
   const requireEnds = async (watches: typeof ofDefault, code: string): Promise<void> => {
-    const since = performance.now();
+    await using stopwatch = new Stopwatch();
+    const since = Date.now();
     const ends = await Promise.all(
       watches.map(async ({ http, grpc }) => [await http.ended, await grpc.ended]),
     );
-    expect(performance.now() - since).toBeLessThan(1000);
+    expect(stopwatch.elapsed(since)).toBeLessThan(1000);
     expect(ends).toEqual(nodes.map(() => ['cleanly', code]));
     for (const { http } of watches) {
       const again = await http.request();

@@ -39,10 +39,6 @@ function setOf(length: number) {
   );
 }
 
-async function until(what: string, isSo: () => boolean) {
-  await waitFor(what, () => (isSo() ? true : undefined));
-}
-
 function onBug(error: unknown) {
   throw error;
 }
@@ -131,7 +127,7 @@ describe.each(['own', 'library'] as const)('the %s gRPC server', (grpcServer) =>
     await once(anonymous.open(`${health}/Watch`).end(empty), 'data');
     expect((await known.call(atomic, setOf(1), bearer('root'))).status).toBe(status.ok);
     await clock.advance(closeAfterMs + 1000);
-    await until('the close', () => anonymous.session.destroyed);
+    await waitFor('the close', () => anonymous.session.destroyed);
     expect((await known.call(`${health}/Check`, empty)).status).toBe(status.ok);
   });
 
@@ -140,7 +136,7 @@ describe.each(['own', 'library'] as const)('the %s gRPC server', (grpcServer) =>
     using client = new RawClient(server.port);
     let refused = 0;
     for (let n = 0; n < 100; n += 1) client.open(atomic).on('response', () => (refused += 1));
-    await until('the refusals', () => refused >= 100 - callsMax);
+    await waitFor('the refusals', () => refused >= 100 - callsMax);
     expect(refused).toBe(100 - callsMax);
   });
 
@@ -188,7 +184,7 @@ describe('our own gRPC server, before authentication,', () => {
     createElsewhere('fresh');
     await client.call(atomic, setOf(1), bearer('fresh'));
     expect((await readResponse(stream.end(request.subarray(100)))).status).toBe(status.ok);
-    await until('nothing to be held', () => server.load.calls === 0 && server.load.bytes === 0);
+    await waitFor('nothing to be held', () => server.load.calls === 0 && server.load.bytes === 0);
   });
 
   test('sends the leader one request at a time, however many wrong tokens arrive', async () => {
@@ -292,7 +288,7 @@ describe('the HTTP port', () => {
       http.port,
       http1('POST', '/v2/atomic_write', '', headerLines('fresh')),
     );
-    await until('the write', () => gateway.writes.length === 1);
+    await waitFor('the write', () => gateway.writes.length === 1);
     await clock.advance(2 * closeAfterMs);
     commit.open();
     await client.find(/\r\n\r\n/);
@@ -332,12 +328,12 @@ describe('the HTTP port', () => {
         .on('error', () => undefined)
         .write(Buffer.alloc(2000));
     }
-    await until('the requests', () => http.unauthenticatedLoad.requestBytes > 0);
+    await waitFor('the requests', () => http.unauthenticatedLoad.requestBytes > 0);
     await once(session.request({ ':path': '/livez' }), 'response');
     expect(http.unauthenticatedLoad.calls).toBe(callsMax);
     expect(http.unauthenticatedLoad.requestBytes).toBeLessThanOrEqual(requestBytesMax);
     session.destroy();
-    await until(
+    await waitFor(
       'nothing to be held',
       () => http.unauthenticatedLoad.calls === 0 && http.unauthenticatedLoad.requestBytes === 0,
     );
@@ -354,7 +350,7 @@ test.each(['own', 'library'] as const)(
         .resume(),
     );
     for (const socket of sockets) socket.write(Buffer.of(0x16, 3, 1, 0x10, 0));
-    await until('both to be accepted', () => http.connectionCount === 1);
+    await waitFor('both to be accepted', () => http.connectionCount === 1);
     await clock.advance(closeAfterMs + 1000);
     await waitFor(
       'the close',
@@ -388,10 +384,10 @@ test.each([undefined, identity])(
     const idle = await Promise.all(
       Array.from({ length: 10 }, async () => await TcpClient.open(server.port)),
     );
-    await until('eight to be closed', () => idle.filter(({ isClosed }) => isClosed).length === 8);
+    await waitFor('eight to be closed', () => idle.filter(({ isClosed }) => isClosed).length === 8);
     await authenticate();
     await authenticate();
-    await until('all to be closed', () => idle.every(({ isClosed }) => isClosed));
+    await waitFor('all to be closed', () => idle.every(({ isClosed }) => isClosed));
     expect(await authenticate()).toBe(false);
     expect(sessions.slice(0, 3).map(({ destroyed }) => destroyed)).toEqual([false, false, false]);
     for (const session of sessions) session.destroy();

@@ -12,46 +12,24 @@ import {
   nodeCommand,
   planCluster,
   planJoiningNode,
-  poll,
 } from '../../../tools/launcher/index.ts';
 import type { NodePlan } from '../../../tools/launcher/index.ts';
 import { TestClient } from './cluster-client.ts';
 import type { NodeStatus } from './cluster-client.ts';
 import { freePorts } from '../free-ports.ts';
+import { waitFor } from '../wait-for.ts';
 
 const root = join(import.meta.dirname, '../../..');
 /** The compiled `kvorum` command. */
 export const program = kvorumProgram;
 
 const logLinesKept = 60;
-const pollIntervalMs = 10;
 /** Frequent status calls would take CPU time from the nodes that they wait for. */
 const statusIntervalMs = 50;
 /** A start takes two seconds on an idle machine. */
 const startMsMax = 60_000;
 
-/**
- * Polls until `probe` returns a value, ignoring its errors. After `timeoutMs`, throws with `what` and the last error.
- */
-export async function waitFor<T>(
-  what: string,
-  probe: () => Promise<T | undefined> | T | undefined,
-  timeoutMs = 20_000,
-  intervalMs = pollIntervalMs,
-): Promise<T> {
-  let lastError: unknown = 'the probe never returned a value';
-  const attempt = async (): Promise<T | undefined> => {
-    try {
-      return await probe();
-    } catch (error) {
-      lastError = error;
-      return undefined;
-    }
-  };
-  const value = await poll(attempt, { timeoutMs, intervalMs });
-  if (value !== undefined) return value;
-  throw new Error(`timed out after ${timeoutMs} ms waiting for ${what} (${String(lastError)})`);
-}
+export { waitFor };
 
 export type Exit = { readonly code: number | null; readonly signal: string | null };
 

@@ -11,8 +11,6 @@ import { TestProcess, waitFor } from '../../../support/cluster/cluster-process.t
 import { freeBasePort, freePorts } from '../../../support/free-ports.ts';
 import { expectAccessible, serveConsole, useBrowser } from '../support/browser.ts';
 
-const pollOptions = { timeout: 30_000 };
-
 let directory = '';
 let up: TestProcess;
 
@@ -60,7 +58,7 @@ test('regions are drawn with their round trips and leases, and can be cut off', 
   const card = page.getByRole('region', { name: 'Replication' });
   const drawing = async () => await card.getByRole('img').getAttribute('aria-label');
 
-  await expect.poll(drawing, pollOptions).toMatch(/^Region us: n1: Leader.* Region eu: n3/);
+  await expect.poll(drawing).toMatch(/^Region us: n1: Leader.* Region eu: n3/);
   expect(await drawing()).toContain(
     'Region asia: n5: Follower, lag 0, read lease; n6: Replica, lag 0, read lease. ' +
       'us to eu: 90 ms. us to asia: 190 ms. eu to asia: 160 ms',
@@ -68,15 +66,15 @@ test('regions are drawn with their round trips and leases, and can be cut off', 
   await card.getByText('Survives the loss of any one region.').waitFor();
 
   await card.getByRole('button', { name: 'Cut off eu' }).click();
-  await expect.poll(drawing, pollOptions).toContain('us to eu: cut off. us to asia: 190 ms');
+  await expect.poll(drawing).toContain('us to eu: cut off. us to asia: 190 ms');
   await page.getByText('region eu was cut off from the others').waitFor();
   await expectAccessible(page);
 
   await page.setViewportSize({ width: 375, height: 700 });
   await card.getByRole('button', { name: 'Reconnect eu' }).click();
-  await expect.poll(drawing, pollOptions).toContain('us to eu: 90 ms');
+  await expect.poll(drawing).toContain('us to eu: 90 ms');
   await expect
-    .poll(async () => await page.evaluate('document.documentElement.scrollWidth'), pollOptions)
+    .poll(async () => await page.evaluate('document.documentElement.scrollWidth'))
     .toBe(375);
 });
 
@@ -104,11 +102,11 @@ test('three buttons show a failover under load', async () => {
 
   await health('Healthy');
   await press('Start load');
-  await expect.poll(async () => await writes.textContent(), pollOptions).toMatch(/^[1-9]/);
+  await expect.poll(async () => await writes.textContent()).toMatch(/^[1-9]/);
   const first = await leader();
   await press('Kill leader');
-  await expect.poll(drawing, pollOptions).toContain(`${first}: Killed`);
-  await expect.poll(leader, pollOptions).toBeDefined();
+  await expect.poll(drawing).toContain(`${first}: Killed`);
+  await expect.poll(leader).toBeDefined();
   await health('Degraded');
   await press('Stop load');
 
@@ -134,11 +132,11 @@ test('three buttons show a failover under load', async () => {
     ['Reconnect', 'Follower'],
   ] as const) {
     await press(button);
-    await expect.poll(drawing, pollOptions).toContain(`${first}: ${shown}`);
+    await expect.poll(drawing).toContain(`${first}: ${shown}`);
   }
 
   await page.setViewportSize({ width: 375, height: 700 });
   await expect
-    .poll(async () => await page.evaluate('document.documentElement.scrollWidth'), pollOptions)
+    .poll(async () => await page.evaluate('document.documentElement.scrollWidth'))
     .toBe(375);
 });

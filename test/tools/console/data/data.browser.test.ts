@@ -6,7 +6,6 @@ import { expectAccessible, serveConsole, useBrowser } from '../support/browser.t
 import { callError, range, Store, v8 } from './data-console.ts';
 
 const browser = useBrowser();
-const pollOptions = { timeout: 30_000 };
 
 async function open(path: string, seed: (store: Store) => Promise<void>) {
   const backend = await openMemoryBackend();
@@ -33,7 +32,7 @@ test('walks keys by keyboard, shows them as text, and shares the address', async
   });
   await page.getByRole('link', { name: '"mixed"' }).press('ArrowRight');
   await expect
-    .poll(async () => await keysOf(page), pollOptions)
+    .poll(async () => await keysOf(page))
     .toEqual(['""', '"1"', `"${markup}"`, String.raw`"a\u202eb"`, '1n', '-0', '1', 'true']);
   for (const key of ['ArrowDown', 'ArrowDown', 'Enter']) await page.keyboard.press(key);
   const value = page.getByRole('region', { name: 'Value' });
@@ -55,9 +54,9 @@ test('walks keys by keyboard, shows them as text, and shares the address', async
   await page.getByRole('textbox').fill('["users", 60]');
   await page.keyboard.press('Enter');
   await page.getByRole('heading', { name: '["users", 60]' }).waitFor();
-  await expect.poll(async () => (await keysOf(page))[0], pollOptions).toBe('60');
+  await expect.poll(async () => (await keysOf(page))[0]).toBe('60');
   await button('Previous').click();
-  await expect.poll(async () => (await keysOf(page))[0], pollOptions).toBe('10');
+  await expect.poll(async () => (await keysOf(page))[0]).toBe('10');
   expect(new URL(page.url()).search).toBe('?key=users/%2360&before=%2360');
 });
 
@@ -126,7 +125,7 @@ test('exports a prefix, deletes it after seeing the count, and imports it again'
   await button('Import').click();
   await dialog.getByText('Imported 30 entries').waitFor();
   await expectAccessible(page);
-  await expect.poll(async () => await keysOf(page), pollOptions).toEqual(['0', '1', '2']);
+  await expect.poll(async () => await keysOf(page)).toEqual(['0', '1', '2']);
   expect(await store.get(['logs', 2, 29])).toEqual(v8(1));
 });
 
