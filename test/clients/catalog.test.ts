@@ -21,10 +21,9 @@ let cluster: TestCluster | undefined;
 let local: Outcomes;
 let kvorum: Outcomes;
 beforeAll(async () => {
-  // Sequential: the expiry cases depend on timing, and the load of the other target would disturb them.
-  local = await runCatalog({ path: ':memory:' });
   cluster = await startKvCluster(slowElections);
-  kvorum = await runCatalog(await targetOf(cluster));
+  const target = await targetOf(cluster);
+  [local, kvorum] = await Promise.all([runCatalog({ path: ':memory:' }), runCatalog(target)]);
 }, catalogMsMax);
 afterAll(async () => {
   await cluster?.close();

@@ -8,6 +8,7 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import type { Client } from './case.ts';
 import type { CaseResult, Step } from './case-runner.ts';
+import { share } from '../support/share.ts';
 
 export const root = findRoot(import.meta.dirname);
 
@@ -162,6 +163,7 @@ function environment(given: Readonly<Record<string, string>>): Readonly<Record<s
     DENO_DIR: join(root, '.tmp', 'deno'),
     DENO_NO_UPDATE_CHECK: '1',
     NO_COLOR: '1',
+    ...(share !== undefined && { TEST_SHARE: share }),
     ...given,
   };
 }

@@ -71,7 +71,7 @@ const faults: Record<string, (path: string) => void> = {
   'flipped late': (path) => flipBits(path, at(path, 0.95)),
 };
 
-describe.each([
+describe.concurrent.each([
   { name: 'a compacted log', compactAfterEntries: 100, isRebuilt: false },
   { name: 'a log that begins at the first entry', compactAfterEntries: 100_000, isRebuilt: true },
 ])('a single node with $name', ({ compactAfterEntries, isRebuilt }) => {

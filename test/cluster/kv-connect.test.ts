@@ -1,6 +1,7 @@
 /** Tests KV Connect over real sockets on every node of a cluster, with and without a leader. */
 import { connect } from 'node:http2';
-import { afterAll, beforeAll, describe, expect, onTestFailed, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { TestContext } from 'vitest';
 import { encodeKey } from '../../storage/index.ts';
 import {
   decodeReadOutput,
@@ -156,7 +157,7 @@ describe('on a healthy cluster', () => {
   });
 });
 
-async function startCluster(): Promise<{
+async function startCluster({ onTestFailed }: TestContext): Promise<{
   readonly cluster: TestCluster;
   readonly headers: Headers;
 }> {
@@ -167,8 +168,8 @@ async function startCluster(): Promise<{
   return { cluster, headers: await dataHeadersOf(cluster.nodes[0]?.httpUrl ?? '', token) };
 }
 
-test('without a quorum a node serves metadata, and holds a write and then refuses it', async () => {
-  const { cluster, headers } = await startCluster();
+test.concurrent('without a quorum a node serves metadata, and holds a write and then refuses it', async (context) => {
+  const { cluster, headers } = await startCluster(context);
   await using _ = cluster;
   const leader = await cluster.waitForLeader();
   const left = cluster.nodes.find((node) => node !== leader);
@@ -192,7 +193,7 @@ test('without a quorum a node serves metadata, and holds a write and then refuse
   expect(stopwatch.elapsed(began)).toBeLessThan(heldMs.max);
 });
 
-test('a stopping node responds to every request that is waiting for the leader', async () => {
+test.concurrent('a stopping node responds to every request that is waiting for the leader', async () => {
   await using cluster = await startKvCluster(slowElections);
   const node = await cluster.waitForFollower();
   const headers = await dataHeadersOf(node.httpUrl, token);
@@ -228,8 +229,8 @@ test('a stopping node responds to every request that is waiting for the leader',
   }
 });
 
-test('a deposed leader that cannot reach its peers serves no stale read', async () => {
-  const { cluster, headers } = await startCluster();
+test.concurrent('a deposed leader that cannot reach its peers serves no stale read', async (context) => {
+  const { cluster, headers } = await startCluster(context);
   await using _ = cluster;
   const old = await cluster.waitForLeader();
   const others = cluster.nodes.filter((node) => node !== old);

@@ -6,17 +6,17 @@ import { TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
 import type { TestNode } from '../support/cluster/cluster-process.ts';
 import { writeMany } from '../support/cluster/many-writes.ts';
 import { waitForVoters, Writers } from '../support/cluster/membership.ts';
+import { scaled } from '../support/share.ts';
 
-async function startCluster(count: number): Promise<TestCluster> {
-  const cluster = await TestCluster.start(count);
+async function startCluster(
+  count: number,
+  nodeOptions: readonly string[] = [],
+): Promise<TestCluster> {
+  const cluster = await TestCluster.start(count, { nodeOptions });
   onTestFailed(() => {
     process.stderr.write(`${cluster.logs()}\n`);
   });
   return cluster;
-}
-
-function valueOf(number: number): string {
-  return `v${number}`.padEnd(300, '.');
 }
 
 test('a cluster grows from one node to five under load, and a dead one is replaced', async () => {
@@ -81,12 +81,14 @@ test('a rolling restart of all nodes causes no client error', async () => {
 });
 
 test('a follower behind the compacted log, and one that lost its state, each get a snapshot', async () => {
-  await using cluster = await startCluster(3);
+  const writes = scaled(130_000);
+  const valueOf = (number: number): string => `v${number}`.padEnd(39_000_000 / writes, '.');
+  await using cluster = await startCluster(3, ['--compact-after', String(scaled(100_000))]);
   const follower = await cluster.waitForFollower();
   await follower.kill();
   const leader = await cluster.waitForLeader();
   // More entries than the log retains, and more bytes than the leader caches.
-  await writeMany(leader, 130_000, valueOf);
+  await writeMany(leader, writes, valueOf);
   follower.start();
   await cluster.waitForCatchUp(follower);
   await untilInstalled(follower);
@@ -99,7 +101,7 @@ test('a follower behind the compacted log, and one that lost its state, each get
   other.start();
   await cluster.waitForCatchUp(other);
   await untilInstalled(other);
-  expect(await other.client.getText('k129999')).toBe(valueOf(129_999));
+  expect(await other.client.getText(`k${writes - 1}`)).toBe(valueOf(writes - 1));
 });
 
 /** The log line may come a moment after the state is installed. */

@@ -69,7 +69,7 @@ class Operator {
   }
 
   async until(what: string, holds: (statuses: readonly NodeStatus[]) => boolean): Promise<void> {
-    await waitFor(what, async () => holds(await this.statuses()) || undefined, stepMs);
+    await waitFor(what, async () => holds(await this.statuses()), stepMs, 100);
   }
 
   async lastIndex(): Promise<number> {
@@ -126,7 +126,7 @@ class Operator {
   async expectSameState(clusterVersion: number): Promise<void> {
     const index = await this.lastIndex();
     const compare = async () => judgeHashes(await this.statuses(), index, this.#nodes.length);
-    expect(await waitFor('a comparison of hashes', compare, stepMs)).toMatchObject({
+    expect(await waitFor('a comparison of hashes', compare, stepMs, 100)).toMatchObject({
       passed: true,
     });
     const versions = (await this.statuses()).map((status) => status.clusterVersion ?? 1);
@@ -156,7 +156,7 @@ function startLoad(kvs: readonly Kv[]) {
       } catch (error) {
         failures.push(error);
       }
-      await pause(2);
+      await pause(10);
     }
   });
   const stop = async () => {

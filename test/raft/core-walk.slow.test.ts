@@ -5,8 +5,9 @@
 import { expect, it } from 'vitest';
 import { RaftCore } from '../../raft/core/core.ts';
 import { walk, walkSteps } from '../support/raft/walk.ts';
+import { scaled } from '../support/share.ts';
 
-const seeds = Array.from({ length: 50 }, (_, position) => position + 1);
+const seeds = Array.from({ length: scaled(64) }, (_, position) => position + 1);
 
 const walked = new Map<number, ReturnType<typeof walk>>();
 

@@ -18,6 +18,7 @@ import {
 import { runScript } from '../support/raft/script.ts';
 import { ScriptWorld } from '../support/raft/script-world.ts';
 import { walk, walkSteps } from '../support/raft/walk.ts';
+import { scaled, shareOf } from '../support/share.ts';
 
 /** Inside the tree, so that a mutant's imports resolve as usual. */
 const temporary = join(import.meta.dirname, '../../.tmp');
@@ -29,8 +30,9 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 function chosen<Mutant>(mutants: readonly Mutant[]): readonly Mutant[] {
+  const sample = mutants.filter((_, at) => at % 5 === 0);
   // oxlint-disable-next-line node/no-process-env -- set by test/mutants/main.ts
-  return process.env['ALL_MUTANTS'] === '1' ? mutants : mutants.filter((_, at) => at % 5 === 0);
+  return process.env['ALL_MUTANTS'] === '1' ? mutants : shareOf(sample, scaled(sample.length));
 }
 
 /** Returns the error of the first failing seed up to `seedsMax`. */

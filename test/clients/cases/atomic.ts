@@ -13,6 +13,7 @@ import {
   stampOf,
   valueOf,
 } from '../expectations.ts';
+import { scaled } from '../../support/share.ts';
 
 const wrongStamp = `${'0'.repeat(19)}1`;
 
@@ -184,7 +185,7 @@ export const atomicCases: readonly Case[] = [
       return reads;
     })();
     try {
-      for (let round = 0; round < 1000; round += 1) {
+      for (let round = 0; round < scaled(1000); round += 1) {
         await kv.atomic().set(['a'], round).set(['b'], round).commit();
       }
     } finally {
@@ -192,22 +193,22 @@ export const atomicCases: readonly Case[] = [
     }
     assert.ok((await reading) > 0);
   }),
-  defineCase(74, '50 concurrent callers of 200 sums each lose no update', async (context) => {
+  defineCase(74, '50 concurrent callers of sum lose no update', async (context) => {
     const all = await connections(context.open);
     await concurrently(50, async (index) => {
       const kv = all[index % all.length] ?? context.kv;
-      for (let round = 0; round < 200; round += 1) {
+      for (let round = 0; round < scaled(200); round += 1) {
         committed(await kv.atomic().sum(['total'], 1n).commit());
       }
     });
-    await holdsU64(context, ['total'], 10_000n);
+    await holdsU64(context, ['total'], BigInt(50 * scaled(200)));
   }),
   defineCase(75, '50 concurrent check-and-set callers lose no update', async ({ kv, open }) => {
     const all = await connections(open);
     await kv.set(['total'], 0);
     await concurrently(50, async (index) => {
       const own = all[index % all.length] ?? kv;
-      for (let added = 0; added < 5;) {
+      for (let added = 0; added < scaled(5);) {
         const entry = await own.get<number>(['total']);
         const { ok } = await own
           .atomic()
@@ -217,6 +218,6 @@ export const atomicCases: readonly Case[] = [
         if (ok) added += 1;
       }
     });
-    same(await valueOf(kv, ['total']), 250);
+    same(await valueOf(kv, ['total']), 50 * scaled(5));
   }),
 ];

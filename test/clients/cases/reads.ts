@@ -12,6 +12,7 @@ import {
   valueOf,
   valuesOf,
 } from '../expectations.ts';
+import { scaled } from '../../support/share.ts';
 
 const ownCursors = 'has its own cursor format';
 const checksNoRanges = 'does not validate selectors';
@@ -71,7 +72,7 @@ export const readCases: readonly Case[] = [
         }
       })();
       try {
-        for (let moved = 1; moved <= 1000; moved += 1) {
+        for (let moved = 1; moved <= scaled(1000); moved += 1) {
           await kv
             .atomic()
             .set(['a'], 1000 - moved)

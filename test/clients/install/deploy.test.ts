@@ -1,12 +1,11 @@
 /**
  * Follows docs/operations/deploy.md: its `sh hosts` blocks run unchanged, from the packed tarball, on machines built
- * from namespaces. Only ssh, scp and systemctl are stubs (machines.ts), and npm installs from its cache. Needs haproxy,
- * tcpdump and curl. The tests depend on each other and run in order.
+ * from namespaces. Only ssh, scp and systemctl are stubs (machines.ts), and npm, which copies one real installation
+ * to each machine. Needs haproxy, tcpdump and curl. The tests depend on each other and run in order.
  */
 // Runs early: it takes minutes, and other files run alongside.
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { waitFor } from '../../support/cluster/cluster-process.ts';
@@ -41,10 +40,6 @@ let machines: Machines;
 
 beforeAll(async () => {
   machines = new Machines(hosts, {
-    npm_config_cache: await npm(root, 'config', 'get', 'cache'),
-    npm_config_registry: await npm(root, 'config', 'get', 'registry'),
-    npm_config_offline: 'true',
-    npm_config_prefix: '/usr/local',
     DENO_NO_UPDATE_CHECK: '1',
     NO_COLOR: '1',
   });
@@ -52,10 +47,14 @@ beforeAll(async () => {
   symlinkSync(denoPath, join(machines.bin, 'deno'));
   writeFileSync(join(machines.home, 'app.ts'), app);
   const tarball = await packBuild(machines.home);
-  // Fills npm's cache.
-  const prefix = mkdtempSync(join(tmpdir(), 'kvorum-prefix-'));
-  await npm(prefix, 'install', '--global', '--prefix', prefix, tarball);
-  rmSync(prefix, { recursive: true });
+  const prefix = join(machines.home, 'installed');
+  await npm(machines.home, 'install', '--global', '--prefix', prefix, tarball);
+  const stub = `#!/bin/sh -e
+[ "$# $1 $2" = '3 install -g' ]
+cmp "$3" '${tarball}'
+cp -a '${prefix}/bin' '${prefix}/lib' /usr/local
+`;
+  writeFileSync(join(machines.bin, 'npm'), stub, { mode: 0o755 });
 }, stepMs);
 afterAll(async () => {
   await machines.run('kill $(cat haproxy.pid)');
@@ -98,7 +97,7 @@ async function waitForHealth(health: string): Promise<void> {
 async function waitUntil(what: string, script: string): Promise<void> {
   const check = async (): Promise<true | undefined> =>
     (await machines.run(script)).code === 0 || undefined;
-  await waitFor(what, check, 120_000);
+  await waitFor(what, check, 120_000, 200);
 }
 
 /** Captures the traffic of `port` on the bridge during `action`, and reports whether it shows the key and value. */

@@ -11,6 +11,7 @@ import { frame } from '../../net/http2/support.ts';
 import { BadHttpTarget } from '../../support/cluster/bad-http-target.ts';
 import { waitFor } from '../../support/cluster/cluster-process.ts';
 import { anyConversation } from '../../support/net/http-noise.ts';
+import { scaled } from '../../support/share.ts';
 
 const seed = 20_261_126;
 const mebibyte = 1024 * 1024;
@@ -190,7 +191,7 @@ test(`${floodSize} watches whose clients read nothing stay within the memory bou
 test(`random traffic (seed ${seed}) gets a response or a closed connection, and never a 5xx`, async () => {
   const counts = { conversations: 0, responded: 0, closed: 0 };
   await target.whileServing(async () => {
-    for (let round = 0; round < 200; round++) {
+    for (let round = 0; round < scaled(200); round++) {
       const clients = await Promise.all(
         Array.from({ length: 50 }, async (_, at) => {
           const conversation = anyConversation(seed + 50 * round + at, target.headers);
@@ -209,8 +210,8 @@ test(`random traffic (seed ${seed}) gets a response or a closed connection, and 
       for (const client of clients) client.socket.destroy();
     }
   });
-  expect(counts.conversations).toBe(10_000);
-  expect(counts.responded).toBeGreaterThan(3000);
+  expect(counts.conversations).toBe(scaled(10_000));
+  expect(counts.responded).toBeGreaterThan(scaled(3000));
 });
 
 /** Sends no token: the garbage of authenticated clients varies between 170 and 600 MiB with V8's collections. */

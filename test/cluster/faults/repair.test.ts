@@ -1,7 +1,8 @@
 /** A node must never serve damaged state, and must repair it from its peers where possible. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFailed, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import type { TestContext } from 'vitest';
 import { openKv } from '../../../client/index.ts';
 import { stringKey, textOf } from '../../support/cluster/cluster-client.ts';
 import { TestCluster, TestProcess, waitFor } from '../../support/cluster/cluster-process.ts';
@@ -11,12 +12,16 @@ import { contentsIn, filesIn, flipBits } from '../../support/storage/file-damage
 const KEY = 'needle';
 const VALUE = 'balance=1000'.padEnd(1000, '.');
 const waitMs = 90_000;
+vi.setConfig({ testTimeout: 400_000 });
 
 /**
  * Starts a cluster with KEY in a LevelDB table on every node. Unless `isLogWhole`, the log is compacted past that
  * write.
  */
-async function startCluster({ size = 3, isLogWhole = false } = {}): Promise<TestCluster> {
+async function startCluster(
+  { onTestFailed }: TestContext,
+  { size = 3, isLogWhole = false } = {},
+): Promise<TestCluster> {
   const nodeOptions = isLogWhole ? [] : ['--compact-after', '100'];
   const cluster = await TestCluster.start(size, {
     nodeOptions: [...nodeOptions, '--election-timeout', '1500ms'],
@@ -123,8 +128,9 @@ async function expectRebuilt(node: TestNode): Promise<void> {
   expect(readdirSync(join(node.dataDirectory, 'damaged'))).toHaveLength(1);
 }
 
-test('small damage on every node is repaired in place', async () => {
-  await using cluster = await startCluster();
+// These mostly wait for timers, so they run side by side.
+test.concurrent('small damage on every node is repaired in place', async (context) => {
+  await using cluster = await startCluster(context);
   for (const node of cluster.nodes) damageLarge(node, `large ${node.name}`);
   const follower = await cluster.waitForFollower();
   await stop(follower);
@@ -139,10 +145,10 @@ test('small damage on every node is repaired in place', async () => {
     expect(await firstValueAt(node)).toBe(VALUE);
     expect(existsSync(join(node.dataDirectory, 'damaged'))).toBe(false);
   }
-}, 400_000);
+});
 
-test('a node rebuilds its state after damage that it finds in a read, at startup, or while it sends a snapshot', async () => {
-  await using cluster = await startCluster();
+test.concurrent('a node rebuilds its state after damage that it finds in a read, at startup, or while it sends a snapshot', async (context) => {
+  await using cluster = await startCluster(context);
   const endpoints = cluster.nodes.map(({ endpoint }) => endpoint);
 
   // First the leader, under writes. The client whose read hits the damage gets the value from another node.
@@ -186,10 +192,10 @@ test('a node rebuilds its state after damage that it finds in a read, at startup
   await logged(second, 'the state is damaged');
   await expectRebuilt(third);
   await expectRebuilt(second);
-}, 400_000);
+});
 
-test('a node that rebuilds from its log serves no unauthenticated read, even without peers', async () => {
-  await using cluster = await startCluster({ isLogWhole: true });
+test.concurrent('a node that rebuilds from its log serves no unauthenticated read, even without peers', async (context) => {
+  await using cluster = await startCluster(context, { isLogWhole: true });
   const node = await cluster.waitForFollower();
   const creating = new TestProcess([
     'token',
@@ -225,10 +231,10 @@ test('a node that rebuilds from its log serves no unauthenticated read, even wit
     expect(damagedStatesOf(node)).toHaveLength(1);
     await stop(node);
   }
-}, 400_000);
+});
 
-test('if all members are damaged, they keep their states in place, and a salvage exports what is intact', async () => {
-  await using cluster = await startCluster({ size: 2 });
+test.concurrent('if all members are damaged, they keep their states in place, and a salvage exports what is intact', async (context) => {
+  await using cluster = await startCluster(context, { size: 2 });
   await Promise.all(cluster.nodes.map(stop));
   for (const node of cluster.nodes) damage(node);
   const before = cluster.nodes.map((node) => contentsIn(join(node.dataDirectory, 'state')));
@@ -260,10 +266,10 @@ test('if all members are damaged, they keep their states in place, and a salvage
   await run(target.node('n1'), 'import', file);
   await using imported = await openKv({ endpoints: [target.node('n1').endpoint] });
   expect((await imported.getBlob(['blobs', 'kept'])).value).toHaveLength(900_000);
-}, 400_000);
+});
 
-test('a single node with the only copy exits with 9, and leaves it in place', async () => {
-  await using cluster = await startCluster({ size: 1 });
+test.concurrent('a single node with the only copy exits with 9, and leaves it in place', async (context) => {
+  await using cluster = await startCluster(context, { size: 1 });
   const node = cluster.node('n1');
   damage(node);
   expect((await node.client.get([stringKey(KEY)])).kind).toBe('failed');
@@ -272,4 +278,4 @@ test('a single node with the only copy exits with 9, and leaves it in place', as
   expect((await node.start().exited).code).toBe(9);
   expect(node.process.output).toContain('this is the only copy');
   expect(contentsIn(join(node.dataDirectory, 'state'))).toEqual(before);
-}, 400_000);
+});

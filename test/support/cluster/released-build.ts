@@ -1,6 +1,7 @@
 /** The releases, built from git history with their own packages, for tests of upgrades and of old clients. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type * as Client from '../../../client/index.ts';
 import type * as Rpc from '../../../client/core/index.ts';
@@ -10,6 +11,7 @@ const commits = {
   '0.2.0': '2da3e29e525ad0b8103a3ec3fa243e99cbc490e3',
 };
 const root = join(import.meta.dirname, '../../..');
+const cache = join(homedir(), '.cache', 'kvorum-tests');
 
 /** The types are today's, which stay compatible with the release. */
 export type ReleasedBuild = {
@@ -18,10 +20,11 @@ export type ReleasedBuild = {
   readonly rpc: typeof Rpc;
 };
 
-/** The first call builds it; the result is kept in `node_modules/.cache`. */
+/** The first call builds it; the result is kept in `~/.cache/kvorum-tests`, where it survives `npm ci`. */
 export async function loadReleasedBuild(version: keyof typeof commits): Promise<ReleasedBuild> {
   const commit = commits[version];
-  const folder = join(root, 'node_modules', '.cache', `kvorum-${commit}`);
+  // Vitest does not transform what is under `node_modules`.
+  const folder = join(cache, 'node_modules', commit);
   if (!existsSync(folder)) build(commit, folder);
   return {
     program: join(folder, 'dist/cmd/kvorum.js'),
@@ -36,8 +39,8 @@ function build(commit: string, folder: string): void {
       `this test builds commit ${commit}, which git cannot find; run it in a full clone, or run git fetch --unshallow`,
     );
   }
-  mkdirSync(join(root, '.tmp'), { recursive: true });
-  const staging = mkdtempSync(join(root, '.tmp', 'release-'));
+  mkdirSync(cache, { recursive: true });
+  const staging = mkdtempSync(join(cache, 'release-'));
   try {
     buildCommit(commit, staging);
     // An interrupted build must not look like a finished one.
@@ -62,8 +65,20 @@ function buildCommit(commit: string, folder: string): void {
     '--include=dev',
     '--prefer-offline',
     '--ignore-scripts',
+    '--no-audit',
   ]);
-  run(folder, 'npm', ['run', '--silent', 'build']);
+  // The steps of its build that the tests need. Its types were checked when it was released.
+  run(folder, 'npx', [
+    '--no',
+    '--',
+    'tsc',
+    '-p',
+    'tsconfig.build.json',
+    '--noCheck',
+    '--declaration',
+    'false',
+  ]);
+  run(folder, process.execPath, ['scripts/copy-protos.mjs']);
 }
 
 function run(cwd: string, command: string, args: readonly string[]): string {

@@ -21,6 +21,7 @@ import { Scheduler } from '../../../verify/sim/world/scheduler.ts';
 import { Trace } from '../../../verify/sim/world/trace.ts';
 import { decodeCommand, encodeKey } from '../../../storage/index.ts';
 import { bytesValue, setOf } from '../../support/storage/kv-fixture.ts';
+import { scaled } from '../../support/share.ts';
 
 /** What happened to one set, whose key is its number. */
 type SetOutcome = {
@@ -140,13 +141,13 @@ function findFault(
 
 test('each set gets one correct response and is applied at most once', async () => {
   const reported: string[] = [];
-  for (let seed = 1; seed <= 25; seed += 1) {
+  for (let seed = 1; seed <= scaled(25); seed += 1) {
     const bursts = new Bursts(seed);
     expect({ seed, wrong: await bursts.run() }).toEqual({ seed, wrong: [] });
     reported.push(...bursts.sets.map((outcome) => outcome.reported ?? 'nothing'));
   }
   expect(reported.filter((text) => /^\w{16}(?!0000)\w{4}$/.test(text)).length).toBeGreaterThan(
-    1000,
+    scaled(1000),
   );
   expect(reported).toEqual(expect.arrayContaining(['unknown', 'not-applied']));
 });
