@@ -13,20 +13,23 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { noChoice, secondsDefault } from '../../verify/sim/index.ts';
 import { simMutants } from '../support/sim/mutants.ts';
-import { loadSimMutant } from '../support/sim/apply-mutant.ts';
+import { loadSimMutant, seedsOf } from '../support/sim/apply-mutant.ts';
 import type { SimMutant } from '../support/sim/apply-mutant.ts';
 import { execArgv } from '../../scripts/sim-flags.ts';
+import { shareOf } from '../support/share.ts';
 
 const root = join(import.meta.dirname, '../..');
 
-const usage = `usage: npm run mutants -- sim [--only TEXT]... [--first SEED] [--seeds N] [--workers N]
+const usage = `usage: npm run mutants -- sim [--only TEXT]... [--first SEED] [--seeds N] [--workers N] [--share]
 Runs the mutants whose name contains a TEXT (default: all), each with up to N seeds (default: its budget)
-from SEED on (default: 1), on N processes (default: 2).`;
+from SEED on (default: its known seed, then 1), on N processes (default: 2).
+--share runs a few that have a known seed, chosen by the number in TEST_SHARE.`;
 
 const { values } = parseArgs({
   options: {
     only: { type: 'string', multiple: true, default: [''] },
-    first: { type: 'string', default: '1' },
+    first: { type: 'string' },
+    share: { type: 'boolean', default: false },
     seeds: { type: 'string' },
     workers: { type: 'string', default: '2' },
     help: { type: 'boolean', default: false },
@@ -41,8 +44,13 @@ function print(line: string): void {
 }
 
 async function main(): Promise<number> {
-  const counts = [values.first, values.seeds ?? 1, values.workers].map(Number);
-  const chosen = simMutants.filter(({ rule }) => values.only.some((part) => rule.includes(part)));
+  const counts = [values.first ?? 1, values.seeds ?? 1, values.workers].map(Number);
+  const named = simMutants.filter(({ rule }) => values.only.some((part) => rule.includes(part)));
+  // A small budget bounds the search if the known seed is outdated.
+  const quick = named.filter(
+    ({ knownSeed, seedsMax }) => knownSeed !== undefined && seedsMax <= 100,
+  );
+  const chosen = values.share ? shareOf(quick, 6) : named;
   if (
     values.help ||
     chosen.length === 0 ||
@@ -100,11 +108,14 @@ async function runAll(mutants: readonly SimMutant[]): Promise<number> {
 
 /** The worker: prints the last three cells of the mutant's row, and returns 0 only if the mutant was caught. */
 async function search(mutant: SimMutant): Promise<number> {
-  const first = Number(values.first);
-  const last = first + Number(values.seeds ?? mutant.seedsMax) - 1;
+  const length = Number(values.seeds ?? mutant.seedsMax);
+  const seeds =
+    values.first === undefined
+      ? seedsOf({ ...mutant, seedsMax: length })
+      : Array.from({ length }, (_, at) => Number(values.first) + at);
   try {
     const simulate = await loadSimMutant(mutant, { root, folder: values.folder });
-    for (let seed = first; seed <= last; seed += 1) {
+    for (const seed of seeds) {
       const choice = { seed, seconds: secondsDefault, faults: noChoice, regions: mutant.regions };
       const { finding } = await simulate(choice);
       if (finding !== undefined) {
@@ -114,7 +125,7 @@ async function search(mutant: SimMutant): Promise<number> {
       // A run never yields to the event loop.
       await nextTurn();
     }
-    print(`SURVIVED | ${first} to ${last} |`);
+    print(`SURVIVED | ${seeds.length} seeds |`);
   } catch (error) {
     print(`BROKEN | | ${String(error).split('\n')[0]}`);
   }

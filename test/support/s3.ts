@@ -1,18 +1,20 @@
 /** A real S3 server on loopback: `rclone serve s3` over a temporary directory. `await using` ends it. */
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts } from './free-ports.ts';
+import { isMissing } from '../interop/tools.ts';
 
 const [accessKey, secretKey] = ['test-access-key', 'test-secret-key'];
 
 /** Use it with `skipIf`, which reports the tests as skipped. */
-export const lacksS3 = !String(spawnSync('rclone', ['serve', 's3', '--help']).stdout).includes(
-  '--auth-key',
-);
+export const lacksS3 = isMissing('rclone', 'sh', [
+  '-c',
+  'rclone serve s3 --help | grep -e --auth-key',
+]);
 
 export class S3Server implements AsyncDisposable {
   /** A bucket that exists. */

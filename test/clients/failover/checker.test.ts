@@ -85,7 +85,7 @@ test('the summary has the longest latency of each kind except watches, and the e
   const slow = { ...write('set', 1), endMs: 900 };
   const failed = write('set', 3, 'fetch failed');
   const all = [slow, write('set', 2), failed, failed, read('watch', 0, 1, 1)];
-  const { longestMs, text } = summarize(all);
-  expect(longestMs).toBe(800);
+  const text = summarize(all);
+  expect(text).toContain(' 800 ms');
   expect(text).toBe('5 operations; longest: set 800 ms\n  2 times set: fetch failed');
 });

@@ -29,11 +29,12 @@ import {
   records,
   streamOf,
 } from './samples.ts';
+import { isMissing } from '../../interop/tools.ts';
 
 const golden = (name: string) => join(import.meta.dirname, 'golden', name);
 const [recipient = '', identity = ''] =
   readFileSync(golden('sample.key'), 'utf8').match(/age1\w+|AGE-SECRET-KEY-\w+/g) ?? [];
-const lacksAge = spawnSync('age', ['--version']).status !== 0;
+const lacksAge = isMissing('age', 'age', ['--version']);
 
 const full = { header: fullHeader(), items: records };
 const log = { header: logHeader(), items: entriesOf() };

@@ -19,7 +19,14 @@ export type SimMutant = {
   readonly regions?: true;
   /** The seeds from 1 to this must catch the mutant. At most 4000. */
   readonly seedsMax: number;
+  /** A seed that catches it, until the simulator's draws change. `npm run mutants -- sim` prints the current one. */
+  readonly knownSeed?: number;
 };
+
+/** The known seed comes first. If it is outdated, the search costs more time but still succeeds. */
+export function seedsOf({ knownSeed = 1, seedsMax }: SimMutant): readonly number[] {
+  return [...new Set([knownSeed, ...Array.from({ length: seedsMax }, (_, at) => at + 1)])];
+}
 
 export type Simulate = (choice: RunChoice) => Promise<RunResult>;
 

@@ -44,6 +44,7 @@ export const grayMutants: readonly SimMutant[] = [
     replace: ``,
     regions: true,
     seedsMax: 4000,
+    knownSeed: 2312,
   },
   {
     rule: 'E-19: the election timer ignores slow syncs and failed attempts',
@@ -99,6 +100,7 @@ export const grayMutants: readonly SimMutant[] = [
     find: `toleratedWithout(impaired, core)`,
     replace: `toleratedWithout([], core)`,
     seedsMax: 40,
+    knownSeed: 7,
   },
   {
     rule: 'M-13: a node with an empty disk does not replace its old member',

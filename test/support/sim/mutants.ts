@@ -15,6 +15,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `outbox.sendWhenDurable(persistence.barrier(), {`,
     replace: `outbox.sendWhenDurable(undefined, {`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'P-2: a request for votes leaves before it is durable',
@@ -22,6 +23,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `outbox.sendWhenDurable(this.#selfVoteSeq, {`,
     replace: `outbox.sendWhenDurable(undefined, {`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'P-3: an acknowledgement leaves before the entry is durable',
@@ -29,6 +31,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `persistence.barrierOf(this.#matchIndex)`,
     replace: `undefined`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'W-1: a batch counts as durable when it is written',
@@ -36,6 +39,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `await file.writeDurable(bytes, position);`,
     replace: `await file.write(bytes, position);`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'W-11: recovery does not rewrite the log',
@@ -43,6 +47,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `const file = await publish(disk, temporary, { directory, name });`,
     replace: `await disk.rename(temporary.path, directory + '/' + name); const file = await disk.open(directory + '/' + name, { create: false });`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'K-1: an entry of an earlier term is committed by counting',
@@ -71,6 +76,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `now < this.#promiseUntil,`,
     replace: `false,`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'E-12: a restarted node votes at once',
@@ -78,6 +84,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `this.#promiseUntil = isAlone ? now : now + Math.max(config.electionTimeoutMs, promisedMs);`,
     replace: `this.#promiseUntil = now;`,
     seedsMax: 40,
+    knownSeed: 3,
   },
   {
     rule: 'lease: it outlasts the election timeout of the followers',
@@ -134,6 +141,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `asLogIndex(Math.min(message.commitIndex, matchIndex))`,
     replace: `message.commitIndex`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'D-4: checkpoints of the state are not synced',
@@ -141,6 +149,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `isEngineBarrierOn: true,`,
     replace: `isEngineBarrierOn: false,`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'outcomes: a proposal counts as lost when an entry of its own term is applied',
@@ -148,6 +157,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (pending.term < term)`,
     replace: `if (pending.term <= term)`,
     seedsMax: 40,
+    knownSeed: 3,
   },
   {
     rule: 'outcomes: a forwarded write without a response counts as not applied',
@@ -197,6 +207,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `hasEntries && !this.inflight.isFull`,
     replace: `hasEntries`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'R-2: a late acknowledgement lowers the match index',
@@ -216,6 +227,7 @@ export const simMutants: readonly SimMutant[] = [
       replace: `plausible`,
     },
     seedsMax: 40,
+    knownSeed: 3,
   },
   {
     rule: 'Q-5: a read does not wait until its index is applied',
@@ -230,6 +242,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `known === undefined ? run() :`,
     replace: `true ? run() :`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'X-3: a request of an expired session is executed',
@@ -300,6 +313,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (isSameList(current.voters, target.voters))`,
     replace: `if (target.voters.length - current.voters.length < 2)`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'M-4: a joint membership is left before it is committed',
@@ -377,6 +391,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (record === undefined || isExpired(record, this.#applied.now))`,
     replace: `if (record === undefined)`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'N-3: reads evaluate expiry by the local clock',
@@ -384,6 +399,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `isExpired(record, this.#applied.now)`,
     replace: `isExpired(record, this.#deps.clock.wall())`,
     seedsMax: 40,
+    knownSeed: 4,
   },
   {
     rule: 'N-3: checks evaluate expiry by the local clock',
@@ -391,6 +407,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `executeCommand(command, { index, term, now },`,
     replace: `executeCommand(command, { index, term, now: command.kind === 'atomic' ? this.#deps.clock.wall() : now },`,
     seedsMax: 40,
+    knownSeed: 1,
   },
   {
     rule: 'N-3: an overwritten entry stays in the expiry index',
@@ -398,6 +415,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `changes.set(before, undefined);`,
     replace: `{}`,
     seedsMax: 40,
+    knownSeed: 1,
   },
   {
     rule: 'N-3: an entry that was overwritten meanwhile is removed',
@@ -405,6 +423,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `|| !matchesTarget(target, this.#find(target.dataKey))`,
     replace: ``,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'views: one opened after a checkpoint shares the engine snapshot from before it',
@@ -426,6 +445,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `state.track(withTimers(writes, find), at.now)`,
     replace: `withTimers(writes, find)`,
     seedsMax: 40,
+    knownSeed: 1,
   },
   {
     rule: 'N-4: a commit that acknowledges an ended delivery succeeds',
@@ -440,6 +460,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (deadlineMs > now) {`,
     replace: `if (deadlineMs > now + 60_000) {`,
     seedsMax: 40,
+    knownSeed: 1,
   },
   {
     rule: 'N-4: a lost consumer keeps its claims',
@@ -475,6 +496,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `position = event.versionstamp ?? position;`,
     replace: `position = position ?? event.versionstamp;`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'changes: a node loses changes made during a checkpoint',
@@ -503,6 +525,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `stored.find(retiredTokenKey(id)) !== undefined`,
     replace: `false`,
     seedsMax: 20,
+    knownSeed: 5,
   },
   {
     rule: 'I-19: a node whose disk was rolled back is admitted',

@@ -15,6 +15,7 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `{ versionstamp, now, hasRawValues }, this.findVisible)`,
     replace: `{ versionstamp, now, hasRawValues }, this.find)`,
     seedsMax: 40,
+    knownSeed: 29,
   },
   {
     rule: 'ranges: a deletion does not invalidate a cached list',
@@ -64,6 +65,7 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `before === undefined && after === undefined`,
     replace: `after === undefined && (before === undefined || record !== undefined)`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'blobs: setExpiry releases the blob',
@@ -78,6 +80,7 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `state.blobs.track(writes.keys(), at.now)`,
     replace: `new Map()`,
     seedsMax: 40,
+    knownSeed: 4,
   },
   {
     rule: 'blobs: an incomplete upload is stored',

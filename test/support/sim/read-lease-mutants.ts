@@ -57,6 +57,7 @@ const mutants: readonly SimMutant[] = [
     find: `Math.min(limit, this.#deps.peers.matchOf(peer))`,
     replace: `limit`,
     seedsMax: 40,
+    knownSeed: 1,
   },
   {
     rule: 'G-5: a holder serves below its floor',
@@ -64,6 +65,7 @@ const mutants: readonly SimMutant[] = [
     find: `log.last.index >= floor`,
     replace: `true`,
     seedsMax: 400,
+    knownSeed: 26,
   },
   {
     rule: 'G-6: a holder does not wait for entries that touch a read',
@@ -71,6 +73,7 @@ const mutants: readonly SimMutant[] = [
     find: `waitFor === undefined`,
     replace: `true`,
     seedsMax: 40,
+    knownSeed: 1,
   },
   {
     rule: 'G-6: a write into a listed range does not touch the list',
@@ -85,6 +88,7 @@ const mutants: readonly SimMutant[] = [
     find: `footprint.expiresAt <= last.logTime`,
     replace: `false`,
     seedsMax: 100,
+    knownSeed: 1,
   },
   {
     rule: 'G-7: a range deletion touches no read',
@@ -92,6 +96,7 @@ const mutants: readonly SimMutant[] = [
     find: `spans.push(touched)`,
     replace: `void touched`,
     seedsMax: 100,
+    knownSeed: 4,
   },
   {
     rule: 'G-7: keysIfUndelivered touch no read',
@@ -99,6 +104,7 @@ const mutants: readonly SimMutant[] = [
     find: `keys.push(prefix + textOfBytes(key));`,
     replace: `void key;`,
     seedsMax: 400,
+    knownSeed: 1,
   },
   {
     rule: 'G-7: a dropped database touches no read',
@@ -106,6 +112,7 @@ const mutants: readonly SimMutant[] = [
     find: `wholeDatabase(database.number)`,
     replace: `nothing`,
     seedsMax: 100,
+    knownSeed: 2,
   },
   {
     rule: 'G-7: a revoked token touches no read',
@@ -113,6 +120,7 @@ const mutants: readonly SimMutant[] = [
     find: `touches: () => everything`,
     replace: `touches: () => nothing`,
     seedsMax: 100,
+    knownSeed: 7,
   },
   {
     rule: 'G-8: a holder does not check its lease after the read',

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { noChoice } from '../../../verify/sim/index.ts';
 import { simMutants } from '../../support/sim/mutants.ts';
-import { loadSimMutant } from '../../support/sim/apply-mutant.ts';
+import { loadSimMutant, seedsOf } from '../../support/sim/apply-mutant.ts';
 
 const root = join(import.meta.dirname, '../../..');
 /** Inside the tree, so that a mutant's imports resolve and compile as usual. */
@@ -39,14 +39,16 @@ it.each(quickOnes)('%s … is caught', async (rule, foundAs) => {
   if (mutant === undefined) throw new Error(`there is no mutant "${rule}"`);
   const simulate = await loadSimMutant(mutant, { root, folder: mkdtempSync(join(folder, 'm-')) });
   let found = 'nothing';
-  for (let seed = 1; seed <= mutant.seedsMax && found === 'nothing'; seed += 1) {
+  for (const seed of seedsOf(mutant)) {
     const { finding } = await simulate({
       seed,
       seconds: 15,
       faults: noChoice,
       regions: mutant.regions,
     });
-    if (finding !== undefined) found = finding.rule;
+    if (finding === undefined) continue;
+    found = finding.rule;
+    break;
   }
   expect(found).toMatch(foundAs);
 });
