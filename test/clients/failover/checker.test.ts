@@ -86,6 +86,5 @@ test('the summary has the longest latency of each kind except watches, and the e
   const failed = write('set', 3, 'fetch failed');
   const all = [slow, write('set', 2), failed, failed, read('watch', 0, 1, 1)];
   const text = summarize(all);
-  expect(text).toContain(' 800 ms');
   expect(text).toBe('5 operations; longest: set 800 ms\n  2 times set: fetch failed');
 });
