@@ -1,7 +1,7 @@
 /** Cluster administration: membership changes, leadership transfer and tokens. */
 import type { LogIndex, MonotonicMs, NodeId } from '../base/brand.ts';
 import type { PlacementChange } from './placement.ts';
-import type { TokenKind } from '../storage/index.ts';
+import type { TokenKind } from './model/index.ts';
 import type { ClusterMembers } from './status.ts';
 
 /** A member is identified by its name or its id. */

@@ -1,6 +1,6 @@
 /** Continuous backup: the operator's calls, and what a node reports about it. */
 import type { MonotonicMs } from '../base/brand.ts';
-import type { BackupGap, BackupPoint, BackupProblem, BackupSetting } from '../storage/index.ts';
+import type { BackupGap, BackupPoint, BackupProblem, BackupSetting } from './model/index.ts';
 
 export const backupLimits = {
   targetCharactersMax: 1024,

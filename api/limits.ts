@@ -23,7 +23,7 @@ export const getKeysMax = 1000;
 /** Keys in one watch over gRPC. Deno's own client watches at most 10. */
 export const watchKeysMax = 1000;
 
-// Kvorum's extensions. storage/kv/model/blob.ts defines the limits of blobs; a test compares them.
+// Kvorum's extensions. api/model/blob.ts defines the limits of blobs; a test compares them.
 
 /** Range deletions in one atomic write. */
 export const rangeDeletesMax = 100;

@@ -2,7 +2,7 @@
 import { asLogIndex, asTerm, isClusterId, isCount, isNodeId } from '../base/brand.ts';
 import type { NodeId } from '../base/brand.ts';
 import * as wire from '../protos/gen/admin.ts';
-import type { BackupPoint } from '../storage/index.ts';
+import type { BackupPoint } from './model/index.ts';
 import { diskStates, impairments, unreadyCauses } from './health.ts';
 import type { NodeHealth } from './health.ts';
 import type { BackupStatus } from './continuous-backup.ts';

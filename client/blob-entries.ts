@@ -8,7 +8,7 @@
  * One commit fits 11 chunks with the longest keys. Every write sets or deletes all 11, so no chunk of an earlier,
  * longer blob remains.
  */
-import { inlineBlob, uploadedBlob } from '../storage/kv/model/index.ts';
+import { inlineBlob, uploadedBlob } from '../api/model/index.ts';
 import { planSet } from './atomic-operation.ts';
 import type { PlannedMutation } from './internal/commit.ts';
 import type { KvEntryMaybe, KvKey, KvSetOptions } from './types.ts';

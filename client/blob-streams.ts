@@ -1,6 +1,6 @@
 /** Blobs of any size: uploaded in chunks that lie outside the user's keys, then committed in one mutation. */
 import { setMaxListeners } from 'node:events';
-import { formatVersionstamp, uploadedBlob } from '../storage/kv/model/index.ts';
+import { formatVersionstamp, uploadedBlob } from '../api/model/index.ts';
 import { KvorumCallError, type BlobPart } from './core/index.ts';
 import { BadResource } from './errors.ts';
 import type { Calls } from './internal/calls.ts';

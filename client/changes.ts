@@ -5,7 +5,7 @@ import type { Calls } from './internal/calls.ts';
 import { toEntry } from './internal/entries.ts';
 import { UnreadableChangeError } from './errors.ts';
 import { longLivedStream } from './internal/long-lived-stream.ts';
-import { formatVersionstamp, selectorOfRange } from '../storage/kv/model/index.ts';
+import { formatVersionstamp, selectorOfRange } from '../api/model/index.ts';
 import { decodeStoredKey, encodeParts, partsOf } from './internal/keys.ts';
 import { copySelector, resolveRange } from './list-iterator.ts';
 import type {

@@ -1,4 +1,4 @@
-import { formatVersionstamp } from '../storage/kv/model/index.ts';
+import { formatVersionstamp } from '../api/model/index.ts';
 import type { AtomicWrite, QueueClient } from './core/index.ts';
 import { AtomicOperation, planSet } from './atomic-operation.ts';
 import type { Commit } from './atomic-operation.ts';

@@ -1,5 +1,5 @@
 import type { ClientEntry } from './core/index.ts';
-import { encodeCursor, resolveSelector } from '../storage/kv/model/index.ts';
+import { encodeCursor, resolveSelector } from '../api/model/index.ts';
 import type { Calls, RangeRead } from './internal/calls.ts';
 import { inheritFromDeno } from './internal/deno-runtime.ts';
 import { checkBoundary, describe, encodeParts, kindOf, partsOf } from './internal/keys.ts';

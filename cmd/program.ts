@@ -4,8 +4,7 @@
  */
 import { Command, CommanderError, Option } from 'commander';
 import type { Clock } from '../base/clock.ts';
-import { decodeKey, encodeKey } from '../storage/kv/model/index.ts';
-import type { KeyPart } from '../storage/kv/model/index.ts';
+import { decodeKey, encodeKey, type KeyPart } from '../api/model/index.ts';
 import type { RandomBytes } from './access-token.ts';
 import { declareBench } from './bench/bench-options.ts';
 import type { RawBenchOptions } from './bench/bench-options.ts';

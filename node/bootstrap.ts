@@ -12,8 +12,8 @@ import {
 } from '../rpc/index.ts';
 import type { ClusterDecision, LocalCluster } from '../rpc/index.ts';
 import { requireReplicaSupport } from '../service/index.ts';
+import { latestClusterVersion } from '../api/model/index.ts';
 import {
-  latestClusterVersion,
   listSetAside,
   readBootstrapRecord,
   readPeerStarts,

@@ -9,7 +9,8 @@ import { ClientServices, InProcessServer, noDialer } from '../rpc/index.ts';
 import { defaultAccess } from '../service/index.ts';
 import { NodeEndedError } from '../api/index.ts';
 import type { ClientConnection } from '../net/index.ts';
-import { isStateDamage, latestClusterVersion } from '../storage/index.ts';
+import { isStateDamage } from '../storage/index.ts';
+import { latestClusterVersion } from '../api/model/index.ts';
 import { startNode } from './node.ts';
 import type { NodePorts, NodeSettings } from './ports.ts';
 

@@ -5,14 +5,9 @@ import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
 import type { InProcessServer } from '../rpc/index.ts';
 import { NodeEndedError } from '../api/index.ts';
+import { isStateDamage, LockedError, NodeDisk, realPathOf } from '../storage/index.ts';
 import type { CorruptionError, Disk } from '../storage/index.ts';
-import {
-  firstClusterVersion,
-  isStateDamage,
-  LockedError,
-  NodeDisk,
-  realPathOf,
-} from '../storage/index.ts';
+import { firstClusterVersion } from '../api/model/index.ts';
 import { DataDirectory } from './data-directory.ts';
 import type { DataDirectoryDeps } from './data-directory.ts';
 import { systemStats } from './disk-usage.ts';

@@ -6,7 +6,7 @@
  * - wal/     the write-ahead log: segments, frames, recovery
  * - engine/  an ordered byte map: LevelDB, or memory for tests
  * - compaction/  gives back the space of deleted data
- * - kv/      the state machine; start at state-machine.ts. kv/model has the types and codecs shared with clients.
+ * - kv/      the state machine; start at state-machine.ts. kv/model has the commands and the stored forms.
  *
  * The files here lock and open a data directory, reconcile log and state machine, scrub them and repair damage.
  */
@@ -88,17 +88,8 @@ export { collectValueGarbage } from './compaction/value-garbage.ts';
 export { isValueFile } from './engine/value-log/value-files.ts';
 export { openDiskEngine } from './engine/value-log/value-log-engine.ts';
 export { MemoryEngine } from './engine/memory-engine.ts';
-export type {
-  BackupGap,
-  BackupPoint,
-  BackupProblem,
-  BackupProgress,
-  BackupSetting,
-  BackupState,
-} from './kv/model/backup.ts';
-export type { Replacement, TokenKind } from './kv/model/catalog-command.ts';
+export type { BackupProgress, BackupState } from './kv/model/backup.ts';
 export { isUuid } from './kv/catalog/catalog-codec.ts';
-export { defaultDatabaseId, formatUuid } from './kv/model/database-id.ts';
 export type { Token } from './kv/catalog/catalog-record.ts';
 export { defaultDatabaseName } from './kv/catalog/catalog.ts';
 export type { CatalogReads } from './kv/catalog/catalog.ts';
@@ -111,10 +102,6 @@ export {
   encodeCommand,
   encodeCommandResult,
 } from './kv/command-codec.ts';
-export { decodeKey, encodeKey, validateKey } from './kv/model/key-codec.ts';
-export type { KeyPart } from './kv/model/key-codec.ts';
-export { encodeCursor, resolveSelector, selectorOfRange } from './kv/model/selector.ts';
-export type { SelectorOutcome } from './kv/model/selector.ts';
 export { KvStateMachine, stateMachineDefaults } from './kv/state-machine.ts';
 export { detachState, foundState, writeState } from './kv/seeded-state.ts';
 export { isNoSpace } from './disk/no-space.ts';
@@ -122,26 +109,17 @@ export { shiftDeadlines } from './kv/load/shift-deadlines.ts';
 export { findLoadProblem } from './kv/load/load-checks.ts';
 export { decodeLoadAction } from './kv/load/load-codec.ts';
 export { countOverdue, readForLoad } from './kv/load/load-source.ts';
-export type { LoadCommand } from './kv/model/catalog-load.ts';
 export type { EngineDirectory } from './engine/engine-directory.ts';
 export { keysPerRange } from './kv/ranges/reclaim.ts';
 export { startSweepers } from './kv/sweepers.ts';
 export type {
   Applied,
   AtomicCommand,
-  AtomicResult,
-  Check,
   ClientCommand,
   Command,
   CommandResult,
-  Expiry,
   InternalCommand,
-  Enqueue,
-  Mutation,
   SessionRefusal,
-  SessionRequest,
-  Value,
-  ValueEncoding,
 } from './kv/model/command.ts';
 export { isReplicatedKey, textOfBytes, userDataPrefix } from './kv/model/keyspace.ts';
 export { QueueChanges } from './kv/queue/queue-changes.ts';
@@ -175,7 +153,6 @@ export type { UnappliedWindow } from './kv/touches/unapplied-entries.ts';
 export {
   decodeRecord,
   encodeRecord,
-  encodingNumber,
   recordEncodingNumber,
   recordExpiresAt,
   recordValueBytes,
@@ -183,26 +160,12 @@ export {
   writeRecordVersionstamp,
 } from './kv/model/record.ts';
 export type { StoredEntry } from './kv/model/record.ts';
-export {
-  formatVersionstamp,
-  logIndexOfVersionstamp,
-  orderOfVersionstamp,
-  versionstampAt,
-  versionstampWithin,
-} from './kv/model/versionstamp.ts';
 export { WatchedKeys } from './kv/changes/watched-keys.ts';
 export type { KeyWatch } from './kv/changes/watched-keys.ts';
 export { WatchedRanges } from './kv/changes/watched-ranges.ts';
 export type { Origin } from './kv/model/origin.ts';
-export { firstClusterVersion, latestClusterVersion } from './kv/model/version.ts';
 export type { ListedEntry, RangeScan } from './kv/read/range-scan.ts';
-export {
-  encodeBlobHeader,
-  inlineBlob,
-  inlineChunkKeys,
-  readInlineBlobSize,
-  uploadedBlob,
-} from './kv/model/blob.ts';
+export { encodeBlobHeader, readInlineBlobSize } from './kv/model/blob.ts';
 export type { BlobCommand, BlobOutcome } from './kv/model/blob.ts';
 export { clusterVersionOf, storesMore } from './kv/commands/table.ts';
 export type { StoredBlob } from './kv/state-machine.ts';

@@ -14,7 +14,7 @@
  *
  * A key that starts with `[` is tagged JSON: `["users", 42, {"$bigint":"42"}]`.
  */
-import type { KeyPart } from '../../storage/index.ts';
+import type { KeyPart } from '../model/index.ts';
 import { JsonError, parseJson } from './json-node.ts';
 import { keyFromJson } from './keys.ts';
 import { formatNumber, parseNumber } from './scalars.ts';

@@ -1,5 +1,5 @@
 /** A key as JSON: `["users", 42, true, {"$bigint":"42"}, {"$bytes":"ff00"}, {"$number":"NaN"}]`. */
-import type { KeyPart } from '../../storage/index.ts';
+import type { KeyPart } from '../model/index.ts';
 import type { JsonNode } from './json-node.ts';
 import { formatHex, formatNumber, parseBigint, parseHex, parseNumber } from './scalars.ts';
 

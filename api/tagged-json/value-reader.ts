@@ -1,7 +1,7 @@
 /** Converts tagged JSON to stored values. */
 import { errorTypes, serialize } from '../values/index.ts';
 import { assertNever } from '../../base/invariant.ts';
-import type { Value } from '../../storage/index.ts';
+import type { Value } from '../model/index.ts';
 import type { JsonNode } from './json-node.ts';
 import { formatHex, parseBigint, parseHex, parseNumber } from './scalars.ts';
 import { findTag, namedViews, pointerTo } from './tags.ts';

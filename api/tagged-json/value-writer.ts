@@ -1,7 +1,7 @@
 /** Converts stored values to tagged JSON. Values are untrusted, so the depth and size of the result are bounded. */
 import { types } from 'node:util';
 import { deserialize, serialize } from '../values/index.ts';
-import type { Value } from '../../storage/index.ts';
+import type { Value } from '../model/index.ts';
 import { formatHex } from './scalars.ts';
 import { findTag, namedViews, pointerTo } from './tags.ts';
 

@@ -2,7 +2,7 @@
  * The low-level KV client. A call tries the endpoints in turn until its deadline. A read is retried after any transient
  * failure, and a write only if it is known not to be applied. Only a session resends a write whose outcome is unknown.
  */
-import type { SessionRequest } from '../../storage/index.ts';
+import type { SessionRequest } from '../../api/model/index.ts';
 import type { NodeStatus } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';

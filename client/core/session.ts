@@ -5,7 +5,7 @@
  * A write that times out stays unknown and its number is acknowledged too. Once a later write carries that
  * acknowledgement to the cluster, the abandoned one can no longer be applied.
  */
-import type { SessionRequest } from '../../storage/index.ts';
+import type { SessionRequest } from '../../api/model/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import type { AtomicOutcome, AtomicWrite } from './codec/kv-codec.ts';
 import { KvorumCallError } from './errors.ts';

@@ -7,7 +7,7 @@ import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import { parseEndpoint } from '../../net/index.ts';
 import type { TlsTrust } from '../../net/index.ts';
-import { defaultDatabaseId } from '../../storage/kv/model/index.ts';
+import { defaultDatabaseId } from '../../api/model/index.ts';
 import { backoffMsMax, firstBackoffMs } from './attempt.ts';
 import { Channel } from './channel.ts';
 import { ClusterPin } from './cluster-pin.ts';

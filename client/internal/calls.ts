@@ -13,7 +13,7 @@ import type {
   KvorumClient,
   ReadOptions,
 } from '../core/index.ts';
-import type { Mutation } from '../../storage/kv/model/index.ts';
+import type { Mutation } from '../../api/model/index.ts';
 import { BadResource, OutcomeUnknownError } from '../errors.ts';
 import { bytesOfEntries, bytesOfWrite, SizeEstimate } from './call-sizes.ts';
 import { Pacer } from './pacer.ts';

@@ -1,7 +1,7 @@
 /** Validates an atomic operation and encodes it. The checks run in the same order as in Deno's runtime. */
 import { copyOf } from '../../base/bytes.ts';
 import type { AtomicWrite } from '../core/index.ts';
-import type { Expiry, KeyPart, Mutation, Value } from '../../storage/kv/model/index.ts';
+import type { Expiry, KeyPart, Mutation, Value } from '../../api/model/index.ts';
 import {
   checkWrittenKey,
   commitVersionstampPart,

@@ -1,6 +1,6 @@
 /** Validates and encodes queue messages, with the errors of Deno's runtime. */
 import type { EnqueueRequest } from '../core/index.ts';
-import type { KeyPart } from '../../storage/kv/model/index.ts';
+import type { KeyPart } from '../../api/model/index.ts';
 import { describe, encodeParts, kindOf, notAnArray, partsOf } from './keys.ts';
 import type { KvEnqueueOptions } from '../types.ts';
 import { serializeV8 } from './v8-writer.ts';

@@ -1,6 +1,6 @@
 /** Decodes entries and commit results for the public API. The caller's value type `T` is not checked. */
 import type { AtomicOutcome, ClientEntry } from '../core/index.ts';
-import { formatVersionstamp, type Value } from '../../storage/kv/model/index.ts';
+import { formatVersionstamp, type Value } from '../../api/model/index.ts';
 import type { KvU64 } from '../kv-u64.ts';
 import { decodeStoredKey } from './keys.ts';
 import type {

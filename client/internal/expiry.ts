@@ -1,5 +1,5 @@
 /** Validates the expiry given to `setExpiry`. */
-import type { Expiry } from '../../storage/kv/model/index.ts';
+import type { Expiry } from '../../api/model/index.ts';
 import { describe } from './keys.ts';
 
 /** March 1973. A smaller time is almost surely in seconds, and would delete the entry at once. */

@@ -1,6 +1,5 @@
 /** Validates, encodes and decodes keys, with the errors of Deno's runtime. */
-import { decodeKey, encodeKey } from '../../storage/kv/model/index.ts';
-import type { KeyPart } from '../../storage/kv/model/index.ts';
+import { decodeKey, encodeKey, type KeyPart } from '../../api/model/index.ts';
 import type { KvKey } from '../types.ts';
 
 /** Limits on the encoded size of a written or checked key, and of a range boundary. */

@@ -1,5 +1,5 @@
 /** Serializes values in Deno KV's three encodings: a `Uint8Array` as raw bytes, a `KvU64` as 8 bytes, the rest by V8. */
-import type { Value } from '../../storage/kv/model/index.ts';
+import type { Value } from '../../api/model/index.ts';
 import { sharedBytes } from './keys.ts';
 import { KvU64, toKvU64 } from '../kv-u64.ts';
 import { deserializeV8 } from './v8-reader.ts';

@@ -4,11 +4,7 @@
  */
 import { fingerprintOf } from '../../base/bytes.ts';
 import type { AtomicOutcome, AtomicWrite } from '../core/index.ts';
-import {
-  formatVersionstamp,
-  versionstampsUpTo,
-  type Mutation,
-} from '../../storage/kv/model/index.ts';
+import { formatVersionstamp, versionstampsUpTo, type Mutation } from '../../api/model/index.ts';
 
 /** Limits per batch, well below the server's limits for one write. */
 const commitsMax = 256;

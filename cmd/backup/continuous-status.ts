@@ -1,7 +1,6 @@
 /** Shows the state of continuous backup, for people and as JSON. */
 import type { BackupStatus } from '../../api/index.ts';
-import { formatVersionstamp, versionstampAt } from '../../storage/kv/model/index.ts';
-import type { BackupPoint } from '../../storage/index.ts';
+import { formatVersionstamp, versionstampAt, type BackupPoint } from '../../api/model/index.ts';
 
 const units = [
   ['d', 86_400_000],

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 import type { ProbeResult, TargetReport } from '../../api/index.ts';
 import { KvorumError } from '../../base/errors.ts';
-import { encodeKey } from '../../storage/kv/model/index.ts';
+import { encodeKey } from '../../api/model/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { expandHome } from '../input/path.ts';

@@ -1,7 +1,7 @@
 /** Decides the setting of `backup start`. Only an explicit option shortens the retention or ends encryption. */
 import { backupLimits } from '../../api/index.ts';
 import type { BackupStatus, TargetReport } from '../../api/index.ts';
-import type { BackupSetting } from '../../storage/index.ts';
+import type { BackupSetting } from '../../api/model/index.ts';
 import { parseDuration } from '../input/duration.ts';
 import { valuesOf } from '../input/parsed.ts';
 import type { Parsed } from '../input/parsed.ts';

@@ -3,7 +3,7 @@ import { Command, Option } from 'commander';
 import { KvorumError } from '../../base/errors.ts';
 import { diagnose, viewCluster } from '../../tools/doctor/index.ts';
 import type { Diagnosis, Finding } from '../../tools/doctor/index.ts';
-import { encodeKey } from '../../storage/kv/model/index.ts';
+import { encodeKey } from '../../api/model/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import type { KvClient } from '../common/client-port.ts';

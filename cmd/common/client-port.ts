@@ -31,7 +31,7 @@ import type {
   LoadCommand,
   Mutation,
   Replacement,
-} from '../../storage/index.ts';
+} from '../../api/model/index.ts';
 
 export type { ChangesEvent, ClientEntry };
 

@@ -2,7 +2,7 @@
  * Prints results in the format selected by `--output`. Lists are printed chunk by chunk to bound memory, so a table
  * takes its column widths from the first chunk.
  */
-import type { KeyPart } from '../../storage/index.ts';
+import type { KeyPart } from '../../api/model/index.ts';
 import { keyToJson, valueToJson } from '../../api/tagged-json/index.ts';
 import { formatChanges } from '../kv/change-display.ts';
 import { formatTime } from '../kv/expiry-syntax.ts';

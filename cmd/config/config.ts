@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import type { TlsIdentity } from '../../net/index.ts';
 import type { GrpcServerKind, PeerCredentials } from '../../rpc/index.ts';
-import { latestClusterVersion } from '../../storage/kv/model/index.ts';
+import { latestClusterVersion } from '../../api/model/index.ts';
 import { isWildcardHost, parseAddress } from '../input/address.ts';
 import type { Address } from '../input/address.ts';
 import { parseBoolean, parseChoice } from '../input/choice.ts';

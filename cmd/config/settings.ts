@@ -1,5 +1,5 @@
 /** The names and help texts of a node's settings. Each is a flag, a KVORUM_* variable and a YAML key. */
-import { latestClusterVersion } from '../../storage/kv/model/index.ts';
+import { latestClusterVersion } from '../../api/model/index.ts';
 
 export const defaultPorts = { http: 4512, grpc: 4513, peer: 4514 } as const;
 export const logLevels = ['error', 'warn', 'info', 'debug'] as const;

@@ -9,7 +9,7 @@
  *
  * K is a path or an array. V is tagged JSON, or text with a `valueType`. Every error has the line of its cause.
  */
-import type { Expiry, KeyPart } from '../../storage/index.ts';
+import type { Expiry, KeyPart } from '../../api/model/index.ts';
 import { keyFromJson, valueFromJson } from '../../api/tagged-json/index.ts';
 import type { JsonNode } from '../../api/tagged-json/index.ts';
 import { parseChoice } from '../input/choice.ts';

@@ -8,7 +8,7 @@
  * `=` ends the key (a `=` in a key is `%3D`). A value may start with a type and a colon, which is never valid JSON.
  */
 import { assertNever } from '../../base/invariant.ts';
-import type { Expiry, KeyPart } from '../../storage/index.ts';
+import type { Expiry, KeyPart } from '../../api/model/index.ts';
 import { UsageError } from '../common/errors.ts';
 import { parseKey } from './key-syntax.ts';
 import type { PartsRange } from './range-syntax.ts';

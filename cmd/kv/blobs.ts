@@ -1,8 +1,7 @@
 /** Actions of the `kv blob` commands. They stream, so their memory does not grow with the blob. */
 import { keyBytesMax } from '../../api/index.ts';
 import { invariant } from '../../base/invariant.ts';
-import type { Expiry, Mutation } from '../../storage/index.ts';
-import { inlineChunkKeys } from '../../storage/kv/model/index.ts';
+import { inlineChunkKeys, type Expiry, type Mutation } from '../../api/model/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import type { ReadOptions } from '../common/client-port.ts';

@@ -1,6 +1,5 @@
 /** Formats the events of a range watch: one line per change, and a `resync` line where single changes are not listed. */
-import type { KeyPart } from '../../storage/index.ts';
-import { selectorOfRange } from '../../storage/kv/model/index.ts';
+import { selectorOfRange, type KeyPart } from '../../api/model/index.ts';
 import { keyToJson, valueToJson } from '../../api/tagged-json/index.ts';
 import type { ChangesEvent } from '../common/client-port.ts';
 import type { OutputFormat } from '../common/global-options.ts';

@@ -1,6 +1,6 @@
 /** Parses and formats an entry's expiry: a duration from now, or a time. */
 import type { Command } from 'commander';
-import type { Expiry } from '../../storage/index.ts';
+import type { Expiry } from '../../api/model/index.ts';
 import { parseDuration } from '../input/duration.ts';
 import { valueOf } from '../input/parsed.ts';
 import { parseTime } from '../input/time.ts';

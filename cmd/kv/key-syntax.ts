@@ -1,5 +1,5 @@
 /** Keys on the command line, where a mistake is a `UsageError`. api/tagged-json/key-path.ts defines the syntax. */
-import type { KeyPart } from '../../storage/index.ts';
+import type { KeyPart } from '../../api/model/index.ts';
 import { KeySyntaxError, parseKeyPath, parsePrefixPath } from '../../api/tagged-json/index.ts';
 import { UsageError } from '../common/errors.ts';
 

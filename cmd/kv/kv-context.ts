@@ -1,7 +1,7 @@
 /** What the actions of the `kv` commands share. */
 import type { Command } from 'commander';
 import { reasonOf } from '../../base/errors.ts';
-import type { KeyPart } from '../../storage/index.ts';
+import type { KeyPart } from '../../api/model/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { KeyRange, KvClient } from '../common/client-port.ts';
 import type { CommandIo } from '../common/command-io.ts';

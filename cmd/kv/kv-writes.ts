@@ -1,6 +1,5 @@
 /** Actions of the `kv` commands that write. Each returns an exit code, or throws on failure. */
-import type { Check, Expiry, Mutation } from '../../storage/index.ts';
-import { resolveSelector } from '../../storage/kv/model/index.ts';
+import { resolveSelector, type Check, type Expiry, type Mutation } from '../../api/model/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { requireConfirmation } from '../common/confirm.ts';

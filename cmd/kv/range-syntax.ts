@@ -1,5 +1,5 @@
 /** The key ranges of `list`, `count`, `watch` and `delete`: a prefix, `start` and `end`, or a prefix with one of them. */
-import type { KeyPart } from '../../storage/index.ts';
+import type { KeyPart } from '../../api/model/index.ts';
 import { UsageError } from '../common/errors.ts';
 import { formatKey, parsePrefix } from './key-syntax.ts';
 

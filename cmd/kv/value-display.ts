@@ -1,6 +1,6 @@
 /** Formats stored values for a table and for `--output raw`. The JSON formats use tagged JSON as it is. */
 import { deserialize } from '../../api/values/index.ts';
-import type { Value } from '../../storage/index.ts';
+import type { Value } from '../../api/model/index.ts';
 import { valueToJson } from '../../api/tagged-json/index.ts';
 
 /** Formats a value as one line for a table. */

@@ -5,7 +5,7 @@
 import { serialize } from '../../api/values/index.ts';
 import { reasonOf } from '../../base/errors.ts';
 import { assertNever } from '../../base/invariant.ts';
-import type { Value } from '../../storage/index.ts';
+import type { Value } from '../../api/model/index.ts';
 import { messageFromJson, parseNumber, valueFromJson } from '../../api/tagged-json/index.ts';
 import type { JsonNode } from '../../api/tagged-json/index.ts';
 import { exitCodes } from '../exit-codes.ts';

@@ -3,8 +3,7 @@ import { asLogIndex } from '../../base/brand.ts';
 import { shellWord } from '../../base/format.ts';
 import type { Source, Survivor } from '../../node/index.ts';
 import type { Member } from '../../raft/index.ts';
-import { versionstampAt } from '../../storage/index.ts';
-import { formatVersionstamp } from '../../storage/kv/model/index.ts';
+import { formatVersionstamp, versionstampAt } from '../../api/model/index.ts';
 import { formatTable } from '../common/output.ts';
 
 export type Plan = {

@@ -4,8 +4,8 @@ import type { Clock } from '../../base/clock.ts';
 import type { LogFields, Logger } from '../../base/logger.ts';
 import type { SlowRequest } from '../../rpc/index.ts';
 import { bearerOf } from '../../service/index.ts';
-import { defaultDatabaseId, defaultDatabaseName } from '../../storage/index.ts';
-import type { CatalogReads } from '../../storage/index.ts';
+import { defaultDatabaseId } from '../../api/model/index.ts';
+import { defaultDatabaseName, type CatalogReads } from '../../storage/index.ts';
 import { hashToken } from '../access-token.ts';
 
 /** A stall makes thousands of requests slow at once, and the log is written synchronously. */

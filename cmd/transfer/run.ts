@@ -1,6 +1,6 @@
 /** What `import` and `export` share: options, the connection, progress, and the report of a result or failure. */
 import type { Clock } from '../../base/clock.ts';
-import { encodeKey } from '../../storage/kv/model/index.ts';
+import { encodeKey } from '../../api/model/index.ts';
 import { openDatabase, TransferError } from '../../tools/transfer/index.ts';
 import type { Database, Format } from '../../tools/transfer/index.ts';
 import { readTlsTrust } from '../config/tls-files.ts';

@@ -5,7 +5,7 @@
 import { KvorumError } from '../../base/errors.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { AtomicWrite } from '../../client/core/index.ts';
-import { encodeKey } from '../../storage/kv/model/index.ts';
+import { encodeKey } from '../../api/model/index.ts';
 import { LoadStats } from './load-stats.ts';
 import type { CallKind } from './load-stats.ts';
 

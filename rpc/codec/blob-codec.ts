@@ -1,7 +1,7 @@
 /** The messages of the blob calls. The decoders throw `InvalidRequestError`. */
 import type { LogIndex } from '../../base/brand.ts';
 import * as wire from '../../protos/gen/kv.ts';
-import { versionstampAt } from '../../storage/index.ts';
+import { versionstampAt } from '../../api/model/index.ts';
 import type { BlobCommand } from '../../storage/index.ts';
 import { limits } from '../../api/index.ts';
 import type { ReadConsistency } from '../../api/index.ts';

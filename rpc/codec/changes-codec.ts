@@ -1,15 +1,13 @@
 /** The messages of `KV.Changes`. */
 import type { LogIndex } from '../../base/brand.ts';
 import * as wire from '../../protos/gen/kv.ts';
-import type { CommittedChanges } from '../../storage/index.ts';
+import { decodeRecord, recordExpiresAt, type CommittedChanges } from '../../storage/index.ts';
 import {
-  decodeRecord,
   logIndexOfVersionstamp,
   orderOfVersionstamp,
-  recordExpiresAt,
   versionstampAt,
   versionstampWithin,
-} from '../../storage/index.ts';
+} from '../../api/model/index.ts';
 import type { ResyncReason, ChangeStreamEvent } from '../../api/index.ts';
 import { countFields, decodeMessage } from '../../api/wire/index.ts';
 import type { MessageShape } from '../../api/wire/index.ts';

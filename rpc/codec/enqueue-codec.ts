@@ -2,7 +2,7 @@
 import { isCount } from '../../base/brand.ts';
 import type { WallMs } from '../../base/brand.ts';
 import type * as kvWire from '../../protos/gen/kv.ts';
-import type { Enqueue } from '../../storage/index.ts';
+import type { Enqueue } from '../../api/model/index.ts';
 import { decodeDelivery, isTopic } from '../../storage/index.ts';
 import type { MessageShape } from '../../api/wire/index.ts';
 import { InvalidRequestError, LimitExceededError, queueLimits } from '../../api/index.ts';

@@ -2,14 +2,14 @@
  * Encodes `ListResponse` and `GetResponse` (protos/kv.proto), which share their field numbers, directly into one
  * buffer. They are the largest and the most frequent responses, and an object per entry would cost more than the read.
  */
-import type { EncodedList, ListedEntry, ListEncoding, StoredEntry } from '../../storage/index.ts';
 import {
-  encodingNumber,
   recordEncodingNumber,
   recordValueBytes,
   writeRecordValue,
   writeRecordVersionstamp,
 } from '../../storage/index.ts';
+import type { EncodedList, ListedEntry, ListEncoding, StoredEntry } from '../../storage/index.ts';
+import { encodingNumber } from '../../api/model/index.ts';
 import { limits } from '../../api/index.ts';
 import {
   fieldBytes,

@@ -6,17 +6,16 @@
 import type { LogIndex, WallMs } from '../../base/brand.ts';
 import { fingerprintOf } from '../../base/bytes.ts';
 import * as wire from '../../protos/gen/kv.ts';
+import { versionstampAt } from '../../api/model/index.ts';
 import type {
-  Check,
-  AtomicCommand,
   AtomicResult,
+  Check,
   Enqueue,
   Mutation,
   Value,
   ValueEncoding,
-  StoredEntry,
-} from '../../storage/index.ts';
-import { textOfBytes, versionstampAt } from '../../storage/index.ts';
+} from '../../api/model/index.ts';
+import { textOfBytes, type AtomicCommand, type StoredEntry } from '../../storage/index.ts';
 import { InvalidRequestError, backoffIntervalBytes, settledMax, limits } from '../../api/index.ts';
 import { decodeEnqueue, enqueueShape, requireDeliveries } from './enqueue-codec.ts';
 import { encodeGetMessage } from './entries-message.ts';

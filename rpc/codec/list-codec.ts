@@ -1,8 +1,8 @@
 /** The messages of `KV.List`. */
 import { invariant } from '../../base/invariant.ts';
 import { ListRequest, ListResponse } from '../../protos/gen/kv.ts';
-import { decodeRecord, encodeCursor, resolveSelector } from '../../storage/index.ts';
-import type { EncodedList, ListedEntry, SelectorOutcome } from '../../storage/index.ts';
+import { decodeRecord, type EncodedList, type ListedEntry } from '../../storage/index.ts';
+import { encodeCursor, resolveSelector, type SelectorOutcome } from '../../api/model/index.ts';
 import { countFields, decodeMessage } from '../../api/wire/index.ts';
 import type { MessageShape } from '../../api/wire/index.ts';
 import { InvalidRequestError, limits } from '../../api/index.ts';

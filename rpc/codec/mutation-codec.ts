@@ -1,8 +1,8 @@
 /** Decodes and validates the mutations of `KV.Atomic`, with their keys and values. Throws `InvalidRequestError`. */
 import { isCount } from '../../base/brand.ts';
 import * as kvWire from '../../protos/gen/kv.ts';
-import type { Expiry, Mutation, Value, ValueEncoding } from '../../storage/index.ts';
-import { validateKey } from '../../storage/index.ts';
+import { validateKey } from '../../api/model/index.ts';
+import type { Expiry, Mutation, Value, ValueEncoding } from '../../api/model/index.ts';
 import { InvalidRequestError, limits } from '../../api/index.ts';
 import type { MessageShape } from '../../api/wire/index.ts';
 import { requireCount, requireValid, requireWithin } from '../../api/wire/index.ts';

@@ -2,7 +2,7 @@
 import { asLogIndex, isCount } from '../../base/brand.ts';
 import type { LogIndex } from '../../base/brand.ts';
 import { Consistency } from '../../protos/gen/kv.ts';
-import { logIndexOfVersionstamp, orderOfVersionstamp } from '../../storage/index.ts';
+import { logIndexOfVersionstamp, orderOfVersionstamp } from '../../api/model/index.ts';
 import { InvalidRequestError, versionstampBytes } from '../../api/index.ts';
 import type { ReadConsistency } from '../../api/index.ts';
 

@@ -1,6 +1,7 @@
 /** The session messages. Checks that need the session's state are made by the state machine; see `toSessionError`. */
 import * as kvWire from '../../protos/gen/kv.ts';
-import type { ClientCommand, SessionRefusal, SessionRequest } from '../../storage/index.ts';
+import type { ClientCommand, SessionRefusal } from '../../storage/index.ts';
+import type { SessionRequest } from '../../api/model/index.ts';
 import { countFields, decodeMessage, requireCount } from '../../api/wire/index.ts';
 import type { MessageShape } from '../../api/wire/index.ts';
 import {

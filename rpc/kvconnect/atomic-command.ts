@@ -3,15 +3,9 @@
  * protocol's exactly, and the order of validation is Deno's: checks, mutations, enqueues, total size.
  */
 import type { WallMs } from '../../base/brand.ts';
-import type {
-  AtomicCommand,
-  Check,
-  Enqueue,
-  Mutation,
-  Value,
-  ValueEncoding,
-} from '../../storage/index.ts';
-import { validateKey } from '../../storage/index.ts';
+import type { AtomicCommand } from '../../storage/index.ts';
+import { validateKey } from '../../api/model/index.ts';
+import type { Check, Enqueue, Mutation, Value, ValueEncoding } from '../../api/model/index.ts';
 import {
   InvalidRequestError,
   LimitExceededError,

@@ -1,12 +1,12 @@
 /** Encodes the responses of com.deno.kv.datapath directly into buffers. */
-import type { EncodedList, ListedEntry, ListEncoding, StoredEntry } from '../../storage/index.ts';
 import {
-  encodingNumber,
   recordEncodingNumber,
   recordValueBytes,
   writeRecordValue,
   writeRecordVersionstamp,
 } from '../../storage/index.ts';
+import type { EncodedList, ListedEntry, ListEncoding, StoredEntry } from '../../storage/index.ts';
+import { encodingNumber } from '../../api/model/index.ts';
 import { versionstampBytes } from '../../api/index.ts';
 import {
   fieldBytes,

@@ -7,7 +7,7 @@ import type { ClusterId, NodeId } from '../../base/brand.ts';
 import { isClusterId, isCount, isNodeId } from '../../base/brand.ts';
 import { mixedTimeoutsVersion } from '../../base/election-timeout.ts';
 import type * as raftWire from '../../protos/gen/raft.ts';
-import { firstClusterVersion, latestClusterVersion } from '../../storage/index.ts';
+import { firstClusterVersion, latestClusterVersion } from '../../api/model/index.ts';
 import type { PeerStart, PeerStarts } from '../../storage/index.ts';
 import { PeerProtocolError, findVersionMismatch, addressPattern } from '../../api/index.ts';
 

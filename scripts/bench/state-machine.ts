@@ -10,7 +10,7 @@ import {
   NodeDisk,
   stateMachineDefaults,
 } from '../../storage/index.ts';
-import type { Mutation } from '../../storage/kv/model/index.ts';
+import type { Mutation } from '../../api/model/index.ts';
 import { clock } from './load/grpc-load.ts';
 
 export async function openStateMachine(directory: string): Promise<KvStateMachine> {

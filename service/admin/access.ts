@@ -9,8 +9,8 @@
  */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { ClusterId } from '../../base/brand.ts';
-import type { CatalogReads, Token } from '../../storage/index.ts';
-import { defaultDatabaseId, defaultDatabaseName } from '../../storage/index.ts';
+import { defaultDatabaseName, type CatalogReads, type Token } from '../../storage/index.ts';
+import { defaultDatabaseId } from '../../api/model/index.ts';
 import type { Access, AccessControl, DatabaseChoice } from '../../api/index.ts';
 import {
   DatabaseNotFoundError,

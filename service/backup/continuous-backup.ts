@@ -7,7 +7,8 @@ import type { BackupProbe, BackupStatus, ContinuousBackupPort, Gateway } from '.
 import type { ProbeResult, TargetReport } from '../../api/index.ts';
 import type { ClusterId, LogIndex, MonotonicMs, NodeId, Term } from '../../base/brand.ts';
 import type { LogStore, RaftNode } from '../../raft/index.ts';
-import type { BackupSetting, DiskStatus, KvStateMachine } from '../../storage/index.ts';
+import type { BackupSetting } from '../../api/model/index.ts';
+import type { DiskStatus, KvStateMachine } from '../../storage/index.ts';
 import { describeBackup, progressOf } from './progress.ts';
 import type { BackupRepository, OpenBackupRepository, RepositoryPlace } from './repository.ts';
 import { Shipper } from './shipper.ts';

@@ -4,7 +4,8 @@
  */
 import type { Term } from '../../base/brand.ts';
 import type { LogStore } from '../../raft/index.ts';
-import type { BackupPoint, BackupProgress, KvStateMachine } from '../../storage/index.ts';
+import type { BackupPoint } from '../../api/model/index.ts';
+import type { BackupProgress, KvStateMachine } from '../../storage/index.ts';
 import { holdsFull } from './progress.ts';
 import { entryAt } from './read-segment.ts';
 import type { ListObjects, StoredObject } from './repository.ts';

@@ -1,7 +1,8 @@
 /** Ships the log, one segment at a time. Each segment names the entry and the state that it continues. */
 import { asLogIndex } from '../../base/brand.ts';
 import type { LogIndex } from '../../base/brand.ts';
-import type { BackupPoint, KvStateMachine } from '../../storage/index.ts';
+import type { BackupPoint } from '../../api/model/index.ts';
+import type { KvStateMachine } from '../../storage/index.ts';
 import type { OwnLog } from './history.ts';
 import type { ProgressRecorder, RecorderDeps } from './progress-recorder.ts';
 import { withOpenGap } from './progress.ts';

@@ -1,7 +1,8 @@
 /** The steps by which the progress of continuous backup changes, as pure functions. */
 import type { BackupStatus } from '../../api/index.ts';
 import { asLogIndex } from '../../base/brand.ts';
-import type { BackupPoint, BackupProgress, BackupState } from '../../storage/index.ts';
+import type { BackupPoint } from '../../api/model/index.ts';
+import type { BackupProgress, BackupState } from '../../storage/index.ts';
 import type { StoredObject } from './repository.ts';
 
 /** Older gaps are recorded only in the target. */

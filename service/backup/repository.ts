@@ -3,7 +3,8 @@ import type { TargetReport } from '../../api/index.ts';
 import type { ClusterId } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Entry } from '../../raft/index.ts';
-import type { BackupPoint, BackupSetting, KvStateMachine } from '../../storage/index.ts';
+import type { BackupPoint, BackupSetting } from '../../api/model/index.ts';
+import type { KvStateMachine } from '../../storage/index.ts';
 
 /** What the name of a stored object tells. */
 export type StoredObject = {

@@ -1,5 +1,5 @@
 /** Decides which objects of a repository are no longer needed. */
-import type { BackupPoint } from '../../storage/index.ts';
+import type { BackupPoint } from '../../api/model/index.ts';
 import { holdsFull } from './progress.ts';
 import type { ListObjects, StoredObject } from './repository.ts';
 

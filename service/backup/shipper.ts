@@ -7,7 +7,8 @@
  */
 import { BackupTargetError } from '../../api/index.ts';
 import type { LogIndex } from '../../base/brand.ts';
-import type { BackupProgress, BackupSetting, KvStateMachine } from '../../storage/index.ts';
+import type { BackupProgress, KvStateMachine } from '../../storage/index.ts';
+import type { BackupSetting } from '../../api/model/index.ts';
 import { hasDiverged, historiesClusterVersion, readTargetEnd } from './history.ts';
 import type { OwnLog, TargetEnd } from './history.ts';
 import { LogShipper } from './log-shipper.ts';

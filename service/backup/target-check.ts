@@ -1,5 +1,6 @@
 /** Finds out whether the target still holds what the progress claims. Others may remove objects from it at any time. */
-import type { BackupPoint, BackupProgress } from '../../storage/index.ts';
+import type { BackupPoint } from '../../api/model/index.ts';
+import type { BackupProgress } from '../../storage/index.ts';
 import { beginning, withOpenGap } from './progress.ts';
 import type { ListObjects } from './repository.ts';
 

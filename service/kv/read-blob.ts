@@ -1,6 +1,6 @@
-/** Reads a blob of either layout (storage/kv/model/blob.ts). Each function reads from one state. */
-import type { StoredEntry } from '../../storage/index.ts';
-import { inlineBlob, inlineChunkKeys, readInlineBlobSize } from '../../storage/index.ts';
+/** Reads a blob of either layout (api/model/blob.ts). Each function reads from one state. */
+import { readInlineBlobSize, type StoredEntry } from '../../storage/index.ts';
+import { inlineBlob, inlineChunkKeys } from '../../api/model/index.ts';
 import { BlobGoneError, NotABlobError } from '../../api/index.ts';
 import type { KeyReads, KvReads } from '../../api/index.ts';
 

@@ -10,8 +10,9 @@
 import { fingerprintOf } from '../../base/bytes.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
-import type { AtomicCommand, ClientCommand, CommandResult, Mutation } from '../../storage/index.ts';
-import { logIndexOfVersionstamp, versionstampWithin } from '../../storage/index.ts';
+import type { AtomicCommand, ClientCommand, CommandResult } from '../../storage/index.ts';
+import { logIndexOfVersionstamp, versionstampWithin } from '../../api/model/index.ts';
+import type { Mutation } from '../../api/model/index.ts';
 import type { Gateway, RequestTimes } from '../../api/index.ts';
 
 /** The limits of one batch, which is applied, and responded to, without a pause. */

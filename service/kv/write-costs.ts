@@ -1,7 +1,7 @@
 /** What a write adds to the backlog of each background task, in the unit of the task's steps. */
 import type { TaskName } from '../../base/scheduler.ts';
-import type { ClientCommand, Mutation } from '../../storage/index.ts';
-import { keysPerRange } from '../../storage/index.ts';
+import { keysPerRange, type ClientCommand } from '../../storage/index.ts';
+import type { Mutation } from '../../api/model/index.ts';
 
 type Cost = (command: ClientCommand) => number;
 

@@ -11,12 +11,12 @@ import { mutationOf } from './commands/mutations.ts';
 import { CommitDraft } from './commit-draft.ts';
 import type { Effects, FindRecord } from './effects.ts';
 import { noWrites } from './effects.ts';
-import type { AtomicCommand, AtomicResult } from './model/command.ts';
+import type { AtomicCommand } from './model/command.ts';
+import { formatVersionstamp, type AtomicResult } from '../../api/model/index.ts';
 import type { KeyText } from './model/keyspace.ts';
 import { textOfBytes, userDataPrefix } from './model/keyspace.ts';
 import { recordVersionstamp } from './model/record.ts';
 import type { RecordText } from './model/record.ts';
-import { formatVersionstamp } from './model/versionstamp.ts';
 import { QueueCommit } from './queue/queue-commit.ts';
 
 /** Has no writes unless the result is `committed`. */

@@ -9,7 +9,7 @@ import { noWrites } from './effects.ts';
 import type { KeyText } from './model/keyspace.ts';
 import { metaVersionKey } from './model/keyspace.ts';
 import type { RaiseClusterVersionCommand } from './model/command.ts';
-import { latestClusterVersion, firstClusterVersion } from './model/version.ts';
+import { firstClusterVersion, latestClusterVersion } from '../../api/model/index.ts';
 
 export class ClusterVersion {
   #current: number;

@@ -1,6 +1,6 @@
 /** The arithmetic of sum, min and max. The rejection messages copy Deno KV's verbatim. */
 import { assertNever } from '../../base/invariant.ts';
-import type { Mutation, Value } from './model/command.ts';
+import type { Mutation, Value } from '../../api/model/index.ts';
 import type { Numeric } from './model/value-codec.ts';
 import { readNumeric, readU64, writeNumeric, writeU64 } from './model/value-codec.ts';
 

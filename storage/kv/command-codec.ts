@@ -11,15 +11,9 @@ import { decodeCount, emptyBytes, encodeCount, unknown } from './codec-fields.ts
 import { decodeMutation, mutationOf } from './commands/mutations.ts';
 import { commandKinds, definitionOf } from './commands/table.ts';
 import { decodeCatalogResult, encodeCatalogResult } from './catalog/catalog-codec.ts';
-import type {
-  AtomicCommand,
-  Check,
-  Command,
-  CommandResult,
-  SessionRefusal,
-  SessionRequest,
-  Value,
-} from './model/command.ts';
+import type { AtomicCommand, Command, CommandResult, SessionRefusal } from './model/command.ts';
+import { encodingNumber, encodingOf, versionstampBytes } from '../../api/model/index.ts';
+import type { Check, SessionRequest, Value } from '../../api/model/index.ts';
 import { asBuffer } from './model/keyspace.ts';
 import {
   decodeEnqueue,
@@ -27,8 +21,6 @@ import {
   encodeEnqueue,
   encodeQueueResult,
 } from './queue/queue-codec.ts';
-import { encodingNumber, encodingOf } from './model/record.ts';
-import { versionstampBytes } from './model/versionstamp.ts';
 import type { Origin } from './model/origin.ts';
 
 /** The caller owns the returned bytes. */

@@ -2,8 +2,8 @@
 import type { WallMs } from '../../base/brand.ts';
 import { findBlobRecord, findOwnedBlob } from './blobs/blob-record.ts';
 import type { FindRecord } from './effects.ts';
-import { encodeBlobHeader, inlineBlob } from './model/blob.ts';
-import { encodeKey } from './model/key-codec.ts';
+import { encodeBlobHeader } from './model/blob.ts';
+import { encodeKey, inlineBlob } from '../../api/model/index.ts';
 import type { KeyText } from './model/keyspace.ts';
 import { textOfBytes } from './model/keyspace.ts';
 import type { RecordText } from './model/record.ts';

@@ -13,7 +13,7 @@ import type { EncodedWrites } from './memtable/encoded-writes.ts';
 import type { AtomicCommand } from './model/command.ts';
 import type { KeyText } from './model/keyspace.ts';
 import { isUserDataKey, userDataPrefix } from './model/keyspace.ts';
-import { formatVersionstamp, versionstampAt } from './model/versionstamp.ts';
+import { formatVersionstamp, versionstampAt } from '../../api/model/index.ts';
 import type { DeletedRanges } from './ranges/deleted-ranges.ts';
 import { isHidden } from './ranges/tombstone.ts';
 import { commitSeparately } from './separate-commits.ts';

@@ -7,7 +7,7 @@ import { invariant } from '../../base/invariant.ts';
 import type { AtomicCommand } from './model/command.ts';
 import type { EncodedWrites } from './memtable/encoded-writes.ts';
 import { textOfBytes, userDataPrefix } from './model/keyspace.ts';
-import { setOrder, versionstampAt, versionstampWithin } from './model/versionstamp.ts';
+import { setOrder, versionstampAt, versionstampWithin } from '../../api/model/index.ts';
 
 /** Adds a write for each mutation of the entry at `index`. */
 export function commitSeparately(

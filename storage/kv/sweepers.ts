@@ -1,6 +1,6 @@
 /** The leader's background cleanup: sessions, expired keys, queue timers, dropped databases, deleted ranges and blobs. */
 import type { DiskBudget } from '../disk-budget.ts';
-import { uploadedBlob } from './model/blob.ts';
+import { uploadedBlob } from '../../api/model/index.ts';
 import type { KvStateMachine } from './state-machine.ts';
 import { Sweeper } from './sweeper.ts';
 import type { Sweep, SweeperDeps } from './sweeper.ts';

@@ -3,8 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import * as limits from '../../api/limits.ts';
 import * as queue from '../../api/queue-limits.ts';
-import { uploadedBlob } from '../../storage/index.ts';
-import { loadIdleMs } from '../../storage/kv/model/catalog-load.ts';
+import { loadIdleMs, uploadedBlob } from '../../api/model/index.ts';
 
 const read = (page: string): string =>
   readFileSync(join(import.meta.dirname, '../../docs', page), 'utf8');

@@ -3,7 +3,7 @@ import { Calls } from '../../client/internal/calls.ts';
 import type { Transport } from '../../client/internal/calls.ts';
 import { changesOf } from '../../client/changes.ts';
 import { UnreadableChangeError } from '../../client/errors.ts';
-import { encodeKey } from '../../storage/kv/model/key-codec.ts';
+import { encodeKey } from '../../api/model/index.ts';
 import { ManualClock } from '../support/manual-clock.ts';
 
 test('a change feed starts immediately, and invalid arguments throw synchronously', () => {

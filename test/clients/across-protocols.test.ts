@@ -1,7 +1,7 @@
 /** Case 233: a versionstamp read over one protocol is valid in a check over the other, in both directions. */
 import { expect, test } from 'vitest';
 import { KvorumClient } from '../../client/core/client.ts';
-import { encodeKey } from '../../storage/index.ts';
+import { encodeKey } from '../../api/model/index.ts';
 import { clusterToken, startKvCluster } from '../support/cluster/kv-cluster.ts';
 import { systemClock } from '../support/rpc/peer-nodes.ts';
 import { clients } from './case.ts';

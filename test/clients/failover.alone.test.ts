@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFailed, test } from 'vitest';
 import { KvorumClient } from '../../client/core/client.ts';
-import { decodeKey, encodeKey } from '../../storage/index.ts';
+import { decodeKey, encodeKey } from '../../api/model/index.ts';
 import { BalancingProxy } from '../support/net/balancing-proxy.ts';
 import { waitFor } from '../support/cluster/cluster-process.ts';
 import type { TestCluster, TestNode } from '../support/cluster/cluster-process.ts';

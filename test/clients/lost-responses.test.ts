@@ -3,7 +3,7 @@
  * ids, so the result depends on the client, as docs/guide/deno.md describes.
  */
 import { expect, test } from 'vitest';
-import { encodeKey } from '../../storage/index.ts';
+import { encodeKey } from '../../api/model/index.ts';
 import { waitFor } from '../support/cluster/cluster-process.ts';
 import type { TestCluster } from '../support/cluster/cluster-process.ts';
 import { DroppingProxy } from '../support/net/dropping-proxy.ts';

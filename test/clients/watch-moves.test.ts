@@ -3,7 +3,7 @@
  * versionstamps, so only that node can prevent the watch from going back in time.
  */
 import { expect, test } from 'vitest';
-import { encodeKey } from '../../storage/index.ts';
+import { encodeKey } from '../../api/model/index.ts';
 import { encodeWatch } from '../rpc/kvconnect/datapath-reference.ts';
 import { BalancingProxy } from '../support/net/balancing-proxy.ts';
 import { waitFor } from '../support/cluster/cluster-process.ts';

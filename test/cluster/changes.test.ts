@@ -2,7 +2,7 @@
 import { expect, onTestFailed, test } from 'vitest';
 
 import { KvorumClient } from '../../client/core/client.ts';
-import { encodeKey } from '../../storage/index.ts';
+import { encodeKey } from '../../api/model/index.ts';
 import { runChanges } from '../support/cluster/chaos-presets.ts';
 import { TestCluster, TestProcess, waitFor } from '../support/cluster/cluster-process.ts';
 import { systemClock } from '../support/rpc/peer-nodes.ts';

@@ -1,8 +1,7 @@
 /** Tests expiry on real processes: an entry disappears from every node within a second of its deadline, for good. */
 import { expect, onTestFailed, test } from 'vitest';
 import { KvorumClient } from '../../client/core/client.ts';
-import { encodeKey } from '../../storage/index.ts';
-import type { Expiry } from '../../storage/index.ts';
+import { encodeKey, type Expiry } from '../../api/model/index.ts';
 import { TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
 import type { TestNode } from '../support/cluster/cluster-process.ts';
 import { u64 } from '../support/storage/kv-fixture.ts';

@@ -2,7 +2,7 @@
 import { expect, onTestFailed, test } from 'vitest';
 import { KvorumClient } from '../../client/core/client.ts';
 import { KvorumCallError } from '../../client/core/errors.ts';
-import { encodeKey } from '../../storage/index.ts';
+import { encodeKey } from '../../api/model/index.ts';
 import { RecordedLoad } from '../support/cluster/cluster-load.ts';
 import { TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
 import { DroppingProxy } from '../support/net/dropping-proxy.ts';

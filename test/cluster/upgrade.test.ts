@@ -10,7 +10,7 @@ import { openKv } from '../../client/index.ts';
 import type { Kv } from '../../client/index.ts';
 import { AdminClient } from '../../client/core/admin/admin-client.ts';
 import { KvorumClient } from '../../client/core/client.ts';
-import { latestClusterVersion } from '../../storage/index.ts';
+import { latestClusterVersion } from '../../api/model/index.ts';
 import {
   program as current,
   TestCluster,

@@ -6,7 +6,7 @@ import { asLogIndex } from '../../base/brand.ts';
 import type { ChangeResult, ChangeRequest, TokenRequest } from '../../api/admin.ts';
 import type { DatabaseEntry, TokenEntry } from '../../client/core/admin/catalog-client.ts';
 import type { PlacementRequest } from '../../api/placement.ts';
-import type { AtomicResult } from '../../storage/index.ts';
+import type { AtomicResult } from '../../api/model/index.ts';
 import type {
   AdminCalls,
   CatalogCalls,

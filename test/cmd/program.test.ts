@@ -10,7 +10,7 @@ import { runProgram } from '../../cmd/program.ts';
 import type { UpOptions } from '../../cmd/up/up.ts';
 import { KvorumCallError } from '../../client/core/errors.ts';
 import type { TlsTrust } from '../../net/socket/tls-client.ts';
-import { encodeKey } from '../../storage/index.ts';
+import { encodeKey } from '../../api/model/index.ts';
 import { immediateClock } from '../support/immediate-clock.ts';
 import { identity } from '../support/tls/identities.ts';
 import { FakeClient } from './fake-client.ts';

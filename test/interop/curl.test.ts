@@ -1,6 +1,6 @@
 /** Runs curl against a real node's HTTP port: probes and KV Connect, over HTTP/1.1 and HTTP/2, with and without TLS. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { encodeKey } from '../../storage/index.ts';
+import { encodeKey } from '../../api/model/index.ts';
 import { decodeReadOutput, encodeRead, encodeWrite } from '../rpc/kvconnect/datapath-reference.ts';
 import type { TestCluster } from '../support/cluster/cluster-process.ts';
 import {

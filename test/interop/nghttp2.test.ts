@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { encodeKey } from '../../storage/index.ts';
+import { encodeKey } from '../../api/model/index.ts';
 import { encodeRead, encodeWrite } from '../rpc/kvconnect/datapath-reference.ts';
 import type { TestCluster } from '../support/cluster/cluster-process.ts';
 import { dataHeadersOf, post } from '../support/net/connect-requests.ts';

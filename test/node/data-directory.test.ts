@@ -19,7 +19,7 @@ import { SystemClock } from '../../base/system.ts';
 import { DataDirectory } from '../../node/data-directory.ts';
 import { OpenResources } from '../../node/open-resources.ts';
 import { CorruptionError, LockedError, NodeDisk, UnrepairableError } from '../../storage/index.ts';
-import { encodeKey } from '../../storage/kv/model/key-codec.ts';
+import { encodeKey } from '../../api/model/index.ts';
 import { lookupMarkerKey } from '../../storage/kv/model/keyspace.ts';
 import { KvStateMachine, stateMachineDefaults } from '../../storage/kv/state-machine.ts';
 import { contentsIn, filesIn, flipBits } from '../support/storage/file-damage.ts';

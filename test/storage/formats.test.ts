@@ -8,7 +8,7 @@ import { silentLogger } from '../../base/logger.ts';
 import { NodeDisk } from '../../storage/disk/node-disk.ts';
 import { readBootstrapRecord } from '../../storage/bootstrap-record.ts';
 import { logDirectory, openIdentity, stateDirectory } from '../../storage/identity.ts';
-import { encodeKey } from '../../storage/kv/model/key-codec.ts';
+import { encodeKey } from '../../api/model/index.ts';
 import { sealChunk } from '../../storage/kv/snapshot/snapshot-format.ts';
 import { MemoryEngine } from '../../storage/engine/memory-engine.ts';
 import { openStores } from '../../storage/open-stores.ts';

@@ -3,7 +3,8 @@ import { cp, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { decodeCommand, encodeKey } from '../../storage/index.ts';
+import { decodeCommand } from '../../storage/index.ts';
+import { encodeKey } from '../../api/model/index.ts';
 import { DrivenMachine } from '../support/storage/driven-machine.ts';
 import { openLevelDirectory } from '../support/storage/level-directory.ts';
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { asLogIndex } from '../../base/brand.ts';
-import { encodeKey } from '../../storage/kv/model/key-codec.ts';
+import { encodeKey } from '../../api/model/index.ts';
 import { DrivenMachine } from '../support/storage/driven-machine.ts';
 import { bytesValue, setOf } from '../support/storage/kv-fixture.ts';
 import { openLevelDirectory } from '../support/storage/level-directory.ts';

@@ -9,7 +9,7 @@ import type { MemoryEngineContents } from '../../storage/engine/memory-engine.ts
 import { MemoryEngine } from '../../storage/engine/memory-engine.ts';
 import { adoptCluster, logDirectory, openIdentity } from '../../storage/identity.ts';
 import { encodeCommand } from '../../storage/kv/command-codec.ts';
-import { encodeKey } from '../../storage/kv/model/key-codec.ts';
+import { encodeKey } from '../../api/model/index.ts';
 import type { KvStateMachine } from '../../storage/kv/state-machine.ts';
 import { stateMachineDefaults } from '../../storage/kv/state-machine.ts';
 import { openStores } from '../../storage/open-stores.ts';

@@ -9,7 +9,7 @@
  */
 import { deserialize, serialize } from '../../api/values/index.ts';
 import { isCount } from '../../base/brand.ts';
-import { encodeKey, inlineBlob, uploadedBlob, type Value } from '../../storage/kv/model/index.ts';
+import { encodeKey, inlineBlob, uploadedBlob, type Value } from '../../api/model/index.ts';
 import { invalidSource, type TransferError } from './errors.ts';
 import { asBuffer, describe, isUnder } from './item.ts';
 import type { Entry, Item, Message, Pages } from './item.ts';

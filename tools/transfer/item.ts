@@ -1,5 +1,5 @@
 /** What is transferred. Keys are encoded, and values are the stored bytes. */
-import { decodeKey, type Value } from '../../storage/kv/model/index.ts';
+import { decodeKey, type Value } from '../../api/model/index.ts';
 import { keyToJson } from '../../api/tagged-json/index.ts';
 
 export type Format = 'sqlite' | 'ndjson';

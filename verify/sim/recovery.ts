@@ -7,7 +7,7 @@
  * both directions, or have a stalled disk. The majority must make progress alone.
  */
 import { defaultCoreConfig } from '../../raft/index.ts';
-import { uploadedBlob } from '../../storage/index.ts';
+import { uploadedBlob } from '../../api/model/index.ts';
 import type { KvStateMachine } from '../../storage/index.ts';
 import type { Cluster } from './cluster.ts';
 import type { GrayFailure } from './faults/gray-faults.ts';

@@ -1,8 +1,8 @@
 /** Admin calls for databases and tokens, which any node serves. The caller picks the ids, so retries are safe. */
 import * as wire from '../../../protos/gen/admin.ts';
 import { grpcCodes } from '../../../base/error-codes.ts';
-import { encodeLoadAction } from '../../../storage/kv/model/index.ts';
-import type { LoadCommand, Replacement, TokenKind } from '../../../storage/index.ts';
+import { encodeLoadAction } from '../../../api/model/index.ts';
+import type { LoadCommand, Replacement, TokenKind } from '../../../api/model/index.ts';
 import type { AdminClient } from './admin-client.ts';
 import { KvorumCallError } from '../errors.ts';
 import { explainOlderNode } from '../older-nodes.ts';

@@ -2,7 +2,7 @@
 import type { BackupProbe, ProbeResult } from '../../../api/index.ts';
 import * as wire from '../../../protos/gen/admin.ts';
 import { grpcCodes } from '../../../base/error-codes.ts';
-import type { BackupSetting } from '../../../storage/index.ts';
+import type { BackupSetting } from '../../../api/model/index.ts';
 import type { AdminClient } from './admin-client.ts';
 import { KvorumCallError } from '../errors.ts';
 import { explainOlderNode } from '../older-nodes.ts';

@@ -7,7 +7,7 @@ import type {
   SessionRequest,
   Value,
   ValueEncoding,
-} from '../../../storage/index.ts';
+} from '../../../api/model/index.ts';
 
 const { AtomicRequest, AtomicResponse, Consistency, GetRequest, GetResponse, MutationKind } =
   kvWire;

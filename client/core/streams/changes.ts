@@ -3,7 +3,7 @@
  * different amounts of history, so a resync is reported only after every endpoint was tried.
  */
 import * as wire from '../../../protos/gen/kv.ts';
-import type { Value } from '../../../storage/index.ts';
+import type { Value } from '../../../api/model/index.ts';
 import { decodeEntry } from '../codec/kv-codec.ts';
 import { requireFresh, failureAt, resumableStream } from './resumable-stream.ts';
 import type { ResumableCall, ResumableDeps } from './resumable-stream.ts';

@@ -4,7 +4,7 @@
  */
 import { asLogIndex } from '../../../base/brand.ts';
 import type { Clock } from '../../../base/clock.ts';
-import { versionstampAt } from '../../../storage/kv/model/index.ts';
+import { versionstampAt } from '../../../api/model/index.ts';
 import type { ClientEntry, ReadConsistency } from '../codec/kv-codec.ts';
 
 const zeroVersionstamp = new Uint8Array(10);

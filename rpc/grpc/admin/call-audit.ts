@@ -10,8 +10,10 @@ import type {
   AuditLog,
   CatalogAccess,
 } from '../../../service/index.ts';
-import { decodeKey, defaultDatabaseName, selectorOfRange } from '../../../storage/index.ts';
-import type { CatalogReads, ClientCommand, KeyPart, Mutation } from '../../../storage/index.ts';
+import { decodeKey, selectorOfRange } from '../../../api/model/index.ts';
+import type { KeyPart, Mutation } from '../../../api/model/index.ts';
+import { defaultDatabaseName } from '../../../storage/index.ts';
+import type { CatalogReads, ClientCommand } from '../../../storage/index.ts';
 import { decodeFailureDetail } from '../../../api/wire/index.ts';
 import { adminActions } from './admin-actions.ts';
 import type { AdminAction } from './admin-actions.ts';

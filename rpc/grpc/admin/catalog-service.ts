@@ -6,9 +6,9 @@ import type { ClusterId, MonotonicMs } from '../../../base/brand.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { assertNever, InvariantError } from '../../../base/invariant.ts';
 import type { Random } from '../../../base/random.ts';
+import { defaultDatabaseName } from '../../../storage/index.ts';
 import type { CatalogReads, ClientCommand } from '../../../storage/index.ts';
-import { defaultDatabaseName, formatUuid } from '../../../storage/index.ts';
-import { defaultDatabaseId } from '../../../storage/index.ts';
+import { defaultDatabaseId, formatUuid } from '../../../api/model/index.ts';
 import { LocalReads } from '../../../service/index.ts';
 import {
   decodeCreateDatabase,

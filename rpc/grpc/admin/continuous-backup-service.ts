@@ -5,7 +5,7 @@ import { isCount } from '../../../base/brand.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
 import type { MethodHandler } from '../../../net/index.ts';
 import * as wire from '../../../protos/gen/admin.ts';
-import type { BackupSetting } from '../../../storage/index.ts';
+import type { BackupSetting } from '../../../api/model/index.ts';
 import { decodeAdminMessage } from '../../codec/admin-codec.ts';
 import { requireValid } from '../../../api/wire/index.ts';
 

@@ -7,8 +7,7 @@ import { CatalogClient } from '../../../client/core/index.ts';
 import type { KvorumClient } from '../../../client/core/index.ts';
 import { connectToCluster, startConsole } from '../../../tools/console/index.ts';
 
-import { encodeKey } from '../../../storage/kv/model/index.ts';
-import type { KeyPart, Mutation } from '../../../storage/kv/model/index.ts';
+import { encodeKey, type KeyPart, type Mutation } from '../../../api/model/index.ts';
 import { fail, median, passOrMiss, print, progress, table } from '../../lib/report.ts';
 import { integer } from '../../lib/runner.ts';
 import { BenchCluster } from '../cluster.ts';

@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { Command } from 'commander';
 
 import { kvorumProgram } from '../../../tools/launcher/index.ts';
-import { encodeKey } from '../../../storage/kv/model/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import { writeFile, type Format, type Item } from '../../../tools/transfer/index.ts';
 import { passOrMiss, print, progress, table } from '../../lib/report.ts';
 import { duration, integer } from '../../lib/runner.ts';

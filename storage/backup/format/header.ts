@@ -1,8 +1,8 @@
 /** The first and the last frame of an archive, both JSON. */
 import { asLogIndex, asTerm, asWallMs, isClusterId, isCount } from '../../../base/brand.ts';
 import type { ClusterId, LogIndex, Term, WallMs } from '../../../base/brand.ts';
-import type { CheckpointMark } from '../../index.ts';
-import { formatDigest, latestClusterVersion } from '../../index.ts';
+import { formatDigest, type CheckpointMark } from '../../index.ts';
+import { latestClusterVersion } from '../../../api/model/index.ts';
 import { BackupError, damaged } from '../errors.ts';
 
 const formatVersion = 1;

@@ -2,8 +2,8 @@
 import { pause } from '../../../base/clock.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { KvorumError } from '../../../base/errors.ts';
-import { readForLoad } from '../../index.ts';
-import type { KvStateMachine, LoadCommand } from '../../index.ts';
+import { readForLoad, type KvStateMachine } from '../../index.ts';
+import type { LoadCommand } from '../../../api/model/index.ts';
 
 /** How long a step is retried. The cluster drops a load after twice this. */
 const retryMsMax = 30_000;

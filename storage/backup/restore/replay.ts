@@ -7,14 +7,16 @@ import {
   collectValueGarbage,
   decodeCommand,
   encodeCommand,
-  formatVersionstamp,
   KvStateMachine,
   stateMachineDefaults,
-  versionstampAt,
-  versionstampWithin,
   writeState,
 } from '../../index.ts';
 import type { EngineDirectory } from '../../index.ts';
+import {
+  formatVersionstamp,
+  versionstampAt,
+  versionstampWithin,
+} from '../../../api/model/index.ts';
 import { damaged } from '../errors.ts';
 import type { FullHeader, LogHeader } from '../format/header.ts';
 import type { Goal } from './plan.ts';

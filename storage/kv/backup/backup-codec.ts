@@ -3,7 +3,8 @@ import { asLogIndex } from '../../../base/brand.ts';
 import * as wire from '../../../protos/gen/storage.ts';
 import { CorruptionError } from '../../errors.ts';
 import { decodeCount, encodeCount } from '../codec-fields.ts';
-import type { BackupPoint, BackupProgress, BackupSetting, BackupState } from '../model/backup.ts';
+import type { BackupPoint, BackupSetting } from '../../../api/model/index.ts';
+import type { BackupProgress, BackupState } from '../model/backup.ts';
 import { metaBackupKey } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 

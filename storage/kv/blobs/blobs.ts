@@ -11,7 +11,7 @@ import { invariant } from '../../../base/invariant.ts';
 import type { Effects, FindRecord, Writes } from '../effects.ts';
 import { noWrites } from '../effects.ts';
 import type { BlobCommand, BlobOutcome, RemoveBlobsCommand } from '../model/blob.ts';
-import { uploadedBlob } from '../model/blob.ts';
+import { uploadedBlob } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { isUserDataKey, metaBlobsKey, textOfBytes } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';

@@ -1,5 +1,5 @@
 /** Converts the catalog's ids and results to and from the messages of protos/storage.proto. */
-import { formatUuid } from '../model/database-id.ts';
+import { formatUuid } from '../../../api/model/index.ts';
 import { invariant } from '../../../base/invariant.ts';
 import * as wire from '../../../protos/gen/storage.ts';
 import { UnknownFormatError } from '../../errors.ts';

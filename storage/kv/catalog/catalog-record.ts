@@ -12,7 +12,7 @@ import { createHash } from 'node:crypto';
 import type { WallMs } from '../../../base/brand.ts';
 import { asWallMs, isCount } from '../../../base/brand.ts';
 import { CorruptionError } from '../../errors.ts';
-import type { TokenKind } from '../model/catalog-command.ts';
+import type { TokenKind } from '../../../api/model/index.ts';
 import { isUuid } from './catalog-codec.ts';
 import {
   asBuffer,

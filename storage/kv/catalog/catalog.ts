@@ -16,8 +16,8 @@ import type {
   CatalogCommand,
   CatalogResult,
   ClearDatabaseCommand,
-  Replacement,
 } from '../model/catalog-command.ts';
+import { loadIdleMs, type Replacement } from '../../../api/model/index.ts';
 import {
   decodeAssignment,
   decodeCounter,
@@ -32,7 +32,6 @@ import {
 import type { Database, StagedDatabase, Token } from './catalog-record.ts';
 import type { Effects, Writes } from '../effects.ts';
 import { noWrites } from '../effects.ts';
-import { loadIdleMs } from '../model/catalog-load.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import {
   databaseKey,

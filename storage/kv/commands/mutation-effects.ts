@@ -3,7 +3,7 @@ import type { WallMs } from '../../../base/brand.ts';
 import type { CombiningMutation } from '../combine.ts';
 import { combine } from '../combine.ts';
 import type { CommitDraft } from '../commit-draft.ts';
-import type { Expiry, Value } from '../model/command.ts';
+import type { Expiry, Value } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { decodeRecord, encodeRawRecord, encodeRecord, isLarge } from '../model/record.ts';
 

@@ -2,8 +2,7 @@
 import type * as wire from '../../../protos/gen/storage.ts';
 import { decodeCount, emptyBytes, encodeCount, unknown } from '../codec-fields.ts';
 import type { Digest } from '../digest.ts';
-import type { Expiry, Value } from '../model/command.ts';
-import { encodingNumber, encodingOf } from '../model/record.ts';
+import { encodingNumber, encodingOf, type Expiry, type Value } from '../../../api/model/index.ts';
 
 export function encodeExpiry({ kind, ms }: Expiry): wire.IMutation {
   return kind === 'at' ? { expireAtMs: encodeCount(ms) } : { expireInMs: encodeCount(ms) };

@@ -16,7 +16,7 @@ import {
   textOfWord,
   userDataKey,
 } from '../model/keyspace.ts';
-import { formatVersionstamp, versionstampBytes } from '../model/versionstamp.ts';
+import { formatVersionstamp, versionstampBytes } from '../../../api/model/index.ts';
 
 const deadlineStart = expiryPrefix.length;
 const stampStart = deadlineStart + 8;

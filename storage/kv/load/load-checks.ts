@@ -1,9 +1,7 @@
 /** Checks a load step before it enters the log. Apply and every later read trust what it stores. */
 import { isCount } from '../../../base/brand.ts';
 import { CorruptionError } from '../../errors.ts';
-import { uploadedBlob } from '../model/blob.ts';
-import type { LoadAction } from '../model/catalog-load.ts';
-import { validateKey } from '../model/key-codec.ts';
+import { uploadedBlob, validateKey, type LoadAction } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import {
   bytesOfText,

@@ -2,8 +2,8 @@
 import type * as wire from '../../../protos/gen/storage.ts';
 import { bytesOfUuid, uuidOf } from '../catalog/catalog-codec.ts';
 import { decodeCount, emptyBytes, encodeCount, unknown } from '../codec-fields.ts';
-import { encodeLoadAction } from '../model/catalog-load.ts';
-import type { LoadAction, LoadCommand, WireAction } from '../model/catalog-load.ts';
+import { encodeLoadAction } from '../../../api/model/index.ts';
+import type { LoadAction, LoadCommand, WireAction } from '../../../api/model/index.ts';
 
 type WireLoad = wire.ILoadDatabase;
 

@@ -2,7 +2,7 @@
 import { invariant } from '../../../base/invariant.ts';
 import { ownerKey } from '../blobs/blob-record.ts';
 import { decodeExpiryKey, expiryKey } from '../expiry/expiry-key.ts';
-import type { LoadAction } from '../model/catalog-load.ts';
+import type { LoadAction } from '../../../api/model/index.ts';
 import {
   asBuffer,
   bytesOfText,

@@ -12,7 +12,8 @@ import { joinWrites, noWrites } from '../effects.ts';
 import type { Expiries } from '../expiry/expiries.ts';
 import { encodeBlobHeader } from '../model/blob.ts';
 import type { CatalogOutcome } from '../model/catalog-command.ts';
-import type { LoadAction, LoadCommand } from '../model/catalog-load.ts';
+import { formatVersionstamp, versionstampWithin } from '../../../api/model/index.ts';
+import type { LoadAction, LoadCommand } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import {
   isUserDataKey,
@@ -23,7 +24,6 @@ import {
 } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { encodeRecord } from '../model/record.ts';
-import { formatVersionstamp, versionstampWithin } from '../model/versionstamp.ts';
 import { timerOf } from '../queue/queue-timers.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { decodeChunk } from '../snapshot/snapshot-format.ts';

@@ -7,7 +7,7 @@
  * Numbers are big-endian base 128. The change log uses the same layout on disk.
  */
 import { invariant } from '../../../base/invariant.ts';
-import type { Value } from '../model/command.ts';
+import type { Value } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import {

@@ -1,27 +1,12 @@
 /** The replicated state of continuous backup, and the commands that change it. They need cluster version 2. */
+import type {
+  BackupGap,
+  BackupPoint,
+  BackupProblem,
+  BackupSetting,
+} from '../../../api/model/index.ts';
 import type { LogIndex, Term } from '../../../base/brand.ts';
 import type { Origin } from './origin.ts';
-
-/** Holds no secret: each node takes the store's credentials from its own environment. */
-export type BackupSetting = {
-  /** An absolute directory or an s3:// URL. */
-  readonly target: string;
-  /** The time between two full backups. */
-  readonly everyMs: number;
-  /** How far back a restore can go. */
-  readonly keepMs: number;
-  /** Public age keys. If there are none, backups are not encrypted. */
-  readonly recipients: readonly string[];
-};
-
-/** The state after a log entry, and its log time. */
-export type BackupPoint = { readonly index: LogIndex; readonly timeMs: number };
-
-/** The points between `after` and `until` cannot be restored. `until` is the full backup that closed the gap. */
-export type BackupGap = { readonly after: BackupPoint; readonly until: BackupPoint | undefined };
-
-/** Why the leader cannot use the target, and since when. */
-export type BackupProblem = { readonly message: string; readonly sinceMs: number };
 
 /** What the target is known to hold. It may hold more. */
 export type BackupProgress = {

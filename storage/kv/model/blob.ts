@@ -1,34 +1,9 @@
-/**
- * Blobs: byte sequences too large for one entry. The blob's key holds a small header, in one of two layouts.
- *
- *     inline     key                     { blob: 1, bytes }    written with its chunks in one commit
- *                key, "kvorum.blob", n   chunk n
- *     uploaded   key                     { blob: 2, bytes }    chunks are uploaded first, outside the users' keys
- *
- * Changing a limit below changes the log format (N-6).
- */
+/** The commands and stored headers of blobs. api/model/blob.ts describes the layouts. */
+import { inlineBlob, uploadedBlob } from '../../../api/model/index.ts';
 import { isCount, type Term } from '../../../base/brand.ts';
-import { encodeKey } from './key-codec.ts';
 import { asBuffer } from './keyspace.ts';
 import type { Origin } from './origin.ts';
 import { readNumeric } from './value-codec.ts';
-
-export const inlineBlob = {
-  layout: 1,
-  chunkPart: 'kvorum.blob',
-  chunkBytes: 65_536,
-  chunksMax: 11,
-} as const;
-
-export const uploadedBlob = {
-  layout: 2,
-  chunkBytesMax: 256 * 1024,
-  chunksMax: 1024,
-  /** An upload is removed after this much log time without a write. */
-  idleMs: 30_000,
-  /** Chunks outlive their key by this much log time, so that readers can finish. */
-  graceMs: 60_000,
-} as const;
 
 /** `blob` is the log index of the entry that began the upload. */
 export type BlobCommand = { readonly database: number; readonly origin?: Origin } & (
@@ -76,13 +51,6 @@ export function encodeBlobHeader(bytes: number): Uint8Array {
     ...v8Integer(bytes),
   ];
   return Uint8Array.of(...version, beginObject, ...fields, endObject, 2);
-}
-
-/** Returns the encoded keys of all chunks that an inline blob under `key` may have. */
-export function inlineChunkKeys(key: Uint8Array): readonly Uint8Array[] {
-  return Array.from({ length: inlineBlob.chunksMax }, (_, number) =>
-    Buffer.concat([key, encodeKey([inlineBlob.chunkPart, number])]),
-  );
 }
 
 /** Returns the size in a valid `{ blob: 1, bytes }`. V8 may have written either number as an integer or as a double. */

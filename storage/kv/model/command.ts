@@ -2,88 +2,21 @@
  * The commands that log entries carry, and their results. Anything nondeterministic (time, randomness, identity) is
  * fixed in the command before it is proposed (N-1).
  */
+import type {
+  AtomicResult,
+  Check,
+  Enqueue,
+  LoadCommand,
+  Mutation,
+  SessionRequest,
+} from '../../../api/model/index.ts';
 import type { Term } from '../../../base/brand.ts';
 import type { RecordBackupCommand, SetBackupCommand } from './backup.ts';
 import type { BlobCommand, BlobResult, RemoveBlobsCommand } from './blob.ts';
 import type { KeyText } from './keyspace.ts';
 import type { CatalogCommand, CatalogResult, ClearDatabaseCommand } from './catalog-command.ts';
-import type { LoadCommand } from './catalog-load.ts';
 import type { InternalQueueCommand, QueueCommand, QueueResult } from './queue-command.ts';
 import type { Origin } from './origin.ts';
-
-/** Deno KV's value encodings: 1 V8, 2 LE64, 3 raw bytes. */
-export type ValueEncoding = 'v8' | 'le64' | 'bytes';
-
-export type Value = { readonly bytes: Uint8Array; readonly encoding: ValueEncoding };
-
-/**
- * When a key expires: `at` a Unix time, or `in` a duration after the log time of the entry that sets it (N-3). `ms` is
- * a non-negative safe integer.
- */
-export type Expiry = { readonly kind: 'at' | 'in'; readonly ms: number };
-
-/** Requires `key` to have this versionstamp (10 bytes), or to be absent if it is undefined. */
-export type Check = { readonly key: Uint8Array; readonly versionstamp: Uint8Array | undefined };
-
-export type Mutation =
-  | {
-      readonly kind: 'set' | 'setVersionstampedKey';
-      readonly key: Uint8Array;
-      readonly value: Value;
-      /** If absent, the key never expires, even if its previous value did. */
-      readonly expiry?: Expiry;
-    }
-  | { readonly kind: 'delete'; readonly key: Uint8Array }
-  | {
-      readonly kind: 'sum';
-      readonly key: Uint8Array;
-      readonly value: Value;
-      /** V8 number or bigint; empty: no bound. */
-      readonly min: Uint8Array;
-      readonly max: Uint8Array;
-      readonly clamp: boolean;
-    }
-  | { readonly kind: 'min' | 'max'; readonly key: Uint8Array; readonly value: Value }
-  /** Deletes the keys from `key` up to but excluding `end`. */
-  | { readonly kind: 'deleteRange'; readonly key: Uint8Array; readonly end: Uint8Array }
-  /** Keeps the value, and clears the expiry if none is given. An absent entry causes a conflict. */
-  | { readonly kind: 'setExpiry'; readonly key: Uint8Array; readonly expiry?: Expiry }
-  /** Stores an upload, which must have all of its `bytes`, under `key`. */
-  | {
-      readonly kind: 'setBlob';
-      readonly key: Uint8Array;
-      readonly blob: number;
-      readonly bytes: number;
-      readonly expiry?: Expiry;
-    };
-
-/** A queue message, stored by the commit that carries it. */
-export type Enqueue = {
-  /** A V8-serialized value. */
-  readonly payload: Uint8Array;
-  /** Earliest delivery time in Unix ms. */
-  readonly deadlineMs: number;
-  /** Minimum log time until delivery. Absent only in legacy entries, which also lack `topic` and `deduplication`. */
-  readonly delayMs?: number;
-  /** Encoded keys that receive the payload if it is never acknowledged. */
-  readonly keysIfUndelivered: readonly Uint8Array[];
-  /** The delay before each redelivery. If empty, the message is delivered only once. */
-  readonly backoffMs: readonly number[];
-  /** The queue's name; absent for the default queue. */
-  readonly topic?: string;
-  /** Drops the message if one with this key is still queued or was enqueued less than `windowMs` ago. */
-  readonly deduplication?: { readonly key: Uint8Array; readonly windowMs: number };
-};
-
-/** Identifies a write within a session (X-1, X-2). All fields are safe integers. */
-export type SessionRequest = {
-  /** The log index of the entry that opened the session. */
-  readonly id: number;
-  /** Starts at 1; unique per request. */
-  readonly seq: number;
-  /** The client has the results of all requests up to this one. */
-  readonly ackedUpTo: number;
-};
 
 export type AtomicCommand = {
   readonly kind: 'atomic';
@@ -129,7 +62,7 @@ export type ClientCommand =
   | SetBackupCommand
   | QueueCommand
   | BlobCommand
-  | LoadCommand
+  | (LoadCommand & { readonly origin?: Origin })
   | CatalogCommand;
 
 /** Proposed by the leader of `term`; ignored in an entry of another term (X-7). */
@@ -159,24 +92,6 @@ export type Admission = {
   /** If true, it is refused while disks are nearly full. Whatever frees space, settles or revokes must stay possible. */
   readonly storesMore: boolean;
 };
-
-export type AtomicResult =
-  | {
-      readonly kind: 'committed';
-      readonly versionstamp: Uint8Array;
-      /** With `returnsValues`: one per sum, min and max, in order; undefined if omitted for size. */
-      readonly values?: readonly (Value | undefined)[];
-    }
-  | {
-      readonly kind: 'conflict';
-      readonly failedChecks: readonly number[];
-      /** Positions of stale deliveries; absent if there are none. */
-      readonly failedAcknowledgements?: readonly number[];
-      /** Positions of `setExpiry` mutations whose entry is absent; absent if there are none. */
-      readonly missingEntries?: readonly number[];
-    }
-  /** A deterministic rejection with Deno KV's exact message. Nothing was changed. */
-  | { readonly kind: 'rejected'; readonly message: string };
 
 /**
  * Why a session's request was not executed:

@@ -12,16 +12,16 @@
  * Records are ASCII, at the cost of a third more space, because LevelDB's binding returns strings and converts ASCII
  * several times faster. The readers below throw `CorruptionError` on a malformed record.
  */
+import { encodingNumber, encodingOf, versionstampBytes } from '../../../api/model/index.ts';
+import type { Value, ValueEncoding } from '../../../api/model/index.ts';
 import type { WallMs } from '../../../base/brand.ts';
 import { isCount } from '../../../base/brand.ts';
 import { viewAt } from '../../../base/bytes.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { CorruptionError } from '../../errors.ts';
 import { base64urlLength, writeBase64url } from './base64url.ts';
-import type { Value, ValueEncoding } from './command.ts';
 import type { KeyText } from './keyspace.ts';
 import { asBuffer, isUserDataKey } from './keyspace.ts';
-import { versionstampBytes } from './versionstamp.ts';
 
 /** A record as latin1 text. */
 export type RecordText = string;
@@ -234,17 +234,6 @@ export function writeRecordValue(record: RecordText, target: Buffer, at: number)
   if (written !== valueBytesOf(record)) {
     throw new CorruptionError('the value of a stored record is malformed');
   }
-}
-
-/** Returns the encoding's number on disk and on the wire. */
-export function encodingNumber(encoding: ValueEncoding): number {
-  return encoding === 'v8' ? 1 : encoding === 'le64' ? 2 : 3;
-}
-
-export function encodingOf(number: number | undefined): ValueEncoding | undefined {
-  if (number === 1) return 'v8';
-  if (number === 2) return 'le64';
-  return number === 3 ? 'bytes' : undefined;
 }
 
 const digitZero = 0x30;

@@ -2,7 +2,7 @@
 import { assertNever } from '../../../base/invariant.ts';
 import type * as storageWire from '../../../protos/gen/storage.ts';
 import { decodeCount, emptyBytes, encodeCount, unknown } from '../codec-fields.ts';
-import type { Enqueue } from '../model/command.ts';
+import type { Enqueue } from '../../../api/model/index.ts';
 import type { QueueResult } from '../model/queue-command.ts';
 import { isTopic } from './queue-keys.ts';
 

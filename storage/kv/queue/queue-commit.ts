@@ -5,7 +5,8 @@
  * Changing a limit below changes the log format (N-6).
  */
 import type { WallMs } from '../../../base/brand.ts';
-import type { AtomicCommand, Enqueue } from '../model/command.ts';
+import type { AtomicCommand } from '../model/command.ts';
+import { formatVersionstamp, type Enqueue } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { textOfBytes, userDataPrefix } from '../model/keyspace.ts';
 import type { Delivery, MessageId, QueueName } from './queue-keys.ts';
@@ -33,7 +34,6 @@ import {
 import { decodeTimerKey, timerOf } from './queue-timers.ts';
 import type { RecordText } from '../model/record.ts';
 import { encodeRecord } from '../model/record.ts';
-import { formatVersionstamp } from '../model/versionstamp.ts';
 import type { FindRecord } from '../effects.ts';
 
 /** A dead letter is deleted when its queue gets one whose number is this much higher. */

@@ -22,7 +22,7 @@ import {
   textOfBytes,
   textOfWord,
 } from '../model/keyspace.ts';
-import { versionstampBytes } from '../model/versionstamp.ts';
+import { versionstampBytes } from '../../../api/model/index.ts';
 
 /** Deno KV's single queue is the default queue, whose topic is empty. */
 export type QueueName = { readonly database: number; readonly topic: string };

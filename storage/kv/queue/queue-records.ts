@@ -13,7 +13,7 @@ import { decodeQueuedMessage, encodeQueuedMessage } from './queued-message.ts';
 import type { MessageId } from './queue-keys.ts';
 import { idText } from './queue-keys.ts';
 import type { RecordText } from '../model/record.ts';
-import { versionstampBytes } from '../model/versionstamp.ts';
+import { versionstampBytes } from '../../../api/model/index.ts';
 
 /** A queue's counts. `newestDeadLetter` is the last dead letter number assigned. */
 export type QueueSummary = {

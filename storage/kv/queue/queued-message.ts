@@ -11,7 +11,7 @@
  */
 import { isCount } from '../../../base/brand.ts';
 import { CorruptionError } from '../../errors.ts';
-import type { Enqueue } from '../model/command.ts';
+import type { Enqueue } from '../../../api/model/index.ts';
 import { asBuffer } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 

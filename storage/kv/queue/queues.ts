@@ -8,7 +8,7 @@ import type { Delivery } from './queue-keys.ts';
 import { decodeDelivery } from './queue-keys.ts';
 import { timerKeyOfWire } from './queue-timers.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
-import { versionstampAt } from '../model/versionstamp.ts';
+import { versionstampAt } from '../../../api/model/index.ts';
 
 export type AnyQueueCommand = Extract<
   Command,

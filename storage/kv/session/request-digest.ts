@@ -3,7 +3,8 @@
  * different request (X-2). It excludes the origin and `ackedUpTo`, which differ between retries.
  */
 import { mutationOf } from '../commands/mutations.ts';
-import type { AtomicCommand, Enqueue } from '../model/command.ts';
+import type { AtomicCommand } from '../model/command.ts';
+import type { Enqueue } from '../../../api/model/index.ts';
 import type { DigestLanes } from '../digest.ts';
 import { Digest } from '../digest.ts';
 

@@ -15,11 +15,15 @@ import type { LogIndex, WallMs } from '../../../base/brand.ts';
 import { asLogIndex, asWallMs, isCount } from '../../../base/brand.ts';
 import { assertNever } from '../../../base/invariant.ts';
 import { CorruptionError } from '../../errors.ts';
-import type { AtomicResult, Value } from '../model/command.ts';
+import {
+  encodingNumber,
+  encodingOf,
+  formatVersionstamp,
+  versionstampBytes,
+} from '../../../api/model/index.ts';
+import type { AtomicResult, Value } from '../../../api/model/index.ts';
 import type { DigestLanes } from '../digest.ts';
-import { encodingNumber, encodingOf } from '../model/record.ts';
 import type { RecordText } from '../model/record.ts';
-import { formatVersionstamp, versionstampBytes } from '../model/versionstamp.ts';
 
 /** An encoded response, decoded only if its request is retried. */
 export type ResponseText = string;

@@ -8,12 +8,8 @@
  */
 import type { LogIndex, Term, WallMs } from '../../../base/brand.ts';
 import type { Engine } from '../../engine/engine.ts';
-import type {
-  AtomicCommand,
-  AtomicResult,
-  SessionRefusal,
-  SessionRequest,
-} from '../model/command.ts';
+import type { AtomicCommand, SessionRefusal } from '../model/command.ts';
+import type { AtomicResult, SessionRequest } from '../../../api/model/index.ts';
 import type { DigestLanes } from '../digest.ts';
 import type { Effects, FindRecord } from '../effects.ts';
 import { noWrites } from '../effects.ts';

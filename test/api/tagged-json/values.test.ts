@@ -2,7 +2,7 @@ import { types } from 'node:util';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { deserialize, errorTypes, serialize, viewTypes } from '../../../api/values/index.ts';
-import type { Value } from '../../../storage/index.ts';
+import type { Value } from '../../../api/model/index.ts';
 import {
   messageFromJson,
   parseJson,

@@ -19,7 +19,7 @@ import {
   ReadBlobResponse,
   WatchResponse,
 } from '../../../protos/gen/kv.ts';
-import { logIndexOfVersionstamp, versionstampAt } from '../../../storage/index.ts';
+import { logIndexOfVersionstamp, versionstampAt } from '../../../api/model/index.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { failure } from './scripted-channel.ts';
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { WriteOutcome } from '../../../base/errors.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import { ClientSession, SessionAttempts } from '../../../client/core/session.ts';
-import type { SessionRequest } from '../../../storage/index.ts';
+import type { SessionRequest } from '../../../api/model/index.ts';
 
 const write = { checks: [], mutations: [] } as const;
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
 import { WriteBatcher } from '../../../client/internal/write-batcher.ts';
 import type { AtomicOutcome, AtomicWrite } from '../../../client/core/codec/kv-codec.ts';
-import { encodeKey, versionstampAt, type Mutation } from '../../../storage/index.ts';
+import { encodeKey, versionstampAt, type Mutation } from '../../../api/model/index.ts';
 
 type Respond = (write: AtomicWrite, versionstamp: Uint8Array) => Promise<AtomicOutcome>;
 

@@ -4,7 +4,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { KvorumClient } from '../../../client/core/client.ts';
-import { encodeKey } from '../../../storage/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import { systemClock } from '../../support/rpc/peer-nodes.ts';
 import { registerKeys } from './operation.ts';
 

@@ -15,7 +15,7 @@ import {
 } from '../../../rpc/peer/codec/forward-codec.ts';
 import type { Handshake } from '../../../rpc/peer/handshake.ts';
 import { encodeExchangeHandshake } from '../../../rpc/peer/codec/raft-codec.ts';
-import { latestClusterVersion } from '../../../storage/index.ts';
+import { latestClusterVersion } from '../../../api/model/index.ts';
 import { framed, RawClient, readResponse } from '../../support/rpc/raw-client.ts';
 import { http2Preface, sendUntilGoAway } from '../../support/rpc/raw-socket.ts';
 import { BadInputTarget } from '../../support/cluster/bad-input-target.ts';

@@ -1,6 +1,6 @@
 /** A client error must get a 4xx with the text that clients know, because Deno retries a 5xx forever. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { encodeKey } from '../../../storage/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import { encodeRead, encodeWatch, encodeWrite } from '../../rpc/kvconnect/datapath-reference.ts';
 import type { TestCluster } from '../../support/cluster/cluster-process.ts';
 import { dataHeadersOf, post } from '../../support/net/connect-requests.ts';

@@ -5,7 +5,7 @@ import { expect, onTestFailed, test } from 'vitest';
 import { Channel } from '../../../client/core/channel.ts';
 import { KvorumClient } from '../../../client/core/client.ts';
 import { encodeAtomicRequest, encodeGetRequest } from '../../../client/core/codec/kv-codec.ts';
-import { encodeKey } from '../../../storage/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import { LevelEngine } from '../../../storage/engine/level-engine.ts';
 import { CheckedEngine } from '../../../storage/kv/checked-engine.ts';
 import { metaAppliedKey, textOfBytes, userDataPrefix } from '../../../storage/kv/model/keyspace.ts';

@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, onTestFailed, test } from 'vitest';
-import { encodeKey } from '../../../storage/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import { encodeWrite } from '../../rpc/kvconnect/datapath-reference.ts';
 import { stringKey } from '../../support/cluster/cluster-client.ts';
 import type { WriteResult } from '../../support/cluster/cluster-client.ts';

@@ -1,6 +1,6 @@
 /** A node must not acknowledge a write that it cannot store. A file size limit simulates the full disk. */
 import { expect, onTestFailed, test } from 'vitest';
-import { encodeKey } from '../../../storage/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import { encodeWrite } from '../../rpc/kvconnect/datapath-reference.ts';
 import { TestCluster, waitFor } from '../../support/cluster/cluster-process.ts';
 import { dataHeadersOf, post } from '../../support/net/connect-requests.ts';

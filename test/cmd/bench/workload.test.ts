@@ -8,7 +8,7 @@ import {
   workloadNames,
 } from '../../../cmd/bench/workload.ts';
 import type { Dialect, Operation, WorkloadName } from '../../../cmd/bench/workload.ts';
-import { encodeKey } from '../../../storage/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
 
 /** Records the operations that a workload generates. */

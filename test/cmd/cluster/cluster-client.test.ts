@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ClusterClient } from '../../../cmd/cluster/cluster-client.ts';
 import { SystemClock } from '../../../base/system.ts';
-import { encodeKey } from '../../../storage/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import { SingleNode } from '../single-node.ts';
 
 /** A reserved port on which nothing listens. */

@@ -4,7 +4,7 @@ import type { ClientEntry } from '../../../cmd/common/client-port.ts';
 import { readGlobalOptions } from '../../../cmd/common/global-options.ts';
 import type { RawGlobalOptions } from '../../../cmd/common/global-options.ts';
 import { formatTable, Output } from '../../../cmd/common/output.ts';
-import type { KeyPart } from '../../../storage/index.ts';
+import type { KeyPart } from '../../../api/model/index.ts';
 import { FakeIo } from '../fake-io.ts';
 
 /** Keys of these tests are the UTF-8 bytes of one string part. */

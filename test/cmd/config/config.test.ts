@@ -6,7 +6,7 @@ import { nodeSettings } from '../../../cmd/config/settings.ts';
 import { resolveNodeConfig } from '../../../cmd/config/config.ts';
 import type { NodeConfig, ResolvedConfig } from '../../../cmd/config/config.ts';
 import { planChange } from '../../../raft/core/membership/membership-change.ts';
-import { latestClusterVersion } from '../../../storage/index.ts';
+import { latestClusterVersion } from '../../../api/model/index.ts';
 import { idOf, memberOf } from '../../support/raft/core-cluster.ts';
 
 type Flags = Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { formatChanges } from '../../../cmd/kv/change-display.ts';
-import { decodeKey, encodeKey } from '../../../storage/index.ts';
+import { decodeKey, encodeKey } from '../../../api/model/index.ts';
 
 const versionstamp = Buffer.from('00000000000000070000', 'hex');
 const value = { bytes: Buffer.from('v'), encoding: 'bytes' } as const;

@@ -1,8 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { formatKey, parseKey, parsePrefix } from '../../../cmd/kv/key-syntax.ts';
-import type { KeyPart } from '../../../storage/index.ts';
-import { encodeKey } from '../../../storage/index.ts';
+import { encodeKey, type KeyPart } from '../../../api/model/index.ts';
 import { keyToJson } from '../../../api/tagged-json/index.ts';
 
 const bytes = (hex: string): Uint8Array => new Uint8Array(Buffer.from(hex, 'hex'));

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { SystemClock } from '../../../base/system.ts';
 import { runProgram } from '../../../cmd/program.ts';
 import type { ProgramDeps } from '../../../cmd/program.ts';
-import { encodeKey } from '../../../storage/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import { FakeClient } from '../fake-client.ts';
 import { FakeIo } from '../fake-io.ts';
 

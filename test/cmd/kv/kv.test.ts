@@ -6,8 +6,7 @@ import { kvChanges, kvCount, kvGet, kvList, kvWatch } from '../../../cmd/kv/kv-r
 import type { Selection } from '../../../cmd/kv/kv-reads.ts';
 import { kvAtomic, kvDelete, kvSet, kvSum } from '../../../cmd/kv/kv-writes.ts';
 import { Output } from '../../../cmd/common/output.ts';
-import type { KeyPart } from '../../../storage/index.ts';
-import { decodeKey, encodeKey } from '../../../storage/index.ts';
+import { decodeKey, encodeKey, type KeyPart } from '../../../api/model/index.ts';
 import { FakeClient } from '../fake-client.ts';
 import { FakeIo } from '../fake-io.ts';
 

@@ -1,7 +1,7 @@
 import { serialize, Serializer } from 'node:v8';
 import { expect, test } from 'vitest';
 import { valueToRaw, valueToText } from '../../../cmd/kv/value-display.ts';
-import type { Value } from '../../../storage/index.ts';
+import type { Value } from '../../../api/model/index.ts';
 import { valueToJson } from '../../../api/tagged-json/index.ts';
 
 function v8(value: unknown): Value {

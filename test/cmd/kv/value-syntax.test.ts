@@ -7,7 +7,7 @@ import {
   readValue,
 } from '../../../cmd/kv/value-syntax.ts';
 import type { ValueType } from '../../../cmd/kv/value-syntax.ts';
-import type { Value } from '../../../storage/index.ts';
+import type { Value } from '../../../api/model/index.ts';
 import { FakeIo } from '../fake-io.ts';
 
 async function read(text: string, type: ValueType, io = new FakeIo()): Promise<Value> {

@@ -11,7 +11,7 @@ import { CatalogClient } from '../../../client/core/admin/catalog-client.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import { KvorumClient } from '../../../client/core/client.ts';
 import type { ListPage } from '../../../client/core/codec/kv-codec.ts';
-import { encodeKey } from '../../../storage/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import { hashOf, tokenIdOf, uuidOf } from '../../support/rpc/catalog-fixture.ts';
 import { framed, RawClient } from '../../support/rpc/raw-client.ts';
 import { waitFor } from '../../support/cluster/cluster-process.ts';

@@ -3,7 +3,7 @@ import { NoLeaderError } from '../../../api/index.ts';
 import { logSlowRequests } from '../../../cmd/serve/slow-requests.ts';
 import { RequestMeter } from '../../../rpc/index.ts';
 import type { SlowRequest } from '../../../rpc/index.ts';
-import { defaultDatabaseId } from '../../../storage/index.ts';
+import { defaultDatabaseId } from '../../../api/model/index.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import {
   CATALOG_CLUSTER,

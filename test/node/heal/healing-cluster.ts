@@ -21,7 +21,7 @@ import type { StreamHandlers } from '../../../verify/sim/node/streams.ts';
 import { streamOf } from '../../../verify/sim/seeded-random.ts';
 import { Host } from '../../../verify/sim/world/host.ts';
 import { Scheduler } from '../../../verify/sim/world/scheduler.ts';
-import { latestClusterVersion } from '../../../storage/index.ts';
+import { latestClusterVersion } from '../../../api/model/index.ts';
 import type { UnrepairableError } from '../../../storage/index.ts';
 
 const directory = '/node';

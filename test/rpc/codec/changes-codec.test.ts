@@ -8,7 +8,7 @@ import {
 } from '../../../rpc/codec/changes-codec.ts';
 import { InvalidRequestError } from '../../../api/errors.ts';
 import { encodeRecord } from '../../../storage/kv/model/record.ts';
-import { versionstampWithin } from '../../../storage/kv/model/versionstamp.ts';
+import { versionstampWithin } from '../../../api/model/index.ts';
 import { stamp } from '../grpc/fake-gateway.ts';
 
 const prefix = Buffer.from('p');

@@ -15,7 +15,8 @@ import {
   encodeAtomicResponse,
   encodeGetResponse,
 } from '../../../rpc/codec/kv-codec.ts';
-import type { AtomicCommand, Mutation } from '../../../storage/index.ts';
+import type { AtomicCommand } from '../../../storage/index.ts';
+import type { Mutation } from '../../../api/model/index.ts';
 import { bytesValue, keyOf, stamp } from '../grpc/fake-gateway.ts';
 import { thrownBy } from '../../support/thrown-by.ts';
 

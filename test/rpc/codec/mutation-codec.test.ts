@@ -4,7 +4,7 @@ import { asWallMs } from '../../../base/brand.ts';
 import { encodeAtomicRequest } from '../../../client/core/codec/kv-codec.ts';
 import * as wire from '../../../protos/gen/kv.ts';
 import { decodeAtomicRequest } from '../../../rpc/codec/kv-codec.ts';
-import type { Mutation } from '../../../storage/index.ts';
+import type { Mutation } from '../../../api/model/index.ts';
 import { keyOf } from '../grpc/fake-gateway.ts';
 
 const decode = (bytes: Uint8Array) => decodeAtomicRequest(bytes, { database: 0, now: asWallMs(1) });

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
 import { InvalidRequestError } from '../../../api/errors.ts';
 import { decodeReadOptions } from '../../../rpc/codec/read-options.ts';
-import { versionstampWithin } from '../../../storage/index.ts';
+import { versionstampWithin } from '../../../api/model/index.ts';
 import { stamp } from '../grpc/fake-gateway.ts';
 
 const none = new Uint8Array(0);

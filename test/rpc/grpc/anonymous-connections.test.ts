@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import { noServices } from '../kvconnect/connect-client.ts';
 import * as wire from '../../../protos/gen/reflection.ts';
-import { defaultDatabaseId } from '../../../storage/index.ts';
+import { defaultDatabaseId } from '../../../api/model/index.ts';
 import { CatalogAccess } from '../../../service/admin/access.ts';
 import { anonymousBounds } from '../../../net/socket/anonymous-limits.ts';
 import { admitKvConnect } from '../../../rpc/kvconnect/admission.ts';

@@ -5,8 +5,8 @@ import { asMonotonicMs } from '../../../base/brand.ts';
 import * as wire from '../../../protos/gen/kv.ts';
 import { BlobService } from '../../../rpc/grpc/blob-service.ts';
 import { defaultAccess } from '../../../service/index.ts';
-import { encodeCommand, encodeKey, uploadedBlob } from '../../../storage/index.ts';
-import type { Mutation } from '../../../storage/index.ts';
+import { encodeCommand } from '../../../storage/index.ts';
+import { encodeKey, uploadedBlob, type Mutation } from '../../../api/model/index.ts';
 import { raiseVersion, startKvNode } from '../../support/rpc/kv-node.ts';
 
 const { AbortBlobRequest, BeginBlobResponse, ReadBlobRequest, ReadBlobResponse, WriteBlobRequest } =

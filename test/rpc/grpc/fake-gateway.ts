@@ -8,11 +8,10 @@ import type {
   RangeScan,
   ReadView,
   StoredEntry,
-  Value,
 } from '../../../storage/index.ts';
+import { formatVersionstamp, type Value } from '../../../api/model/index.ts';
 import { textOfBytes } from '../../../storage/kv/model/keyspace.ts';
 import { encodeRecord } from '../../../storage/kv/model/record.ts';
-import { formatVersionstamp } from '../../../storage/kv/model/versionstamp.ts';
 import type { Gateway, KvReads, ReadPermit, RequestTimes } from '../../../api/gateway.ts';
 import type { NodeStatus } from '../../../api/index.ts';
 

@@ -2,10 +2,9 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { CheckedEngine } from '../../../storage/kv/checked-engine.ts';
 import { metaAppliedKey } from '../../../storage/kv/model/keyspace.ts';
-import { encodeKey } from '../../../storage/kv/model/key-codec.ts';
+import { encodeKey, versionstampAt } from '../../../api/model/index.ts';
 import { queueKey } from '../../../storage/kv/queue/queue-keys.ts';
 import { decodeQueuedMessage } from '../../../storage/kv/queue/queued-message.ts';
-import { versionstampAt } from '../../../storage/kv/model/versionstamp.ts';
 import type { ConnectClient } from './connect-client.ts';
 import { setOf, startConnectClient } from './connect-client.ts';
 

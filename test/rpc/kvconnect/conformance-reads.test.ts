@@ -1,6 +1,6 @@
 /** Conformance with Deno KV on a real node: snapshot reads. */
 import { beforeAll, describe, expect, test } from 'vitest';
-import { encodeKey } from '../../../storage/kv/model/key-codec.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import { heldResponseBytesMax } from '../../../rpc/kvconnect/limits.ts';
 import type { ConnectClient } from './connect-client.ts';
 import {

@@ -1,6 +1,6 @@
 /** Conformance with Deno KV on a real node: atomic writes. */
 import { beforeAll, describe, expect, test } from 'vitest';
-import { encodeKey } from '../../../storage/kv/model/key-codec.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import type { ConnectClient } from './connect-client.ts';
 import { prefixRange, setOf, startConnectClient } from './connect-client.ts';
 import { decodeWriteOutput } from './datapath-reference.ts';

@@ -11,7 +11,8 @@ import {
   rangeEntriesBytes,
   snapshotReadEnds,
 } from '../../../rpc/kvconnect/datapath-encoder.ts';
-import type { StoredEntry, ValueEncoding } from '../../../storage/index.ts';
+import type { StoredEntry } from '../../../storage/index.ts';
+import type { ValueEncoding } from '../../../api/model/index.ts';
 import { listedEntry } from '../grpc/fake-gateway.ts';
 import { decodeReadOutput, decodeWatchOutput, decodeWriteOutput } from './datapath-reference.ts';
 

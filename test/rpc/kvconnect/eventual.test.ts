@@ -5,7 +5,7 @@ import { rejectPath } from '../../../rpc/kvconnect/admission.ts';
 import { toErrorResponse } from '../../../rpc/kvconnect/failures.ts';
 import { encodeMetadata } from '../../../rpc/kvconnect/metadata.ts';
 import { databaseNameOf } from '../../../rpc/kvconnect/paths.ts';
-import { encodeKey } from '../../../storage/kv/model/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import { pointRange, prefixRange, request, setOf, startConnectClient } from './connect-client.ts';
 import { decodeReadOutput, encodeRead } from './datapath-reference.ts';
 

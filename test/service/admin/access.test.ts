@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import { defaultDatabaseId } from '../../../storage/kv/model/database-id.ts';
+import { defaultDatabaseId } from '../../../api/model/index.ts';
 import { asClusterId } from '../../../base/brand.ts';
 import { bearerOf, CatalogAccess, defaultAccess } from '../../../service/admin/access.ts';
 import type { CallHead } from '../../../net/grpc/server-stream.ts';

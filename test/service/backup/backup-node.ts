@@ -11,7 +11,8 @@ import type {
   StoredObject,
 } from '../../../service/index.ts';
 import { encodeCommand, MemoryEngine } from '../../../storage/index.ts';
-import type { BackupSetting, DiskStatus, KvStateMachine } from '../../../storage/index.ts';
+import type { DiskStatus, KvStateMachine } from '../../../storage/index.ts';
+import type { BackupSetting } from '../../../api/model/index.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { atomic, bytesValue, openMachine, setOf } from '../../support/storage/kv-fixture.ts';
 

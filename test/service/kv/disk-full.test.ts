@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { storesMore } from '../../../storage/index.ts';
-import type { ClientCommand, Enqueue, Mutation } from '../../../storage/index.ts';
+import { storesMore, type ClientCommand } from '../../../storage/index.ts';
+import type { Enqueue, Mutation } from '../../../api/model/index.ts';
 
 const key = new Uint8Array([1]);
 const value = { bytes: key, encoding: 'bytes' } as const;

@@ -5,15 +5,14 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { asLogIndex, asWallMs } from '../../../base/brand.ts';
-import type { Command, Mutation } from '../../../storage/index.ts';
+import { encodeDelivery, readMessages, type Command } from '../../../storage/index.ts';
 import {
-  encodeDelivery,
   encodeKey,
   formatVersionstamp,
   inlineBlob,
-  readMessages,
   versionstampAt,
-} from '../../../storage/index.ts';
+} from '../../../api/model/index.ts';
+import type { Mutation } from '../../../api/model/index.ts';
 import { uuidOf } from '../../support/rpc/catalog-fixture.ts';
 import { DrivenMachine, term } from '../../support/storage/driven-machine.ts';
 import { atomic, bytesValue, u64 } from '../../support/storage/kv-fixture.ts';

@@ -4,8 +4,8 @@ import { encodeGetRequest } from '../../../client/core/index.ts';
 import { BlobService } from '../../../rpc/grpc/blob-service.ts';
 import * as wire from '../../../protos/gen/kv.ts';
 import { defaultAccess } from '../../../service/index.ts';
-import type { Command, Mutation } from '../../../storage/index.ts';
-import { encodeDelivery, encodeKey, readMessages, versionstampAt } from '../../../storage/index.ts';
+import { encodeDelivery, readMessages, type Command } from '../../../storage/index.ts';
+import { encodeKey, versionstampAt, type Mutation } from '../../../api/model/index.ts';
 import { unappliedWeightMax } from '../../../storage/kv/touches/unapplied-entries.ts';
 import {
   collect,

@@ -6,7 +6,7 @@ import { encodeListRequest, type ListSelector } from '../../../client/core/codec
 import { KvService } from '../../../rpc/grpc/kv-service.ts';
 import { SnapshotReads } from '../../../rpc/kvconnect/snapshot-reads.ts';
 import { bytesOfMessage } from '../../../rpc/grpc/stream-writer.ts';
-import { encodeKey } from '../../../storage/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import { uuidOf } from '../../support/rpc/catalog-fixture.ts';
 import { atomic, bytesValue, setOf } from '../../support/storage/kv-fixture.ts';
 import { startKvNode } from '../../support/rpc/kv-node.ts';

@@ -5,7 +5,7 @@ import { SetBatcher } from '../../../service/kv/set-batcher.ts';
 import type { RequestTimes } from '../../../api/gateway.ts';
 import { writesInFlightMax } from '../../../api/limits.ts';
 import type { AtomicCommand, ClientCommand, CommandResult } from '../../../storage/index.ts';
-import { encodeKey, versionstampAt } from '../../../storage/index.ts';
+import { encodeKey, versionstampAt } from '../../../api/model/index.ts';
 import { atomic, bytesValue, setOf } from '../../support/storage/kv-fixture.ts';
 import { startKvNode } from '../../support/rpc/kv-node.ts';
 import { ManualClock } from '../../support/manual-clock.ts';

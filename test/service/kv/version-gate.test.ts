@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { NoLeaderError, UpgradeRequiredError, upgradeWaitMs } from '../../../api/index.ts';
 import { asLogIndex, asMonotonicMs } from '../../../base/brand.ts';
 import { awaitClusterVersion } from '../../../service/kv/version-gate.ts';
-import { encodeKey } from '../../../storage/index.ts';
-import type { ClientCommand, Mutation } from '../../../storage/index.ts';
+import { encodeKey, type Mutation } from '../../../api/model/index.ts';
+import type { ClientCommand } from '../../../storage/index.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { raiseVersion, startKvNode } from '../../support/rpc/kv-node.ts';
 

@@ -11,7 +11,7 @@ import {
   UnauthenticatedError,
 } from '../../../api/errors.ts';
 import { changeReadersMax, watchGapMs } from '../../../api/limits.ts';
-import { encodeKey } from '../../../storage/kv/model/key-codec.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import {
   atomic,
   bytesValue,

@@ -19,11 +19,10 @@ import {
 } from '../../../verify/sim/oracle/model/model-key.ts';
 import { WatchChecker } from '../../../verify/sim/oracle/watch-checker.ts';
 import { Findings } from '../../../verify/sim/world/findings.ts';
-import type { Mutation } from '../../../storage/index.ts';
+import { encodeKey, type Mutation } from '../../../api/model/index.ts';
 import { Slots } from '../../../storage/kv/catalog/slots.ts';
 import { WatchedKeys } from '../../../storage/index.ts';
 import type { CatalogCommand } from '../../../storage/kv/model/catalog-command.ts';
-import { encodeKey } from '../../../storage/kv/model/key-codec.ts';
 import { bytesOfText } from '../../../storage/kv/model/keyspace.ts';
 import { hashOf, tokenIdOf, uuidOf } from '../../support/rpc/catalog-fixture.ts';
 import {

@@ -1,6 +1,6 @@
 /** What the soak expects the state machine to hold. Keys are numbered in their sort order; values are slices of one random pool. */
 import type { Random } from '../../../base/random.ts';
-import { encodeKey } from '../../../storage/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import type { StoredEntry } from '../../../storage/index.ts';
 
 export type Expected = {

@@ -14,7 +14,7 @@ import { CheckedList } from './list.ts';
 import { keyOf, Model, Violation } from './model.ts';
 import { Replica } from './replica.ts';
 import { bytesPerKey, Writer } from './writer.ts';
-import { latestClusterVersion } from '../../../storage/kv/model/version.ts';
+import { latestClusterVersion } from '../../../api/model/index.ts';
 
 export type SoakOptions = {
   readonly seed: number;

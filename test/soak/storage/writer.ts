@@ -1,7 +1,8 @@
 /** The soak's commands: each is applied to the model first, which says what its result must be. */
 import type { Random } from '../../../base/random.ts';
 import { between, chance, streamOf } from '../../../verify/sim/seeded-random.ts';
-import type { AtomicCommand, Check, Mutation } from '../../../storage/index.ts';
+import type { AtomicCommand } from '../../../storage/index.ts';
+import type { Check, Mutation } from '../../../api/model/index.ts';
 import { keyOf, valueSource } from './model.ts';
 import type { Expected, Model } from './model.ts';
 

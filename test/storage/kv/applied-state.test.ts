@@ -3,7 +3,7 @@ import { asWallMs } from '../../../base/brand.ts';
 import type { MemoryEngineContents } from '../../../storage/engine/memory-engine.ts';
 import { MemoryEngine } from '../../../storage/engine/memory-engine.ts';
 import { CorruptionError } from '../../../storage/errors.ts';
-import { encodeKey } from '../../../storage/kv/model/key-codec.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import { immediateClock } from '../../support/immediate-clock.ts';
 import {
   atomic,

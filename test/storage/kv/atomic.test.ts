@@ -1,19 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { asLogIndex, asWallMs } from '../../../base/brand.ts';
 import { executeAtomic } from '../../../storage/kv/atomic.ts';
-import type {
-  AtomicResult,
-  CommandResult,
-  Mutation,
-  Value,
-} from '../../../storage/kv/model/command.ts';
-import { encodeKey } from '../../../storage/kv/model/key-codec.ts';
+import { encodeKey, formatVersionstamp, versionstampAt } from '../../../api/model/index.ts';
+import type { AtomicResult, Mutation, Value } from '../../../api/model/index.ts';
+import type { CommandResult } from '../../../storage/kv/model/command.ts';
 import { textOfBytes, userDataPrefix } from '../../../storage/kv/model/keyspace.ts';
 import { queueKey } from '../../../storage/kv/queue/queue-keys.ts';
 import { decodeQueuedMessage } from '../../../storage/kv/queue/queued-message.ts';
 import { decodeRecord, encodeRecord } from '../../../storage/kv/model/record.ts';
 import { readNumeric, writeNumeric } from '../../../storage/kv/model/value-codec.ts';
-import { formatVersionstamp, versionstampAt } from '../../../storage/kv/model/versionstamp.ts';
 import { atomic, bytesValue, setOf, u64, v8 } from '../../support/storage/kv-fixture.ts';
 
 const none = new Uint8Array(0);

@@ -3,7 +3,7 @@ import { CorruptionError, NewerVersionError } from '../../../storage/errors.ts';
 import { asTerm } from '../../../base/brand.ts';
 import { ClusterVersion } from '../../../storage/kv/cluster-version.ts';
 import { decodeCommand, encodeCommand } from '../../../storage/kv/command-codec.ts';
-import { latestClusterVersion } from '../../../storage/kv/model/version.ts';
+import { latestClusterVersion } from '../../../api/model/index.ts';
 
 const term = asTerm(3);
 const raiseTo = (version: number) => ({ kind: 'raiseClusterVersion', term, version }) as const;

@@ -2,7 +2,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { SimDisk } from '../../../verify/sim/disk/sim-disk.ts';
 import { MemoryEngine } from '../../../storage/engine/memory-engine.ts';
 import { CorruptionError, SnapshotRejectedError } from '../../../storage/errors.ts';
-import { encodeKey } from '../../../storage/kv/model/key-codec.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import { areIntact } from '../../../storage/kv/record-checksum.ts';
 import { decodeRecord } from '../../../storage/kv/model/record.ts';
 import {

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { LevelEngine } from '../../../storage/engine/level-engine.ts';
 import { CorruptionError } from '../../../storage/errors.ts';
-import { encodeKey } from '../../../storage/kv/model/key-codec.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import { metaAppliedKey } from '../../../storage/kv/model/keyspace.ts';
 import { immediateClock } from '../../support/immediate-clock.ts';
 import {

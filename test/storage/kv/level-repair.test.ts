@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { LevelEngine } from '../../../storage/engine/level-engine.ts';
 import { CorruptionError } from '../../../storage/errors.ts';
-import { encodeKey } from '../../../storage/kv/model/key-codec.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import { userDataPrefix } from '../../../storage/kv/model/keyspace.ts';
 import { encodeRecord } from '../../../storage/kv/model/record.ts';
 import type { KvStateMachine } from '../../../storage/kv/state-machine.ts';

@@ -1,10 +1,9 @@
 import { expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
 import { MemoryEngine } from '../../../storage/engine/memory-engine.ts';
-import type { AtomicCommand, Command, Mutation } from '../../../storage/kv/model/command.ts';
-import { encodeKey } from '../../../storage/kv/model/key-codec.ts';
+import type { AtomicCommand, Command } from '../../../storage/kv/model/command.ts';
+import { encodeKey, formatVersionstamp, type Mutation } from '../../../api/model/index.ts';
 import type { KvStateMachine } from '../../../storage/kv/state-machine.ts';
-import { formatVersionstamp } from '../../../storage/kv/model/versionstamp.ts';
 import { immediateClock } from '../../support/immediate-clock.ts';
 import {
   atomic,

@@ -8,14 +8,18 @@ import type { Engine } from '../../../storage/engine/engine.ts';
 import { LevelEngine } from '../../../storage/engine/level-engine.ts';
 import type { MemoryEngineContents } from '../../../storage/engine/memory-engine.ts';
 import { MemoryEngine } from '../../../storage/engine/memory-engine.ts';
-import type { Command, Mutation } from '../../../storage/kv/model/command.ts';
-import { encodeKey } from '../../../storage/kv/model/key-codec.ts';
+import type { Command } from '../../../storage/kv/model/command.ts';
+import {
+  encodeCursor,
+  encodeKey,
+  resolveSelector,
+  versionstampAt,
+} from '../../../api/model/index.ts';
+import type { Mutation } from '../../../api/model/index.ts';
 import { bytesOfText } from '../../../storage/kv/model/keyspace.ts';
 import type { ReadView } from '../../../storage/kv/read/reader.ts';
 import { decodeRecord } from '../../../storage/kv/model/record.ts';
-import { encodeCursor, resolveSelector } from '../../../storage/kv/model/selector.ts';
 import type { KvStateMachine } from '../../../storage/kv/state-machine.ts';
-import { versionstampAt } from '../../../storage/kv/model/versionstamp.ts';
 import { asLogIndex } from '../../../base/brand.ts';
 import { HeldEngine } from '../../support/storage/held-engine.ts';
 import { immediateClock } from '../../support/immediate-clock.ts';

@@ -4,7 +4,7 @@ import { silentLogger } from '../../../base/logger.ts';
 import type { MemoryEngineContents } from '../../../storage/engine/memory-engine.ts';
 import { MemoryEngine } from '../../../storage/engine/memory-engine.ts';
 import { IoError, ViewEndedError } from '../../../storage/errors.ts';
-import { encodeKey } from '../../../storage/kv/model/key-codec.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import type { ReadView } from '../../../storage/kv/read/reader.ts';
 import { decodeRecord } from '../../../storage/kv/model/record.ts';
 import { KvStateMachine, stateMachineDefaults } from '../../../storage/kv/state-machine.ts';

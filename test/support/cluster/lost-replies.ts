@@ -6,7 +6,7 @@
 import { openKv } from '../../../client/index.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import { KvorumClient } from '../../../client/core/client.ts';
-import { encodeKey } from '../../../storage/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import { AcknowledgementReader } from './acknowledgement-reader.ts';
 import type { TestCluster } from './cluster-process.ts';
 import { waitFor } from './cluster-process.ts';

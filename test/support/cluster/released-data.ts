@@ -5,8 +5,7 @@ import { OpenSessionRequest, OpenSessionResponse } from '../../../protos/gen/kv.
 import { deepStrictEqual } from 'node:assert';
 import { expect } from 'vitest';
 import type { Kv, KvEntry, KvKey, KvReadOptions } from '../../../client/index.ts';
-import type { TokenKind } from '../../../storage/index.ts';
-import { encodeKey } from '../../../storage/index.ts';
+import { encodeKey, type TokenKind } from '../../../api/model/index.ts';
 import { hashOf, tokenIdOf, uuidOf } from '../rpc/catalog-fixture.ts';
 import { waitFor } from './cluster-process.ts';
 import { u64 } from '../storage/kv-fixture.ts';

@@ -1,7 +1,7 @@
 /** A catalog that tests fill with databases and known tokens. */
 import { createHash } from 'node:crypto';
 import { asClusterId, asLogIndex, asTerm, asWallMs } from '../../../base/brand.ts';
-import type { TokenKind } from '../../../storage/index.ts';
+import type { TokenKind } from '../../../api/model/index.ts';
 import type { CatalogCommand } from '../../../storage/kv/model/catalog-command.ts';
 import { Catalog } from '../../../storage/kv/catalog/catalog.ts';
 import type { CommandResult } from '../../../storage/kv/model/command.ts';

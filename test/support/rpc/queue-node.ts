@@ -9,7 +9,7 @@ import { Dispatcher } from '../../../service/queue/dispatcher.ts';
 import { QueueHub } from '../../../service/queue/hub.ts';
 import type { ListenSession } from '../../../rpc/grpc/queue-listen.ts';
 import { QueueService } from '../../../rpc/grpc/queue-service.ts';
-import type { Enqueue } from '../../../storage/index.ts';
+import type { Enqueue } from '../../../api/model/index.ts';
 import type { QueueListener } from '../../../storage/kv/queue/queue-changes.ts';
 import { failure } from '../../client/core/scripted-channel.ts';
 import { atomic } from '../storage/kv-fixture.ts';

@@ -1,7 +1,8 @@
 /** A state machine that a test drives command by command, with a log time that the test advances. */
 import { asTerm, asWallMs } from '../../../base/brand.ts';
 import type { EngineDirectory } from '../../../storage/engine/engine-directory.ts';
-import type { Command, CommandResult, Mutation } from '../../../storage/kv/model/command.ts';
+import type { Command, CommandResult } from '../../../storage/kv/model/command.ts';
+import type { Mutation } from '../../../api/model/index.ts';
 import type { KvStateMachine } from '../../../storage/kv/state-machine.ts';
 import { immediateClock } from '../immediate-clock.ts';
 import { atomic, entryOf, openMachine } from './kv-fixture.ts';

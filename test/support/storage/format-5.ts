@@ -1,8 +1,8 @@
 /** A history that crosses from cluster version 1 to 2, for tests of state format 5 and for its golden files. */
 import { asTerm } from '../../../base/brand.ts';
 import type { Entry } from '../../../raft/index.ts';
-import type { Command, Mutation } from '../../../storage/kv/model/command.ts';
-import { encodeKey } from '../../../storage/kv/model/key-codec.ts';
+import type { Command } from '../../../storage/kv/model/command.ts';
+import { encodeKey, type Mutation } from '../../../api/model/index.ts';
 import { decodeRecord } from '../../../storage/kv/model/record.ts';
 import type { KvStateMachine } from '../../../storage/kv/state-machine.ts';
 import { atomic, entryOf } from './kv-fixture.ts';

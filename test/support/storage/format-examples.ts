@@ -14,7 +14,7 @@ import { ApplyJournal } from '../../../storage/kv/memtable/apply-journal.ts';
 import { encodeDatabase, encodeToken } from '../../../storage/kv/catalog/catalog-record.ts';
 import { encodeCheckpointMark } from '../../../storage/kv/memtable/checkpoint-mark.ts';
 import { encodeCommand, encodeCommandResult } from '../../../storage/kv/command-codec.ts';
-import { encodeKey } from '../../../storage/kv/model/key-codec.ts';
+import { encodeKey, formatVersionstamp, versionstampAt } from '../../../api/model/index.ts';
 import {
   bytesOfText,
   databaseKey,
@@ -38,7 +38,6 @@ import {
   noTotals,
 } from '../../../storage/kv/snapshot/snapshot-format.ts';
 import { encodeResponse, encodeSession } from '../../../storage/kv/session/session-record.ts';
-import { formatVersionstamp, versionstampAt } from '../../../storage/kv/model/versionstamp.ts';
 import { writeHint } from '../../../storage/wal/durable-hint.ts';
 import {
   batchFrameLength,

@@ -14,7 +14,7 @@ import {
   openIdentity,
   stateDirectory,
 } from '../../../storage/identity.ts';
-import type { Value } from '../../../storage/kv/model/command.ts';
+import type { Value } from '../../../api/model/index.ts';
 import { encodeCommand } from '../../../storage/kv/command-codec.ts';
 import { entryChecksum } from '../../../storage/wal/entry-checksum.ts';
 import { Wal } from '../../../storage/wal/wal.ts';

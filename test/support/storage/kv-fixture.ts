@@ -8,15 +8,9 @@ import type { Disk } from '../../../storage/disk/disk.ts';
 import type { EngineDirectory } from '../../../storage/engine/engine-directory.ts';
 import type { Engine } from '../../../storage/engine/engine.ts';
 import { encodeCommand } from '../../../storage/kv/command-codec.ts';
-import type {
-  AtomicCommand,
-  Check,
-  Command,
-  Mutation,
-  Value,
-} from '../../../storage/kv/model/command.ts';
-import type { KeyPart } from '../../../storage/kv/model/key-codec.ts';
-import { encodeKey } from '../../../storage/kv/model/key-codec.ts';
+import type { AtomicCommand, Command } from '../../../storage/kv/model/command.ts';
+import { encodeKey } from '../../../api/model/index.ts';
+import type { Check, KeyPart, Mutation, Value } from '../../../api/model/index.ts';
 import type { KvStateMachineOptions } from '../../../storage/kv/state-machine.ts';
 import { KvStateMachine, stateMachineDefaults } from '../../../storage/kv/state-machine.ts';
 

@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { deserialize, serialize } from '../../../api/values/index.ts';
-import { encodeKey } from '../../../storage/kv/model/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import { keyToJson, valueToJson } from '../../../api/tagged-json/index.ts';
 import { joinBlobs } from '../../../tools/transfer/blobs.ts';
 import type { Entry } from '../../../tools/transfer/item.ts';

@@ -19,7 +19,8 @@ import { Findings } from '../../../verify/sim/world/findings.ts';
 import type { Host } from '../../../verify/sim/world/host.ts';
 import { Scheduler } from '../../../verify/sim/world/scheduler.ts';
 import { Trace } from '../../../verify/sim/world/trace.ts';
-import { decodeCommand, encodeKey } from '../../../storage/index.ts';
+import { decodeCommand } from '../../../storage/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import { bytesValue, setOf } from '../../support/storage/kv-fixture.ts';
 import { scaled } from '../../support/share.ts';
 

@@ -1,7 +1,7 @@
 /** Cuts a source into valid batches that each fit one commit, and skips what an earlier run has imported. */
 import { crc32 } from 'node:zlib';
 import { limits } from '../../../api/index.ts';
-import { inlineBlob } from '../../../storage/kv/model/index.ts';
+import { inlineBlob } from '../../../api/model/index.ts';
 import { joinBlobs, type Unit } from '../blobs.ts';
 import { TransferError } from '../errors.ts';
 import { encodings, type Pages } from '../item.ts';

@@ -1,7 +1,7 @@
 /** Finds the keys of a batch that the target already has. */
 import { limits } from '../../../api/index.ts';
 import { KvorumCallError } from '../../../client/core/index.ts';
-import { encodeKey } from '../../../storage/kv/model/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import type { Database } from '../database.ts';
 import { asBuffer } from '../item.ts';
 

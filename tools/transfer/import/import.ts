@@ -2,7 +2,7 @@
 import { keyBytesMax } from '../../../api/index.ts';
 import type { Clock } from '../../../base/clock.ts';
 import type { AtomicWrite, EnqueueRequest } from '../../../client/core/index.ts';
-import { inlineChunkKeys, type Mutation } from '../../../storage/kv/model/index.ts';
+import { inlineChunkKeys, type Mutation } from '../../../api/model/index.ts';
 import type { Chunk, Unit } from '../blobs.ts';
 import type { Database } from '../database.ts';
 import { TransferError } from '../errors.ts';

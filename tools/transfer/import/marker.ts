@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { deserialize, serialize } from '../../../api/values/index.ts';
 import { KvorumCallError } from '../../../client/core/index.ts';
 import type { AtomicWrite, KvorumClient } from '../../../client/core/index.ts';
-import { encodeKey } from '../../../storage/kv/model/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import { TransferError } from '../errors.ts';
 import { asBuffer, isUnder } from '../item.ts';
 

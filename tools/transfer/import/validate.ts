@@ -1,7 +1,7 @@
 /** Applies the cluster's limits before anything is sent, so that an error can name the line or key. */
 import { limits, queueLimits } from '../../../api/index.ts';
 import { isCount } from '../../../base/brand.ts';
-import { validateKey } from '../../../storage/kv/model/index.ts';
+import { validateKey } from '../../../api/model/index.ts';
 import type { Unit } from '../blobs.ts';
 import { invalidSource } from '../errors.ts';
 import { describe, type Entry, type Message } from '../item.ts';

@@ -3,7 +3,7 @@
  * `{ type, value }` members. Plain data can look like those, so the lines of a file must agree on one form.
  */
 import { serialize } from '../../../api/values/index.ts';
-import type { Value } from '../../../storage/kv/model/index.ts';
+import type { Value } from '../../../api/model/index.ts';
 import type { Notes } from '../item.ts';
 import { isFields, valueFromTyped } from './typed-reader.ts';
 

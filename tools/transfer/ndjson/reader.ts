@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isCount } from '../../../base/brand.ts';
 import { briefReasonOf } from '../../../base/errors.ts';
-import { decodeKey, encodeKey, type Value } from '../../../storage/kv/model/index.ts';
+import { decodeKey, encodeKey, type Value } from '../../../api/model/index.ts';
 import {
   JsonError,
   keyFromJson,

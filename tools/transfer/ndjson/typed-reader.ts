@@ -1,6 +1,6 @@
 /** Reads the `{ type, value }` JSON of `@deno/kv-utils`. What does not fit its type throws a `RangeError`. */
 import { errorTypes, serialize, viewTypes } from '../../../api/values/index.ts';
-import { encodeKey, type KeyPart, type Value } from '../../../storage/kv/model/index.ts';
+import { encodeKey, type KeyPart, type Value } from '../../../api/model/index.ts';
 import { shorten } from '../item.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;

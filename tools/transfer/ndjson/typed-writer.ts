@@ -2,7 +2,7 @@
 import { types } from 'node:util';
 import { valueBytesMax } from '../../../api/index.ts';
 import { deserialize, NodeBuffer } from '../../../api/values/index.ts';
-import type { KeyPart, Value } from '../../../storage/kv/model/index.ts';
+import type { KeyPart, Value } from '../../../api/model/index.ts';
 import { asBuffer } from '../item.ts';
 import { valueFromTyped } from './typed-reader.ts';
 

@@ -7,7 +7,7 @@
  *     message      { topic, dueAt, backoffSchedule, keysIfUndelivered }; the line is a message, and its key only a name
  */
 import { invariant } from '../../../base/invariant.ts';
-import { decodeKey, type Value } from '../../../storage/kv/model/index.ts';
+import { decodeKey, type Value } from '../../../api/model/index.ts';
 import { formatNumber } from '../../../api/tagged-json/index.ts';
 import { readHeader } from '../blobs.ts';
 import { asBuffer, type Entry, type Message, type Notes, type Pages } from '../item.ts';

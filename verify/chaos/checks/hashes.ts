@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Clock } from '../../../base/clock.ts';
 import { KvorumClient } from '../../../client/core/index.ts';
 import type { NodeStatus } from '../../../api/index.ts';
-import { encodeKey } from '../../../storage/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import type { ChaosCluster } from '../cluster/cluster.ts';
 import type { CheckResult } from '../record.ts';
 

@@ -1,7 +1,7 @@
 /** The encoding for all transports: single-string keys, strings as bytes, and counters as little-endian u64. */
 import type { AtomicOutcome, AtomicWrite, ClientEntry } from '../../../client/core/index.ts';
-import { decodeKey, encodeKey, formatVersionstamp } from '../../../storage/index.ts';
-import type { Mutation as StoredMutation, Value as StoredValue } from '../../../storage/index.ts';
+import { decodeKey, encodeKey, formatVersionstamp } from '../../../api/model/index.ts';
+import type { Mutation as StoredMutation, Value as StoredValue } from '../../../api/model/index.ts';
 import type { Entry, Mutation, Value } from '../../sim/linearizability/index.ts';
 import { listedMax } from './store.ts';
 import type { Range, Write, WriteResult } from './store.ts';

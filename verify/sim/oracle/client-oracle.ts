@@ -17,8 +17,9 @@
  */
 import { defaultCoreConfig } from '../../../raft/index.ts';
 import type { Entry } from '../../../raft/index.ts';
-import { decodeCommand, encodeKey, userDataPrefix } from '../../../storage/index.ts';
+import { decodeCommand, userDataPrefix } from '../../../storage/index.ts';
 import type { Applied, AtomicCommand, Command } from '../../../storage/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import type { OperationResult, Call, Operation, Read } from '../workload/operation.ts';
 import type { Findings } from '../world/findings.ts';
 import { AccessModel } from './model/access-model.ts';

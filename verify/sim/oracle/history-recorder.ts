@@ -8,7 +8,7 @@
  * Eventual reads and reads without a response are omitted. Every write sets its client's marker key, which connects the
  * keys of a run. A run has a few thousand operations, because each client waits for its response.
  */
-import type { Mutation as StoreMutation } from '../../../storage/index.ts';
+import type { Mutation as StoreMutation } from '../../../api/model/index.ts';
 import type { AtomicOutcome, Entry, Mutation, Operation } from '../linearizability/history.ts';
 import { checkHistory } from '../linearizability/checker.ts';
 import { reportVerdict } from '../linearizability/report.ts';

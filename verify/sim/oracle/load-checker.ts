@@ -1,6 +1,6 @@
 /** Applies the steps that load a database to the models, and checks their results. */
 import { decodeChunk, decodeRecord, userDataPrefix } from '../../../storage/index.ts';
-import type { LoadCommand } from '../../../storage/index.ts';
+import type { LoadCommand } from '../../../api/model/index.ts';
 import type { Findings } from '../world/findings.ts';
 import type { CatalogModel } from './model/catalog-model.ts';
 import type { KvModel } from './model/kv-model.ts';

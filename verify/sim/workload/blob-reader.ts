@@ -5,7 +5,7 @@
 import type { Random } from '../../../base/random.ts';
 import { BlobClient, KvorumCallError, mayResume } from '../../../client/core/index.ts';
 import type { BlobPart } from '../../../client/core/index.ts';
-import { uploadedBlob } from '../../../storage/index.ts';
+import { uploadedBlob } from '../../../api/model/index.ts';
 import type { Cluster } from '../cluster.ts';
 import type { ClientOracle } from '../oracle/client-oracle.ts';
 import { blobHeader } from '../oracle/model/commit-model.ts';

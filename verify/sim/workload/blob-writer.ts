@@ -5,8 +5,7 @@
  */
 import type { Random } from '../../../base/random.ts';
 import { BlobClient, encodeAtomicRequest } from '../../../client/core/index.ts';
-import type { Mutation } from '../../../storage/index.ts';
-import { uploadedBlob } from '../../../storage/index.ts';
+import { uploadedBlob, type Mutation } from '../../../api/model/index.ts';
 import type { Cluster } from '../cluster.ts';
 import type { CatalogModel } from '../oracle/model/catalog-model.ts';
 import { between, chance, pick } from '../seeded-random.ts';

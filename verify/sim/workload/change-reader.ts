@@ -4,7 +4,7 @@
  */
 import type { Random } from '../../../base/random.ts';
 import { followChanges } from '../../../client/core/index.ts';
-import { encodeKey } from '../../../storage/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import type { Cluster } from '../cluster.ts';
 import type { ModelChange } from '../oracle/model/change-model.ts';
 import { ChangesChecker } from '../oracle/changes-checker.ts';

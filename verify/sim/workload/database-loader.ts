@@ -2,14 +2,13 @@
 import type { Random } from '../../../base/random.ts';
 import { KvorumCallError } from '../../../client/core/index.ts';
 import type { CatalogClient } from '../../../client/core/index.ts';
+import { encodeKey, type LoadCommand } from '../../../api/model/index.ts';
 import {
-  encodeKey,
   encodeRecord,
   encodeRecords,
   textOfBytes,
   userDataPrefix,
 } from '../../../storage/index.ts';
-import type { LoadCommand } from '../../../storage/index.ts';
 import { between, chance, pick } from '../seeded-random.ts';
 import { ignoreCallError } from './single-call.ts';
 

@@ -4,8 +4,7 @@
  */
 import type { Random } from '../../../base/random.ts';
 import { CatalogClient, encodeAtomicRequest, KvorumCallError } from '../../../client/core/index.ts';
-import { encodeKey } from '../../../storage/index.ts';
-import type { Mutation } from '../../../storage/index.ts';
+import { encodeKey, type Mutation } from '../../../api/model/index.ts';
 import type { Cluster } from '../cluster.ts';
 import type { CatalogModel } from '../oracle/model/catalog-model.ts';
 import { between, chance, pick, streamOf, isWorkloadEnabled } from '../seeded-random.ts';

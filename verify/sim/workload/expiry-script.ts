@@ -5,8 +5,7 @@
  */
 import type { Random } from '../../../base/random.ts';
 import type { AtomicWrite } from '../../../client/core/index.ts';
-import { encodeKey } from '../../../storage/index.ts';
-import type { Expiry, Mutation } from '../../../storage/index.ts';
+import { encodeKey, type Expiry, type Mutation } from '../../../api/model/index.ts';
 import { textOf } from '../oracle/model/model-key.ts';
 import { chance, pick } from '../seeded-random.ts';
 import type { Script } from './client.ts';

@@ -1,7 +1,6 @@
 /** Parts of writes that several scripts use. */
 import type { AtomicWrite } from '../../../client/core/index.ts';
-import { encodeKey } from '../../../storage/index.ts';
-import type { Expiry, Mutation, Value } from '../../../storage/index.ts';
+import { encodeKey, type Expiry, type Mutation, type Value } from '../../../api/model/index.ts';
 import { markPrefix } from '../oracle/client-oracle.ts';
 import { textOf, versionstampAt } from '../oracle/model/model-key.ts';
 import { bytesOf } from './client.ts';

@@ -10,7 +10,7 @@ import {
   QueueClient,
 } from '../../../client/core/index.ts';
 import type { AtomicWrite, MessageOutcome } from '../../../client/core/index.ts';
-import { encodeKey } from '../../../storage/index.ts';
+import { encodeKey } from '../../../api/model/index.ts';
 import type { Cluster } from '../cluster.ts';
 import { textOf } from '../oracle/model/model-key.ts';
 import type { QueueChecker } from '../oracle/queue-checker.ts';

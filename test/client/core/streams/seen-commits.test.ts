@@ -5,7 +5,7 @@ import { asLogIndex } from '../../../../base/brand.ts';
 import type { KvorumClient } from '../../../../client/core/client.ts';
 import { SeenCommits } from '../../../../client/core/streams/seen-commits.ts';
 import { readingAtLeast } from '../../../../rpc/codec/read-options.ts';
-import { versionstampWithin } from '../../../../storage/index.ts';
+import { versionstampWithin } from '../../../../api/model/index.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 import { FakeCluster, key, stamp } from '../fake-cluster.ts';
 

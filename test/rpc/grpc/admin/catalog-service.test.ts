@@ -1,7 +1,7 @@
 /** The service on an in-memory catalog that applies writes immediately. */
 import { beforeEach, expect, test } from 'vitest';
 import * as wire from '../../../../protos/gen/admin.ts';
-import { defaultDatabaseId } from '../../../../storage/kv/model/database-id.ts';
+import { defaultDatabaseId } from '../../../../api/model/index.ts';
 import { CatalogService } from '../../../../rpc/grpc/admin/catalog-service.ts';
 import {
   AlreadyExistsError,

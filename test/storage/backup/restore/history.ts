@@ -3,8 +3,8 @@ import { writeLog } from '../../../../storage/backup/format/write-archive.ts';
 import { nameOfArchive, openFullBackup } from '../../../../storage/backup/index.ts';
 import { asClusterId, asTerm, asWallMs } from '../../../../base/brand.ts';
 import type { Entry } from '../../../../raft/index.ts';
-import { encodeKey, entryChecksum } from '../../../../storage/index.ts';
-import type { Command } from '../../../../storage/index.ts';
+import { encodeKey } from '../../../../api/model/index.ts';
+import { entryChecksum, type Command } from '../../../../storage/index.ts';
 import { immediateClock as clock } from '../../../support/immediate-clock.ts';
 import {
   atomic,

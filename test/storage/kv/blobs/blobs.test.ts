@@ -1,9 +1,8 @@
 import { deserialize } from 'node:v8';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { encodeBlobHeader, uploadedBlob } from '../../../../storage/kv/model/blob.ts';
-import type { Mutation } from '../../../../storage/kv/model/command.ts';
-import { encodeKey } from '../../../../storage/kv/model/key-codec.ts';
+import { encodeBlobHeader } from '../../../../storage/kv/model/blob.ts';
+import { encodeKey, uploadedBlob, type Mutation } from '../../../../api/model/index.ts';
 import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';
 import { atomic, bytesValue, setOf } from '../../../support/storage/kv-fixture.ts';
 

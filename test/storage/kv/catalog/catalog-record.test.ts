@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { asWallMs } from '../../../../base/brand.ts';
 import { CorruptionError } from '../../../../storage/errors.ts';
-import { formatUuid } from '../../../../storage/kv/model/database-id.ts';
+import { formatUuid } from '../../../../api/model/index.ts';
 import {
   decodeCounter,
   decodeDatabase,

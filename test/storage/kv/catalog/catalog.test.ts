@@ -6,7 +6,7 @@ import type { MemoryEngineContents } from '../../../../storage/engine/memory-eng
 import { Catalog } from '../../../../storage/kv/catalog/catalog.ts';
 import { idOfSharedToken } from '../../../../storage/kv/catalog/catalog-record.ts';
 import type { Command, CommandResult } from '../../../../storage/kv/model/command.ts';
-import { encodeKey } from '../../../../storage/kv/model/key-codec.ts';
+import { encodeKey } from '../../../../api/model/index.ts';
 import type { KvStateMachine } from '../../../../storage/kv/state-machine.ts';
 import { immediateClock } from '../../../support/immediate-clock.ts';
 import {

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { countOverdue, encodeKey, readForLoad, writeState } from '../../../../storage/index.ts';
-import type { Command } from '../../../../storage/index.ts';
+import { countOverdue, readForLoad, writeState, type Command } from '../../../../storage/index.ts';
+import { encodeKey } from '../../../../api/model/index.ts';
 import { clusterVersionOf } from '../../../../storage/kv/commands/table.ts';
 import { replacementOf, uuidOf } from '../../../support/rpc/catalog-fixture.ts';
 import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';

@@ -5,13 +5,13 @@ import type { Random } from '../../../../base/random.ts';
 import type { Entry } from '../../../../raft/index.ts';
 import type { ChangeReads } from '../../../../storage/kv/changes/change-log.ts';
 import type { CommittedChanges } from '../../../../storage/kv/changes/change-range.ts';
-import type { Command, Mutation } from '../../../../storage/kv/model/command.ts';
+import type { Command } from '../../../../storage/kv/model/command.ts';
+import { encodeKey, formatVersionstamp, versionstampAt } from '../../../../api/model/index.ts';
+import type { Mutation } from '../../../../api/model/index.ts';
 import { decodeExpiryKey, expiryKeyOfWire } from '../../../../storage/kv/expiry/expiry-key.ts';
 import { textOfBytes, userDataPrefixBytes } from '../../../../storage/kv/model/keyspace.ts';
-import { encodeKey } from '../../../../storage/kv/model/key-codec.ts';
 import { encodeRecord } from '../../../../storage/kv/model/record.ts';
 import type { KvStateMachine } from '../../../../storage/kv/state-machine.ts';
-import { formatVersionstamp, versionstampAt } from '../../../../storage/kv/model/versionstamp.ts';
 import type { ExpectedCommit } from '../../../support/cluster/changes-checker.ts';
 import {
   expectedOf,

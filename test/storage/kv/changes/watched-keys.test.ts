@@ -1,8 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Mutation } from '../../../../storage/kv/model/command.ts';
-import { encodeKey } from '../../../../storage/kv/model/key-codec.ts';
+import { encodeKey, versionstampAt, type Mutation } from '../../../../api/model/index.ts';
 import type { KvStateMachine } from '../../../../storage/kv/state-machine.ts';
-import { versionstampAt } from '../../../../storage/kv/model/versionstamp.ts';
 import { WatchedKeys } from '../../../../storage/kv/changes/watched-keys.ts';
 import { asLogIndex } from '../../../../base/brand.ts';
 import {

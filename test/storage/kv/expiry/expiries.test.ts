@@ -6,20 +6,15 @@ import { MemoryEngine } from '../../../../storage/engine/memory-engine.ts';
 import type { MemoryEngineContents } from '../../../../storage/engine/memory-engine.ts';
 import { CorruptionError } from '../../../../storage/errors.ts';
 import { encodeCommand } from '../../../../storage/kv/command-codec.ts';
-import type {
-  Command,
-  CommandResult,
-  Expiry,
-  Mutation,
-} from '../../../../storage/kv/model/command.ts';
+import type { Command, CommandResult } from '../../../../storage/kv/model/command.ts';
+import { encodeKey, versionstampAt } from '../../../../api/model/index.ts';
+import type { Expiry, Mutation } from '../../../../api/model/index.ts';
 import { expiredMax } from '../../../../storage/kv/expiry/due-keys.ts';
 import { Expiries } from '../../../../storage/kv/expiry/expiries.ts';
 import { decodeExpiryKey, expiryKeyOfWire } from '../../../../storage/kv/expiry/expiry-key.ts';
-import { encodeKey } from '../../../../storage/kv/model/key-codec.ts';
 import { metaExpiringKey } from '../../../../storage/kv/model/keyspace.ts';
 import { readCount } from '../../../../storage/kv/read/engine-scan.ts';
 import type { KvStateMachine } from '../../../../storage/kv/state-machine.ts';
-import { versionstampAt } from '../../../../storage/kv/model/versionstamp.ts';
 import { immediateClock } from '../../../support/immediate-clock.ts';
 import { atomic, bytesValue, openMachine, u64 } from '../../../support/storage/kv-fixture.ts';
 import { metaOf, readAll } from '../../../support/storage/machine-snapshots.ts';

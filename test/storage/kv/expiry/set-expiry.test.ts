@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Expiry, Mutation } from '../../../../storage/kv/model/command.ts';
-import { encodeKey } from '../../../../storage/kv/model/key-codec.ts';
+import { encodeKey, type Expiry, type Mutation } from '../../../../api/model/index.ts';
 import { DrivenMachine } from '../../../support/storage/driven-machine.ts';
 import { atomic, bytesValue, setOf } from '../../../support/storage/kv-fixture.ts';
 

@@ -8,17 +8,15 @@ import {
   countOverdue,
   decodeChunk,
   encodeDelivery,
-  encodeKey,
   encodeRecords,
   findLoadProblem,
-  formatVersionstamp,
   readDeadLetters,
   readForLoad,
   readMessages,
   readSummaries,
 } from '../../../../storage/index.ts';
-import { loadIdleMs } from '../../../../storage/kv/model/catalog-load.ts';
-import type { LoadAction } from '../../../../storage/kv/model/catalog-load.ts';
+import { encodeKey, formatVersionstamp, loadIdleMs } from '../../../../api/model/index.ts';
+import type { LoadAction } from '../../../../api/model/index.ts';
 import { immediateClock } from '../../../support/immediate-clock.ts';
 import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';
 import { atomic, bytesValue, setOf, u64 } from '../../../support/storage/kv-fixture.ts';

@@ -8,7 +8,7 @@ import {
 } from '../../../../storage/kv/memtable/encoded-writes.ts';
 import { textOfBytes } from '../../../../storage/kv/model/keyspace.ts';
 import { encodeRecord } from '../../../../storage/kv/model/record.ts';
-import { formatVersionstamp } from '../../../../storage/kv/model/versionstamp.ts';
+import { formatVersionstamp } from '../../../../api/model/index.ts';
 import { encoded } from '../../../support/storage/encoded-writes.ts';
 
 function read({ bytes, length }: EncodedWrites): readonly unknown[] {

@@ -4,8 +4,6 @@ import { CorruptionError } from '../../../../storage/errors.ts';
 import {
   decodeRecord,
   encodeRecord,
-  encodingNumber,
-  encodingOf,
   isExpired,
   recordEncodingNumber,
   recordExpiresAt,
@@ -13,7 +11,12 @@ import {
   recordVersionstamp,
   writeRecordValue,
 } from '../../../../storage/kv/model/record.ts';
-import { formatVersionstamp, versionstampAt } from '../../../../storage/kv/model/versionstamp.ts';
+import {
+  encodingNumber,
+  encodingOf,
+  formatVersionstamp,
+  versionstampAt,
+} from '../../../../api/model/index.ts';
 
 const versionstamp = versionstampAt(asLogIndex(200));
 const allBytes = Uint8Array.from({ length: 256 }, (_, at) => at);

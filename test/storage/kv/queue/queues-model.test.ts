@@ -5,8 +5,8 @@
 import { expect, test } from 'vitest';
 import { asLogIndex, asTerm, asWallMs } from '../../../../base/brand.ts';
 import { encodeCommand } from '../../../../storage/kv/command-codec.ts';
-import type { Command, CommandResult, Enqueue } from '../../../../storage/kv/model/command.ts';
-import { encodeKey } from '../../../../storage/kv/model/key-codec.ts';
+import type { Command, CommandResult } from '../../../../storage/kv/model/command.ts';
+import { encodeKey, versionstampAt, type Enqueue } from '../../../../api/model/index.ts';
 import { encodeDelivery, queueKey } from '../../../../storage/kv/queue/queue-keys.ts';
 import {
   readDeadLetters,
@@ -15,7 +15,6 @@ import {
 } from '../../../../storage/kv/queue/queue-reader.ts';
 import { decodeQueuedMessage } from '../../../../storage/kv/queue/queued-message.ts';
 import type { KvStateMachine } from '../../../../storage/kv/state-machine.ts';
-import { versionstampAt } from '../../../../storage/kv/model/versionstamp.ts';
 import { immediateClock } from '../../../support/immediate-clock.ts';
 import { atomic, openMachine, setOf, u64 } from '../../../support/storage/kv-fixture.ts';
 import { metaOf, readAll, receive } from '../../../support/storage/machine-snapshots.ts';

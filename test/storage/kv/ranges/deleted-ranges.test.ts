@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { asLogIndex, asTerm } from '../../../../base/brand.ts';
 import { CorruptionError } from '../../../../storage/errors.ts';
-import type { Command, Mutation } from '../../../../storage/kv/model/command.ts';
+import type { Command } from '../../../../storage/kv/model/command.ts';
+import type { Mutation } from '../../../../api/model/index.ts';
 import { bytesOfText } from '../../../../storage/kv/model/keyspace.ts';
 import { decodeRecord } from '../../../../storage/kv/model/record.ts';
 import { decodeTombstone, visibleParts } from '../../../../storage/kv/ranges/tombstone.ts';

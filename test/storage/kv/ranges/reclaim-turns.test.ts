@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { encodeKey } from '../../../../storage/index.ts';
+import { encodeKey } from '../../../../api/model/index.ts';
 import { DrivenMachine } from '../../../support/storage/driven-machine.ts';
 import { atomic, bytesValue, setOf } from '../../../support/storage/kv-fixture.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { expect, test } from 'vitest';
 import { asWallMs } from '../../../../base/brand.ts';
 import { streamOf } from '../../../../verify/sim/seeded-random.ts';
-import type { Mutation } from '../../../../storage/kv/model/command.ts';
+import type { Mutation } from '../../../../api/model/index.ts';
 import { ListCache } from '../../../../storage/kv/read/list-cache.ts';
 import type { ListEncoding } from '../../../../storage/kv/read/list-page.ts';
 import type { EncodedRange } from '../../../../storage/kv/read/reader.ts';

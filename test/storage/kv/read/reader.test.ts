@@ -8,7 +8,7 @@ import { Memtable } from '../../../../storage/kv/memtable/memtable.ts';
 import { openStateView } from '../../../../storage/kv/read/reader.ts';
 import type { ReadView } from '../../../../storage/kv/read/reader.ts';
 import { encodeRecord, recordVersionstamp } from '../../../../storage/kv/model/record.ts';
-import { formatVersionstamp, versionstampAt } from '../../../../storage/kv/model/versionstamp.ts';
+import { formatVersionstamp, versionstampAt } from '../../../../api/model/index.ts';
 import { encoded } from '../../../support/storage/encoded-writes.ts';
 import { getIn } from '../../../support/storage/view-get.ts';
 import type { RangeScan } from '../../../../storage/kv/read/range-scan.ts';

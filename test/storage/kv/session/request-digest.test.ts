@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { asNodeId } from '../../../../base/brand.ts';
-import type { AtomicCommand, Mutation } from '../../../../storage/kv/model/command.ts';
+import type { AtomicCommand } from '../../../../storage/kv/model/command.ts';
+import type { Mutation } from '../../../../api/model/index.ts';
 import { formatDigest } from '../../../../storage/kv/digest.ts';
 import { digestRequest } from '../../../../storage/kv/session/request-digest.ts';
 import { atomic, bytesValue, u64 } from '../../../support/storage/kv-fixture.ts';

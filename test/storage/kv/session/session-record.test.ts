@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { asLogIndex, asWallMs } from '../../../../base/brand.ts';
 import { CorruptionError } from '../../../../storage/errors.ts';
-import type { AtomicResult } from '../../../../storage/kv/model/command.ts';
+import { versionstampAt, type AtomicResult } from '../../../../api/model/index.ts';
 import {
   responseSeq,
   decodeResponse,
@@ -10,7 +10,6 @@ import {
   encodeResponse,
   encodeSession,
 } from '../../../../storage/kv/session/session-record.ts';
-import { versionstampAt } from '../../../../storage/kv/model/versionstamp.ts';
 
 const count = fc.maxSafeNat();
 const half = fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 });

@@ -6,9 +6,9 @@ import type { MemoryEngineContents } from '../../../../storage/engine/memory-eng
 import { MemoryEngine } from '../../../../storage/engine/memory-engine.ts';
 import { CorruptionError } from '../../../../storage/errors.ts';
 import { encodeCommand } from '../../../../storage/kv/command-codec.ts';
-import type { Command, CommandResult, Mutation } from '../../../../storage/kv/model/command.ts';
+import type { Command, CommandResult } from '../../../../storage/kv/model/command.ts';
+import { encodeKey, type Mutation } from '../../../../api/model/index.ts';
 import type { Effects } from '../../../../storage/kv/effects.ts';
-import { encodeKey } from '../../../../storage/kv/model/key-codec.ts';
 import { SessionIndex } from '../../../../storage/kv/session/session-index.ts';
 import { readSessionIndex, Sessions } from '../../../../storage/kv/session/sessions.ts';
 import type { KvStateMachine } from '../../../../storage/kv/state-machine.ts';

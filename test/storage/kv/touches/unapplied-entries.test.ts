@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { asLogIndex, asTerm } from '../../../../base/brand.ts';
 import type { Entry } from '../../../../raft/index.ts';
-import { encodeKey, Footprint, UnappliedEntries } from '../../../../storage/index.ts';
+import { encodeKey } from '../../../../api/model/index.ts';
+import { Footprint, UnappliedEntries } from '../../../../storage/index.ts';
 import { touchesOf } from '../../../../storage/kv/touches/entry-touches.ts';
 import { setEntry } from '../../../support/storage/kv-fixture.ts';
 

@@ -4,8 +4,8 @@ import { KvorumCallError } from '../../../../client/core/index.ts';
 import type { KvorumClient } from '../../../../client/core/index.ts';
 import type { Backend } from '../../../../tools/console/index.ts';
 import type { Entry, EntryView, FolderPage } from '../../../../tools/console/server/data/types.ts';
-import { encodeKey, inlineChunkKeys } from '../../../../storage/kv/model/index.ts';
-import type { KeyPart, Mutation, Value } from '../../../../storage/kv/model/index.ts';
+import { encodeKey, inlineChunkKeys } from '../../../../api/model/index.ts';
+import type { KeyPart, Mutation, Value } from '../../../../api/model/index.ts';
 import { openTestConsole } from '../server/test-console.ts';
 
 export function v8(value: unknown): Value {

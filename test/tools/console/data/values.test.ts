@@ -4,7 +4,7 @@ import { deserialize } from '../../../../api/values/index.ts';
 import type { ValueNode } from '../../../../tools/console/server/data/types.ts';
 import { readSource, sourceOf } from '../../../../tools/console/server/data/value-source.ts';
 import { describeValue, wholeBounds } from '../../../../tools/console/server/data/value-tree.ts';
-import type { Value } from '../../../../storage/kv/model/index.ts';
+import type { Value } from '../../../../api/model/index.ts';
 import { range, v8 } from './data-console.ts';
 
 function outline({ type, text, hex, children = [] }: ValueNode): string {

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import type { Saved, SaveRequest } from '../../../../tools/console/server/data/types.ts';
-import { encodeKey } from '../../../../storage/kv/model/index.ts';
+import { encodeKey } from '../../../../api/model/index.ts';
 import { callError, openData, v8 } from './data-console.ts';
 
 const later = Date.UTC(2200, 0);

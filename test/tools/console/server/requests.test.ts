@@ -11,7 +11,7 @@ import { streamEvents, streamsPerSessionMax } from '../../../../tools/console/se
 import type { ServerEvent } from '../../../../tools/console/server/events.ts';
 import { integerParameter, readBody, readQuery } from '../../../../tools/console/server/input.ts';
 import { Sessions } from '../../../../tools/console/server/session/sessions.ts';
-import { encodeKey } from '../../../../storage/kv/model/index.ts';
+import { encodeKey } from '../../../../api/model/index.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 import { eventsOf, openMemoryBackend } from './test-console.ts';
 

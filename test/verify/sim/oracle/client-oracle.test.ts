@@ -10,7 +10,8 @@ import type {
 } from '../../../../verify/sim/workload/operation.ts';
 import { Findings } from '../../../../verify/sim/world/findings.ts';
 import type { Finding } from '../../../../verify/sim/world/findings.ts';
-import { encodeCommand, encodeKey } from '../../../../storage/index.ts';
+import { encodeCommand } from '../../../../storage/index.ts';
+import { encodeKey } from '../../../../api/model/index.ts';
 
 const key = textOf(encodeKey(['r', '0']));
 

@@ -5,7 +5,7 @@ import { bytesOf } from '../../../../verify/sim/workload/client.ts';
 import type { OperationResult, Operation } from '../../../../verify/sim/workload/operation.ts';
 import { Findings } from '../../../../verify/sim/world/findings.ts';
 import type { Finding } from '../../../../verify/sim/world/findings.ts';
-import { encodeKey } from '../../../../storage/index.ts';
+import { encodeKey } from '../../../../api/model/index.ts';
 
 const key = textOf(encodeKey(['r', '0']));
 const prefix = textOf(encodeKey(['r']));

@@ -5,7 +5,8 @@ import { ClientOracle } from '../../../../verify/sim/oracle/client-oracle.ts';
 import { textOf, versionstampAt } from '../../../../verify/sim/oracle/model/model-key.ts';
 import { bytesOf } from '../../../../verify/sim/workload/client.ts';
 import { Findings } from '../../../../verify/sim/world/findings.ts';
-import { encodeCommand, encodeKey } from '../../../../storage/index.ts';
+import { encodeCommand } from '../../../../storage/index.ts';
+import { encodeKey } from '../../../../api/model/index.ts';
 
 const keyOf = (name: string): string => textOf(encodeKey([name]));
 

@@ -4,7 +4,7 @@ import { textOf } from '../../../../verify/sim/oracle/model/model-key.ts';
 import { WatchChecker, type WatchState } from '../../../../verify/sim/oracle/watch-checker.ts';
 import { bytesOf } from '../../../../verify/sim/workload/client.ts';
 import { Findings } from '../../../../verify/sim/world/findings.ts';
-import type { Mutation } from '../../../../storage/index.ts';
+import type { Mutation } from '../../../../api/model/index.ts';
 
 /** Entry 1 sets a, entry 2 sets a and b, entry 3 deletes a. */
 const log: readonly (readonly Mutation[])[] = [

@@ -3,7 +3,7 @@ import { keyBytesMax } from '../../../../api/index.ts';
 import { hexOf } from '../../../../base/bytes.ts';
 import { KvorumCallError } from '../../../../client/core/index.ts';
 import type { ClientEntry, KvorumClient } from '../../../../client/core/index.ts';
-import type { Value } from '../../../../storage/kv/model/index.ts';
+import type { Value } from '../../../../api/model/index.ts';
 import { isBlobPart, readHeader } from '../../../transfer/index.ts';
 import { describePart, partsOf, startingAt } from './keys.ts';
 import type { EntrySummary, EntryView, ValueNode } from './types.ts';

@@ -3,7 +3,7 @@
  * page costs at most one short list for each of its rows, however many keys lie below them.
  */
 import type { KvorumClient } from '../../../../client/core/index.ts';
-import { encodeCursor, encodeKey } from '../../../../storage/kv/model/index.ts';
+import { encodeCursor, encodeKey } from '../../../../api/model/index.ts';
 import { previewEntry, readEntries } from './entries.ts';
 import { append, describePart, partsOf, pathOf, readPrefix, startingAt } from './keys.ts';
 import type { CountStep, FolderPage, Part, Place } from './types.ts';

@@ -2,8 +2,7 @@
 import { keyBytesMax } from '../../../../api/index.ts';
 import { hexOf } from '../../../../base/bytes.ts';
 import { invariant } from '../../../../base/invariant.ts';
-import { decodeKey, encodeCursor, encodeKey } from '../../../../storage/kv/model/index.ts';
-import type { KeyPart } from '../../../../storage/kv/model/index.ts';
+import { decodeKey, encodeCursor, encodeKey, type KeyPart } from '../../../../api/model/index.ts';
 import {
   formatKey,
   formatNumber,

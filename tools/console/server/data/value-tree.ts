@@ -2,7 +2,7 @@
 import { types } from 'node:util';
 import { deserialize } from '../../../../api/values/index.ts';
 import { hexOf } from '../../../../base/bytes.ts';
-import type { Value } from '../../../../storage/kv/model/index.ts';
+import type { Value } from '../../../../api/model/index.ts';
 import type { ValueChild, ValueNode } from './types.ts';
 
 type Bounds = { readonly characters: number; readonly depth: number };

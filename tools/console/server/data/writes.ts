@@ -2,8 +2,8 @@
 import { hexOf } from '../../../../base/bytes.ts';
 import { askIsReadOnly, KvorumCallError } from '../../../../client/core/index.ts';
 import type { KvorumClient } from '../../../../client/core/index.ts';
-import { encodeKey, inlineBlob, inlineChunkKeys } from '../../../../storage/kv/model/index.ts';
-import type { Expiry, KeyPart, Mutation } from '../../../../storage/kv/model/index.ts';
+import { encodeKey, inlineBlob, inlineChunkKeys } from '../../../../api/model/index.ts';
+import type { Expiry, KeyPart, Mutation } from '../../../../api/model/index.ts';
 import type { Database } from '../backend.ts';
 import { ApiError, invalidRequest } from '../errors.ts';
 import { findBlob, findBlobReason, hasCode, readEntries } from './entries.ts';

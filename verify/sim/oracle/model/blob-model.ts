@@ -1,5 +1,5 @@
 /** Reference model of uploaded blobs. It keeps the bytes of every blob that a commit stored, for late readers. */
-import { uploadedBlob } from '../../../../storage/index.ts';
+import { uploadedBlob } from '../../../../api/model/index.ts';
 import type { BlobCommand, BlobOutcome, Command } from '../../../../storage/index.ts';
 import { textOf } from './model-key.ts';
 import type { At } from './queue-model.ts';

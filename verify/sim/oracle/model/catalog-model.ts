@@ -3,7 +3,8 @@
  * at once, and is deleted when the leader's commands have cleared its keys. A staged database rejects writes too. It
  * takes load steps in order until it is published, or dropped after a minute without one.
  */
-import type { Command, LoadCommand, Replacement } from '../../../../storage/index.ts';
+import type { Command } from '../../../../storage/index.ts';
+import type { LoadCommand, Replacement } from '../../../../api/model/index.ts';
 
 export const loadIdleMs = 60_000;
 

@@ -1,6 +1,6 @@
 /** Reference model of one atomic operation: its outcome, and what it would change. A range is deleted key by key. */
-import { encodeBlobHeader } from '../../../../storage/index.ts';
-import type { AtomicCommand, Expiry, Mutation } from '../../../../storage/index.ts';
+import { encodeBlobHeader, type AtomicCommand } from '../../../../storage/index.ts';
+import type { Expiry, Mutation } from '../../../../api/model/index.ts';
 import { isInRange, modelKey, modelValue, splitModelKey, textOf } from './model-key.ts';
 import type { ModelRange, ModelValue } from './model-key.ts';
 

@@ -4,13 +4,8 @@
  * log time.
  */
 import { decodeDelivery, decodeQueueKey } from '../../../../storage/index.ts';
-import type {
-  AtomicCommand,
-  Command,
-  Delivery,
-  Enqueue,
-  Mutation,
-} from '../../../../storage/index.ts';
+import type { AtomicCommand, Command, Delivery } from '../../../../storage/index.ts';
+import type { Enqueue, Mutation } from '../../../../api/model/index.ts';
 import { indexOfVersionstamp, textOf } from './model-key.ts';
 
 /** One delivery attempt, valid from log index `from` until just before `until`. `attempts` counts the earlier ones. */

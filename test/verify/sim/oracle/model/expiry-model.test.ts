@@ -8,12 +8,8 @@ import { bytesOf } from '../../../../../verify/sim/workload/client.ts';
 import { Findings } from '../../../../../verify/sim/world/findings.ts';
 import type { Finding } from '../../../../../verify/sim/world/findings.ts';
 import { encodeCommand } from '../../../../../storage/index.ts';
-import type {
-  AtomicCommand,
-  Command,
-  CommandResult,
-  Expiry,
-} from '../../../../../storage/index.ts';
+import type { AtomicCommand, Command, CommandResult } from '../../../../../storage/index.ts';
+import type { Expiry } from '../../../../../api/model/index.ts';
 import { expiryKey, wireOfExpiryKey } from '../../../../../storage/kv/expiry/expiry-key.ts';
 import { userDataPrefix } from '../../../../../storage/kv/model/keyspace.ts';
 

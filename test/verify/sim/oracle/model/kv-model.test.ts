@@ -5,7 +5,8 @@ import { KvModel } from '../../../../../verify/sim/oracle/model/kv-model.ts';
 import { versionstampAt } from '../../../../../verify/sim/oracle/model/model-key.ts';
 import { bytesOf } from '../../../../../verify/sim/workload/client.ts';
 import { increment, remove, setCounter } from '../../../../../verify/sim/workload/mutations.ts';
-import type { AtomicCommand, Command, Mutation } from '../../../../../storage/index.ts';
+import type { AtomicCommand, Command } from '../../../../../storage/index.ts';
+import type { Mutation } from '../../../../../api/model/index.ts';
 
 /** Applies one entry per call, at the log time in `now`. */
 class Log {

@@ -5,10 +5,10 @@
  * The last (usually the only) commit of entry i is (i, 0). Its earlier commits are (i - 1, 1), (i - 1, 2) and so on. So
  * `versionstampAt` always identifies the state after an entry. See docs/internals/decisions.md.
  */
-import { asLogIndex, isCount } from '../../../base/brand.ts';
-import type { LogIndex } from '../../../base/brand.ts';
-import { invariant } from '../../../base/invariant.ts';
-import { asBuffer } from './keyspace.ts';
+import { asLogIndex, isCount } from '../../base/brand.ts';
+import type { LogIndex } from '../../base/brand.ts';
+import { invariant } from '../../base/invariant.ts';
+import { asBuffer } from '../../storage/kv/model/keyspace.ts';
 
 export const versionstampBytes = 10;
 const orderAt = 8;

@@ -3,7 +3,7 @@
  * string parts are terminated, so a prefix always ends between two parts.
  */
 import { decodeKey } from './key-codec.ts';
-import { asBuffer } from './keyspace.ts';
+import { asBuffer } from '../../storage/kv/model/keyspace.ts';
 
 /** `prefix`, or `start` and `end`, or `prefix` with one of them. All are encoded keys. */
 export type Selector = {

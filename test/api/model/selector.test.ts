@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { encodeKey } from '../../../../storage/kv/model/key-codec.ts';
-import type { Selector } from '../../../../storage/kv/model/selector.ts';
-import { encodeCursor, resolveSelector } from '../../../../storage/kv/model/selector.ts';
+import { encodeCursor, encodeKey, resolveSelector } from '../../../api/model/index.ts';
+import type { Selector } from '../../../api/model/index.ts';
 
 const [a, b] = [encodeKey(['a']), encodeKey(['b'])];
 const forward = { reverse: false, cursor: '' };

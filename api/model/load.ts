@@ -4,8 +4,7 @@
  *     begin --> staged --- records, blob chunks ---> staged --- publish ---> live
  *                  \------------- dropDatabase, or idle -------------------> dropped
  */
-import type * as wire from '../../../protos/gen/storage.ts';
-import type { Origin } from './origin.ts';
+import type * as wire from '../../protos/gen/storage.ts';
 
 /** A staged database is dropped after this much log time without a step. Changing it changes the log format (N-6). */
 export const loadIdleMs = 60_000;
@@ -33,7 +32,6 @@ export type LoadCommand = {
   /** 0 for `begin`, then one more for each step. */
   readonly step: number;
   readonly action: LoadAction;
-  readonly origin?: Origin;
 };
 
 /** The log and the Admin service have the same fields for an action. */

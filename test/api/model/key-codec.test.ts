@@ -1,7 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { KeyPart } from '../../../../storage/kv/model/key-codec.ts';
-import { decodeKey, encodeKey, validateKey } from '../../../../storage/kv/model/key-codec.ts';
+import { decodeKey, encodeKey, validateKey, type KeyPart } from '../../../api/model/index.ts';
 
 /** Worked examples of the key encoding. */
 const examples: readonly (readonly [readonly KeyPart[], string])[] = [

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { asLogIndex } from '../../../../base/brand.ts';
+import { asLogIndex } from '../../../base/brand.ts';
 import {
   formatVersionstamp,
   logIndexOfVersionstamp,
   versionstampAt,
   versionstampsUpTo,
   versionstampWithin,
-} from '../../../../storage/kv/model/versionstamp.ts';
+} from '../../../api/model/index.ts';
 
 test('a versionstamp is the log index in 8 bytes and a zero in 2', () => {
   expect(formatVersionstamp(versionstampAt(asLogIndex(1)))).toBe('00000000000000010000');

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { ClusterId } from '../../../base/brand.ts';
+import type { ClusterId } from '../../base/brand.ts';
 
 /** Returns the id of database 0. It is derived from the cluster id, so it is stable and equal on all nodes. */
 export function defaultDatabaseId(clusterId: ClusterId): string {

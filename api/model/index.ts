@@ -1,0 +1,11 @@
+/** The data model that clients and servers share. storage/kv/model has the log commands and the stored forms. */
+export * from './atomic.ts';
+export type * from './backup.ts';
+export * from './blob.ts';
+export type * from './catalog.ts';
+export * from './database-id.ts';
+export * from './key-codec.ts';
+export * from './load.ts';
+export * from './selector.ts';
+export * from './version.ts';
+export * from './versionstamp.ts';
