@@ -1,7 +1,16 @@
 /** Byte arrays in any runtime. Where `Buffer` exists they are Buffers, whose pool makes small ones much cheaper. */
 
 type ViewClass = new (memory: ArrayBufferLike, offset: number, length: number) => Uint8Array;
-type Pooled = { allocUnsafe(length: number): Uint8Array; [Symbol.species]?: ViewClass };
+type Pooled = {
+  allocUnsafe(length: number): Uint8Array;
+  from(text: string, encoding: Encoding): Uint8Array;
+  from(memory: ArrayBufferLike, offset: number, length: number): Printable;
+  isBuffer(value: unknown): value is Printable;
+  compare(one: Uint8Array, other: Uint8Array): number;
+  [Symbol.species]?: ViewClass;
+};
+type Encoding = 'hex' | 'base64' | 'utf8';
+type Printable = { toString(encoding: Encoding): string; toJSON(): unknown };
 
 const { Buffer: pooled }: { Buffer?: Pooled; Object: unknown } = globalThis;
 
@@ -12,3 +21,70 @@ export function allocate(length: number): Uint8Array {
 
 /** Makes a view at a fifth of the cost of `subarray`. */
 export const ByteView: ViewClass = pooled?.[Symbol.species] ?? Uint8Array;
+
+export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
+  const bytes = allocate(parts.reduce((length, part) => length + part.length, 0));
+  let at = 0;
+  for (const part of parts) {
+    bytes.set(part, at);
+    at += part.length;
+  }
+  return bytes;
+}
+
+/** Bytewise order: negative if `one` sorts first, and 0 if they are equal. */
+export function compareBytes(one: Uint8Array, other: Uint8Array): number {
+  if (pooled !== undefined) return pooled.compare(one, other);
+  let at = 0;
+  while (at < one.length && one[at] === other[at]) at += 1;
+  return (one[at] ?? -1) - (other[at] ?? -1);
+}
+
+function nativeText(bytes: Uint8Array, encoding: Encoding): string | undefined {
+  if (pooled?.isBuffer(bytes) === true) return bytes.toString(encoding);
+  return pooled?.from(bytes.buffer, bytes.byteOffset, bytes.length).toString(encoding);
+}
+
+export function hexOf(bytes: Uint8Array): string {
+  return (
+    nativeText(bytes, 'hex') ??
+    bytes.reduce((text, byte) => text + byte.toString(16).padStart(2, '0'), '')
+  );
+}
+
+/** The caller validates `text`. */
+export function bytesOfHex(text: string): Uint8Array {
+  return (
+    pooled?.from(text, 'hex') ??
+    Uint8Array.from(text.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16))
+  );
+}
+
+/** The standard alphabet, with padding. */
+export function base64Of(bytes: Uint8Array): string {
+  return (
+    nativeText(bytes, 'base64') ??
+    btoa(bytes.reduce((text, byte) => text + String.fromCharCode(byte), ''))
+  );
+}
+
+/** Reads the standard and the URL-safe alphabet. Malformed text gives arbitrary bytes, not an error. */
+export function bytesOfBase64(text: string): Uint8Array {
+  if (pooled !== undefined) return pooled.from(text, 'base64');
+  const standard = text.replaceAll('-', '+').replaceAll('_', '/');
+  const digits = standard.replaceAll(/[^\w+/]/g, '');
+  const decoded = atob(digits.length % 4 === 1 ? digits.slice(0, -1) : digits);
+  return Uint8Array.from(decoded, (character) => character.charCodeAt(0));
+}
+
+/** A lone surrogate becomes U+FFFD. */
+export function encodeUtf8(text: string): Uint8Array {
+  return pooled?.from(text, 'utf8') ?? new TextEncoder().encode(text);
+}
+
+const utf8 = /* @__PURE__ */ new TextDecoder('utf-8', { ignoreBOM: true });
+
+/** A malformed sequence becomes U+FFFD. */
+export function decodeUtf8(bytes: Uint8Array): string {
+  return utf8.decode(bytes);
+}

@@ -7,6 +7,7 @@
  *
  * Changing a limit below changes the log format (N-6).
  */
+import { concatBytes } from '../../base/byte-arrays.ts';
 import { encodeKey } from './key-codec.ts';
 
 export const inlineBlob = {
@@ -29,6 +30,6 @@ export const uploadedBlob = {
 /** Returns the encoded keys of all chunks that an inline blob under `key` may have. */
 export function inlineChunkKeys(key: Uint8Array): readonly Uint8Array[] {
   return Array.from({ length: inlineBlob.chunksMax }, (_, number) =>
-    Buffer.concat([key, encodeKey([inlineBlob.chunkPart, number])]),
+    concatBytes([key, encodeKey([inlineBlob.chunkPart, number])]),
   );
 }

@@ -10,7 +10,7 @@
  *
  * Order: Uint8Array < string < bigint < number < false < true; -0 and 0 are distinct keys, and so are 1 and 1n.
  */
-import { isUtf8 } from 'node:buffer';
+import { bytesOfHex, decodeUtf8, encodeUtf8, hexOf } from '../../base/byte-arrays.ts';
 
 export type KeyPart = Uint8Array | string | bigint | number | boolean;
 
@@ -50,13 +50,12 @@ function encodePart(part: KeyPart, bytes: number[]): void {
   }
 }
 
-/** Copies ASCII by hand: most parts are short, and `TextEncoder` costs more than the rest of the key. */
+/** Copies ASCII by hand: most parts are short, and `encodeUtf8` costs more than the rest of the key. */
 function pushString(text: string, bytes: number[]): void {
   for (let at = 0; at < text.length; at += 1) {
     const code = text.charCodeAt(at);
     if (code === 0 || code > 0x7f) {
-      // A lone surrogate becomes U+FFFD.
-      pushEscaped(new TextEncoder().encode(text.slice(at)), bytes);
+      pushEscaped(encodeUtf8(text.slice(at)), bytes);
       return;
     }
     bytes.push(code);
@@ -78,7 +77,7 @@ function pushBigInt(value: bigint, bytes: number[]): void {
     return;
   }
   const digits = (value < 0n ? -value : value).toString(16);
-  const magnitude = Buffer.from(digits.length % 2 === 0 ? digits : `0${digits}`, 'hex');
+  const magnitude = bytesOfHex(digits.length % 2 === 0 ? digits : `0${digits}`);
   const length = magnitude.length;
   if (length > 255) throw new RangeError(bigintTooLarge);
   if (value > 0n) {
@@ -92,7 +91,7 @@ function pushBigInt(value: bigint, bytes: number[]): void {
   }
 }
 
-const numberView = new DataView(new ArrayBuffer(8));
+const numberView = /* @__PURE__ */ new DataView(/* @__PURE__ */ new ArrayBuffer(8));
 
 function pushNumber(value: number, bytes: number[]): void {
   const view = numberView;
@@ -172,21 +171,30 @@ function escapedEnd(bytes: Uint8Array, start: number): number | string {
 }
 
 function stringEnd(bytes: Uint8Array, start: number): number | string {
-  let isAscii = true;
-  // An escaped zero is a whole character, so each run between zeros can be validated alone.
-  let runStart = start;
   for (let position = start; position < bytes.length; position += 1) {
     const byte = bytes[position] ?? 0;
-    if (byte >= 0x80) isAscii = false;
-    if (byte === 0) {
-      if (!isAscii && !isUtf8(bytes.subarray(runStart, position))) return 'invalid utf8';
+    if (byte >= 0x80) {
+      const count = continuationCount(bytes, position, byte);
+      if (count === 0) return bytes.includes(0, position) ? 'invalid utf8' : endOfFile;
+      position += count;
+    } else if (byte === 0) {
       if (bytes[position + 1] !== 0xff) return position + 1;
       position += 1;
-      runStart = position + 1;
-      isAscii = true;
     }
   }
   return endOfFile;
+}
+
+/** Returns how many bytes continue the UTF-8 sequence that `lead` begins at `at`; 0 if it is malformed. */
+function continuationCount(bytes: Uint8Array, at: number, lead: number): number {
+  const second = bytes[at + 1] ?? 0;
+  if (lead < 0xc2 || second >> 6 !== 2) return 0;
+  if (lead < 0xe0) return 1;
+  if ((bytes[at + 2] ?? 0) >> 6 !== 2) return 0;
+  // The first two bytes reveal overlong forms, surrogates, and code points above U+10FFFF.
+  const pair = (lead << 8) | second;
+  if (lead < 0xf0) return pair < 0xe0_a0 || (lead === 0xed && second >= 0xa0) ? 0 : 2;
+  return pair >= 0xf0_90 && pair < 0xf4_90 && (bytes[at + 3] ?? 0) >> 6 === 2 ? 3 : 0;
 }
 
 function numberEnd(bytes: Uint8Array, start: number): number | string {
@@ -255,10 +263,10 @@ function decodePart(bytes: Uint8Array, start: number, end: number): KeyPart {
     default: {
       const body = bigintBody(bytes, start);
       const isNegative = body?.isNegative === true;
-      const magnitude = Buffer.from(bytes.subarray(body?.start, end)).map((byte) =>
-        isNegative ? byte ^ 0xff : byte,
-      );
-      const value = BigInt(`0x${Buffer.from(magnitude).toString('hex')}`);
+      const magnitude = bytes
+        .subarray(body?.start, end)
+        .map((byte) => (isNegative ? byte ^ 0xff : byte));
+      const value = BigInt(`0x${hexOf(magnitude)}`);
       return isNegative ? -value : value;
     }
   }
@@ -271,7 +279,6 @@ function unescaped(body: Uint8Array): Uint8Array {
   );
 }
 
-const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
 /** V8 represents longer concatenations as ropes. */
 const loopedCharactersMax = 12;
 
@@ -286,7 +293,7 @@ function decodeString(bytes: Uint8Array, start: number, end: number): string {
   }
   if (isPlain) return text;
   const body = bytes.subarray(start, end);
-  return utf8.decode(body.includes(0) ? unescaped(body) : body);
+  return decodeUtf8(body.includes(0) ? unescaped(body) : body);
 }
 
 function decodeNumber(bytes: Uint8Array, start: number): number {

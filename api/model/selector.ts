@@ -2,8 +2,8 @@
  * Resolves a list selector to a range of encoded keys. The error messages are Deno KV's. Comparisons are bytewise;
  * string parts are terminated, so a prefix always ends between two parts.
  */
+import { base64Of, bytesOfBase64, compareBytes, concatBytes } from '../../base/byte-arrays.ts';
 import { decodeKey } from './key-codec.ts';
-import { asBuffer } from '../../storage/kv/model/keyspace.ts';
 
 /** `prefix`, or `start` and `end`, or `prefix` with one of them. All are encoded keys. */
 export type Selector = {
@@ -37,13 +37,13 @@ export function resolveSelector(selector: Selector): SelectorOutcome {
   if (bounds.kind === 'invalid' || selector.cursor === '') return bounds;
   const rest = decodeCursor(selector.cursor);
   if (rest === undefined) return invalid('invalid cursor');
-  const last = Buffer.concat([bounds.commonPrefix, rest]);
+  const last = concatBytes([bounds.commonPrefix, rest]);
   if (selector.reverse) {
-    if (selector.end !== undefined && Buffer.compare(last, selector.end) > 0) return outOfBounds;
+    if (selector.end !== undefined && compareBytes(last, selector.end) > 0) return outOfBounds;
     return { ...bounds, end: last };
   }
-  const start = Buffer.concat([last, Uint8Array.of(0x00)]);
-  if (selector.start !== undefined && Buffer.compare(start, selector.start) < 0) return outOfBounds;
+  const start = concatBytes([last, Uint8Array.of(0x00)]);
+  if (selector.start !== undefined && compareBytes(start, selector.start) < 0) return outOfBounds;
   return { ...bounds, start };
 }
 
@@ -68,34 +68,34 @@ export function selectorOfRange({
     const range = resolveBounds({ ...selector, reverse: false, cursor: '' });
     return (
       range.kind === 'range' &&
-      asBuffer(range.start).equals(start) &&
-      asBuffer(range.end).equals(end)
+      compareBytes(range.start, start) === 0 &&
+      compareBytes(range.end, end) === 0
     );
   });
 }
 
 /** Encodes a cursor as Deno does: URL-safe base64 with padding. */
 export function encodeCursor(key: Uint8Array, commonPrefix: Uint8Array): string {
-  const text = asBuffer(key.subarray(commonPrefix.length)).toString('base64');
+  const text = base64Of(key.subarray(commonPrefix.length));
   return text.replaceAll('+', '-').replaceAll('/', '_');
 }
 
 /** Returns undefined unless `encodeCursor` could have produced `cursor`. */
 function decodeCursor(cursor: string): Uint8Array | undefined {
   if (cursor.length > cursorLengthMax) return undefined;
-  const bytes = Buffer.from(cursor, 'base64url');
+  const bytes = bytesOfBase64(cursor);
   return encodeCursor(bytes, emptyBytes) === cursor ? bytes : undefined;
 }
 
-const emptyBytes = new Uint8Array(0);
-const outOfBounds = invalid('cursor out of bounds');
+const emptyBytes = /* @__PURE__ */ new Uint8Array(0);
+const outOfBounds = /* @__PURE__ */ invalid('cursor out of bounds');
 
 function resolveBounds({ prefix, start, end }: Selector): SelectorOutcome {
   if (prefix !== undefined) return resolvePrefix(prefix, start, end);
   if (start === undefined || end === undefined) {
     return invalid("Selector must specify either 'prefix' or both 'start' and 'end' key");
   }
-  if (Buffer.compare(start, end) > 0) return invalid('Start key is greater than end key');
+  if (compareBytes(start, end) > 0) return invalid('Start key is greater than end key');
   let length = 0;
   while (length < start.length && start[length] === end[length]) length += 1;
   return { kind: 'range', start, end, commonPrefix: start.subarray(0, length) };
@@ -117,14 +117,14 @@ function resolvePrefix(
   }
   return {
     kind: 'range',
-    start: start ?? Buffer.concat([prefix, Uint8Array.of(0x00)]),
-    end: end ?? Buffer.concat([prefix, Uint8Array.of(0xff)]),
+    start: start ?? concatBytes([prefix, Uint8Array.of(0x00)]),
+    end: end ?? concatBytes([prefix, Uint8Array.of(0xff)]),
     commonPrefix: prefix,
   };
 }
 
 function extendsPrefix(prefix: Uint8Array, key: Uint8Array): boolean {
-  return key.length > prefix.length && Buffer.compare(key.subarray(0, prefix.length), prefix) === 0;
+  return key.length > prefix.length && compareBytes(key.subarray(0, prefix.length), prefix) === 0;
 }
 
 function invalid(message: string): SelectorOutcome & { readonly kind: 'invalid' } {

@@ -5,10 +5,10 @@
  * The last (usually the only) commit of entry i is (i, 0). Its earlier commits are (i - 1, 1), (i - 1, 2) and so on. So
  * `versionstampAt` always identifies the state after an entry. See docs/internals/decisions.md.
  */
+import { allocate, hexOf } from '../../base/byte-arrays.ts';
 import { asLogIndex, isCount } from '../../base/brand.ts';
 import type { LogIndex } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
-import { asBuffer } from '../../storage/kv/model/keyspace.ts';
 
 export const versionstampBytes = 10;
 const orderAt = 8;
@@ -23,6 +23,7 @@ export function versionstampAt(index: LogIndex): Uint8Array {
 
 /** Returns the versionstamp of an earlier commit of the entry at `index`. `order` starts at 1. */
 export function versionstampWithin(index: LogIndex, order: number): Uint8Array {
+  invariant(index > 0 && order <= 0xff_ff, 'the commit has no versionstamp');
   return encode(index - 1, order);
 }
 
@@ -47,7 +48,7 @@ export function versionstampsUpTo(last: Uint8Array, count: number): readonly str
 
 /** Returns how many commits of the entry after `logIndexOfVersionstamp` are at or below this versionstamp. */
 export function orderOfVersionstamp(versionstamp: Uint8Array): number {
-  return asBuffer(versionstamp).readUInt16BE(orderAt);
+  return ((versionstamp[orderAt] ?? 0) << 8) | (versionstamp[orderAt + 1] ?? 0);
 }
 
 /** Returns the last entry whose commits are all at or below this versionstamp; undefined if the index is unsafe. */
@@ -63,13 +64,16 @@ export function logIndexOfVersionstamp(versionstamp: Uint8Array): LogIndex | und
 
 /** Returns Deno's form: 20 lowercase hex digits. */
 export function formatVersionstamp(versionstamp: Uint8Array): string {
-  return asBuffer(versionstamp).toString('hex');
+  return hexOf(versionstamp);
 }
 
 function encode(index: number, order: number): Uint8Array {
-  const bytes = Buffer.allocUnsafe(versionstampBytes);
-  bytes.writeUInt32BE(Math.floor(index / 0x1_0000_0000), 0);
-  bytes.writeUInt32BE(index % 0x1_0000_0000, 4);
-  bytes.writeUInt16BE(order, orderAt);
+  const bytes = allocate(versionstampBytes);
+  const high = Math.floor(index / 0x1_0000_0000);
+  for (let at = 0; at < 4; at += 1) {
+    bytes[3 - at] = high >>> (8 * at);
+    bytes[7 - at] = index >>> (8 * at);
+  }
+  setOrder(bytes, order);
   return bytes;
 }

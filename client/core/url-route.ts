@@ -2,6 +2,7 @@
  * Decides how to reach the database at a URL. The URL itself is always enough. The cluster's gRPC ports are faster and
  * fail over without a load balancer, so they come first if they are reachable and belong to the URL's cluster.
  */
+import { createHash } from 'node:crypto';
 import { isClusterId } from '../../base/brand.ts';
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -127,7 +128,7 @@ class Router {
   async #toOldNode(databaseId: string): Promise<Route | NoRoute> {
     const accepts = ({ clusterId }: Partial<Identity>): boolean =>
       clusterId !== undefined && isClusterId(clusterId) && databaseId[14] === '8'
-        ? defaultDatabaseId(clusterId) === databaseId
+        ? defaultDatabaseId(clusterId, createHash) === databaseId
         : this.#isMeant;
     const reason = `${this.#url.href} is a node of version 0.1.0, which needs its gRPC port to be reachable too`;
     const route = await this.#viaGrpc(new ClusterPin(this.#grpc, { accepts }));

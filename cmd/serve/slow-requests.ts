@@ -1,4 +1,5 @@
 /** Logs slow requests: who sent them, the operation and how long it took. Never a key, a value or a token. */
+import { createHash } from 'node:crypto';
 import type { ClusterId } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { LogFields, Logger } from '../../base/logger.ts';
@@ -58,7 +59,7 @@ function describeCaller({ head, kind }: SlowRequest, deps: Deps): LogFields {
   const findName = (): string | undefined => {
     if (isHttp) {
       const id = head.header('x-denokv-database-id')?.toLowerCase() ?? '';
-      const isDefault = id === defaultDatabaseId(deps.clusterId);
+      const isDefault = id === defaultDatabaseId(deps.clusterId, createHash);
       return isDefault ? defaultDatabaseName : catalog.findById(id)?.name;
     }
     const name = head.database ?? catalog.find(token?.database ?? 0)?.name ?? defaultDatabaseName;

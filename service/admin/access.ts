@@ -93,7 +93,7 @@ export class CatalogAccess implements AccessControl, CallGuard {
   constructor(deps: CatalogAccessDeps) {
     this.#deps = deps;
     this.#hasState = deps.hasState;
-    this.defaultId = defaultDatabaseId(deps.clusterId);
+    this.defaultId = defaultDatabaseId(deps.clusterId, createHash);
   }
 
   get isCurrent(): boolean {

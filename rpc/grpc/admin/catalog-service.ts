@@ -2,6 +2,7 @@
  * The Admin service's database and token calls. Changes are ordinary writes, so any node accepts them; lists are strong
  * reads. The client chooses the ids, which makes retries safe.
  */
+import { createHash } from 'node:crypto';
 import type { ClusterId, MonotonicMs } from '../../../base/brand.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { assertNever, InvariantError } from '../../../base/invariant.ts';
@@ -56,7 +57,7 @@ export class CatalogService {
   constructor(deps: CatalogServiceDeps) {
     this.#deps = deps;
     this.#reads = new LocalReads(deps);
-    this.#defaultId = defaultDatabaseId(deps.clusterId);
+    this.#defaultId = defaultDatabaseId(deps.clusterId, createHash);
   }
 
   async createDatabase(request: Uint8Array, deadline: MonotonicMs): Promise<Uint8Array> {

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { NoLeaderError } from '../../../api/index.ts';
 import { logSlowRequests } from '../../../cmd/serve/slow-requests.ts';
@@ -57,7 +58,11 @@ test.each([
   [grpc('secret-of-admin', 'misplaced-secret'), tokenIdOf(2), undefined],
   [grpc('mistyped-secret'), undefined, undefined],
   [http('secret-of-admin', uuidOf(1)), tokenIdOf(2), 'shop'],
-  [http('secret-of-admin', defaultDatabaseId(CATALOG_CLUSTER)), tokenIdOf(2), 'default'],
+  [
+    http('secret-of-admin', defaultDatabaseId(CATALOG_CLUSTER, createHash)),
+    tokenIdOf(2),
+    'default',
+  ],
 ])('the caller is named from the catalog, never from a header (%#)', (head, tokenId, database) => {
   const { take, lines, logged } = open();
   take(600, head);

@@ -1,4 +1,5 @@
 /** The limits on unauthenticated connections to the client ports, with real servers and a fake clock. */
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
@@ -109,7 +110,7 @@ function kvConnectHeaders(token: string) {
   return {
     ...bearer(token),
     'x-denokv-version': '3',
-    'x-denokv-database-id': defaultDatabaseId(CATALOG_CLUSTER),
+    'x-denokv-database-id': defaultDatabaseId(CATALOG_CLUSTER, createHash),
   };
 }
 

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { defaultDatabaseId } from '../../../api/model/index.ts';
 import { asClusterId } from '../../../base/brand.ts';
@@ -50,7 +51,7 @@ const inBlog = { database: 2, isReadOnly: false };
 describe('a token', () => {
   test('grants access to its database, with the database id, until it is revoked', () => {
     const access = makeAccess();
-    const databaseId = defaultDatabaseId(CATALOG_CLUSTER);
+    const databaseId = defaultDatabaseId(CATALOG_CLUSTER, createHash);
     expect(access.authenticate('of-default')).toEqual({
       database: 0,
       databaseId,
@@ -222,10 +223,10 @@ test('a caller is known if its token is valid or the port is open', () => {
 });
 
 test("the default database's id is stable, and differs between clusters", () => {
-  const id = defaultDatabaseId(CATALOG_CLUSTER);
+  const id = defaultDatabaseId(CATALOG_CLUSTER, createHash);
   expect(id).toBe('d3bd4075-51da-85d2-9794-d85581a354ef');
   expect(isUuid(id)).toBe(true);
-  expect(defaultDatabaseId(asClusterId('f'.repeat(32)))).not.toBe(id);
+  expect(defaultDatabaseId(asClusterId('f'.repeat(32)), createHash)).not.toBe(id);
 });
 
 test('the bearer scheme is case-insensitive', () => {

@@ -1,4 +1,5 @@
 /** The service on an in-memory catalog that applies writes immediately. */
+import { createHash } from 'node:crypto';
 import { beforeEach, expect, test } from 'vitest';
 import * as wire from '../../../../protos/gen/admin.ts';
 import { defaultDatabaseId } from '../../../../api/model/index.ts';
@@ -87,7 +88,7 @@ test('databases are created, listed with the default one, and dropped', async ()
   expect(drawn).toMatch(/^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/);
   expect(await create('blog', uuidOf(1))).toBe(uuidOf(1));
   expect(await create('blog', uuidOf(1))).toBe(uuidOf(1));
-  const defaultId = defaultDatabaseId(CATALOG_CLUSTER);
+  const defaultId = defaultDatabaseId(CATALOG_CLUSTER, createHash);
   expect((await list()).databases.map(({ name, databaseId }) => [name, databaseId])).toEqual([
     ['blog', uuidOf(1)],
     ['default', defaultId],
@@ -101,7 +102,7 @@ test('databases are created, listed with the default one, and dropped', async ()
 
 test('a failed database call gives the reason', async () => {
   await create('shop', uuidOf(1));
-  const defaultId = defaultDatabaseId(CATALOG_CLUSTER);
+  const defaultId = defaultDatabaseId(CATALOG_CLUSTER, createHash);
   await expect(create('shop')).rejects.toThrow(
     new AlreadyExistsError('the database "shop" already exists'),
   );

@@ -1,6 +1,6 @@
 /** Reads entries for display. */
 import { keyBytesMax } from '../../../../api/index.ts';
-import { hexOf } from '../../../../base/bytes.ts';
+import { hexOf } from '../../../../base/byte-arrays.ts';
 import { KvorumCallError } from '../../../../client/core/index.ts';
 import type { ClientEntry, KvorumClient } from '../../../../client/core/index.ts';
 import type { Value } from '../../../../api/model/index.ts';

@@ -1,6 +1,6 @@
 /** Keys between their encoding, the text of a request, and the parts that the page shows. */
 import { keyBytesMax } from '../../../../api/index.ts';
-import { hexOf } from '../../../../base/bytes.ts';
+import { hexOf } from '../../../../base/byte-arrays.ts';
 import { invariant } from '../../../../base/invariant.ts';
 import { decodeKey, encodeCursor, encodeKey, type KeyPart } from '../../../../api/model/index.ts';
 import {

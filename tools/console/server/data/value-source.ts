@@ -1,6 +1,6 @@
 /** The text of a value in the editor. A value gets one only if saving it unchanged would store the same value. */
 import { isDeepStrictEqual } from 'node:util';
-import { hexOf } from '../../../../base/bytes.ts';
+import { hexOf } from '../../../../base/byte-arrays.ts';
 import type { Value } from '../../../../api/model/index.ts';
 import {
   JsonError,

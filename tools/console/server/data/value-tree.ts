@@ -1,7 +1,7 @@
 /** Describes a stored value as a tree of bounded size. Each object is described once, so cycles end. */
 import { types } from 'node:util';
 import { deserialize } from '../../../../api/values/index.ts';
-import { hexOf } from '../../../../base/bytes.ts';
+import { hexOf } from '../../../../base/byte-arrays.ts';
 import type { Value } from '../../../../api/model/index.ts';
 import type { ValueChild, ValueNode } from './types.ts';
 

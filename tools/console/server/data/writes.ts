@@ -1,5 +1,5 @@
 /** Writes entries. Each write checks the versionstamp that the user saw, so repeating one is always safe. */
-import { hexOf } from '../../../../base/bytes.ts';
+import { hexOf } from '../../../../base/byte-arrays.ts';
 import { askIsReadOnly, KvorumCallError } from '../../../../client/core/index.ts';
 import type { KvorumClient } from '../../../../client/core/index.ts';
 import { encodeKey, inlineBlob, inlineChunkKeys } from '../../../../api/model/index.ts';
