@@ -206,3 +206,4 @@ export * as limits from './limits.ts';
 export * as queueLimits from './queue-limits.ts';
 export { adminMethods, backupMethods, kvMethods, queueMethods } from './methods.ts';
 export type { Method } from './methods.ts';
+export { numberByTokenKind, tokenKindByNumber } from './token-kinds.ts';

@@ -4,20 +4,9 @@ import { decodeLoadAction, findLoadProblem, isUuid, type Token } from '../../sto
 import type { LoadCommand, Replacement, TokenKind } from '../../api/model/index.ts';
 import { decodeAdminMessage } from './admin-codec.ts';
 import { decodeMessage, requireValid } from '../../api/wire/index.ts';
-import { tokenLabelCharactersMax } from '../../api/index.ts';
+import { numberByTokenKind, tokenKindByNumber, tokenLabelCharactersMax } from '../../api/index.ts';
 import type { TokenRequest } from '../../api/index.ts';
 
-const wireKinds = wire.TokenKind;
-const numberByKind = {
-  admin: wireKinds.TOKEN_KIND_ADMIN,
-  full: wireKinds.TOKEN_KIND_FULL,
-  readOnly: wireKinds.TOKEN_KIND_READ_ONLY,
-} as const satisfies Record<TokenKind, number>;
-const kindByNumber: Readonly<Record<number, TokenKind>> = {
-  [wireKinds.TOKEN_KIND_ADMIN]: 'admin',
-  [wireKinds.TOKEN_KIND_FULL]: 'full',
-  [wireKinds.TOKEN_KIND_READ_ONLY]: 'readOnly',
-};
 const hashBytes = 32;
 
 /** `id` is undefined if the node must generate one. */
@@ -100,7 +89,7 @@ export function encodeDatabases(page: Page<ListedDatabase>): Uint8Array {
 export function decodeCreateToken(bytes: Uint8Array): TokenRequest {
   const request = decodeAdminMessage(bytes, (source) => wire.CreateTokenRequest.decode(source));
   const { sha256, database, label } = request;
-  const tokenKind = kindByNumber[request.kind];
+  const tokenKind = tokenKindByNumber[request.kind];
   requireValid(tokenKind !== undefined, `The token kind ${request.kind} is unknown.`);
   requireValid(sha256.length === hashBytes, 'The field sha256 must have 32 bytes.');
   requireValid(tokenKind !== 'admin' || database === '', 'An admin token cannot have a database.');
@@ -142,7 +131,7 @@ export function encodeTokens(page: Page<Token>, nameOf: (database: number) => st
   return wire.ListTokensResponse.encode({
     tokens: page.items.map(({ id, tokenKind, database, label, createdAt }) => ({
       tokenId: id,
-      kind: numberByKind[tokenKind],
+      kind: numberByTokenKind[tokenKind],
       database: tokenKind === 'admin' ? '' : nameOf(database),
       label,
       createdMs: createdAt,
