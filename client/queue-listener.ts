@@ -4,7 +4,7 @@ import { SystemClock } from '../base/system.ts';
 import type { MessageOutcome, QueueClient, QueueMessage } from './core/index.ts';
 import type { AtomicOperation } from './atomic-operation.ts';
 import type { KvListenOptions } from './types.ts';
-import { deserializeV8 } from './internal/v8-reader.ts';
+import { deserializeV8 } from './native/v8-reader.ts';
 
 const concurrencyDefault = 100;
 export const concurrencyMax = 1000;

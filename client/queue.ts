@@ -7,7 +7,7 @@ import { BadResource } from './errors.ts';
 import { concurrencyOf } from './queue-listener.ts';
 import type { BeginCommit, KvMessage } from './queue-listener.ts';
 import type { KvCallOptions, KvListenOptions } from './types.ts';
-import { deserializeV8 } from './internal/v8-reader.ts';
+import { deserializeV8 } from './native/v8-reader.ts';
 
 /** How long a message that arrives with no `receive` pending is buffered before it is released to other consumers. */
 const bufferMsMax = 5000;

@@ -3,7 +3,7 @@ import { pause } from '../../base/clock.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
-import type { CallTiming, ClientChannel } from './channel.ts';
+import type { CallTiming, ClientChannel } from '../transport/channel.ts';
 import { KvorumCallError } from './errors.ts';
 
 const connectTimeoutMs = 1000;

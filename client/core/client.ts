@@ -15,8 +15,8 @@ import {
 } from '../../api/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { BlobClient } from './blob-client.ts';
-import { Channel, type ChannelOptions, type ClientChannel } from './channel.ts';
-import { ClusterPin } from './cluster-pin.ts';
+import { Channel, type ChannelOptions, type ClientChannel } from '../transport/channel.ts';
+import { ClusterPin } from '../transport/cluster-pin.ts';
 import {
   decodeAtomicResponse,
   encodeAtomicRequest,

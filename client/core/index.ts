@@ -18,10 +18,10 @@ export { CatalogClient } from './admin/catalog-client.ts';
 export type { DatabaseEntry, TokenEntry } from './admin/catalog-client.ts';
 export { followChanges } from './streams/changes.ts';
 export type { ChangesEvent } from './streams/changes.ts';
-export { Channel } from './channel.ts';
-export type { ChannelOptions, ClientChannel, BidiChannel } from './channel.ts';
+export { Channel } from '../transport/channel.ts';
+export type { ChannelOptions, ClientChannel, BidiChannel } from '../transport/channel.ts';
 export { KvorumClient } from './client.ts';
-export { ClusterPin } from './cluster-pin.ts';
+export { ClusterPin } from '../transport/cluster-pin.ts';
 export {
   decodeAtomicResponse,
   decodeGetResponse,
@@ -46,8 +46,8 @@ export { mayResume } from './streams/resumable-stream.ts';
 export { askIsReadOnly } from './admin/rights.ts';
 export type { CallOptions } from './router.ts';
 export type { ClientSession } from './session.ts';
-export { findRoute } from './url-route.ts';
-export type { NoRoute, Route } from './url-route.ts';
+export { findRoute } from '../transport/url-route.ts';
+export type { NoRoute, Route } from '../transport/url-route.ts';
 export { watchKeys } from './streams/watch.ts';
-export { isWebEndpoint } from './web-connection.ts';
+export { isWebEndpoint } from '../transport/web-connection.ts';
 export { ContinuousBackupClient } from './admin/continuous-backup-client.ts';

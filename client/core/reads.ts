@@ -1,6 +1,6 @@
 /** Gets and lists. Each attempt has a timeout of its own, so that a node that hangs or lags does not use up the call's. */
 import type { Clock, Timer } from '../../base/clock.ts';
-import type { CallTiming, ClientChannel } from './channel.ts';
+import type { CallTiming, ClientChannel } from '../transport/channel.ts';
 import {
   decodeGetResponse,
   decodeListResponse,

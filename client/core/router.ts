@@ -13,10 +13,10 @@ import {
   leaderlessAttemptMsMin,
   retry,
 } from './attempt.ts';
-import type { CallTiming, ClientChannel } from './channel.ts';
+import type { CallTiming, ClientChannel } from '../transport/channel.ts';
 import { KvorumCallError } from './errors.ts';
-import { LeaderRoute } from './leader-route.ts';
-import { NearestNodes } from './nearest/nearest-nodes.ts';
+import { LeaderRoute } from '../transport/leader-route.ts';
+import { NearestNodes } from '../transport/nearest/nearest-nodes.ts';
 import { explainUnknownMutation } from './older-nodes.ts';
 import type { ResumableDeps } from './streams/resumable-stream.ts';
 import type { SeenCommits } from './streams/seen-commits.ts';

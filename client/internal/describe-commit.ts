@@ -1,7 +1,7 @@
 /** Formats an atomic operation for `console.log`, as Deno does. */
 import type { CommitPlan, PlannedMutation } from './commit.ts';
 import type { PlannedEnqueue } from './enqueue.ts';
-import { deserializeV8 } from './v8-reader.ts';
+import { deserializeV8 } from '../native/v8-reader.ts';
 import { deserializeValue } from './values.ts';
 
 type Inspect = (value: unknown) => string;

@@ -3,7 +3,7 @@ import type { EnqueueRequest } from '../core/index.ts';
 import type { KeyPart } from '../../api/model/index.ts';
 import { describe, encodeParts, kindOf, notAnArray, partsOf } from './keys.ts';
 import type { KvEnqueueOptions } from '../types.ts';
-import { serializeV8 } from './v8-writer.ts';
+import { serializeV8 } from '../native/v8-writer.ts';
 
 const payloadBytesMax = 65_536;
 const delayMsMax = 30 * 24 * 60 * 60 * 1000;

@@ -2,8 +2,8 @@
 import type { Value } from '../../api/model/index.ts';
 import { sharedBytes } from './keys.ts';
 import { KvU64, toKvU64 } from '../kv-u64.ts';
-import { deserializeV8 } from './v8-reader.ts';
-import { serializeV8 } from './v8-writer.ts';
+import { deserializeV8 } from '../native/v8-reader.ts';
+import { serializeV8 } from '../native/v8-writer.ts';
 
 const valueBytesMax = 65_536;
 

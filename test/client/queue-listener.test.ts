@@ -6,7 +6,7 @@ import { AtomicOperation } from '../../client/atomic-operation.ts';
 import { listenToQueue } from '../../client/queue-listener.ts';
 import type { KvQueueHandler } from '../../client/queue-listener.ts';
 import { openKv } from '../../client/open-kv.ts';
-import { serializeV8 } from '../../client/internal/v8-writer.ts';
+import { serializeV8 } from '../../client/native/v8-writer.ts';
 import type { QueueClient } from '../../client/core/queue/queue-client.ts';
 
 const { signal } = new AbortController();

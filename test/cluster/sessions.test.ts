@@ -1,7 +1,7 @@
 /** Tests sessions on real processes: a retried write is applied once, whichever node leads or receives it. */
 import { OpenSessionRequest, OpenSessionResponse } from '../../protos/gen/kv.ts';
 import { expect, onTestFailed, test } from 'vitest';
-import { Channel } from '../../client/core/channel.ts';
+import { Channel } from '../../client/transport/channel.ts';
 import { KvorumClient } from '../../client/core/client.ts';
 import { decodeAtomicResponse, encodeAtomicRequest } from '../../client/core/codec/kv-codec.ts';
 import type { AtomicOutcome } from '../../client/core/codec/kv-codec.ts';

@@ -9,7 +9,7 @@ import { SystemClock } from '../../base/system.ts';
 import { openNode } from '../../cmd/serve/compose.ts';
 import { openEmbeddedNode } from '../../node/embedded.ts';
 import type { EmbeddedNode } from '../../node/embedded-services.ts';
-import { Channel } from '../../client/core/channel.ts';
+import { Channel } from '../../client/transport/channel.ts';
 import { KvorumClient } from '../../client/core/client.ts';
 import { NodeDisk } from '../../storage/disk/node-disk.ts';
 import { encodeKey } from '../../api/model/index.ts';

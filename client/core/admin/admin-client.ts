@@ -38,10 +38,10 @@ import {
   LastFailure,
   leaderlessAttemptMsMin,
 } from '../attempt.ts';
-import { Channel } from '../channel.ts';
-import type { ChannelOptions } from '../channel.ts';
+import { Channel } from '../../transport/channel.ts';
+import type { ChannelOptions } from '../../transport/channel.ts';
 import type { KvorumClientDeps, KvorumClientOptions } from '../client.ts';
-import { ClusterPin } from '../cluster-pin.ts';
+import { ClusterPin } from '../../transport/cluster-pin.ts';
 import { KvorumCallError } from '../errors.ts';
 import { decodeMembersResponse } from '../../../api/index.ts';
 

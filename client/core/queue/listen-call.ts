@@ -4,7 +4,7 @@ import type { Clock, Timer } from '../../../base/clock.ts';
 import * as wire from '../../../protos/gen/queue.ts';
 import { watchKeepAliveMs } from '../../../api/index.ts';
 import { attemptCall } from '../attempt.ts';
-import type { BidiStream, BidiChannel } from '../channel.ts';
+import type { BidiStream, BidiChannel } from '../../transport/channel.ts';
 import { KvorumCallError } from '../errors.ts';
 import { withIdleTimeout } from '../streams/resumable-stream.ts';
 

@@ -2,7 +2,7 @@
 import { pause } from '../../../base/clock.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { backoffMsMax, firstBackoffMs } from '../attempt.ts';
-import type { BidiChannel } from '../channel.ts';
+import type { BidiChannel } from '../../transport/channel.ts';
 import { KvorumCallError } from '../errors.ts';
 import { failureAt, mayResume } from '../streams/resumable-stream.ts';
 import { QueueHandlers } from './queue-handlers.ts';

@@ -5,7 +5,7 @@
 import { asMonotonicMs } from '../../../base/brand.ts';
 import * as wire from '../../../protos/gen/queue.ts';
 import { connectAndCall } from '../attempt.ts';
-import type { ClientChannel } from '../channel.ts';
+import type { ClientChannel } from '../../transport/channel.ts';
 import { toMessage } from './listen-call.ts';
 import type { ConsumerCall, ConsumerHandlers, ListenCallDeps } from './listen-call.ts';
 

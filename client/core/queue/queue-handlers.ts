@@ -3,7 +3,7 @@
  * and the consumer reports its deliveries and their outcomes to the next node. A stopping consumer takes no new
  * messages, releases those that it has not started, and settles the rest.
  */
-import type { BidiChannel } from '../channel.ts';
+import type { BidiChannel } from '../../transport/channel.ts';
 import { ListenCall } from './listen-call.ts';
 import type {
   ConsumerCall,
@@ -13,7 +13,7 @@ import type {
   Subscription,
 } from './listen-call.ts';
 import { PollCall } from './poll-call.ts';
-import { isWebEndpoint } from '../web-connection.ts';
+import { isWebEndpoint } from '../../transport/web-connection.ts';
 
 /**
  * The outcome of a delivery:

@@ -3,7 +3,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { SaveRequest, SaveResponse } from '../../../protos/gen/backup.ts';
 import { grpcCodes } from '../../../base/error-codes.ts';
 import { connectAndCall } from '../attempt.ts';
-import type { ClientChannel } from '../channel.ts';
+import type { ClientChannel } from '../../transport/channel.ts';
 import { KvorumCallError } from '../errors.ts';
 import { explainOlderNode } from '../older-nodes.ts';
 

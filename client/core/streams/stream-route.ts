@@ -4,8 +4,8 @@
  */
 import type { Clock } from '../../../base/clock.ts';
 import { invariant } from '../../../base/invariant.ts';
-import type { ClientChannel } from '../channel.ts';
-import type { NearestNodes } from '../nearest/nearest-nodes.ts';
+import type { ClientChannel } from '../../transport/channel.ts';
+import type { NearestNodes } from '../../transport/nearest/nearest-nodes.ts';
 
 /** How long a stream prefers any other node to one that it has left. */
 const leftMsMax = 30_000;

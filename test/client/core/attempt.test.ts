@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { asMonotonicMs } from '../../../base/brand.ts';
 import { attemptCall, LastFailure } from '../../../client/core/attempt.ts';
-import { Channel } from '../../../client/core/channel.ts';
+import { Channel } from '../../../client/transport/channel.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import { systemClock } from '../../support/rpc/peer-nodes.ts';
 import { serveHttp2, serveTcp } from '../../net/http2/support.ts';

@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { AtomicResponse, ListResponse, WatchResponse } from '../../../protos/gen/kv.ts';
 import { deadlineError } from '../../../client/core/call-failures.ts';
-import type { ClientChannel } from '../../../client/core/channel.ts';
+import type { ClientChannel } from '../../../client/transport/channel.ts';
 import { KvorumClient } from '../../../client/core/client.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import {

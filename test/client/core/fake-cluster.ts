@@ -2,9 +2,9 @@
 import { asLogIndex } from '../../../base/brand.ts';
 import { pause } from '../../../base/clock.ts';
 import { deadlineError } from '../../../client/core/call-failures.ts';
-import type { CallTiming, ClientChannel } from '../../../client/core/channel.ts';
+import type { CallTiming, ClientChannel } from '../../../client/transport/channel.ts';
 import { KvorumClient } from '../../../client/core/client.ts';
-import type { NodeState } from '../../../client/core/codec/pipeline-codec.ts';
+import type { NodeState } from '../../../client/transport/pipeline-codec.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import {
   AtomicResponse,

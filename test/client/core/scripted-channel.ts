@@ -1,5 +1,5 @@
 /** A fake endpoint for testing stream failover. */
-import type { ClientChannel } from '../../../client/core/channel.ts';
+import type { ClientChannel } from '../../../client/transport/channel.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import type { ResumableDeps } from '../../../client/core/streams/resumable-stream.ts';
 

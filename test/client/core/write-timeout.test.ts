@@ -1,7 +1,7 @@
 /** The writes of a session, on a cluster that is slow or overloaded. */
 import { expect, test } from 'vitest';
 import { pause } from '../../../base/clock.ts';
-import type { ClientChannel } from '../../../client/core/channel.ts';
+import type { ClientChannel } from '../../../client/transport/channel.ts';
 import { KvorumClient } from '../../../client/core/client.ts';
 import { Writer } from '../../../client/internal/writer.ts';
 import { AtomicResponse, OpenSessionResponse } from '../../../protos/gen/kv.ts';

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { serializeV8 } from '../../../client/internal/v8-writer.ts';
+import { serializeV8 } from '../../../client/native/v8-writer.ts';
 import { denoPath } from '../client-process.ts';
 
 const program = `

@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFailed, test } from 'vitest';
-import { Channel } from '../../../client/core/channel.ts';
+import { Channel } from '../../../client/transport/channel.ts';
 import { KvorumClient } from '../../../client/core/client.ts';
 import { encodeAtomicRequest, encodeGetRequest } from '../../../client/core/codec/kv-codec.ts';
 import { encodeKey } from '../../../api/model/index.ts';

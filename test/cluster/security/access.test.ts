@@ -11,7 +11,7 @@ import { AdminClient } from '../../../client/core/admin/admin-client.ts';
 import { CatalogClient } from '../../../client/core/admin/catalog-client.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import { KvorumClient } from '../../../client/core/client.ts';
-import type { CallerClaims } from '../../../client/core/channel.ts';
+import type { CallerClaims } from '../../../client/transport/channel.ts';
 import { encodeKey } from '../../../api/model/index.ts';
 import { idOfSharedToken } from '../../../storage/index.ts';
 import { RawClient } from '../../rpc/http/support.ts';

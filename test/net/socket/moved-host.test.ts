@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { connect, Socket } from 'node:net';
 import { Worker } from 'node:worker_threads';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { openSession } from '../../../client/core/web-session.ts';
+import { openSession } from '../../../client/transport/web-session.ts';
 import { Connection } from '../../../net/grpc/client-connection.ts';
 import { failIfMoved } from '../../../net/socket/moved-host.ts';
 import { explainHandshake } from '../../../net/socket/tls-client.ts';

@@ -2,7 +2,7 @@
 import { asMonotonicMs } from '../../../base/brand.ts';
 import * as wire from '../../../protos/gen/queue.ts';
 import { defaultAccess } from '../../../service/admin/access.ts';
-import type { BidiStream, BidiChannel } from '../../../client/core/channel.ts';
+import type { BidiStream, BidiChannel } from '../../../client/transport/channel.ts';
 import { QueueClient } from '../../../client/core/queue/queue-client.ts';
 import { StoppingError } from '../../../api/errors.ts';
 import { Dispatcher } from '../../../service/queue/dispatcher.ts';

@@ -3,7 +3,7 @@ import { getEventListeners } from 'node:events';
 import type { ServerHttp2Stream } from 'node:http2';
 import { afterEach, describe, expect, test } from 'vitest';
 import * as wire from '../../../protos/gen/kv.ts';
-import { Channel } from '../../../client/core/channel.ts';
+import { Channel } from '../../../client/transport/channel.ts';
 import {
   decodeGetResponse,
   encodeAtomicRequest,

@@ -1,7 +1,7 @@
 /** More concurrent streams than the server allows on one connection, as behind a proxy. */
 import type { Http2Session, ServerHttp2Stream } from 'node:http2';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Channel } from '../../../client/core/channel.ts';
+import { Channel } from '../../../client/transport/channel.ts';
 import { systemClock } from '../../support/rpc/peer-nodes.ts';
 import { grpcMessage, serveHttp2 } from '../../net/http2/support.ts';
 

@@ -10,7 +10,7 @@ import type { CallEnd, CallHandler, Field, RequestStream } from '../../net/index
 import { grpcCodes } from '../../base/error-codes.ts';
 import { encodeFailure } from '../../api/wire/index.ts';
 import type { PooledConnection } from './connection-pool.ts';
-import { frameOf, WebFrames } from './codec/web-frames.ts';
+import { frameOf, WebFrames } from './web-frames.ts';
 
 const contentType = 'application/grpc-web+proto';
 

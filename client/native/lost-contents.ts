@@ -2,7 +2,7 @@
  * Finds the objects that serialize without their contents. V8 writes a `URL`, `Headers` and most other web objects as
  * `{}`. For a `Blob` or `File`, Deno writes a reference into the memory of this process, useless to any other.
  */
-import { denoSerializer } from './deno-runtime.ts';
+import { denoSerializer } from '../internal/deno-runtime.ts';
 
 /** Marks the objects that Deno's serializer writes in a form of their own. */
 export const hostObjectBrand = Symbol.for('Deno.core.hostObject');

@@ -9,7 +9,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { defaultRegion } from '../../../base/region.ts';
 import { locateMember } from '../../../net/index.ts';
 import type { ClientChannel } from '../channel.ts';
-import type { SeenCommits } from '../streams/seen-commits.ts';
+import type { SeenCommits } from '../../core/streams/seen-commits.ts';
 import { isWebEndpoint } from '../web-connection.ts';
 import { probe, type NodeReport, type ProbeResult } from './probe.ts';
 import { freshMsMax, rankNodes, type Ranking } from './ranking.ts';

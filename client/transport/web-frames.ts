@@ -1,6 +1,6 @@
 /** The frames of gRPC-Web: a flag byte, a 4-byte big-endian length, and a message or, in the last frame, the status. */
-import { endFromTrailers, GrowingBuffer } from '../../../net/index.ts';
-import type { CallEnd } from '../../../net/index.ts';
+import { endFromTrailers, GrowingBuffer } from '../../net/index.ts';
+import type { CallEnd } from '../../net/index.ts';
 
 const prefixBytes = 5;
 const statusFlag = 0x80;

@@ -5,7 +5,7 @@ import { ClusterClient } from '../../../cmd/cluster/cluster-client.ts';
 import { viewCluster } from '../../../tools/doctor/index.ts';
 import * as wire from '../../../protos/gen/admin.ts';
 import { defaultAccess } from '../../../service/admin/access.ts';
-import { ClusterPin } from '../../../client/core/cluster-pin.ts';
+import { ClusterPin } from '../../../client/transport/cluster-pin.ts';
 import { NotLeaderError } from '../../../api/errors.ts';
 import { LoadClient } from '../../../net/grpc/load-client.ts';
 import { parseEndpoint } from '../../../net/socket/endpoint.ts';

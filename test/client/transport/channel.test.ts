@@ -2,7 +2,7 @@
 import type { ServerHttp2Stream } from 'node:http2';
 import { afterEach, describe, expect, test } from 'vitest';
 import { isNonGrpcServer } from '../../../client/core/call-failures.ts';
-import { Channel } from '../../../client/core/channel.ts';
+import { Channel } from '../../../client/transport/channel.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import { OutcomeUnknownError } from '../../../api/errors.ts';
 import { grpcCodes } from '../../../base/error-codes.ts';

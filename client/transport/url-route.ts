@@ -9,7 +9,7 @@ import type { Clock } from '../../base/clock.ts';
 import { parseEndpoint } from '../../net/index.ts';
 import type { TlsTrust } from '../../net/index.ts';
 import { defaultDatabaseId } from '../../api/model/index.ts';
-import { backoffMsMax, firstBackoffMs } from './attempt.ts';
+import { backoffMsMax, firstBackoffMs } from '../core/attempt.ts';
 import { Channel } from './channel.ts';
 import { ClusterPin } from './cluster-pin.ts';
 import type { Identity } from './cluster-pin.ts';

@@ -4,7 +4,7 @@
  */
 import { Serializer } from 'node:v8';
 import { serialize as serializePortably, toCommonVersion } from '../../api/values/index.ts';
-import { denoSerializer } from './deno-runtime.ts';
+import { denoSerializer } from '../internal/deno-runtime.ts';
 import { checkContents } from './lost-contents.ts';
 import { withoutPools } from './pooled-buffers.ts';
 

@@ -1,7 +1,7 @@
 /** Deserializes with the runtime's own V8, which is faster. The portable codec reads or explains what that refuses. */
 import { Deserializer } from 'node:v8';
 import { deserializeOrThrow, readHostObject, toCommonVersion } from '../../api/values/index.ts';
-import { denoSerializer } from './deno-runtime.ts';
+import { denoSerializer } from '../internal/deno-runtime.ts';
 
 /** Returns a value that shares no memory with `stored`. Throws `TypeError` if this runtime cannot read it. */
 export function deserializeV8(stored: Uint8Array): unknown {

@@ -1,7 +1,7 @@
 /** Buffers the response messages of one call for an async reader; see `StreamReadOptions`. */
-import type { CallEnd, CallHandler, RequestStream } from '../../../net/index.ts';
-import { toCallError } from '../call-failures.ts';
-import type { KvorumCallError } from '../errors.ts';
+import type { CallEnd, CallHandler, RequestStream } from '../../net/index.ts';
+import { toCallError } from '../core/call-failures.ts';
+import type { KvorumCallError } from '../core/errors.ts';
 
 export class ResponseStream implements CallHandler {
   readonly #endpoint: string;

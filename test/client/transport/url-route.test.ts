@@ -1,6 +1,6 @@
 /** Which gRPC ports may serve a URL, against a real node whose HTTP port is not the one before its gRPC port. */
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { findRoute } from '../../../client/core/url-route.ts';
+import { findRoute } from '../../../client/transport/url-route.ts';
 import { openUrl } from '../../../client/open-kv.ts';
 import { parseEndpoint } from '../../../net/socket/endpoint.ts';
 import { SingleNode } from '../../cmd/single-node.ts';

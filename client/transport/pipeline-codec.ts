@@ -1,5 +1,5 @@
 /** Encodes and decodes pipeline messages, which embed the request and response bytes of the unary calls. */
-import * as wire from '../../../protos/gen/kv.ts';
+import * as wire from '../../protos/gen/kv.ts';
 import {
   FieldReader,
   fieldBytes,
@@ -9,7 +9,7 @@ import {
   writeVarint,
   readDetail,
   type FailureDetail,
-} from '../../../api/wire/index.ts';
+} from '../../api/wire/index.ts';
 
 const servicePath = '/kvorum.kv.v1.KV/';
 export const pipelinePath = `${servicePath}Pipeline`;

@@ -8,8 +8,8 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { InFlight } from '../../base/in-flight.ts';
 import type { CallEnd, ClientConnection, RequestStream } from '../../net/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
-import { cancelledError, deadlineError, toCallError } from './call-failures.ts';
-import { KvorumCallError } from './errors.ts';
+import { cancelledError, deadlineError, toCallError } from '../core/call-failures.ts';
+import { KvorumCallError } from '../core/errors.ts';
 import {
   encodeRequests,
   pipelinePath,
@@ -18,7 +18,7 @@ import {
   type ResponseSink,
   type NodeState,
   type OutgoingRequest,
-} from './codec/pipeline-codec.ts';
+} from './pipeline-codec.ts';
 
 /** A message takes no further request once it has this size. */
 const messageBytesMax = 512 * 1024;

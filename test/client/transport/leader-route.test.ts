@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { ClientChannel } from '../../../client/core/channel.ts';
-import { LeaderRoute } from '../../../client/core/leader-route.ts';
-import type { NodeState } from '../../../client/core/codec/pipeline-codec.ts';
+import type { ClientChannel } from '../../../client/transport/channel.ts';
+import { LeaderRoute } from '../../../client/transport/leader-route.ts';
+import type { NodeState } from '../../../client/transport/pipeline-codec.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
 class FakeChannel implements ClientChannel {

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { frameOf, WebFrames } from '../../../../client/core/codec/web-frames.ts';
-import { failureResponse, unframe } from '../../../../rpc/http/web-call.ts';
+import { frameOf, WebFrames } from '../../../client/transport/web-frames.ts';
+import { failureResponse, unframe } from '../../../rpc/http/web-call.ts';
 
 const runs = { seed: 1, numRuns: 200 };
 const bytes = fc.uint8Array({ maxLength: 40 }).map((array) => Buffer.from(array));

@@ -5,14 +5,14 @@
 import { asMonotonicMs } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { ClientConnection, ConnectError, Field, TlsTrust } from '../../net/index.ts';
-import { cancelledError, deadlineError, toCallError } from './call-failures.ts';
+import { cancelledError, deadlineError, toCallError } from '../core/call-failures.ts';
 import type { ClusterPin } from './cluster-pin.ts';
 import { Link, type Dial } from './link.ts';
-import { pipelineTagOf, type NodeState } from './codec/pipeline-codec.ts';
+import { pipelineTagOf, type NodeState } from './pipeline-codec.ts';
 import { Pipeline, PipelineUnsupportedError } from './pipeline.ts';
-import type { KvorumCallError } from './errors.ts';
-import { ResponseStream } from './streams/response-stream.ts';
-import type { StreamReadOptions } from './streams/response-stream.ts';
+import type { KvorumCallError } from '../core/errors.ts';
+import { ResponseStream } from './response-stream.ts';
+import type { StreamReadOptions } from './response-stream.ts';
 import { isWebEndpoint } from './web-connection.ts';
 
 export type CallTiming = {

@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
-import { Link } from '../../../client/core/link.ts';
+import { Link } from '../../../client/transport/link.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { Collected, serveHttp2, serveTcp } from '../../net/http2/support.ts';
 

@@ -1,8 +1,8 @@
 /** Probes a full node. */
 import { expect, onTestFinished, test } from 'vitest';
 import { SystemClock } from '../../../base/system.ts';
-import { Channel } from '../../../client/core/channel.ts';
-import { probe } from '../../../client/core/nearest/probe.ts';
+import { Channel } from '../../../client/transport/channel.ts';
+import { probe } from '../../../client/transport/nearest/probe.ts';
 import { SingleNode } from '../../cmd/single-node.ts';
 import { waitFor } from '../../support/cluster/cluster-process.ts';
 

@@ -9,7 +9,7 @@ import * as kvWire from '../../protos/gen/kv.ts';
 import { ConnectError, Connection } from '../../net/index.ts';
 import type { CallEnd, ConnectionOptions, Field } from '../../net/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
-import { isNonGrpcServer, toCallError } from './call-failures.ts';
+import { isNonGrpcServer, toCallError } from '../core/call-failures.ts';
 import { mayDial } from './permission.ts';
 
 /** The endpoint belongs to another cluster, or does not report its cluster. */

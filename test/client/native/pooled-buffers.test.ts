@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { withoutPools } from '../../../client/internal/pooled-buffers.ts';
+import { withoutPools } from '../../../client/native/pooled-buffers.ts';
 
 test('shared references and cycles are preserved', () => {
   const shared = { bytes: Buffer.from('a') };
