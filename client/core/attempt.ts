@@ -3,8 +3,8 @@ import { pause } from '../../base/clock.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
-import type { CallTiming, ClientChannel } from '../transport/channel.ts';
 import { KvorumCallError } from './errors.ts';
+import type { CallTiming, ClientChannel } from './transport.ts';
 
 const connectTimeoutMs = 1000;
 /** The least timeout for one attempt of a call that is always safe to retry. */
@@ -81,13 +81,20 @@ export function connectAndCall<Value>(
   { clock, call }: AttemptDeps<Value>,
 ): Promise<Value> {
   const leftMs = deadline - clock.monotonic();
-  const wall = clock.wall();
-  const timing = { deadline: wall + leftMs, signal };
+  const timing = { deadline: clock.wall() + leftMs, signal };
   if (channel.isConnected === true) return call(channel, timing);
-  return channel.connect(wall + Math.min(leftMs, connectTimeoutMs)).then(async (isConnected) => {
-    if (!isConnected) throw unreachable(channel);
-    return await call(channel, timing);
-  });
+  return requireConnection(channel, leftMs, clock).then(() => call(channel, timing));
+}
+
+/** Rejects with `KvorumCallError` if the channel does not connect. */
+export async function requireConnection(
+  channel: ClientChannel,
+  timeoutMs: number,
+  clock: Clock,
+): Promise<void> {
+  if (channel.isConnected === true) return;
+  const deadline = clock.wall() + Math.min(timeoutMs, connectTimeoutMs);
+  if (!(await channel.connect(deadline))) throw unreachable(channel);
 }
 
 function unreachable({ endpoint, connectError }: ClientChannel): KvorumCallError {

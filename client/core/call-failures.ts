@@ -2,7 +2,7 @@
  * Converts a failed gRPC call to a `KvorumCallError`, using the node's error details if there are any. Without them,
  * the outcome is "not-applied" only if the request was never sent or gRPC rejected it before any handler ran.
  */
-import type { CallEnd } from '../../net/index.ts';
+import type { CallEnd } from '../../base/call-end.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { decodeFailureDetail } from '../../api/wire/index.ts';
 import { KvorumCallError } from './errors.ts';

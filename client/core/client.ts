@@ -3,20 +3,10 @@
  * failure, and a write only if it is known not to be applied. Only a session resends a write whose outcome is unknown.
  */
 import type { SessionRequest } from '../../api/model/index.ts';
-import type { NodeStatus } from '../../api/index.ts';
-import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
-import {
-  decodeStatusResponse,
-  encodeStatusRequest,
-  requestBytesMax,
-  kvMethods,
-  type Method,
-} from '../../api/index.ts';
+import { requestBytesMax, kvMethods, type Method } from '../../api/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { BlobClient } from './blob-client.ts';
-import { Channel, type ChannelOptions, type ClientChannel } from '../transport/channel.ts';
-import { ClusterPin } from '../transport/cluster-pin.ts';
 import {
   decodeAtomicResponse,
   encodeAtomicRequest,
@@ -30,12 +20,14 @@ import {
 } from './codec/kv-codec.ts';
 import { KvorumCallError } from './errors.ts';
 import { Reads, type ListOptions, type ReadOptions } from './reads.ts';
-import { Router, type CallOptions, type RetryPolicy } from './router.ts';
+import { Router, type CallOptions, type RetryPolicy, type RouterDeps } from './router.ts';
 import { SeenCommits } from './streams/seen-commits.ts';
 import { ClientSession, SessionAttempts, type SessionCalls } from './session.ts';
 import { followChanges, type ChangesEvent, type KeyRange } from './streams/changes.ts';
 import { watchKeys } from './streams/watch.ts';
 import { WriteTimeout } from './write-timeout.ts';
+import { listenToQueue } from './queue/listen.ts';
+import type { ListenOptions } from './queue/queue-handlers.ts';
 
 /** A large request gets more time, as on a link this slow, and twice that on each retry. */
 const slowBytesPerMs = 256;
@@ -50,48 +42,39 @@ const policies: Readonly<Record<'read' | 'write', RetryPolicy>> = {
   },
 };
 
-export type KvorumClientOptions = {
+export type CoreOptions = {
   /** At least one `host:port` or `https://host:port`. Tried in order, starting with the last one that worked. */
   readonly endpoints: readonly string[];
   /** The default timeout of a call, retries included. */
   readonly timeoutMs: number;
   /** The default of `ReadConsistency.monotonic`. Default: false. */
   readonly monotonic?: boolean;
-} & ChannelOptions;
-
-export type KvorumClientDeps = {
-  readonly clock: Clock;
-  /** Shared by all parts of one user's client. Default: a new pin. */
-  readonly pin?: ClusterPin;
-  /** Default: a gRPC `Channel`. */
-  readonly openChannel?: (endpoint: string) => ClientChannel;
 };
 
-export class KvorumClient {
+export class CoreClient {
   readonly blobs: BlobClient;
   readonly #timeoutMs: number;
-  readonly #clock: Clock;
-  readonly #router: Router;
+  readonly #deps: RouterDeps;
+  protected readonly router: Router;
   readonly #reads: Reads;
-  readonly #seen: SeenCommits;
+  protected readonly seen: SeenCommits;
   readonly #writeTimeout = new WriteTimeout();
   readonly #decodeOutcome = (response: Uint8Array): AtomicOutcome => {
     const outcome = decodeAtomicResponse(response);
-    if (outcome.kind === 'committed') this.#seen.add(outcome.versionstamp);
+    if (outcome.kind === 'committed') this.seen.add(outcome.versionstamp);
     return outcome;
   };
 
-  constructor(options: KvorumClientOptions, deps: KvorumClientDeps) {
+  constructor(options: CoreOptions, deps: RouterDeps) {
     invariant(options.endpoints.length > 0, 'a client needs at least one endpoint');
-    const { clock, pin = new ClusterPin(options.endpoints) } = deps;
-    const { openChannel = (endpoint) => new Channel(endpoint, options, { clock, pin }) } = deps;
+    const { clock } = deps;
     const { timeoutMs, monotonic = false } = options;
     const seen = new SeenCommits(clock, monotonic);
-    const router = new Router(options, { clock, openChannel });
+    const router = new Router(options, deps);
     this.#timeoutMs = timeoutMs;
-    this.#clock = clock;
-    this.#seen = seen;
-    this.#router = router;
+    this.#deps = deps;
+    this.seen = seen;
+    this.router = router;
     this.#reads = new Reads({ clock, router, seen, timeoutMs });
     this.blobs = new BlobClient({
       call: (...call) => this.#callIdempotent(...call, (response) => response),
@@ -104,12 +87,7 @@ export class KvorumClient {
 
   /** A versionstamp at or after every commit that this client has made or seen. */
   get seenVersionstamp(): Uint8Array {
-    return this.#seen.versionstamp;
-  }
-
-  /** From now on, reads go to the nearest node of the cluster, whether or not it is an endpoint. */
-  useNearestNodes(): void {
-    this.#router.useNearestNodes(this.#seen);
+    return this.seen.versionstamp;
   }
 
   /** Calls a unary method of `api/methods.ts` at any node, and retries as its row allows. */
@@ -121,7 +99,7 @@ export class KvorumClient {
     const { path, retry, response } = method;
     const bytes = method.request.encode(request).finish();
     if (retry === 'idempotent') return this.#callIdempotent(path, bytes, options, response.decode);
-    return this.#router
+    return this.router
       .call(options, policies[retry], (channel, timing) => channel.unary(path, bytes, timing))
       .then(response.decode);
   }
@@ -158,7 +136,7 @@ export class KvorumClient {
     options: CallOptions = {},
   ): AsyncGenerator<WatchState, void, undefined> {
     const { timeoutMs = this.#timeoutMs, signal } = options;
-    return watchKeys({ keys, timeoutMs, signal, seen: this.#seen }, this.#router.streamDeps());
+    return watchKeys({ keys, timeoutMs, signal, seen: this.seen }, this.router.streamDeps());
   }
 
   /**
@@ -170,14 +148,20 @@ export class KvorumClient {
     options: CallOptions & { readonly since?: Uint8Array; readonly rangeDeletes?: boolean } = {},
   ): AsyncGenerator<ChangesEvent, void, undefined> {
     const { timeoutMs = this.#timeoutMs, signal, since, rangeDeletes } = options;
-    const feed = { range, since, rangeDeletes, timeoutMs, signal, seen: this.#seen };
-    return followChanges(feed, this.#router.streamDeps());
+    const feed = { range, since, rangeDeletes, timeoutMs, signal, seen: this.seen };
+    return followChanges(feed, this.router.streamDeps());
+  }
+
+  /** Consumes a queue on channels of its own, and waits out any outage; see `listenToQueue`. */
+  listen(params: ListenOptions): Promise<void> {
+    const endpoints = this.router.channels.map(({ endpoint }) => endpoint);
+    return listenToQueue(params, { ...this.#deps, endpoints, timeoutMs: Infinity });
   }
 
   /** Applies all mutations if all checks pass. A failed check is a result, not an error. */
   async atomic(write: AtomicWrite, options: CallOptions = {}): Promise<AtomicOutcome> {
     const request = this.#encodeWrite(write);
-    const response = await this.#router.call(options, policies.write, (channel, timing) =>
+    const response = await this.router.call(options, policies.write, (channel, timing) =>
       channel.unary(Atomic.path, request, timing),
     );
     return this.#decodeOutcome(response);
@@ -205,7 +189,7 @@ export class KvorumClient {
   ): Promise<Result> {
     const attempts = new SessionAttempts();
     let transferMs = Math.floor(request.length / slowBytesPerMs);
-    const clock = this.#clock;
+    const { clock } = this.#deps;
     let attemptMs = this.#writeTimeout.firstMs;
     /** Undefined while no attempt is in flight: one that cannot connect sends nothing. */
     let sentAt: number | undefined;
@@ -219,7 +203,7 @@ export class KvorumClient {
       this.#writeTimeout.onSuccess(tookMs());
       return decode(response);
     };
-    return this.#router
+    return this.router
       .call(options, { mayRetry, purpose: 'write' }, (channel, timing) => {
         const deadline = Math.min(timing.deadline, clock.wall() + attemptMs + transferMs);
         transferMs *= 2;
@@ -234,21 +218,9 @@ export class KvorumClient {
       });
   }
 
-  /** Returns the status of the node at `endpoint`, which must be a configured one. Does not retry. */
-  async status(
-    endpoint: string,
-    options: CallOptions & { readonly details?: boolean } = {},
-  ): Promise<NodeStatus> {
-    const request = encodeStatusRequest(options);
-    const response = await this.#router.callAt(endpoint, options, (channel, timing) =>
-      channel.unary('/kvorum.admin.v1.Admin/Status', request, timing),
-    );
-    return decodeStatusResponse(response);
-  }
-
   /** Closes all connections, failing calls in flight. Idempotent. */
   close(): void {
-    this.#router.close();
+    this.router.close();
   }
 
   /** Rejects an oversized request locally: gRPC's own error has no details, so the outcome would be unknown. */
@@ -262,7 +234,7 @@ export class KvorumClient {
         retryable: false,
         outcome: 'not-applied',
         grpcCode: grpcCodes.RESOURCE_EXHAUSTED,
-        endpoint: this.#router.endpoint,
+        endpoint: this.router.current().endpoint,
       },
     );
   }

@@ -1,8 +1,6 @@
 /**
- * The gRPC client beneath `openKv`, the command line and the simulator. It works on encoded keys and values.
- * `KvorumClient`, `AdminClient`, `CatalogClient` and `QueueClient` choose endpoints and retry. Beneath them, each
- * endpoint has a `Channel` (calls), a `Pipeline` (batching) and a `Link` (connections). `codec/` converts messages.
- * A `KvorumClient` chooses through its `Router`, which knows the leader and, from `nearest/`, the nodes' distances.
+ * The low-level clients for Node.js, which work on encoded keys and values: the portable core, joined to the sockets of
+ * `../transport`. Portable code imports the core's files instead of this one.
  *
  * A write fails as "not-applied" only if it was never sent, or the node or gRPC rejected it. A request that was sent
  * and got no response has an unknown outcome, and is resent only if it is idempotent: a read, or a write in a session.
@@ -19,8 +17,9 @@ export type { DatabaseEntry, TokenEntry } from './admin/catalog-client.ts';
 export { followChanges } from './streams/changes.ts';
 export type { ChangesEvent } from './streams/changes.ts';
 export { Channel } from '../transport/channel.ts';
-export type { ChannelOptions, ClientChannel, BidiChannel } from '../transport/channel.ts';
-export { KvorumClient } from './client.ts';
+export type { ChannelOptions } from '../transport/channel.ts';
+export type { ClientChannel } from './transport.ts';
+export { KvorumClient } from '../transport/client.ts';
 export { ClusterPin } from '../transport/cluster-pin.ts';
 export {
   decodeAtomicResponse,

@@ -1,6 +1,5 @@
 /** Gets and lists. Each attempt has a timeout of its own, so that a node that hangs or lags does not use up the call's. */
 import type { Clock, Timer } from '../../base/clock.ts';
-import type { CallTiming, ClientChannel } from '../transport/channel.ts';
 import {
   decodeGetResponse,
   decodeListResponse,
@@ -16,6 +15,7 @@ import { requireExpiries } from './older-nodes.ts';
 import { failureAt } from './streams/resumable-stream.ts';
 import type { CallOptions, RetryPolicy, Router } from './router.ts';
 import type { SeenCommits } from './streams/seen-commits.ts';
+import type { CallTiming, ClientChannel } from './transport.ts';
 
 export type ReadOptions = CallOptions & ReadConsistency;
 

@@ -13,14 +13,11 @@ import {
   leaderlessAttemptMsMin,
   retry,
 } from './attempt.ts';
-import type { CallTiming, ClientChannel } from '../transport/channel.ts';
 import { KvorumCallError } from './errors.ts';
-import { LeaderRoute } from '../transport/leader-route.ts';
-import { NearestNodes } from '../transport/nearest/nearest-nodes.ts';
 import { explainUnknownMutation } from './older-nodes.ts';
 import type { ResumableDeps } from './streams/resumable-stream.ts';
-import type { SeenCommits } from './streams/seen-commits.ts';
 import { StreamRoute } from './streams/stream-route.ts';
+import type { CallTiming, ClientChannel, LeaderHints, NodeRanking } from './transport.ts';
 
 export type CallOptions = {
   readonly timeoutMs?: number;
@@ -42,17 +39,18 @@ export type RetryPolicy = {
 
 type Attempt<Value> = (channel: ClientChannel, timing: CallTiming) => Promise<Value>;
 
-type RouterDeps = {
+export type RouterDeps = {
   readonly clock: Clock;
   readonly openChannel: (endpoint: string) => ClientChannel;
 };
 
 export class Router {
+  readonly channels: readonly ClientChannel[];
+  /** Only long-lived clients set these two, which connect in the background. */
+  hints: LeaderHints | undefined;
+  nearest: NodeRanking | undefined;
   readonly #deps: RouterDeps;
-  readonly #channels: readonly ClientChannel[];
   readonly #timeoutMs: number;
-  readonly #route: LeaderRoute;
-  #nearest: NearestNodes | undefined;
   #position = 0;
   #isClosed = false;
 
@@ -61,30 +59,26 @@ export class Router {
     deps: RouterDeps,
   ) {
     this.#deps = deps;
-    this.#channels = options.endpoints.map((endpoint) => deps.openChannel(endpoint));
+    this.channels = options.endpoints.map((endpoint) => deps.openChannel(endpoint));
     this.#timeoutMs = options.timeoutMs;
-    this.#route = new LeaderRoute({ ...deps, endpoints: this.#channels });
   }
 
   /** The configured endpoint in use. */
-  get endpoint(): string {
-    return this.#current().endpoint;
-  }
-
-  useNearestNodes(seen: SeenCommits): void {
-    const current = (): ClientChannel => this.#current();
-    this.#nearest ??= new NearestNodes({ ...this.#deps, endpoints: this.#channels, current, seen });
+  current(): ClientChannel {
+    const channel = this.channels[this.#position];
+    invariant(channel !== undefined, 'a client needs at least one endpoint');
+    return channel;
   }
 
   /** Returns how long the first attempt of a read may take: a node may hang, lag, or wait for a leader. */
   patienceMs(channel: ClientChannel, isEventual: boolean): number {
-    if (this.#nearest === undefined) return isEventual ? Infinity : idempotentAttemptMs;
-    return this.#nearest.patienceMs(channel, isEventual) ?? idempotentAttemptMs;
+    if (this.nearest === undefined) return isEventual ? Infinity : idempotentAttemptMs;
+    return this.nearest.patienceMs(channel, isEventual) ?? idempotentAttemptMs;
   }
 
   /** Call this after an eventual read. */
   noteStaleness(channel: ClientChannel, stalenessMs: number | undefined): void {
-    this.#nearest?.noteStaleness(channel, stalenessMs);
+    this.nearest?.noteStaleness(channel, stalenessMs);
   }
 
   call<Value>(options: CallOptions, policy: RetryPolicy, call: Attempt<Value>): Promise<Value> {
@@ -107,27 +101,27 @@ export class Router {
     };
     const learn = (): void => {
       // Near nodes take turns, and each would repeat the others' news.
-      if (near === undefined) this.#route.learn(channel);
+      if (near === undefined) this.hints?.learn(channel);
     };
     const onFailure = (error: KvorumCallError, backoffMs: number): number => {
       learn();
       failures += 1;
       const failure = explainUnknownMutation(error);
       const reported = lastFailure.record(failure);
-      const hasOthers = near !== undefined || failures < this.#channels.length;
+      const hasOthers = near !== undefined || failures < this.channels.length;
       const shouldRetry = policy.mayRetry(failure) || (hasOthers && isDiverged(failure));
       if (!shouldRetry || this.#isClosed || limits.signal?.aborted === true) throw failure;
       this.#leave(channel);
-      this.#route.forget(channel);
+      this.hints?.forget(channel);
       // Every endpoint would pass the write on to the same leader.
       const isOverloaded = purpose === 'write' && failure.code === 'OVERLOADED';
-      const pauseMs = isOverloaded || failures % this.#channels.length === 0 ? backoffMs : 0;
+      const pauseMs = isOverloaded || failures % this.channels.length === 0 ? backoffMs : 0;
       // An attempt that times out would turn a known outcome into an unknown one.
       const neededMs = failure.code === 'NO_LEADER' ? leaderlessMsMin : attemptMsMin;
       if (clock.monotonic() + pauseMs + neededMs >= limits.deadline) throw reported;
       // Not before this point: a call that has run out of time may just have had too little.
-      if (policy.mayBeImpossible !== true) this.#nearest?.avoid(channel);
-      else if (this.#nearest !== undefined) purpose = 'write';
+      if (policy.mayBeImpossible !== true) this.nearest?.avoid(channel);
+      else if (this.nearest !== undefined) purpose = 'write';
       return pauseMs;
     };
     return retry(clock, { attempt, onFailure, onSuccess: learn });
@@ -135,7 +129,7 @@ export class Router {
 
   /** Makes one attempt at a configured endpoint. */
   callAt<Value>(endpoint: string, options: CallOptions, call: Attempt<Value>): Promise<Value> {
-    const channel = this.#channels.find((candidate) => candidate.endpoint === endpoint);
+    const channel = this.channels.find((candidate) => candidate.endpoint === endpoint);
     invariant(channel !== undefined, () => `not an endpoint of this client: ${endpoint}`);
     const limits = { deadline: this.#deadlineOf(options), signal: options.signal };
     return connectAndCall(channel, limits, { clock: this.#deps.clock, call });
@@ -146,10 +140,10 @@ export class Router {
     const { clock } = this.#deps;
     const endpoints = new StreamRoute({
       clock,
-      nearest: this.#nearest,
+      nearest: this.nearest,
       endpoints: () => [
-        ...this.#channels.slice(this.#position),
-        ...this.#channels.slice(0, this.#position),
+        ...this.channels.slice(this.#position),
+        ...this.channels.slice(0, this.#position),
       ],
       onLeave: (channel) => this.#leave(channel),
     });
@@ -158,30 +152,24 @@ export class Router {
 
   close(): void {
     this.#isClosed = true;
-    this.#route.close();
-    this.#nearest?.close();
-    for (const channel of this.#channels) channel.close();
+    this.hints?.close();
+    this.nearest?.close();
+    for (const channel of this.channels) channel.close();
   }
 
   #nearFor(purpose: Purpose): ClientChannel | undefined {
-    this.#nearest?.refresh(purpose === 'eventual');
-    return purpose === 'write' ? undefined : this.#nearest?.pick(purpose);
+    this.nearest?.refresh(purpose === 'eventual');
+    return purpose === 'write' ? undefined : this.nearest?.pick(purpose);
   }
 
   #otherFor(purpose: Purpose): ClientChannel {
-    const current = this.#current();
-    if (purpose === 'eventual' && this.#nearest?.isAvoided(current) !== true) return current;
-    return this.#route.leader ?? this.#nearest?.forwarder ?? current;
+    const current = this.current();
+    if (purpose === 'eventual' && this.nearest?.isAvoided(current) !== true) return current;
+    return this.hints?.leader ?? this.nearest?.forwarder ?? current;
   }
 
   #leave(channel: ClientChannel): void {
-    if (channel === this.#current()) this.#position = (this.#position + 1) % this.#channels.length;
-  }
-
-  #current(): ClientChannel {
-    const channel = this.#channels[this.#position];
-    invariant(channel !== undefined, 'a client needs at least one endpoint');
-    return channel;
+    if (channel === this.current()) this.#position = (this.#position + 1) % this.channels.length;
   }
 
   #deadlineOf({ timeoutMs }: CallOptions): MonotonicMs {

@@ -2,56 +2,25 @@
  * gRPC calls to one endpoint. Unary KV calls share a pipelined stream, or fall back to separate calls if the node does
  * not support it. `call-failures.ts` determines the outcome of a failed call.
  */
+import { kvMethods } from '../../api/methods.ts';
 import { asMonotonicMs } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { ClientConnection, ConnectError, Field, TlsTrust } from '../../net/index.ts';
 import { cancelledError, deadlineError, toCallError } from '../core/call-failures.ts';
 import type { ClusterPin } from './cluster-pin.ts';
 import { Link, type Dial } from './link.ts';
-import { pipelineTagOf, type NodeState } from './pipeline-codec.ts';
+import { pipelineTagOf } from './pipeline-codec.ts';
 import { Pipeline, PipelineUnsupportedError } from './pipeline.ts';
 import type { KvorumCallError } from '../core/errors.ts';
 import { ResponseStream } from './response-stream.ts';
-import type { StreamReadOptions } from './response-stream.ts';
 import { isWebEndpoint } from './web-connection.ts';
-
-export type CallTiming = {
-  /** Unix time in milliseconds. */
-  readonly deadline: number;
-  readonly signal?: AbortSignal | undefined;
-};
-
-/** One endpoint. Calls reject with `KvorumCallError`, immediately if there is no connection. */
-export interface ClientChannel {
-  readonly endpoint: string;
-  /** The node's last report of its state. A new object on every change. */
-  readonly nodeState?: NodeState | undefined;
-  /** If true, the caller can skip `connect`. */
-  readonly isConnected?: boolean;
-  /** Why the last `connect` failed, if the cause needs the user's attention. */
-  readonly connectError?: ConnectError | undefined;
-  /** Returns false if the connection fails or is not established by `deadline` (wall clock). */
-  connect(deadline: number): Promise<boolean>;
-  /** Ends a connection attempt that no caller waits for. */
-  abandonDial?(): void;
-  unary(path: string, request: Uint8Array, timing: CallTiming): Promise<Uint8Array>;
-  stream(
-    path: string,
-    request: Uint8Array,
-    timing: CallTiming & StreamReadOptions,
-  ): AsyncGenerator<Uint8Array, void, undefined>;
-  close(): void;
-}
-
-export type BidiStream = {
-  readonly messages: AsyncGenerator<Uint8Array, void, undefined>;
-  readonly send: (message: Uint8Array) => void;
-};
-
-export interface BidiChannel extends ClientChannel {
-  /** Opens a bidirectional stream that lasts until `signal` aborts. */
-  openBidi(path: string, signal: AbortSignal): BidiStream;
-}
+import type {
+  BidiStream,
+  CallTiming,
+  ClientChannel,
+  NodeState,
+  StreamReadOptions,
+} from '../core/transport.ts';
 
 export type CallerClaims = {
   /** Must be a valid HTTP header value. */
@@ -73,8 +42,9 @@ type ConnectionState = {
   lacksPipeline: boolean;
 };
 
-export class Channel implements BidiChannel {
+export class Channel implements ClientChannel {
   readonly endpoint: string;
+  readonly openBidi: ClientChannel['openBidi'];
   readonly #link: Link;
   readonly #clock: Clock;
   #state: ConnectionState | undefined;
@@ -96,6 +66,7 @@ export class Channel implements BidiChannel {
     },
   ) {
     this.endpoint = endpoint;
+    this.openBidi = isWebEndpoint(endpoint) ? undefined : this.#openBidi.bind(this);
     this.#clock = clock;
     const { tls, isBackground } = options;
     this.#link = new Link(
@@ -174,7 +145,7 @@ export class Channel implements BidiChannel {
     });
   }
 
-  openBidi(path: string, signal: AbortSignal): BidiStream {
+  #openBidi(path: string, signal: AbortSignal): BidiStream {
     const { endpoint } = this;
     const state = this.#currentState();
     const response = new ResponseStream(endpoint);
@@ -206,7 +177,7 @@ export class Channel implements BidiChannel {
     let response: Uint8Array | undefined;
     for await (const message of this.stream(path, request, timing)) {
       response ??= message;
-      if (path === listPath) break;
+      if (path === kvMethods.List.path) break;
     }
     return response ?? new Uint8Array();
   }
@@ -247,8 +218,6 @@ export class Channel implements BidiChannel {
     );
   }
 }
-
-const listPath = '/kvorum.kv.v1.KV/List';
 
 async function* readAll(
   response: ResponseStream,

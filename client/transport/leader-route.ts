@@ -4,8 +4,7 @@
  */
 import type { Clock, Timer } from '../../base/clock.ts';
 import { locateMember } from '../../net/index.ts';
-import type { ClientChannel } from './channel.ts';
-import type { NodeState } from './pipeline-codec.ts';
+import type { ClientChannel, NodeState } from '../core/transport.ts';
 
 /** How long an unreachable leader is not redialed. Its address may work only inside its own network. */
 const unreachableMs = 5000;

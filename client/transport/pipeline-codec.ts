@@ -10,6 +10,7 @@ import {
   readDetail,
   type FailureDetail,
 } from '../../api/wire/index.ts';
+import type { NodeState } from '../core/transport.ts';
 
 const servicePath = '/kvorum.kv.v1.KV/';
 export const pipelinePath = `${servicePath}Pipeline`;
@@ -63,16 +64,6 @@ function requestBytes({ id, timeoutMs, bytes }: OutgoingRequest): number {
 const requestsTag = 0x0a;
 const idTag = 0x08;
 const timeoutTag = 0x10;
-
-/** What a node reports about itself on the pipeline. */
-export type NodeState = {
-  readonly isLeader: boolean;
-  /** host:port, if the node knows a leader. */
-  readonly leader: string | undefined;
-  /** If two nodes disagree, the higher term wins. */
-  readonly term: number;
-  readonly isStopping: boolean;
-};
 
 type PipelineFailure = FailureDetail & {
   readonly grpcCode: number;

@@ -16,9 +16,9 @@ import {
   readResponses,
   requestFieldBytes,
   type ResponseSink,
-  type NodeState,
   type OutgoingRequest,
 } from './pipeline-codec.ts';
+import type { NodeState } from '../core/transport.ts';
 
 /** A message takes no further request once it has this size. */
 const messageBytesMax = 512 * 1024;

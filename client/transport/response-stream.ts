@@ -2,6 +2,7 @@
 import type { CallEnd, CallHandler, RequestStream } from '../../net/index.ts';
 import { toCallError } from '../core/call-failures.ts';
 import type { KvorumCallError } from '../core/errors.ts';
+import type { StreamReadOptions } from '../core/transport.ts';
 
 export class ResponseStream implements CallHandler {
   readonly #endpoint: string;
@@ -61,11 +62,3 @@ export class ResponseStream implements CallHandler {
     this.#wake?.();
   }
 }
-
-export type StreamReadOptions = {
-  /**
-   * Returns true for a message that supersedes all earlier ones. If set, the stream is read without backpressure and at
-   * most one message is buffered. Otherwise every message is delivered, under flow control.
-   */
-  readonly isNewest?: ((message: Uint8Array) => boolean) | undefined;
-};

@@ -2,29 +2,12 @@
  * Client-side state of one gRPC call, and the splitting of received bytes into messages. A message on the wire is a
  * flag byte (0: uncompressed), a 4-byte big-endian length, and the payload.
  */
+import type { CallEnd } from '../../base/call-end.ts';
 import { viewAt } from '../../base/bytes.ts';
 import { messagePrefixBytes } from '../http2/frames.ts';
 import { GrowingBuffer } from '../socket/growing-buffer.ts';
 
-/** How a call ended. */
-export type CallEnd =
-  /** The server sent a gRPC status (0 is OK). `details` is `grpc-status-details-bin`. */
-  | {
-      readonly kind: 'responded';
-      readonly code: number;
-      readonly message: string;
-      readonly details?: Uint8Array;
-    }
-  /** The server certainly did not process the call: it was never sent, or was refused unread. */
-  | { readonly kind: 'unsent'; readonly message: string }
-  /** The call was sent but no status arrived. The server may have processed it, or may still. */
-  | {
-      readonly kind: 'unknown';
-      readonly reason: 'lost' | 'timeout' | 'malformed';
-      readonly message: string;
-      /** Set if the response was plain HTTP, so it came from a proxy or a server that is not gRPC. */
-      readonly httpStatus?: number;
-    };
+export type { CallEnd };
 
 /** Receives the response of a call. Neither method may throw. */
 export interface CallHandler {

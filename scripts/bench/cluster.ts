@@ -1,6 +1,5 @@
 /** A three-node cluster of Kvorum or etcd on loopback, at default settings, whose nodes can be stopped and restarted one by one. */
 import type { NodeStatus } from '../../api/index.ts';
-import { KvorumClient } from '../../client/core/client.ts';
 import { openKv } from '../../client/index.ts';
 import type { Kv } from '../../client/index.ts';
 import { ClusterMonitor } from '../../cmd/bench/cluster-monitor.ts';
@@ -19,6 +18,7 @@ import { etcdDialect } from './load/etcd-dialect.ts';
 import { clock, loadAt, random } from './load/grpc-load.ts';
 import { makeMixedValues, valueBytes } from './load/workloads.ts';
 import type { Processes } from './processes.ts';
+import { KvorumClient } from '../../client/transport/client.ts';
 
 const defaultBasePort = 25_790;
 /** From the ports of etcd to those of Kvorum. */

@@ -1,11 +1,11 @@
 /** Case 233: a versionstamp read over one protocol is valid in a check over the other, in both directions. */
 import { expect, test } from 'vitest';
-import { KvorumClient } from '../../client/core/client.ts';
 import { encodeKey } from '../../api/model/index.ts';
 import { clusterToken, startKvCluster } from '../support/cluster/kv-cluster.ts';
 import { systemClock } from '../support/rpc/peer-nodes.ts';
 import { clients } from './case.ts';
 import { InteractiveClient } from './dialogue/interactive-client.ts';
+import { KvorumClient } from '../../client/transport/client.ts';
 
 test('versionstamp checks work across gRPC and KV Connect, with both clients', async () => {
   await using cluster = await startKvCluster();

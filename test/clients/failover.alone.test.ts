@@ -5,7 +5,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFailed, test } from 'vitest';
-import { KvorumClient } from '../../client/core/client.ts';
 import { decodeKey, encodeKey } from '../../api/model/index.ts';
 import { BalancingProxy } from '../support/net/balancing-proxy.ts';
 import { waitFor } from '../support/cluster/cluster-process.ts';
@@ -22,6 +21,7 @@ import type { OperationKind, OperationRecord } from './failover/operation.ts';
 import { RegisterWriter } from './failover/register-writer.ts';
 import { RunningClient } from './failover/running-client.ts';
 import { Stopwatch } from '../support/stopwatch.ts';
+import { KvorumClient } from '../../client/transport/client.ts';
 
 /** The longest allowed latency: one election, plus slack for a busy machine. */
 const waitMsMax = 5000;

@@ -1,11 +1,11 @@
 /** Tests the change feed of a prefix on real processes: each reader's output equals the log, wherever it resumes. */
 import { expect, onTestFailed, test } from 'vitest';
 
-import { KvorumClient } from '../../client/core/client.ts';
 import { encodeKey } from '../../api/model/index.ts';
 import { runChanges } from '../support/cluster/chaos-presets.ts';
 import { TestCluster, TestProcess, waitFor } from '../support/cluster/cluster-process.ts';
 import { systemClock } from '../support/rpc/peer-nodes.ts';
+import { KvorumClient } from '../../client/transport/client.ts';
 
 const linesOf = (output: string): readonly string[] => output.trimEnd().split('\n');
 

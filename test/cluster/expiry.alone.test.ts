@@ -1,12 +1,12 @@
 /** Tests expiry on real processes: an entry disappears from every node within a second of its deadline, for good. */
 import { expect, onTestFailed, test } from 'vitest';
-import { KvorumClient } from '../../client/core/client.ts';
 import { encodeKey, type Expiry } from '../../api/model/index.ts';
 import { TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
 import type { TestNode } from '../support/cluster/cluster-process.ts';
 import { u64 } from '../support/storage/kv-fixture.ts';
 import { systemClock } from '../support/rpc/peer-nodes.ts';
 import { Stopwatch } from '../support/stopwatch.ts';
+import { KvorumClient } from '../../client/transport/client.ts';
 
 async function startCluster(): Promise<TestCluster> {
   const cluster = await TestCluster.start();

@@ -1,6 +1,5 @@
 /** Tests pipelined streams to real nodes while leaders die and responses are lost. */
 import { expect, onTestFailed, test } from 'vitest';
-import { KvorumClient } from '../../client/core/client.ts';
 import { KvorumCallError } from '../../client/core/errors.ts';
 import { encodeKey } from '../../api/model/index.ts';
 import { RecordedLoad } from '../support/cluster/cluster-load.ts';
@@ -10,6 +9,7 @@ import { u64 } from '../support/storage/kv-fixture.ts';
 import { hiddenHost, loseReplies } from '../support/cluster/lost-replies.ts';
 import { systemClock } from '../support/rpc/peer-nodes.ts';
 import { pipelinedStore } from '../support/cluster/stores.ts';
+import { KvorumClient } from '../../client/transport/client.ts';
 
 const counter = encodeKey(['counter']);
 const none = new Uint8Array();

@@ -2,7 +2,6 @@
 import { OpenSessionRequest, OpenSessionResponse } from '../../protos/gen/kv.ts';
 import { expect, onTestFailed, test } from 'vitest';
 import { Channel } from '../../client/transport/channel.ts';
-import { KvorumClient } from '../../client/core/client.ts';
 import { decodeAtomicResponse, encodeAtomicRequest } from '../../client/core/codec/kv-codec.ts';
 import type { AtomicOutcome } from '../../client/core/codec/kv-codec.ts';
 import { KvorumCallError } from '../../client/core/errors.ts';
@@ -11,6 +10,7 @@ import { TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
 import type { TestNode } from '../support/cluster/cluster-process.ts';
 import { u64 } from '../support/storage/kv-fixture.ts';
 import { systemClock } from '../support/rpc/peer-nodes.ts';
+import { KvorumClient } from '../../client/transport/client.ts';
 
 const counter = encodeKey(['counter']);
 const increment = {

@@ -9,7 +9,6 @@ import { judgeHashes } from '../../verify/chaos/checks/hashes.ts';
 import { openKv } from '../../client/index.ts';
 import type { Kv } from '../../client/index.ts';
 import { AdminClient } from '../../client/core/admin/admin-client.ts';
-import { KvorumClient } from '../../client/core/client.ts';
 import { latestClusterVersion } from '../../api/model/index.ts';
 import {
   program as current,
@@ -22,6 +21,7 @@ import { systemClock as clock } from '../support/rpc/peer-nodes.ts';
 import { loadReleasedBuild } from '../support/cluster/released-build.ts';
 import { adminToken, ReleasedData } from '../support/cluster/released-data.ts';
 import type { NodeStatus } from '../../api/index.ts';
+import { KvorumClient } from '../../client/transport/client.ts';
 
 const stepMs = 60_000;
 /** A long election timeout keeps the leader where the test has put it. */

@@ -1,10 +1,10 @@
 /** Tests watches on real processes: through any node, across the loss of nodes, and with slow readers. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFailed, test } from 'vitest';
-import { KvorumClient } from '../../client/core/client.ts';
 import { stringKey } from '../support/cluster/cluster-client.ts';
 import { TestCluster, TestProcess, waitFor } from '../support/cluster/cluster-process.ts';
 import { systemClock } from '../support/rpc/peer-nodes.ts';
+import { KvorumClient } from '../../client/transport/client.ts';
 
 async function startCluster(): Promise<TestCluster> {
   const cluster = await TestCluster.start();

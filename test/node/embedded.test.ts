@@ -10,7 +10,6 @@ import { openNode } from '../../cmd/serve/compose.ts';
 import { openEmbeddedNode } from '../../node/embedded.ts';
 import type { EmbeddedNode } from '../../node/embedded-services.ts';
 import { Channel } from '../../client/transport/channel.ts';
-import { KvorumClient } from '../../client/core/client.ts';
 import { NodeDisk } from '../../storage/disk/node-disk.ts';
 import { encodeKey } from '../../api/model/index.ts';
 import { lockDirectory, logDirectory } from '../../storage/index.ts';
@@ -21,6 +20,7 @@ import { openLevelDirectory } from '../support/storage/level-directory.ts';
 import { damageRecord } from '../support/storage/record-damage.ts';
 import { seededRandom } from '../support/seeded-random.ts';
 import { singleNodeConfig } from '../cmd/single-node.ts';
+import { KvorumClient } from '../../client/transport/client.ts';
 
 const clock = new SystemClock();
 const deps = { clock, random: seededRandom(1) };

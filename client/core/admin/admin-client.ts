@@ -40,10 +40,10 @@ import {
 } from '../attempt.ts';
 import { Channel } from '../../transport/channel.ts';
 import type { ChannelOptions } from '../../transport/channel.ts';
-import type { KvorumClientDeps, KvorumClientOptions } from '../client.ts';
 import { ClusterPin } from '../../transport/cluster-pin.ts';
 import { KvorumCallError } from '../errors.ts';
 import { decodeMembersResponse } from '../../../api/index.ts';
+import type { KvorumClientDeps, KvorumClientOptions } from '../../transport/client.ts';
 
 /** These conditions outlast a call, so the caller decides when to retry. */
 const persistentCodes: ReadonlySet<string> = new Set(['LEARNER_BEHIND', 'NODE_UNREACHABLE']);

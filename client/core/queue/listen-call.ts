@@ -1,12 +1,12 @@
 /** One Listen call to one node: it receives deliveries and sends their settlements. */
-import { asMonotonicMs } from '../../../base/brand.ts';
+import { queueMethods } from '../../../api/methods.ts';
+import { invariant } from '../../../base/invariant.ts';
 import type { Clock, Timer } from '../../../base/clock.ts';
 import * as wire from '../../../protos/gen/queue.ts';
 import { watchKeepAliveMs } from '../../../api/index.ts';
-import { attemptCall } from '../attempt.ts';
-import type { BidiStream, BidiChannel } from '../../transport/channel.ts';
-import { KvorumCallError } from '../errors.ts';
+import { requireConnection } from '../attempt.ts';
 import { withIdleTimeout } from '../streams/resumable-stream.ts';
+import type { BidiStream, ClientChannel } from '../transport.ts';
 
 /** Three missed keepalives. A node responds to a settlement sooner, or ends the call. */
 const silenceMsMax = 3 * watchKeepAliveMs;
@@ -57,7 +57,7 @@ export type ConsumerCall = Pick<
 >;
 
 export class ListenCall {
-  readonly #channel: BidiChannel;
+  readonly #channel: ClientChannel;
   readonly #deps: ListenCallDeps & ConsumerHandlers;
   /** Aborts when the call ends. */
   readonly #call = new AbortController();
@@ -68,7 +68,7 @@ export class ListenCall {
   #send: BidiStream['send'] = () => undefined;
   #renewal: Timer | undefined;
 
-  constructor(channel: BidiChannel, deps: ListenCallDeps & ConsumerHandlers) {
+  constructor(channel: ClientChannel, deps: ListenCallDeps & ConsumerHandlers) {
     this.#channel = channel;
     this.#deps = deps;
   }
@@ -139,19 +139,9 @@ export class ListenCall {
 
   async #open(): Promise<BidiStream> {
     const { clock, timeoutMs } = this.#deps;
-    const { signal } = this.#call;
-    const deadline = asMonotonicMs(clock.monotonic() + timeoutMs);
-    const opened = await attemptCall(
-      this.#channel,
-      { deadline, signal },
-      {
-        clock,
-        call: async () =>
-          await Promise.resolve(this.#channel.openBidi('/kvorum.queue.v1.Queue/Listen', signal)),
-      },
-    );
-    if (opened instanceof KvorumCallError) throw opened;
-    return opened.response;
+    await requireConnection(this.#channel, timeoutMs, clock);
+    invariant(this.#channel.openBidi !== undefined, 'a channel without streams must poll');
+    return this.#channel.openBidi(queueMethods.Listen.path, this.#call.signal);
   }
 
   #take({ delivered, settled, subscribed, noMore }: wire.ListenResponse): void {

@@ -2,11 +2,11 @@
 import { pause } from '../../../base/clock.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { backoffMsMax, firstBackoffMs } from '../attempt.ts';
-import type { BidiChannel } from '../../transport/channel.ts';
 import { KvorumCallError } from '../errors.ts';
 import { failureAt, mayResume } from '../streams/resumable-stream.ts';
 import { QueueHandlers } from './queue-handlers.ts';
 import type { ListenOptions } from './queue-handlers.ts';
+import type { ClientChannel } from '../transport.ts';
 
 /** A stopping consumer abandons its unsettled messages after this long without a node. */
 const drainMsMax = 5000;
@@ -15,7 +15,7 @@ type ConsumerDeps = {
   readonly endpoints: readonly string[];
   readonly timeoutMs: number;
   readonly clock: Clock;
-  readonly openChannel: (endpoint: string) => BidiChannel;
+  readonly openChannel: (endpoint: string) => ClientChannel;
 };
 
 /**

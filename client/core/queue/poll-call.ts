@@ -5,9 +5,9 @@
 import { asMonotonicMs } from '../../../base/brand.ts';
 import * as wire from '../../../protos/gen/queue.ts';
 import { connectAndCall } from '../attempt.ts';
-import type { ClientChannel } from '../../transport/channel.ts';
 import { toMessage } from './listen-call.ts';
 import type { ConsumerCall, ConsumerHandlers, ListenCallDeps } from './listen-call.ts';
+import type { ClientChannel } from '../transport.ts';
 
 /** A node holds a poll for at most a second, and a settlement for the length of an election. */
 const callMsMax = 5000;

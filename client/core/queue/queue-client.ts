@@ -4,13 +4,13 @@ import * as kvWire from '../../../protos/gen/kv.ts';
 import * as wire from '../../../protos/gen/queue.ts';
 import type { AdminClient } from '../admin/admin-client.ts';
 import { Channel } from '../../transport/channel.ts';
-import type { BidiChannel } from '../../transport/channel.ts';
-import type { KvorumClientOptions } from '../client.ts';
 import { ClusterPin } from '../../transport/cluster-pin.ts';
 import type { ListenOptions } from './queue-handlers.ts';
 import { hexOf, toMessage } from './listen-call.ts';
 import type { Delivered, QueueMessage } from './listen-call.ts';
 import { listenToQueue } from './listen.ts';
+import type { ClientChannel } from '../transport.ts';
+import type { KvorumClientOptions } from '../../transport/client.ts';
 
 const service = '/kvorum.queue.v1.Queue';
 const pageSize = 1000;
@@ -44,7 +44,7 @@ export class QueueClient {
   readonly #options: KvorumClientOptions;
   readonly #admin: Pick<AdminClient, 'call'>;
   readonly #clock: Clock;
-  readonly #openChannel: (endpoint: string) => BidiChannel;
+  readonly #openChannel: (endpoint: string) => ClientChannel;
 
   constructor(
     options: KvorumClientOptions,
@@ -54,7 +54,7 @@ export class QueueClient {
       /** The same pin as `admin` has. Default: a new pin. */
       readonly pin?: ClusterPin;
       /** Opens the channels for `listen`. Default: a gRPC `Channel`. */
-      readonly openChannel?: ((endpoint: string) => BidiChannel) | undefined;
+      readonly openChannel?: ((endpoint: string) => ClientChannel) | undefined;
     },
   ) {
     const { admin, clock, pin = new ClusterPin(options.endpoints) } = deps;

@@ -3,7 +3,6 @@
  * and the consumer reports its deliveries and their outcomes to the next node. A stopping consumer takes no new
  * messages, releases those that it has not started, and settles the rest.
  */
-import type { BidiChannel } from '../../transport/channel.ts';
 import { ListenCall } from './listen-call.ts';
 import type {
   ConsumerCall,
@@ -13,7 +12,7 @@ import type {
   Subscription,
 } from './listen-call.ts';
 import { PollCall } from './poll-call.ts';
-import { isWebEndpoint } from '../../transport/web-connection.ts';
+import type { ClientChannel } from '../transport.ts';
 
 /**
  * The outcome of a delivery:
@@ -81,8 +80,8 @@ export class QueueHandlers {
   }
 
   /** Resolves when `isDone`. Rejects with `KvorumCallError` if the node fails. */
-  async listenAt(channel: BidiChannel, deps: ListenCallDeps): Promise<void> {
-    const Call = isWebEndpoint(channel.endpoint) ? PollCall : ListenCall;
+  async listenAt(channel: ClientChannel, deps: ListenCallDeps): Promise<void> {
+    const Call = channel.openBidi === undefined ? PollCall : ListenCall;
     const listenCall: ConsumerCall = new Call(channel, {
       ...deps,
       subscription: () => this.#subscribe(),

@@ -1,11 +1,11 @@
-import { asMonotonicMs } from '../../../base/brand.ts';
+import { backupMethods } from '../../../api/methods.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { SaveRequest, SaveResponse } from '../../../protos/gen/backup.ts';
 import { grpcCodes } from '../../../base/error-codes.ts';
-import { connectAndCall } from '../attempt.ts';
-import type { ClientChannel } from '../../transport/channel.ts';
+import { requireConnection } from '../attempt.ts';
 import { KvorumCallError } from '../errors.ts';
 import { explainOlderNode } from '../older-nodes.ts';
+import type { ClientChannel } from '../transport.ts';
 
 export type BackupRequest = {
   /** Defaults to the whole cluster. */
@@ -25,16 +25,8 @@ export async function* streamBackup(
   const request = SaveRequest.encode({ database }).finish();
   const timing = { deadline: Infinity, signal };
   try {
-    const messages = await connectAndCall(
-      channel,
-      { deadline: asMonotonicMs(Number.MAX_SAFE_INTEGER) },
-      {
-        clock,
-        call: () =>
-          Promise.resolve(channel.stream('/kvorum.backup.v1.Backup/Save', request, timing)),
-      },
-    );
-    for await (const message of messages) {
+    await requireConnection(channel, Infinity, clock);
+    for await (const message of channel.stream(backupMethods.Save.path, request, timing)) {
       const { data } = SaveResponse.decode(message);
       if (data.length > 0) yield data;
     }

@@ -6,9 +6,8 @@ import { watchKeepAliveMs } from '../../../api/index.ts';
 import { grpcCodes } from '../../../base/error-codes.ts';
 import { attemptCall, backoffMsMax, firstBackoffMs } from '../attempt.ts';
 import { isNonGrpcServer } from '../call-failures.ts';
-import type { ClientChannel } from '../../transport/channel.ts';
 import { KvorumCallError } from '../errors.ts';
-import type { StreamReadOptions } from '../../transport/response-stream.ts';
+import type { ClientChannel, StreamReadOptions } from '../transport.ts';
 
 /** A node responds immediately, so one that takes longer, connecting included, is paused or partitioned. */
 const firstMessageMs = 2000;

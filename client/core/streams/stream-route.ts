@@ -4,15 +4,14 @@
  */
 import type { Clock } from '../../../base/clock.ts';
 import { invariant } from '../../../base/invariant.ts';
-import type { ClientChannel } from '../../transport/channel.ts';
-import type { NearestNodes } from '../../transport/nearest/nearest-nodes.ts';
+import type { ClientChannel, NodeRanking } from '../transport.ts';
 
 /** How long a stream prefers any other node to one that it has left. */
 const leftMsMax = 30_000;
 
 type StreamRouteDeps = {
   readonly clock: Clock;
-  readonly nearest: NearestNodes | undefined;
+  readonly nearest: NodeRanking | undefined;
   /** The configured endpoints, starting with the one in use. */
   readonly endpoints: () => readonly ClientChannel[];
   readonly onLeave: (channel: ClientChannel) => void;

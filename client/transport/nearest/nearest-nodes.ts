@@ -8,11 +8,11 @@
 import type { Clock } from '../../../base/clock.ts';
 import { defaultRegion } from '../../../base/region.ts';
 import { locateMember } from '../../../net/index.ts';
-import type { ClientChannel } from '../channel.ts';
 import type { SeenCommits } from '../../core/streams/seen-commits.ts';
 import { isWebEndpoint } from '../web-connection.ts';
 import { probe, type NodeReport, type ProbeResult } from './probe.ts';
 import { freshMsMax, rankNodes, type Ranking } from './ranking.ts';
+import type { ClientChannel } from '../../core/transport.ts';
 
 /** Between probes of one node. In a large cluster, `perNode` bounds the rate of all probes together. */
 const intervalMs = { settling: 500, near: 2000, far: 10_000, perNode: 250 };

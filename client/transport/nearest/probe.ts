@@ -2,8 +2,8 @@
 import type { Clock } from '../../../base/clock.ts';
 import * as wire from '../../../protos/gen/kv.ts';
 import { grpcCodes } from '../../../base/error-codes.ts';
-import type { ClientChannel } from '../channel.ts';
 import { KvorumCallError } from '../../core/errors.ts';
+import type { ClientChannel } from '../../core/transport.ts';
 
 const { ProbeRequest, ProbeResponse } = wire;
 

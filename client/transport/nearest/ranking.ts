@@ -1,6 +1,6 @@
 /** Decides from the nodes' reports and round trips which of them serve a client's reads. */
-import type { ClientChannel } from '../channel.ts';
 import type { NodeReport } from './probe.ts';
+import type { ClientChannel } from '../../core/transport.ts';
 
 /** A node whose state may be older lags, or is cut off from the leader. */
 export const freshMsMax = 2000;

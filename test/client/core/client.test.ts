@@ -2,8 +2,6 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { AtomicResponse, ListResponse, WatchResponse } from '../../../protos/gen/kv.ts';
 import { deadlineError } from '../../../client/core/call-failures.ts';
-import type { ClientChannel } from '../../../client/transport/channel.ts';
-import { KvorumClient } from '../../../client/core/client.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import {
   DivergedError,
@@ -26,6 +24,8 @@ import {
 } from '../../rpc/grpc/fake-gateway.ts';
 import { respond, serveHttp2, serveTcp } from '../../net/http2/support.ts';
 import { ScriptedChannel } from './scripted-channel.ts';
+import type { ClientChannel } from '../../../client/core/transport.ts';
+import { KvorumClient } from '../../../client/transport/client.ts';
 
 const write = { checks: [], mutations: [{ kind: 'delete', key: keyOf('a') }] } as const;
 const toClose: (() => Promise<void> | void)[] = [];

@@ -2,9 +2,6 @@
 import { asLogIndex } from '../../../base/brand.ts';
 import { pause } from '../../../base/clock.ts';
 import { deadlineError } from '../../../client/core/call-failures.ts';
-import type { CallTiming, ClientChannel } from '../../../client/transport/channel.ts';
-import { KvorumClient } from '../../../client/core/client.ts';
-import type { NodeState } from '../../../client/transport/pipeline-codec.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import {
   AtomicResponse,
@@ -22,6 +19,8 @@ import {
 import { logIndexOfVersionstamp, versionstampAt } from '../../../api/model/index.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { failure } from './scripted-channel.ts';
+import type { CallTiming, ClientChannel, NodeState } from '../../../client/core/transport.ts';
+import { KvorumClient } from '../../../client/transport/client.ts';
 
 export const stamp = (index: number): Uint8Array => versionstampAt(asLogIndex(index));
 export const key = Uint8Array.of(2, 97, 0);

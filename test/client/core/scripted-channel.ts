@@ -1,7 +1,7 @@
 /** A fake endpoint for testing stream failover. */
-import type { ClientChannel } from '../../../client/transport/channel.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import type { ResumableDeps } from '../../../client/core/streams/resumable-stream.ts';
+import type { ClientChannel } from '../../../client/core/transport.ts';
 
 export type Step = Uint8Array | KvorumCallError | 'silence' | 'end';
 

@@ -1,13 +1,13 @@
 /** The writes of a session, on a cluster that is slow or overloaded. */
 import { expect, test } from 'vitest';
 import { pause } from '../../../base/clock.ts';
-import type { ClientChannel } from '../../../client/transport/channel.ts';
-import { KvorumClient } from '../../../client/core/client.ts';
 import { Writer } from '../../../client/internal/writer.ts';
 import { AtomicResponse, OpenSessionResponse } from '../../../protos/gen/kv.ts';
 import { stamp } from '../../rpc/grpc/fake-gateway.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { failure } from './scripted-channel.ts';
+import type { ClientChannel } from '../../../client/core/transport.ts';
+import { KvorumClient } from '../../../client/transport/client.ts';
 
 async function setUp({ hasSession = true } = {}) {
   const clock = new ManualClock();

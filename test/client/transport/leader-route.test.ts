@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
-import type { ClientChannel } from '../../../client/transport/channel.ts';
 import { LeaderRoute } from '../../../client/transport/leader-route.ts';
-import type { NodeState } from '../../../client/transport/pipeline-codec.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
+import type { ClientChannel, NodeState } from '../../../client/core/transport.ts';
 
 class FakeChannel implements ClientChannel {
   readonly endpoint: string;

@@ -1,9 +1,9 @@
 /** Which node a client sends each kind of call to. */
 import { describe, expect, test } from 'vitest';
-import type { KvorumClient } from '../../../client/core/client.ts';
 import { FakeCluster, key } from '../core/fake-cluster.ts';
 import type { FakeNode } from '../core/fake-cluster.ts';
 import { failure } from '../core/scripted-channel.ts';
+import type { KvorumClient } from '../../../client/transport/client.ts';
 
 const eventual = (client: KvorumClient) => async () =>
   await client.get([key], { consistency: 'eventual' });

@@ -3,10 +3,10 @@
  * see. It connects to all nodes and uses a session, so that no write is applied late or twice.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { KvorumClient } from '../../../client/core/client.ts';
 import { encodeKey } from '../../../api/model/index.ts';
 import { systemClock } from '../../support/rpc/peer-nodes.ts';
 import { registerKeys } from './operation.ts';
+import { KvorumClient } from '../../../client/transport/client.ts';
 
 const restMs = 10;
 const timeoutMs = 60_000;

@@ -3,7 +3,6 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFailed, test } from 'vitest';
 import { Channel } from '../../../client/transport/channel.ts';
-import { KvorumClient } from '../../../client/core/client.ts';
 import { encodeAtomicRequest, encodeGetRequest } from '../../../client/core/codec/kv-codec.ts';
 import { encodeKey } from '../../../api/model/index.ts';
 import { LevelEngine } from '../../../storage/engine/level-engine.ts';
@@ -18,6 +17,7 @@ import { TestCluster, waitFor } from '../../support/cluster/cluster-process.ts';
 import type { TestNode } from '../../support/cluster/cluster-process.ts';
 import { u64 } from '../../support/storage/kv-fixture.ts';
 import { systemClock } from '../../support/rpc/peer-nodes.ts';
+import { KvorumClient } from '../../../client/transport/client.ts';
 
 const counter = encodeKey(['counter']);
 const increment = {

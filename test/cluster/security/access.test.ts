@@ -10,7 +10,6 @@ import { expect, test } from 'vitest';
 import { AdminClient } from '../../../client/core/admin/admin-client.ts';
 import { CatalogClient } from '../../../client/core/admin/catalog-client.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
-import { KvorumClient } from '../../../client/core/client.ts';
 import type { CallerClaims } from '../../../client/transport/channel.ts';
 import { encodeKey } from '../../../api/model/index.ts';
 import { idOfSharedToken } from '../../../storage/index.ts';
@@ -20,6 +19,7 @@ import { program, TestCluster, waitFor } from '../../support/cluster/cluster-pro
 import type { TestNode } from '../../support/cluster/cluster-process.ts';
 import { freePorts } from '../../support/free-ports.ts';
 import { systemClock } from '../../support/rpc/peer-nodes.ts';
+import { KvorumClient } from '../../../client/transport/client.ts';
 
 const value = { encoding: 'bytes', bytes: Buffer.from('v') } as const;
 const write = { checks: [], mutations: [{ kind: 'set', key: encodeKey(['k']), value }] } as const;

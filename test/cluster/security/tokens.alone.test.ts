@@ -3,7 +3,6 @@ import { expect, test } from 'vitest';
 import { AdminClient } from '../../../client/core/admin/admin-client.ts';
 import { CatalogClient } from '../../../client/core/admin/catalog-client.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
-import { KvorumClient } from '../../../client/core/client.ts';
 import type { CallerClaims } from '../../../client/transport/channel.ts';
 import { encodeKey } from '../../../api/model/index.ts';
 import { hashOf, tokenIdOf, uuidOf } from '../../support/rpc/catalog-fixture.ts';
@@ -12,6 +11,7 @@ import type { TestNode } from '../../support/cluster/cluster-process.ts';
 import { encodeWatch } from '../../rpc/kvconnect/datapath-reference.ts';
 import { systemClock } from '../../support/rpc/peer-nodes.ts';
 import { Stopwatch } from '../../support/stopwatch.ts';
+import { KvorumClient } from '../../../client/transport/client.ts';
 
 const key = encodeKey(['k']);
 const value = { encoding: 'bytes', bytes: Buffer.from('v') } as const;

@@ -9,7 +9,6 @@ import { SystemClock } from '../../../base/system.ts';
 import { AdminClient } from '../../../client/core/admin/admin-client.ts';
 import { CatalogClient } from '../../../client/core/admin/catalog-client.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
-import { KvorumClient } from '../../../client/core/client.ts';
 import type { ListPage } from '../../../client/core/codec/kv-codec.ts';
 import { encodeKey } from '../../../api/model/index.ts';
 import { hashOf, tokenIdOf, uuidOf } from '../../support/rpc/catalog-fixture.ts';
@@ -17,6 +16,7 @@ import { framed, RawClient } from '../../support/rpc/raw-client.ts';
 import { waitFor } from '../../support/cluster/cluster-process.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
 import { captureLog, QuickStartClock, SingleNode, singleNodeConfig } from '../single-node.ts';
+import { KvorumClient } from '../../../client/transport/client.ts';
 
 const value = { encoding: 'bytes', bytes: Buffer.from('v') } as const;
 

@@ -1,9 +1,9 @@
 /** A real cluster that tests send malformed input to, and that must keep serving other clients. */
-import { KvorumClient } from '../../../client/core/client.ts';
 import { TestCluster } from './cluster-process.ts';
 import type { TestNode } from './cluster-process.ts';
 import { systemClock } from '../rpc/peer-nodes.ts';
 import type { NodeStatus } from '../../../api/index.ts';
+import { KvorumClient } from '../../../client/transport/client.ts';
 
 export class BadInputTarget {
   readonly cluster: TestCluster;

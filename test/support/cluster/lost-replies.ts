@@ -5,7 +5,6 @@
  */
 import { openKv } from '../../../client/index.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
-import { KvorumClient } from '../../../client/core/client.ts';
 import { encodeKey } from '../../../api/model/index.ts';
 import { AcknowledgementReader } from './acknowledgement-reader.ts';
 import type { TestCluster } from './cluster-process.ts';
@@ -15,6 +14,7 @@ import type { MayPass } from '../net/dropping-proxy.ts';
 import { u64 } from '../storage/kv-fixture.ts';
 import { systemClock } from '../rpc/peer-nodes.ts';
 import { seededRandom } from '../seeded-random.ts';
+import { KvorumClient } from '../../../client/transport/client.ts';
 
 /** The host of the nodes' gRPC listeners. The proxies listen on the addresses that the nodes advertise. */
 export const hiddenHost = '127.0.0.2';

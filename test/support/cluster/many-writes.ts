@@ -1,8 +1,8 @@
 /** Fills a real cluster quickly, with one log entry per write and hundreds in flight on one stream. */
-import { KvorumClient } from '../../../client/core/client.ts';
 import { stringKey } from './cluster-client.ts';
 import type { TestNode } from './cluster-process.ts';
 import { systemClock } from '../rpc/peer-nodes.ts';
+import { KvorumClient } from '../../../client/transport/client.ts';
 
 const callers = 256;
 

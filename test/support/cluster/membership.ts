@@ -1,10 +1,10 @@
 /** What the tests of membership changes share. */
 import { AdminClient } from '../../../client/core/admin/admin-client.ts';
-import { KvorumClient } from '../../../client/core/client.ts';
 import { systemClock } from '../rpc/peer-nodes.ts';
 import { waitFor } from '../wait-for.ts';
 import { stringKey } from './cluster-client.ts';
 import type { TestCluster, TestNode } from './cluster-process.ts';
+import { KvorumClient } from '../../../client/transport/client.ts';
 
 const timeoutMs = 10_000;
 

@@ -2,7 +2,6 @@
 import { asMonotonicMs } from '../../../base/brand.ts';
 import * as wire from '../../../protos/gen/queue.ts';
 import { defaultAccess } from '../../../service/admin/access.ts';
-import type { BidiStream, BidiChannel } from '../../../client/transport/channel.ts';
 import { QueueClient } from '../../../client/core/queue/queue-client.ts';
 import { StoppingError } from '../../../api/errors.ts';
 import { Dispatcher } from '../../../service/queue/dispatcher.ts';
@@ -15,6 +14,7 @@ import { failure } from '../../client/core/scripted-channel.ts';
 import { atomic } from '../storage/kv-fixture.ts';
 import { startKvNode } from './kv-node.ts';
 import type { KvNode } from './kv-node.ts';
+import type { BidiStream, ClientChannel } from '../../../client/core/transport.ts';
 
 const { ListenRequest, ListenResponse } = wire;
 
@@ -173,7 +173,7 @@ export class QueueNode {
   }
 }
 
-export function openChannel(endpoint: string, { service }: QueueServer): BidiChannel {
+export function openChannel(endpoint: string, { service }: QueueServer): ClientChannel {
   return {
     endpoint,
     isConnected: true,

@@ -1,6 +1,6 @@
 /** The client channel of queue consumers, on `ClientStream`. */
 import { defaultAccess } from '../../../service/index.ts';
-import type { BidiChannel } from '../../../client/core/index.ts';
+import type { ClientChannel } from '../../../client/core/index.ts';
 import type { Host } from '../world/host.ts';
 import { messagesOf, ClientStream, connectTo } from './client-stream.ts';
 import type { ClientStreamDeps } from './client-stream.ts';
@@ -10,7 +10,7 @@ function unsupported(): never {
 }
 
 /** Opens a channel to the node on `host`. It breaks permanently when `lost` is aborted. */
-export function queueChannel(host: Host, lost: AbortSignal, deps: ClientStreamDeps): BidiChannel {
+export function queueChannel(host: Host, lost: AbortSignal, deps: ClientStreamDeps): ClientChannel {
   return {
     endpoint: host.name,
     connect: async () => !lost.aborted && (await connectTo(host, deps)),

@@ -2,7 +2,6 @@
 import { expect, test } from 'vitest';
 import * as wire from '../../../../protos/gen/queue.ts';
 import { toCallError } from '../../../../client/core/call-failures.ts';
-import type { BidiStream, BidiChannel } from '../../../../client/transport/channel.ts';
 import { QueueClient } from '../../../../client/core/queue/queue-client.ts';
 import type {
   ListenOptions,
@@ -11,12 +10,13 @@ import type {
 import { ManualClock } from '../../../support/manual-clock.ts';
 import { failure, ScriptedChannel } from '../scripted-channel.ts';
 import type { Step } from '../scripted-channel.ts';
+import type { BidiStream, ClientChannel } from '../../../../client/core/transport.ts';
 
 const subscribed = wire.ListenResponse.encode({
   subscribed: { leaseMs: 30_000 },
 }).finish();
 
-class ConsumerChannel extends ScriptedChannel implements BidiChannel {
+class ConsumerChannel extends ScriptedChannel implements ClientChannel {
   readonly sent: Uint8Array[] = [];
 
   openBidi(path: string, signal: AbortSignal): BidiStream {

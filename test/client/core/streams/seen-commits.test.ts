@@ -2,12 +2,12 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { asLogIndex } from '../../../../base/brand.ts';
-import type { KvorumClient } from '../../../../client/core/client.ts';
 import { SeenCommits } from '../../../../client/core/streams/seen-commits.ts';
 import { readingAtLeast } from '../../../../rpc/codec/read-options.ts';
 import { versionstampWithin } from '../../../../api/model/index.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 import { FakeCluster, key, stamp } from '../fake-cluster.ts';
+import type { KvorumClient } from '../../../../client/transport/client.ts';
 
 const eventual = { consistency: 'eventual' } as const;
 const write = { checks: [], mutations: [] };

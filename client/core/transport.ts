@@ -1,0 +1,77 @@
+/** What the core needs from a transport: a channel to each endpoint. */
+
+export type CallTiming = {
+  /** Unix time in milliseconds. */
+  readonly deadline: number;
+  readonly signal?: AbortSignal | undefined;
+};
+
+/** One endpoint. Calls reject with `KvorumCallError`, immediately if there is no connection. */
+export interface ClientChannel {
+  readonly endpoint: string;
+  /** The node's last report of its state. A new object on every change. */
+  readonly nodeState?: NodeState | undefined;
+  /** If true, the caller can skip `connect`. */
+  readonly isConnected?: boolean;
+  /** Why the last `connect` failed, if the cause needs the user's attention. */
+  readonly connectError?: { readonly code: string; readonly message: string } | undefined;
+  /** Returns false if the connection fails or is not established by `deadline` (wall clock). */
+  connect(deadline: number): Promise<boolean>;
+  /** Ends a connection attempt that no caller waits for. */
+  abandonDial?(): void;
+  unary(path: string, request: Uint8Array, timing: CallTiming): Promise<Uint8Array>;
+  stream(
+    path: string,
+    request: Uint8Array,
+    timing: CallTiming & StreamReadOptions,
+  ): AsyncGenerator<Uint8Array, void, undefined>;
+  /** Opens a bidirectional stream that lasts until `signal` aborts. Without it, queue consumers poll. */
+  readonly openBidi?: ((path: string, signal: AbortSignal) => BidiStream) | undefined;
+  close(): void;
+}
+
+export type BidiStream = {
+  readonly messages: AsyncGenerator<Uint8Array, void, undefined>;
+  readonly send: (message: Uint8Array) => void;
+};
+
+export type StreamReadOptions = {
+  /**
+   * Returns true for a message that supersedes all earlier ones. If set, the stream is read without backpressure and at
+   * most one message is buffered. Otherwise every message is delivered, under flow control.
+   */
+  readonly isNewest?: ((message: Uint8Array) => boolean) | undefined;
+};
+
+/** What a node reports about itself on the pipeline. */
+export type NodeState = {
+  readonly isLeader: boolean;
+  /** host:port, if the node knows a leader. */
+  readonly leader: string | undefined;
+  /** If two nodes disagree, the higher term wins. */
+  readonly term: number;
+  readonly isStopping: boolean;
+};
+
+/** Knows the leader, so that calls can skip forwarding. */
+export interface LeaderHints {
+  readonly leader: ClientChannel | undefined;
+  learn(channel: ClientChannel): void;
+  forget(channel: ClientChannel): void;
+  close(): void;
+}
+
+/** Knows the nodes' distance and health. `NearestNodes` documents the members. */
+export interface NodeRanking {
+  readonly fresh: readonly ClientChannel[];
+  readonly forwarder: ClientChannel | undefined;
+  refresh(isEventual: boolean): void;
+  recheck(): void;
+  pick(purpose: 'strong' | 'eventual'): ClientChannel | undefined;
+  patienceMs(channel: ClientChannel, isEventual: boolean): number | undefined;
+  noteStaleness(channel: ClientChannel, stalenessMs: number | undefined): void;
+  avoid(channel: ClientChannel): void;
+  isAvoided(channel: ClientChannel): boolean;
+  isFar(channel: ClientChannel): boolean;
+  close(): void;
+}

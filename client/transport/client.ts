@@ -1,0 +1,55 @@
+/** The core client over sockets. It follows the leader, and can read from the nearest nodes. */
+import type { NodeStatus } from '../../api/index.ts';
+import { decodeStatusResponse, encodeStatusRequest, adminMethods } from '../../api/index.ts';
+import type { Clock } from '../../base/clock.ts';
+import { CoreClient, type CoreOptions } from '../core/client.ts';
+import type { CallOptions } from '../core/router.ts';
+import type { ClientChannel } from '../core/transport.ts';
+import { Channel, type ChannelOptions } from './channel.ts';
+import { ClusterPin } from './cluster-pin.ts';
+import { LeaderRoute, type LeaderRouteDeps } from './leader-route.ts';
+import { NearestNodes } from './nearest/nearest-nodes.ts';
+
+export type KvorumClientOptions = CoreOptions & ChannelOptions;
+
+export type KvorumClientDeps = {
+  readonly clock: Clock;
+  /** Shared by all parts of one user's client. Default: a new pin. */
+  readonly pin?: ClusterPin;
+  /** Default: a gRPC `Channel`. */
+  readonly openChannel?: (endpoint: string) => ClientChannel;
+};
+
+export class KvorumClient extends CoreClient {
+  readonly #routeDeps: LeaderRouteDeps;
+
+  constructor(options: KvorumClientOptions, deps: KvorumClientDeps) {
+    const { clock, pin = new ClusterPin(options.endpoints) } = deps;
+    const { openChannel = (endpoint) => new Channel(endpoint, options, { clock, pin }) } = deps;
+    super(options, { clock, openChannel });
+    this.#routeDeps = { clock, openChannel, endpoints: this.router.channels };
+    this.router.hints = new LeaderRoute(this.#routeDeps);
+  }
+
+  /** From now on, reads go to the nearest node of the cluster, whether or not it is an endpoint. */
+  useNearestNodes(): void {
+    const { router, seen } = this;
+    router.nearest ??= new NearestNodes({
+      ...this.#routeDeps,
+      current: () => router.current(),
+      seen,
+    });
+  }
+
+  /** Returns the status of the node at `endpoint`, which must be a configured one. Does not retry. */
+  async status(
+    endpoint: string,
+    options: CallOptions & { readonly details?: boolean } = {},
+  ): Promise<NodeStatus> {
+    const request = encodeStatusRequest(options);
+    const response = await this.router.callAt(endpoint, options, (channel, timing) =>
+      channel.unary(adminMethods.Status.path, request, timing),
+    );
+    return decodeStatusResponse(response);
+  }
+}
