@@ -57,9 +57,10 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   ],
   'api/tagged-json': ['api/values', 'base', 'api/model'],
   'tools/transfer': [
+    'protos/gen',
     'api/tagged-json',
     'client/core',
-    'rpc',
+
     'api',
     'api/values',
     'base',
@@ -82,6 +83,8 @@ const folderImports: Readonly<Record<string, Allowed>> = {
     'api/model',
   ],
   'verify/chaos': [
+    'protos/gen',
+    'tools/transfer',
     'storage/backup',
     'tools/doctor',
     'node',

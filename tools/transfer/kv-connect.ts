@@ -1,10 +1,11 @@
 /** Reads the entries of any KV Connect server. The protocol has no snapshots across requests, expiries or queues. */
 import { pause, type Clock } from '../../base/clock.ts';
 import { briefReasonOf } from '../../base/errors.ts';
-import { FieldReader, fieldBytes, writeBytes, writeTagged } from '../../api/wire/index.ts';
+import { SnapshotRead, SnapshotReadOutput } from '../../protos/gen/datapath.ts';
 import { requireNoDanglingBlob } from './blobs.ts';
 import { invalidSource, TransferError } from './errors.ts';
 import { encodings, rangeOf, shorten, type Entry, type Notes, type Pages } from './item.ts';
+import { isFields, type Fields } from './ndjson/typed-reader.ts';
 
 const pageEntries = 500;
 /** A page of the largest entries, with a margin. */
@@ -12,6 +13,7 @@ const responseBytesMax = 40 * 1024 * 1024;
 const responseMsMin = 30_000;
 const attemptsMax = 5;
 const firstBackoffMs = 200;
+const readsDisabled = 2;
 
 export type ConnectOptions = {
   readonly token: string;
@@ -21,7 +23,10 @@ export type ConnectOptions = {
   readonly notes: Notes;
 };
 
-type Request = { readonly url: URL; readonly headers: Readonly<Record<string, string>> };
+export type ConnectRequest = {
+  readonly url: URL;
+  readonly headers: Readonly<Record<string, string>>;
+};
 
 export async function* readKvConnect(url: URL, options: ConnectOptions): Pages {
   let request = await exchangeMetadata(url, options);
@@ -30,7 +35,7 @@ export async function* readKvConnect(url: URL, options: ConnectOptions): Pages {
   );
   const [first, end] = rangeOf(options.prefix);
   for (let start = first; ;) {
-    const body = encodeRead(start, end);
+    const body = SnapshotRead.encode({ ranges: [{ start, end, limit: pageEntries }] }).finish();
     const response = await post(request, body, options).catch(async (error: unknown) => {
       if (!(error instanceof TransferError) || error.code !== 'SOURCE_REFUSED') throw error;
       // The token of the data path expires.
@@ -52,27 +57,23 @@ export async function* readKvConnect(url: URL, options: ConnectOptions): Pages {
   }
 }
 
-/** Returns how to call `snapshot_read`. */
-async function exchangeMetadata(url: URL, options: ConnectOptions): Promise<Request> {
+async function exchangeMetadata(url: URL, options: ConnectOptions): Promise<ConnectRequest> {
   const headers = { authorization: `Bearer ${options.token}`, 'content-type': 'application/json' };
   const body = await post({ url, headers }, Buffer.from('{"supportedVersions":[1,2,3]}'), options);
+  return parseMetadata(body, url);
+}
+
+/** Returns how to call `snapshot_read`, from the response of `url`. Throws `TransferError`. */
+export function parseMetadata(body: Buffer, url: URL): ConnectRequest {
   let metadata: unknown;
   try {
     metadata = JSON.parse(body.toString());
   } catch {
     throw notKvConnect('its response is not JSON');
   }
-  const [version, databaseId, token, endpoints] = [
-    'version',
-    'databaseId',
-    'token',
-    'endpoints',
-  ].map((name) => fieldOf(metadata, name));
+  const { version, databaseId, token, endpoints } = fieldsOf(metadata);
   const all: readonly unknown[] = Array.isArray(endpoints) ? endpoints : [];
-  const path = fieldOf(
-    all.find((each) => fieldOf(each, 'consistency') === 'strong'),
-    'url',
-  );
+  const path = all.map(fieldsOf).find(({ consistency }) => consistency === 'strong')?.['url'];
   const isValid =
     typeof version === 'number' &&
     typeof databaseId === 'string' &&
@@ -93,13 +94,13 @@ async function exchangeMetadata(url: URL, options: ConnectOptions): Promise<Requ
   return { url: endpoint, headers: { ...common, ...database } };
 }
 
-function fieldOf(json: unknown, name: string): unknown {
-  return Reflect.get(new Object(json), name);
+function fieldsOf(json: unknown): Fields {
+  return isFields(json) ? json : {};
 }
 
 /** Retries network failures and overload. Like Deno, it follows no redirect. */
 async function post(
-  { url, headers }: Request,
+  { url, headers }: ConnectRequest,
   body: Uint8Array,
   { clock, timeoutMs }: ConnectOptions,
 ): Promise<Buffer> {
@@ -122,7 +123,7 @@ async function post(
       if (status < 500 && status !== 429) throw invalidSource(reason);
     } catch (error) {
       if (error instanceof TransferError) throw error;
-      reason = briefReasonOf(fieldOf(error, 'cause') ?? error);
+      reason = briefReasonOf(fieldsOf(error)['cause'] ?? error);
     }
     if (attempt === attemptsMax) throw new TransferError('SOURCE_UNREACHABLE', reason);
     await pause(clock, firstBackoffMs * 2 ** (attempt - 1));
@@ -141,58 +142,23 @@ async function readBody(response: Response): Promise<Buffer> {
   return Buffer.concat(pieces);
 }
 
-/** A `SnapshotRead` of one range. */
-function encodeRead(start: Uint8Array, end: Uint8Array): Uint8Array {
-  const rangeBytes = fieldBytes(start.length) + fieldBytes(end.length) + 3;
-  const message = Buffer.alloc(fieldBytes(rangeBytes));
-  let at = writeTagged(message, 0, 0x0a, rangeBytes);
-  at = writeBytes(message, writeBytes(message, at, 0x0a, start), 0x12, end);
-  writeTagged(message, at, 0x18, pageEntries);
-  return message;
-}
-
-/** Decodes a `SnapshotReadOutput`. */
-function decodeRead(bytes: Uint8Array): readonly Entry[] {
-  const [rangesField, disabledField, statusField, statusDisabled] = [1, 2, 8, 2];
-  let entries: Entry[] | undefined;
-  let isDisabled = false;
+function decodeRead(response: Uint8Array): readonly Entry[] {
+  const malformed = 'its response to a read is malformed';
+  let output: SnapshotReadOutput;
   try {
-    const output = new FieldReader(bytes);
-    for (let field = output.next(); field !== 0; field = output.next()) {
-      if (field === rangesField) entries = decodeRange(output.message());
-      else if (field === disabledField) isDisabled = output.bool() || isDisabled;
-      else if (field === statusField) isDisabled = output.int32() === statusDisabled || isDisabled;
-      else output.skip();
-    }
+    output = SnapshotReadOutput.decode(response);
   } catch {
-    throw notKvConnect('its response to a read is malformed');
+    throw notKvConnect(malformed);
   }
-  if (isDisabled) throw new TransferError('SOURCE_UNREACHABLE', 'it has disabled reads');
-  if (entries === undefined) throw notKvConnect('its response to a read has no range');
-  return entries;
-}
-
-function decodeRange(range: FieldReader): Entry[] {
-  const entries: Entry[] = [];
-  for (let field = range.next(); field !== 0; field = range.next()) {
-    if (field === 1) entries.push(decodeEntry(range.message()));
-    else range.skip();
-  }
-  return entries;
-}
-
-function decodeEntry(entry: FieldReader): Entry {
-  let key: Uint8Array = new Uint8Array();
-  let bytes = key;
-  let encoding;
-  for (let field = entry.next(); field !== 0; field = entry.next()) {
-    if (field === 1) key = entry.bytes();
-    else if (field === 2) bytes = entry.bytes();
-    else if (field === 3) encoding = encodings[entry.int32()];
-    else entry.skip();
-  }
-  if (encoding === undefined) throw new RangeError('unknown value encoding');
-  return { kind: 'entry', key, value: { encoding, bytes }, expireAtMs: undefined };
+  if (output.isDisabled || output.status === readsDisabled)
+    throw new TransferError('SOURCE_UNREACHABLE', 'it has disabled reads');
+  const range = output.ranges.at(-1);
+  if (range === undefined) throw notKvConnect('its response to a read has no range');
+  return range.entries.map(({ key, value: bytes, encoding: number }) => {
+    const encoding = encodings[number];
+    if (encoding === undefined) throw notKvConnect(malformed);
+    return { kind: 'entry', key, value: { encoding, bytes }, expireAtMs: undefined };
+  });
 }
 
 function notKvConnect(reason: string): TransferError {

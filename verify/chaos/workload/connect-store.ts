@@ -3,19 +3,15 @@
  * been applied: the connection was refused, or the status says so.
  */
 import { codeOf } from '../../../base/errors.ts';
+import { parseMetadata, type ConnectRequest } from '../../../tools/transfer/index.ts';
 import {
   decodeAtomicWrite,
   decodeSnapshotRead,
   encodeAtomicWrite,
   encodeSnapshotRead,
 } from './datapath.ts';
-import { callTimeoutMs, listedMax } from './store.ts';
+import { callTimeoutMs, tryRead } from './store.ts';
 import type { Range, ReadResult, Store, Write, WriteResult } from './store.ts';
-
-/** A node's data path URL and the headers to send to it. */
-type Metadata = { readonly url: string; readonly headers: Readonly<Record<string, string>> };
-
-type Body = Uint8Array<ArrayBuffer>;
 
 /** `isNotApplied`: the call definitely had no effect, so a write may be retried. */
 class CallFailure extends Error {
@@ -30,7 +26,7 @@ class CallFailure extends Error {
 export class ConnectStore implements Store {
   readonly #urls: readonly string[];
   readonly #token: string;
-  readonly #metadata = new Map<string, Metadata>();
+  readonly #metadata = new Map<string, ConnectRequest>();
   #current = 0;
 
   /** Tries `urls` (at least one) in order, starting with the last one that worked. */
@@ -44,7 +40,7 @@ export class ConnectStore implements Store {
   }
 
   async list(range: Range): Promise<ReadResult> {
-    return await this.#read([{ limit: listedMax, ...range }]);
+    return await this.#read([range]);
   }
 
   async atomic(write: Write): Promise<WriteResult> {
@@ -57,22 +53,18 @@ export class ConnectStore implements Store {
   }
 
   async #read(ranges: readonly Range[]): Promise<ReadResult> {
-    try {
-      const payload = await this.#call('snapshot_read', encodeSnapshotRead(ranges));
-      return { kind: 'read', entries: decodeSnapshotRead(payload) };
-    } catch (error) {
-      return { kind: 'failed', reason: String(error) };
-    }
+    const body = encodeSnapshotRead(ranges);
+    return await tryRead(async () => decodeSnapshotRead(await this.#call('snapshot_read', body)));
   }
 
   /** Tries each node at most once, under one deadline. */
-  async #call(method: 'atomic_write' | 'snapshot_read', body: Body): Promise<Uint8Array> {
+  async #call(method: 'atomic_write' | 'snapshot_read', body: Uint8Array): Promise<Uint8Array> {
     const signal = AbortSignal.timeout(callTimeoutMs);
     for (let attempt = 1; ; attempt += 1) {
       const url = this.#urls[this.#current % this.#urls.length] ?? '';
       try {
-        const { url: dataUrl, headers } = await this.#metadataOf(url, signal);
-        return await post(`${dataUrl}/${method}`, { body, headers, signal });
+        const metadata = this.#metadata.get(url) ?? (await this.#readMetadata(url, signal));
+        return await post({ ...metadata, url: new URL(method, metadata.url) }, body, signal);
       } catch (error) {
         if (!(error instanceof CallFailure)) throw error;
         this.#current += 1;
@@ -83,74 +75,37 @@ export class ConnectStore implements Store {
     }
   }
 
-  async #metadataOf(url: string, signal: AbortSignal): Promise<Metadata> {
-    const known = this.#metadata.get(url);
-    if (known !== undefined) return known;
-    const authorization = `Bearer ${this.#token}`;
-    const body = new Uint8Array(Buffer.from('{"supportedVersions":[2,3]}'));
-    const metadata = await readMetadata(url, { body, headers: { authorization }, signal });
-    this.#metadata.set(url, metadata);
-    return metadata;
+  /** Every failure here is safe to retry, because no write has been sent yet. */
+  async #readMetadata(url: string, signal: AbortSignal): Promise<ConnectRequest> {
+    const request = { url: new URL(url), headers: { authorization: `Bearer ${this.#token}` } };
+    try {
+      const response = await post(request, Buffer.from('{"supportedVersions":[2,3]}'), signal);
+      const metadata = parseMetadata(response, request.url);
+      this.#metadata.set(url, metadata);
+      return metadata;
+    } catch (error) {
+      throw new CallFailure(`no metadata from ${url}: ${String(error)}`, true, error);
+    }
   }
 }
 
-type Request = {
-  readonly body: Body;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly signal: AbortSignal;
-};
-
-type WireMetadata = {
-  readonly version: number;
-  readonly databaseId: string;
-  readonly token: string;
-  readonly endpoints: readonly { readonly url: string; readonly consistency: string }[];
-};
-
-function isMetadata(payload: unknown): payload is WireMetadata {
-  if (typeof payload !== 'object' || payload === null) return false;
-  return 'endpoints' in payload && Array.isArray(payload.endpoints) && 'databaseId' in payload;
-}
-
-/** Every failure here is safe to retry, because no write has been sent yet. */
-async function readMetadata(url: string, request: Request): Promise<Metadata> {
-  try {
-    const payload: unknown = JSON.parse(Buffer.from(await post(`${url}/`, request)).toString());
-    if (!isMetadata(payload)) throw new Error('the metadata is malformed');
-    const { version, databaseId, token, endpoints } = payload;
-    const endpoint = endpoints.find(({ consistency }) => consistency === 'strong');
-    if (endpoint === undefined) throw new Error('the metadata has no strong endpoint');
-    return {
-      url: new URL(endpoint.url, `${url}/`).href,
-      headers: {
-        authorization: `Bearer ${token}`,
-        'content-type': 'application/x-protobuf',
-        'x-denokv-version': String(version),
-        'x-denokv-database-id': databaseId,
-      },
-    };
-  } catch (error) {
-    throw new CallFailure(`no metadata from ${url}: ${String(error)}`, true, error);
-  }
-}
-
-async function post(url: string, { body, headers, signal }: Request): Promise<Uint8Array> {
+async function post(
+  { url, headers }: ConnectRequest,
+  body: Uint8Array,
+  signal: AbortSignal,
+): Promise<Buffer> {
   let status = 0;
-  let payload: Uint8Array;
+  let payload: Buffer;
   try {
     const response = await fetch(url, { method: 'POST', body, headers, signal });
     status = response.status;
-    payload = new Uint8Array(await response.arrayBuffer());
+    payload = Buffer.from(await response.arrayBuffer());
   } catch (error) {
-    throw new CallFailure(`${url}: ${String(error)}`, isRefusedConnection(error), error);
+    const isRefused = error instanceof Error && codeOf(error.cause) === 'ECONNREFUSED';
+    throw new CallFailure(`${url.href}: ${String(error)}`, isRefused, error);
   }
   if (status === 200) return payload;
   // 409 means that the write's outcome is unknown.
   const isNotApplied = status === 503 || (status >= 400 && status < 500 && status !== 409);
-  throw new CallFailure(`${url}: ${status} ${Buffer.from(payload).toString()}`, isNotApplied);
-}
-
-function isRefusedConnection(error: unknown): boolean {
-  const cause = error instanceof Error ? error.cause : undefined;
-  return codeOf(cause) === 'ECONNREFUSED';
+  throw new CallFailure(`${url.href}: ${status} ${payload.toString()}`, isNotApplied);
 }
