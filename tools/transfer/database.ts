@@ -113,18 +113,10 @@ async function* list({ kv, reads }: Database, prefix: Uint8Array): AsyncGenerato
 
 async function* entriesOf(database: Database, page: ListPage, notes: Notes): Pages {
   const entries: Entry[] = [];
-  for (const { key, value, versionstamp, expireAtMs } of page.entries) {
-    invariant(value !== undefined, 'a listed entry has a value');
-    const entry = {
-      kind: 'entry',
-      key,
-      value,
-      versionstamp,
-      expireAtMs: expireAtMs ?? undefined,
-    } as const;
-    if (isMarkerKey(key)) {
+  for (const entry of page.entries.map(toEntry)) {
+    if (isMarkerKey(entry.key)) {
       notes.add('an import into the database is unfinished; its progress marker was left out');
-    } else if (readHeader(value)?.layout === 'uploaded') {
+    } else if (readHeader(entry.value)?.layout === 'uploaded') {
       yield entries.splice(0);
       yield* readBlob(database, entry, notes);
     } else {
@@ -132,6 +124,11 @@ async function* entriesOf(database: Database, page: ListPage, notes: Notes): Pag
     }
   }
   yield entries;
+}
+
+function toEntry({ key, value, versionstamp, expireAtMs }: ListPage['entries'][number]): Entry {
+  invariant(value !== undefined, 'a listed entry has a value');
+  return { kind: 'entry', key, value, versionstamp, expireAtMs: expireAtMs ?? undefined };
 }
 
 async function* readBlob(database: Database, listed: Entry, notes: Notes): Pages {
@@ -143,13 +140,9 @@ async function* readBlob(database: Database, listed: Entry, notes: Notes): Pages
   } catch (error) {
     if (!(error instanceof KvorumCallError) || error.code !== 'NOT_A_BLOB') throw error;
     // An ordinary value: it resembles a header, or has replaced the blob.
-    const {
-      entries: [now],
-    } = await database.kv.read([listed.key], { withExpiry: true });
+    const [now] = (await database.kv.read([listed.key], { withExpiry: true })).entries;
     noteChange(listed, now?.versionstamp, notes);
-    if (now?.value === undefined) return;
-    const { value, versionstamp, expireAtMs } = now;
-    yield [{ ...listed, value, versionstamp, expireAtMs: expireAtMs ?? undefined }];
+    if (now?.value !== undefined) yield [toEntry({ ...now, key: listed.key })];
     return;
   }
   const { head, data } = first.value ?? {};

@@ -60,7 +60,7 @@ export async function writeFile(
       await pipeline(encodeItems(pages, options), createWriteStream(scratch.path));
     }
     await sync(scratch.path, 'r+');
-    await publish(scratch.path, path, options);
+    await publish(scratch.path, path, options.mayReplace);
     // Windows cannot open a directory.
     if (process.platform !== 'win32') await sync(dirname(path), 'r');
   } catch (error) {
@@ -71,26 +71,16 @@ export async function writeFile(
   }
 }
 
-async function publish(
-  from: string,
-  to: string,
-  { mayReplace }: { readonly mayReplace: boolean },
-): Promise<void> {
-  // Unlike a rename, a link never replaces a file. Some file systems have no links.
+async function publish(from: string, to: string, mayReplace: boolean): Promise<void> {
   if (await isReplaceable(to)) {
     if (!mayReplace) throw invalidTarget('it was created meanwhile, and was left as it is');
     await chmod(from, (await stat(to)).mode);
-  } else if (
-    await link(from, to).then(
-      () => true,
-      () => false,
-    )
-  ) {
-    return;
-  } else if (existsSync(to)) {
-    return await publish(from, to, { mayReplace });
+    return await rename(from, to);
   }
-  await rename(from, to);
+  // Unlike a rename, a link never replaces a file. Some file systems have no links.
+  await link(from, to).catch(
+    async () => await (existsSync(to) ? publish(from, to, mayReplace) : rename(from, to)),
+  );
 }
 
 /** Yields the bytes of the file. */

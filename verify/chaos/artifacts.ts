@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { pathToFileURL } from 'node:url';
 import type { Calls } from './record.ts';
-import { renderReport } from './report/index.ts';
+import { renderReport } from './report/report.ts';
 import type { ChaosResult } from './run.ts';
 import { describeVerdict } from './verdict.ts';
 

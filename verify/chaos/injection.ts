@@ -1,14 +1,9 @@
 /** Runs one fault from injection to healing and records it. */
-import type { Random } from '../../base/random.ts';
 import { WaitTimeoutError } from './cluster/cluster.ts';
-import type { ChaosCluster } from './cluster/cluster.ts';
-import type { Fault } from './faults/fault.ts';
+import type { Fault, FaultContext } from './faults/fault.ts';
 import type { FaultSpan } from './record.ts';
 
-export type InjectionOptions = {
-  readonly cluster: ChaosCluster;
-  readonly random: Random;
-  readonly hold: () => Promise<void>;
+type InjectionOptions = Omit<FaultContext, 'note'> & {
   /** Milliseconds since the run started. */
   readonly now: () => number;
 };
@@ -19,14 +14,12 @@ export type InjectionOptions = {
 export async function injectFault(
   kind: string,
   fault: Fault,
-  { cluster, random, hold, now }: InjectionOptions,
+  { now, ...context }: InjectionOptions,
 ): Promise<FaultSpan> {
   let span = { from: now(), text: kind, nodes: [] as readonly string[] };
   try {
     await fault({
-      cluster,
-      random,
-      hold,
+      ...context,
       note: (text, nodes) => {
         span = { from: now(), text, nodes };
       },

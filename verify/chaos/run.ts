@@ -122,7 +122,6 @@ class ChaosRun {
       await Promise.all(observers.splice(0).map(async (each) => await each.stop()));
     try {
       report(`${nodes} nodes are up`);
-      const { endpoints, httpUrls, replicaEndpoint } = cluster;
       const backup =
         this.#options.hasBackup === true
           ? await ChaosBackup.start(cluster, { directory, clock })
@@ -131,7 +130,7 @@ class ChaosRun {
       const live = new LiveReport(report, this.#stalls);
       const loadBegan = this.#now();
       const workload = await startWorkload({
-        target: { endpoints, httpUrls, token, replicaEndpoint },
+        target: cluster,
         hasQuorum: () => cluster.hasMajority,
         seed,
         clients,
@@ -174,7 +173,7 @@ class ChaosRun {
       const checks = [
         ...(await workload.check()),
         ...(backup === undefined ? [] : [await backup.check(workload.histories, seed)]),
-        await checkHashes(cluster, { clock, token }),
+        await checkHashes(cluster, clock),
         // After the hash check, during which a node may still hit a bug.
         checkRecovery({
           damaged: [...this.#damaged, ...findRepairedNodes(directory)],

@@ -216,21 +216,6 @@ class Import {
   }
 }
 
-function toEnqueue({
-  topic,
-  payload,
-  dueMs,
-  backoffMs,
-  keysIfUndelivered,
-}: Message): EnqueueRequest {
-  const deduplicationKey = new Uint8Array();
-  return {
-    topic,
-    payload,
-    delayMs: 0,
-    deadlineMs: dueMs,
-    backoffMs,
-    keysIfUndelivered,
-    deduplicationKey,
-  };
+function toEnqueue(message: Message): EnqueueRequest {
+  return { delayMs: 0, deadlineMs: message.dueMs, deduplicationKey: new Uint8Array(), ...message };
 }

@@ -71,9 +71,7 @@ export class Marker {
   }
 
   async load(): Promise<void> {
-    const {
-      entries: [entry],
-    } = await this.#client.read([this.#key]);
+    const [entry] = (await this.#client.read([this.#key])).entries;
     const stored = new Object(entry?.value && deserialize(entry.value.bytes)?.value);
     this.#versionstamp = entry?.versionstamp;
     this.#progress = Object.assign({ ...noProgress }, stored);
@@ -121,9 +119,7 @@ export class Marker {
     } else {
       if (!outcome.failedChecks.includes(write.checks.length)) return outcome.failedChecks;
       if (!wasResent) return undefined;
-      const {
-        entries: [entry],
-      } = await this.#client.read([key]);
+      const [entry] = (await this.#client.read([key])).entries;
       if (entry?.value === undefined || !asBuffer(bytes).equals(entry.value.bytes))
         return undefined;
       this.#versionstamp = entry.versionstamp;

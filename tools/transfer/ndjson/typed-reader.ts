@@ -190,9 +190,7 @@ function readErrorOrView(fields: Fields): unknown {
   }
   const Type = errorTypes.find(({ name }) => name === type);
   if (Type === undefined) throw wrong(type, 'a type that can be stored here');
-  const { message, stack, cause } = isFields(value)
-    ? value
-    : { message: undefined, stack: undefined, cause: undefined };
+  const { message, stack, cause }: Fields = isFields(value) ? value : {};
   if (typeof message !== 'string' || (stack !== undefined && typeof stack !== 'string')) {
     throw wrong(value, 'an error with a message');
   }

@@ -15,14 +15,9 @@ const reportMs = 2000;
 const name = 'equal hashes';
 
 /** Writes enough entries for the nodes to compare the current state, then waits for the result. */
-export async function checkHashes(
-  cluster: ChaosCluster,
-  { clock, token }: { readonly clock: Clock; readonly token: string },
-): Promise<CheckResult> {
-  const client = new KvorumClient(
-    { endpoints: cluster.endpoints, timeoutMs: compareMsMax, token },
-    { clock },
-  );
+export async function checkHashes(cluster: ChaosCluster, clock: Clock): Promise<CheckResult> {
+  const { endpoints, token } = cluster;
+  const client = new KvorumClient({ endpoints, timeoutMs: compareMsMax, token }, { clock });
   try {
     const { status } = await cluster.leader();
     const value = { encoding: 'bytes', bytes: new Uint8Array() } as const;

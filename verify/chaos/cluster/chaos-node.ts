@@ -4,12 +4,12 @@
  */
 import { appendFileSync, closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { LocalProcess, nodeCommand } from '../../../tools/launcher/index.ts';
 import type { ProcessExit } from '../../../tools/launcher/index.ts';
-import { noFaults, powerOff } from './conditions.ts';
+import { noFaults, powerOff, setupVariable } from './conditions.ts';
 import type { Conditions, HarnessSetup, HealthReport } from './conditions.ts';
 import { findBug } from './find-bug.ts';
-import { launchUnder } from './launch.ts';
 
 /** Delay before a node that exited on its own is restarted, as by a service manager. */
 const restartMs = 500;
@@ -38,7 +38,7 @@ export type ChaosNodeOptions = {
   /** Holds the logs of the machine's nodes. */
   readonly directory: string;
   readonly redirects: HarnessSetup['redirects'];
-  readonly onHealth: (health: HealthReport) => void;
+  readonly onHealth: (health: HealthReport & { readonly node: string }) => void;
   readonly onUnexpectedExit: (node: string, ended: UnexpectedExit) => void;
 };
 
@@ -147,16 +147,14 @@ export class ChaosNode {
     // Creates the log, so that `logFromNow` finds it.
     appendFileSync(this.#logPath, '');
     const readLog = this.logFromNow();
-    const { nodeArgs, environment } = launchUnder({
-      redirects,
-      conditions: this.#conditions,
-    });
+    const setup: HarnessSetup = { redirects, conditions: this.#conditions };
+    const nodeArgs = ['--import', pathToFileURL(join(import.meta.dirname, 'harness.js')).href];
     this.#child = new LocalProcess(nodeCommand(this.#program.args, { nodeArgs }), {
       kind: 'supervised',
       logPath: this.#logPath,
-      environment,
+      environment: { [setupVariable]: JSON.stringify(setup) },
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- sent by harness.ts
-      onMessage: (message) => onHealth(message as HealthReport),
+      onMessage: (message) => onHealth({ node: this.name, ...(message as HealthReport) }),
       onExit: (exit) => this.#onExit(exit, readLog()),
     });
     this.#diskErrors = new Set([this.#conditions.diskError]);

@@ -20,7 +20,6 @@ import {
   roundTripBetween,
 } from '../../../tools/launcher/index.ts';
 import type { ClusterShape, NodePlan } from '../../../tools/launcher/index.ts';
-import type { HealthSample } from '../record.ts';
 import { ChaosNode, installedMessage } from './chaos-node.ts';
 import type { ChaosNodeOptions } from './chaos-node.ts';
 import { noFaults } from './conditions.ts';
@@ -42,11 +41,9 @@ export type ChaosClusterOptions = RunShape & {
   readonly token: string;
 };
 
-export type ChaosClusterDeps = {
+export type ChaosClusterDeps = Pick<ChaosNodeOptions, 'onHealth' | 'onUnexpectedExit'> & {
   readonly clock: Clock;
-  readonly onHealth: (sample: Omit<HealthSample, 'at'>) => void;
   readonly onProxyStall: (stall: ProxyStall) => void;
-  readonly onUnexpectedExit: ChaosNodeOptions['onUnexpectedExit'];
 };
 
 /** The cluster did not reach an expected state in time. */
@@ -70,7 +67,7 @@ export class ChaosCluster {
   /** By machine name. Empty in a run without regions. */
   readonly #regions: ReadonlyMap<string, string>;
   /** The voters, then the replica. */
-  readonly #machines: ChaosNode[] = [];
+  readonly machines: ChaosNode[] = [];
   #statusClient: KvorumClient | undefined;
   /** How many nodes each machine has had, if it lost its disk. */
   readonly #generations = new Map<string, number>();
@@ -105,15 +102,11 @@ export class ChaosCluster {
 
   /** The machines of the voters. */
   get nodes(): readonly ChaosNode[] {
-    return this.#machines.slice(0, this.#plans.length);
+    return this.machines.slice(0, this.#plans.length);
   }
 
   get replica(): ChaosNode | undefined {
-    return this.#machines[this.#plans.length];
-  }
-
-  get machines(): readonly ChaosNode[] {
-    return this.#machines;
+    return this.machines[this.#plans.length];
   }
 
   regionOf({ name }: ChaosNode): string | undefined {
@@ -164,7 +157,7 @@ export class ChaosCluster {
 
   /** Returns undefined if `node` does not respond within a second. */
   async statusOf(node: ChaosNode): Promise<RespondingNode | undefined> {
-    const endpoint = this.#statusEndpoints[this.#machines.indexOf(node)] ?? '';
+    const endpoint = this.#statusEndpoints[this.machines.indexOf(node)] ?? '';
     const status = await this.#statusClient
       ?.status(endpoint, { timeoutMs: statusMs })
       .catch(() => undefined);
@@ -223,17 +216,6 @@ export class ChaosCluster {
     return value;
   }
 
-  async #administer<T>(work: (admin: AdminClient) => Promise<T>): Promise<T> {
-    const { clock } = this.#deps;
-    const options = { endpoints: this.#statusEndpoints, timeoutMs: 10_000 };
-    const admin = new AdminClient(options, { clock });
-    try {
-      return await work(admin);
-    } finally {
-      admin.close();
-    }
-  }
-
   /**
    * Returns false if the member does not exist, perhaps because an earlier attempt succeeded and its response was lost.
    */
@@ -266,12 +248,16 @@ export class ChaosCluster {
    */
   async #retry(what: string, work: (admin: AdminClient) => Promise<void>): Promise<boolean> {
     return await this.until(what, changeMsMax, async () => {
+      const options = { endpoints: this.#statusEndpoints, timeoutMs: 10_000 };
+      const admin = new AdminClient(options, { clock: this.#deps.clock });
       try {
-        await this.#administer(work);
+        await work(admin);
         return true;
       } catch (error) {
         if (!(error instanceof KvorumCallError)) throw error;
         return error.code === 'MEMBER_NOT_FOUND' ? false : undefined;
+      } finally {
+        admin.close();
       }
     });
   }
@@ -305,7 +291,7 @@ export class ChaosCluster {
   /** Removes all node and link faults. */
   heal(): void {
     this.network.heal();
-    for (const node of this.#machines) {
+    for (const node of this.machines) {
       node.conditions = noFaults;
       node.resume();
       node.start();
@@ -314,12 +300,13 @@ export class ChaosCluster {
 
   async close(): Promise<void> {
     this.#statusClient?.close();
-    await Promise.all(this.#machines.map(async (node) => await node.kill()));
+    await Promise.all(this.machines.map(async (node) => await node.kill()));
     await this.network.close();
   }
 
   async #bootstrap(): Promise<void> {
-    const { token } = this.#options;
+    const { token, directory } = this.#options;
+    const { clock, onHealth, onUnexpectedExit } = this.#deps;
     writeFileSync(this.#tokenPath, `${token}\n`, { mode: 0o600 });
     const plans = [...this.#plans, ...(this.#replicaPlan === undefined ? [] : [this.#replicaPlan])];
     const clients = new Map<number, number>();
@@ -335,15 +322,15 @@ export class ChaosCluster {
       });
     }
     for (const { name } of plans) {
-      this.#machines.push(this.#makeNode(name, await this.#linkToPeers(name, plans)));
+      const redirects = await this.#linkToPeers(name, plans);
+      this.machines.push(new ChaosNode({ name, directory, redirects, onHealth, onUnexpectedExit }));
     }
-    const { clock } = this.#deps;
     this.#statusClient = new KvorumClient(
       { endpoints: this.#statusEndpoints, timeoutMs: statusMs },
       { clock },
     );
     for (const [position, { name, args }] of plans.entries()) {
-      this.#machines[position]?.begin(name, [...args, ...this.#flagsOf(name)]);
+      this.machines[position]?.begin(name, [...args, ...this.#flagsOf(name)]);
     }
     // Redirects in this process, so that clients also use the links when they follow a leader hint.
     redirectConnections((port) => clients.get(port));
@@ -351,10 +338,10 @@ export class ChaosCluster {
     if (this.#regions.size === 0) return;
     await this.setReadLeases(regions);
     await this.until('read leases under a leader in the first region', changeMsMax, async () => {
-      const settled = (await this.statuses(this.#machines)).filter(({ node, status }) =>
+      const settled = (await this.statuses(this.machines)).filter(({ node, status }) =>
         status.role === 'leader' ? this.regionOf(node) === regions[0] : status.holdsReadLease,
       );
-      return settled.length === this.#machines.length || undefined;
+      return settled.length === this.machines.length || undefined;
     });
   }
 
@@ -372,17 +359,6 @@ export class ChaosCluster {
       this.network.setDistance(name, other, roundTripBetween(from, to) / 2);
     }
     return redirects;
-  }
-
-  #makeNode(name: string, redirects: Readonly<Record<number, number>>): ChaosNode {
-    const { onHealth, onUnexpectedExit } = this.#deps;
-    return new ChaosNode({
-      name,
-      directory: this.#options.directory,
-      redirects,
-      onHealth: (health) => onHealth({ node: name, ...health }),
-      onUnexpectedExit,
-    });
   }
 
   #flagsOf(machine: string): readonly string[] {

@@ -1,52 +1,13 @@
 /** All faults by name. To add one, write a `Fault` and list it here. */
 import { chooseFaults } from '../../sim/index.ts';
 import type { Fault } from './fault.ts';
-import {
-  hungDisk,
-  hungDiskAll,
-  slowAccept,
-  slowLink,
-  slowSync,
-  slowSyncAll,
-  starvedCpu,
-} from './gray-faults.ts';
-import {
-  changeVotersPastHolder,
-  driftHolder,
-  partitionHolder,
-  pauseHolder,
-  slowHolder,
-  transferPastHolder,
-} from './holder-faults.ts';
-import {
-  clockDrift,
-  clockJump,
-  failingSync,
-  fullDisk,
-  powerCut,
-  slowDisk,
-  tornLog,
-} from './machine-faults.ts';
-import {
-  bridge,
-  delay,
-  flappingLink,
-  isolateFromClients,
-  isolateLeader,
-  loss,
-  oneWayPartition,
-  partition,
-} from './network-faults.ts';
-import { changeVoters, replaceNode, transferLeadership, wipeDisk } from './operator-faults.ts';
-import {
-  killAll,
-  killLeader,
-  pauseLeader,
-  pauseBriefly,
-  restart,
-  rollingRestart,
-} from './process-faults.ts';
-import { isolateRegion, loseRegion, replaceReplica, toggleReadLeases } from './region-faults.ts';
+import * as gray from './gray-faults.ts';
+import * as holder from './holder-faults.ts';
+import * as machine from './machine-faults.ts';
+import * as network from './network-faults.ts';
+import * as operator from './operator-faults.ts';
+import * as processes from './process-faults.ts';
+import * as region from './region-faults.ts';
 import { crashInSnapshot } from './snapshot-fault.ts';
 
 type CatalogEntry = {
@@ -60,60 +21,60 @@ type CatalogEntry = {
 };
 
 /** A gray fault heals by resetting all conditions of its nodes or links, so it must run alone. */
-const gray = { isExclusive: true, isLong: true };
+const grayTraits = { isExclusive: true, isLong: true };
 
 const networkCatalog = {
-  isolation: { fault: isolateLeader },
-  partition: { fault: partition },
-  'one-way': { fault: oneWayPartition },
-  bridge: { fault: bridge },
-  flapping: { fault: flappingLink },
-  'lost-clients': { fault: isolateFromClients },
-  delay: { fault: delay, isBackground: true },
-  loss: { fault: loss, isBackground: true },
+  isolation: { fault: network.isolateLeader },
+  partition: { fault: network.partition },
+  'one-way': { fault: network.oneWayPartition },
+  bridge: { fault: network.bridge },
+  flapping: { fault: network.flappingLink },
+  'lost-clients': { fault: network.isolateFromClients },
+  delay: { fault: network.delay, isBackground: true },
+  loss: { fault: network.loss, isBackground: true },
 } satisfies Record<string, CatalogEntry>;
 
 /** These need a run with regions. */
 const regionCatalog = {
-  'region-loss': { fault: loseRegion },
-  'region-partition': { fault: isolateRegion },
-  'read-leases': { fault: toggleReadLeases },
-  replica: { fault: replaceReplica },
-  'holder-pause': { fault: pauseHolder },
-  'holder-partition': { fault: partitionHolder },
-  'holder-slow': { fault: slowHolder },
-  'holder-drift': { fault: driftHolder },
-  'holder-transfer': { fault: transferPastHolder },
-  'holder-voters': { fault: changeVotersPastHolder },
+  'region-loss': { fault: region.loseRegion },
+  'region-partition': { fault: region.isolateRegion },
+  'read-leases': { fault: region.toggleReadLeases },
+  replica: { fault: region.replaceReplica },
+  'holder-pause': { fault: holder.pauseHolder },
+  'holder-partition': { fault: holder.partitionHolder },
+  'holder-slow': { fault: holder.slowHolder },
+  'holder-drift': { fault: holder.driftHolder },
+  'holder-transfer': { fault: holder.transferPastHolder },
+  'holder-voters': { fault: holder.changeVotersPastHolder },
 } satisfies Record<string, CatalogEntry>;
 
 export const catalog = {
   ...networkCatalog,
-  kill: { fault: killLeader, isExclusive: true },
-  'kill-all': { fault: killAll },
-  'short-pause': { fault: pauseBriefly },
-  pause: { fault: pauseLeader },
-  restart: { fault: restart },
-  'rolling-restart': { fault: rollingRestart },
-  'slow-disk': { fault: slowDisk, isBackground: true },
-  'full-disk': { fault: fullDisk },
-  'failing-sync': { fault: failingSync },
-  'torn-log': { fault: tornLog },
-  'power-cut': { fault: powerCut },
-  'clock-jump': { fault: clockJump, isBackground: true },
-  'clock-drift': { fault: clockDrift, isBackground: true },
-  transfer: { fault: transferLeadership },
-  voters: { fault: changeVoters },
-  'lost-disk': { fault: replaceNode },
-  'wiped-disk': { fault: wipeDisk },
+  kill: { fault: processes.killLeader, isExclusive: true },
+  'kill-all': { fault: processes.killAll },
+  'short-pause': { fault: processes.pauseBriefly },
+  pause: { fault: processes.pauseLeader },
+  restart: { fault: processes.restart },
+  'rolling-restart': { fault: processes.rollingRestart },
+  'slow-disk': { fault: machine.slowDisk, isBackground: true },
+  'full-disk': { fault: machine.fullDisk },
+  'failing-sync': { fault: machine.failingSync },
+  'torn-log': { fault: machine.tornLog },
+  'power-cut': { fault: machine.powerCut },
+  'clock-jump': { fault: machine.clockJump, isBackground: true },
+  'clock-drift': { fault: machine.clockDrift, isBackground: true },
+  transfer: { fault: operator.transferLeadership },
+  voters: { fault: operator.changeVoters },
+  'lost-disk': { fault: operator.replaceNode },
+  'wiped-disk': { fault: operator.wipeDisk },
   snapshot: { fault: crashInSnapshot, isExclusive: true },
-  'slow-sync': { fault: slowSync, ...gray },
-  'slow-sync-all': { fault: slowSyncAll, ...gray },
-  'hung-disk': { fault: hungDisk, ...gray },
-  'hung-disk-all': { fault: hungDiskAll, ...gray },
-  'slow-accept': { fault: slowAccept, ...gray },
-  'slow-link': { fault: slowLink, ...gray },
-  'starved-cpu': { fault: starvedCpu, ...gray },
+  'slow-sync': { fault: gray.slowSync, ...grayTraits },
+  'slow-sync-all': { fault: gray.slowSyncAll, ...grayTraits },
+  'hung-disk': { fault: gray.hungDisk, ...grayTraits },
+  'hung-disk-all': { fault: gray.hungDiskAll, ...grayTraits },
+  'slow-accept': { fault: gray.slowAccept, ...grayTraits },
+  'slow-link': { fault: gray.slowLink, ...grayTraits },
+  'starved-cpu': { fault: gray.starvedCpu, ...grayTraits },
   ...regionCatalog,
 } satisfies Record<string, CatalogEntry>;
 

@@ -3,6 +3,7 @@ import type { Random } from '../../../base/random.ts';
 import { pick } from '../../sim/index.ts';
 import type { ChaosNode } from '../cluster/chaos-node.ts';
 import type { ChaosCluster } from '../cluster/cluster.ts';
+import { noFaults, type Conditions } from '../cluster/conditions.ts';
 
 export type FaultContext = {
   readonly cluster: ChaosCluster;
@@ -19,8 +20,8 @@ export type FaultContext = {
  */
 export type Fault = (context: FaultContext) => Promise<void>;
 
-export function namesOf(cluster: ChaosCluster): readonly string[] {
-  return cluster.nodes.map(({ name }) => name);
+export function namesOf({ nodes }: Pick<ChaosCluster, 'nodes'>): readonly string[] {
+  return nodes.map(({ name }) => name);
 }
 
 /** Waits for a leader and returns it with probability `leaderBias`, or else a random node. */
@@ -30,4 +31,19 @@ export async function pickTarget(
 ): Promise<ChaosNode> {
   const { node: leader } = await cluster.leader();
   return random.next() < leaderBias ? leader : pick(random, cluster.nodes);
+}
+
+/** Gives `nodes` these conditions while `work` runs. Those of concurrent faults stay. */
+export async function during(
+  nodes: readonly ChaosNode[],
+  conditions: Partial<Conditions>,
+  work: () => Promise<unknown>,
+): Promise<void> {
+  for (const node of nodes) node.conditions = conditions;
+  try {
+    await work();
+  } finally {
+    const healed = Object.entries(noFaults).filter(([name]) => name in conditions);
+    for (const node of nodes) node.conditions = Object.fromEntries(healed);
+  }
 }

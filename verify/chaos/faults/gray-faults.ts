@@ -1,14 +1,11 @@
 /** Gray failures: disks, links and CPUs that are slow or hung while every process keeps running. */
 import { noLinkFaults } from '../../../tools/launcher/index.ts';
-import type { LinkFaults } from '../../../tools/launcher/index.ts';
 import { between } from '../../sim/index.ts';
 import { recoveryMsMax } from '../checks/recovery.ts';
 import type { ChaosNode } from '../cluster/chaos-node.ts';
-import { noFaults } from '../cluster/conditions.ts';
-import type { Conditions } from '../cluster/conditions.ts';
-import { namesOf, pickTarget } from './fault.ts';
+import { during, namesOf, pickTarget } from './fault.ts';
 import type { Fault, FaultContext } from './fault.ts';
-import { setLinks } from './network-faults.ts';
+import { setBothWays } from './network-faults.ts';
 
 type Scope = 'one' | 'all' | 'either';
 type Targets = {
@@ -26,16 +23,6 @@ async function pickTargets(context: FaultContext, scope: Scope): Promise<Targets
   }
   const node = await pickTarget(context);
   return { nodes: [node], names: [node.name], text: node.name };
-}
-
-async function during(
-  nodes: readonly ChaosNode[],
-  conditions: Partial<Conditions>,
-  work: () => Promise<void>,
-): Promise<void> {
-  for (const node of nodes) node.conditions = conditions;
-  await work();
-  for (const node of nodes) node.conditions = noFaults;
 }
 
 /** The sync time is drawn from `range`, in election timeouts. */
@@ -81,15 +68,6 @@ export const starvedCpu: Fault = async (context) => {
   });
 };
 
-function setPeerLinks(
-  { cluster }: FaultContext,
-  names: readonly string[],
-  faults: Partial<LinkFaults>,
-): void {
-  setLinks(cluster, names, namesOf(cluster), faults);
-  setLinks(cluster, namesOf(cluster), names, faults);
-}
-
 export const slowAccept: Fault = async (context) => {
   const { cluster, random, note, hold } = context;
   const { names } = await pickTargets(context, 'all');
@@ -98,12 +76,12 @@ export const slowAccept: Fault = async (context) => {
     `connections between nodes are reset, and a new one is accepted after ${acceptDelayMs} ms`,
     names,
   );
-  setPeerLinks(context, names, { acceptDelayMs });
+  setBothWays(cluster, names, namesOf(cluster), { acceptDelayMs });
   for (const [at, one] of names.entries()) {
     for (const other of names.slice(at + 1)) cluster.network.reset(one, other);
   }
   await hold();
-  setPeerLinks(context, names, noLinkFaults);
+  setBothWays(cluster, names, namesOf(cluster), noLinkFaults);
 };
 
 export const slowLink: Fault = async (context) => {
@@ -112,7 +90,7 @@ export const slowLink: Fault = async (context) => {
   const delayMs = Math.round(between(random, 0.1, 0.3) * cluster.electionTimeoutMs);
   const kiBPerSecond = Math.round(between(random, 512, 2048));
   note(`the links of ${text} carry ${kiBPerSecond} KiB/s, ${delayMs} ms late`, names);
-  setPeerLinks(context, names, { delayMs, msPerKiB: 1000 / kiBPerSecond });
+  setBothWays(cluster, names, namesOf(cluster), { delayMs, msPerKiB: 1000 / kiBPerSecond });
   await hold();
-  setPeerLinks(context, names, noLinkFaults);
+  setBothWays(cluster, names, namesOf(cluster), noLinkFaults);
 };

@@ -11,36 +11,24 @@ const leaseWaitMsMax = 30_000;
 /** Lets a lease be renewed by the drifting clocks. */
 const driftLeadMs = 1000;
 
-/** Something that happens to a holder. `begin` returns the function that ends it. */
-type Affliction = {
-  readonly text: string;
-  readonly begin: () => Promise<() => void> | (() => void);
-};
+/** Something that happens to a holder. `set` begins or ends it. */
+type Affliction = { readonly text: string; readonly set: (isOn: boolean) => Promise<void> | void };
 type Afflict = (context: FaultContext, nodes: LeaseParties) => Affliction;
 type LeaseParties = { readonly holder: ChaosNode; readonly leader: ChaosNode };
 
 const paused: Afflict = (_, { holder }) => ({
   text: 'is paused',
-  begin: () => {
-    holder.pause();
-    return () => holder.resume();
-  },
+  set: (isOn) => (isOn ? holder.pause() : holder.resume()),
 });
 
 function partitioned({ cluster, random }: FaultContext, { holder }: LeaseParties): Affliction {
   const way = pick(random, ['to', 'from', 'to and from'] as const);
   const all = cluster.machines.map(({ name }) => name);
-  const setBlocked = (isBlocked: boolean): void => {
+  const set = (isBlocked: boolean): void => {
     if (way !== 'from') setLinks(cluster, [holder.name], all, { isBlocked });
     if (way !== 'to') setLinks(cluster, all, [holder.name], { isBlocked });
   };
-  return {
-    text: `loses its traffic ${way} the other nodes`,
-    begin: () => {
-      setBlocked(true);
-      return () => setBlocked(false);
-    },
-  };
+  return { text: `loses its traffic ${way} the other nodes`, set };
 }
 
 const slow: Afflict = ({ cluster, random }, { holder, leader }) => {
@@ -52,10 +40,7 @@ const slow: Afflict = ({ cluster, random }, { holder, leader }) => {
   };
   return {
     text: `${isDisk ? 'writes to its disk' : 'hears from the leader'} ${delayMs} ms late`,
-    begin: () => {
-      setDelay(delayMs);
-      return () => setDelay(0);
-    },
+    set: (isOn) => setDelay(isOn ? delayMs : 0),
   };
 };
 
@@ -63,20 +48,13 @@ const slow: Afflict = ({ cluster, random }, { holder, leader }) => {
 const drifting: Afflict = (context, parties) => {
   const { holder, leader } = parties;
   const partition = partitioned(context, parties);
-  const setDrift = (rate: number): void => {
-    holder.conditions = { clockRate: 1 - rate };
-    leader.conditions = { clockRate: 1 + rate };
-  };
   return {
     text: `has a slow clock, the leader a fast one, and it ${partition.text}`,
-    begin: async () => {
-      setDrift(drift);
-      await sleep(driftLeadMs);
-      const reconnect = await partition.begin();
-      return () => {
-        reconnect();
-        setDrift(0);
-      };
+    set: async (isOn) => {
+      holder.conditions = { clockRate: isOn ? 1 - drift : 1 };
+      leader.conditions = { clockRate: isOn ? 1 + drift : 1 };
+      if (isOn) await sleep(driftLeadMs);
+      await partition.set(isOn);
     },
   };
 };
@@ -105,13 +83,14 @@ function holderFault(afflictions: readonly Afflict[], action?: Action): Fault {
     const { cluster, random, note, hold } = context;
     const parties = await pickHolder(context);
     const { name } = parties.holder;
-    const { text, begin } = pick(random, afflictions)(context, parties);
+    const { text, set } = pick(random, afflictions)(context, parties);
     note(`the lease holder ${name} ${text}${action === undefined ? '' : `, and ${action.text}`}`, [
       name,
     ]);
-    const end = await begin();
+    await set(true);
     // The affliction ends on time, because the action may be unable to finish before that.
-    const settled = await Promise.allSettled([hold().then(end), action?.run(context, parties)]);
+    const ended = hold().then(async () => await set(false));
+    const settled = await Promise.allSettled([ended, action?.run(context, parties)]);
     if (action === changeVoters) await cluster.restoreVoters();
     for (const result of settled) if (result.status === 'rejected') throw result.reason;
   };

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { between, pick } from '../../sim/index.ts';
 import type { ChaosNode } from '../cluster/chaos-node.ts';
 import type { ChaosCluster } from '../cluster/cluster.ts';
-import { namesOf, pickTarget } from './fault.ts';
+import { during, namesOf, pickTarget } from './fault.ts';
 import type { Fault } from './fault.ts';
 
 /** Within the bounds that nodes assume: 5 % rate drift and 10 s wall-clock skew. */
@@ -19,9 +19,7 @@ export const slowDisk: Fault = async ({ cluster, random, note, hold }) => {
   const node = await pickTarget({ cluster, random });
   const diskDelayMs = Math.round(between(random, 5, 250));
   note(`disk writes on ${node.name} are delayed by ${diskDelayMs} ms`, [node.name]);
-  node.conditions = { diskDelayMs };
-  await hold();
-  node.conditions = { diskDelayMs: 0 };
+  await during([node], { diskDelayMs }, hold);
 };
 
 /**
@@ -40,37 +38,26 @@ async function waitForExit(cluster: ChaosCluster, node: ChaosNode): Promise<void
 export const fullDisk: Fault = async ({ cluster, random, note, hold }) => {
   const node = pick(random, cluster.nodes);
   note(`the disk of ${node.name} is full`, [node.name]);
-  node.conditions = { diskError: 'ENOSPC' };
-  try {
+  await during([node], { diskError: 'ENOSPC' }, async () => {
     await Promise.all([waitForExit(cluster, node), hold()]);
-  } finally {
-    node.conditions = { diskError: undefined };
-  }
+  });
 };
 
 export const failingSync: Fault = async ({ cluster, random, note }) => {
   const node = await pickTarget({ cluster, random });
   note(`disk writes on ${node.name} fail briefly`, [node.name]);
-  node.conditions = { diskError: 'EIO' };
-  try {
-    await waitForExit(cluster, node);
-  } finally {
-    node.conditions = { diskError: undefined };
-  }
+  await during([node], { diskError: 'EIO' }, async () => await waitForExit(cluster, node));
 };
 
 /** Simulates a power loss in the middle of a log write. */
 export const tornLog: Fault = async ({ cluster, random, note, hold }) => {
   const node = pick(random, cluster.nodes);
   note(`${node.name} crashes in the middle of a log write`, [node.name]);
-  node.conditions = { diskError: 'torn' };
-  try {
+  await during([node], { diskError: 'torn' }, async () => {
     await waitForExit(cluster, node);
     // Prevents the automatic restart.
     await node.kill();
-  } finally {
-    node.conditions = { diskError: undefined };
-  }
+  });
   await hold();
   node.start();
 };
@@ -100,9 +87,7 @@ export const clockJump: Fault = async ({ cluster, random, note, hold }) => {
   note(`the wall clock of ${node.name} jumps by ${(wallOffsetMs / 1000).toFixed(1)} s`, [
     node.name,
   ]);
-  node.conditions = { wallOffsetMs };
-  await hold();
-  node.conditions = { wallOffsetMs: 0 };
+  await during([node], { wallOffsetMs }, hold);
 };
 
 export const clockDrift: Fault = async ({ cluster, random, note, hold }) => {
@@ -110,7 +95,5 @@ export const clockDrift: Fault = async ({ cluster, random, note, hold }) => {
   const drift = between(random, -driftMax, driftMax);
   const how = `${Math.abs(100 * drift).toFixed(1)} % too ${drift < 0 ? 'slow' : 'fast'}`;
   note(`the clock of ${node.name} runs ${how}`, [node.name]);
-  node.conditions = { clockRate: 1 + drift };
-  await hold();
-  node.conditions = { clockRate: 1 };
+  await during([node], { clockRate: 1 + drift }, hold);
 };

@@ -24,9 +24,14 @@ export function setLinks(
   }
 }
 
-function setBlocked(cluster: ChaosCluster, some: Names, others: Names, isBlocked: boolean): void {
-  setLinks(cluster, some, others, { isBlocked });
-  setLinks(cluster, others, some, { isBlocked });
+export function setBothWays(
+  cluster: ChaosCluster,
+  some: Names,
+  others: Names,
+  faults: Partial<LinkFaults>,
+): void {
+  setLinks(cluster, some, others, faults);
+  setLinks(cluster, others, some, faults);
 }
 
 /** Blocks both directions between two groups for the duration of the fault. */
@@ -35,9 +40,9 @@ export async function separate(
   some: Names,
   others: Names,
 ): Promise<void> {
-  setBlocked(cluster, some, others, true);
+  setBothWays(cluster, some, others, { isBlocked: true });
   await hold();
-  setBlocked(cluster, some, others, false);
+  setBothWays(cluster, some, others, { isBlocked: false });
 }
 
 /** Splits the nodes into the largest minority, which includes the leader half the time, and the rest. */
@@ -99,11 +104,11 @@ export const flappingLink: Fault = async ({ cluster, random, note, hold }) => {
   note(`the link between ${leader.name} and ${other} flaps`, [leader.name, other]);
   const ended = hold().then(() => true);
   for (let [isBlocked, hasEnded] = [true, false]; !hasEnded; isBlocked = !isBlocked) {
-    setBlocked(cluster, [leader.name], [other], isBlocked);
+    setBothWays(cluster, [leader.name], [other], { isBlocked });
     if (random.next() < 0.3) cluster.network.reset(leader.name, other);
     hasEnded = await Promise.race([ended, sleep(between(random, ...flapMs), false)]);
   }
-  setBlocked(cluster, [leader.name], [other], false);
+  setBothWays(cluster, [leader.name], [other], { isBlocked: false });
 };
 
 export const delay: Fault = async ({ cluster, random, note, hold }) => {

@@ -1,11 +1,9 @@
 /** Operator actions: leadership transfer and membership changes. */
 import { pick } from '../../sim/index.ts';
-import type { ChaosNode } from '../cluster/chaos-node.ts';
+import { recoveryMsMax } from '../checks/recovery.ts';
 import { WaitTimeoutError } from '../cluster/cluster.ts';
 import { pickTarget } from './fault.ts';
 import type { Fault } from './fault.ts';
-
-const recoveryMsMax = 60_000;
 
 export const transferLeadership: Fault = async ({ cluster, note }) => {
   const { node } = await cluster.leader();
@@ -44,7 +42,7 @@ export const wipeDisk: Fault = async ({ cluster, random, note }) => {
 export const changeVoters: Fault = async ({ cluster, random, note, hold }) => {
   const { node: leader } = await cluster.leader();
   const others = cluster.nodes.filter((node) => node !== leader);
-  const { name, nodeName }: ChaosNode = pick(random, others);
+  const { name, nodeName } = pick(random, others);
   note(`${name} is demoted to a learner, then promoted again`, [name]);
   try {
     const isMember = await cluster.change({ kind: 'demote', member: nodeName });

@@ -1,9 +1,8 @@
 /** Process faults: kill, pause and restart. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { between, pick } from '../../sim/index.ts';
-import type { ChaosNode } from '../cluster/chaos-node.ts';
-import { namesOf } from './fault.ts';
-import type { Fault, FaultContext } from './fault.ts';
+import { between } from '../../sim/index.ts';
+import { namesOf, pickTarget } from './fault.ts';
+import type { Fault } from './fault.ts';
 
 /** Below the minimum election timeout. */
 const shortPauseMsMax = 300;
@@ -14,10 +13,6 @@ const recoveryMsMax = 30_000;
 const rejoinMs = 2000;
 /** Clients must be served again within this time of a leader kill. */
 const electionMsMax = 3000;
-
-async function pickVictim({ cluster, random }: FaultContext): Promise<ChaosNode> {
-  return random.next() < 0.5 ? (await cluster.leader()).node : pick(random, cluster.nodes);
-}
 
 /** Starts from a healthy cluster and keeps the leader down for a whole election, to measure failover alone. */
 export const killLeader: Fault = async ({ cluster, note, hold }) => {
@@ -40,7 +35,7 @@ export const killAll: Fault = async ({ cluster, note, hold }) => {
 
 /** The node resumes with its lease still valid or just expired. */
 export const pauseBriefly: Fault = async (context) => {
-  const node = await pickVictim(context);
+  const node = await pickTarget(context);
   const durationMs = between(context.random, 50, shortPauseMsMax);
   context.note(`${node.name} is paused for ${Math.round(durationMs)} ms`, [node.name]);
   node.pause();
@@ -58,7 +53,7 @@ export const pauseLeader: Fault = async ({ cluster, note, hold }) => {
 };
 
 export const restart: Fault = async (context) => {
-  const node = await pickVictim(context);
+  const node = await pickTarget(context);
   context.note(`${node.name} is restarted gracefully`, [node.name]);
   await node.stop();
   node.start();

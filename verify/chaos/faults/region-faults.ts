@@ -2,7 +2,7 @@
 import { pick } from '../../sim/index.ts';
 import type { ChaosNode } from '../cluster/chaos-node.ts';
 import { regions } from '../cluster/regions.ts';
-import { pickTarget } from './fault.ts';
+import { namesOf, pickTarget } from './fault.ts';
 import type { Fault, FaultContext } from './fault.ts';
 import { separate } from './network-faults.ts';
 
@@ -18,13 +18,9 @@ async function pickRegion(context: FaultContext): Promise<Region> {
   return { region, machines };
 }
 
-function names(machines: readonly ChaosNode[]): readonly string[] {
-  return machines.map(({ name }) => name);
-}
-
 export const loseRegion: Fault = async (context) => {
   const { region, machines } = await pickRegion(context);
-  context.note(`all nodes in ${region} lose power`, names(machines));
+  context.note(`all nodes in ${region} lose power`, namesOf({ nodes: machines }));
   await Promise.all(machines.map(async (machine) => await machine.cutPower()));
   await context.hold();
   for (const machine of machines) machine.start();
@@ -33,8 +29,8 @@ export const loseRegion: Fault = async (context) => {
 export const isolateRegion: Fault = async (context) => {
   const { region, machines } = await pickRegion(context);
   const others = context.cluster.machines.filter((machine) => !machines.includes(machine));
-  context.note(`${region} is partitioned from the other regions`, names(machines));
-  await separate(context, names(machines), names(others));
+  context.note(`${region} is partitioned from the other regions`, namesOf({ nodes: machines }));
+  await separate(context, namesOf({ nodes: machines }), namesOf({ nodes: others }));
 };
 
 export const toggleReadLeases: Fault = async ({ cluster, random, note, hold }) => {

@@ -26,13 +26,12 @@ export type CallStats = {
 export function callStatsOf(calls: Calls, scale: TimeScale): CallStats {
   const perBucket = (): Float64Array => new Float64Array(scale.buckets);
   const outcomes = { done: perBucket(), failed: perBucket(), unknown: perBucket() };
-  const [reads, writes] = [
-    new LatencyHistogram(scale.buckets),
-    new LatencyHistogram(scale.buckets),
-  ];
-  const groupCount = callKinds.length * transports.length;
-  const groupLatency = new LatencyHistogram(groupCount);
-  const groups = Array.from({ length: groupCount }, () => ({ done: 0, failed: 0, unknown: 0 }));
+  const reads = new LatencyHistogram(scale.buckets);
+  const writes = new LatencyHistogram(scale.buckets);
+  const groups = callKinds.flatMap((kind) =>
+    transports.map((transport) => ({ kind, transport, done: 0, failed: 0, unknown: 0 })),
+  );
+  const groupLatency = new LatencyHistogram(groups.length);
   for (const { at, tookMs, kind, transport, outcome } of calls) {
     const bucket = scale.bucketOf(at);
     outcomes[outcome][bucket] = (outcomes[outcome][bucket] ?? 0) + 1;
@@ -44,15 +43,10 @@ export function callStatsOf(calls: Calls, scale: TimeScale): CallStats {
     if (kind === 'read') reads.add(bucket, tookMs);
     if (kind === 'write') writes.add(bucket, tookMs);
   }
-  const named = callKinds.flatMap((kind) => transports.map((transport) => ({ kind, transport })));
-  return {
-    outcomes,
-    reads,
-    writes,
-    groups: named.flatMap((name, at) => {
-      const counts = groups[at] ?? { done: 0, failed: 0, unknown: 0 };
-      const used = counts.done + counts.failed + counts.unknown > 0;
-      return used ? [{ ...name, ...counts, latency: groupLatency.of(at) }] : [];
-    }),
-  };
+  const used = groups.flatMap((group, at) =>
+    group.done + group.failed + group.unknown > 0
+      ? [{ ...group, latency: groupLatency.of(at) }]
+      : [],
+  );
+  return { outcomes, reads, writes, groups: used };
 }

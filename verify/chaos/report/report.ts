@@ -4,17 +4,15 @@ import { aftermathMs, faultImpacts, readsAndWritesOf } from '../fault-impact.ts'
 import type { ChaosRecord, CheckResult } from '../record.ts';
 import { earlySuffix, verdictOf } from '../verdict.ts';
 import type { Verdict } from '../verdict.ts';
-import type { CallStats } from './call-stats.ts';
 import { callStatsOf } from './call-stats.ts';
 import { FaultKinds } from './fault-kinds.ts';
-import type { ReadsAndWrites } from '../outages.ts';
 import { longestOutage } from '../outages.ts';
 import { script } from './script.ts';
 import { style } from './style.ts';
 import * as tables from './tables.ts';
 import { escapeHtml, formatCount, formatCountOf, formatDuration, formatOutage } from './text.ts';
 import { TimeScale } from './time-scale.ts';
-import { renderTimeline } from './timeline.ts';
+import { renderTimeline, type TimelineParts } from './timeline.ts';
 
 /** The result stays below 2 MB even for hours of faults and millions of calls. */
 export function renderReport(record: ChaosRecord): string {
@@ -24,6 +22,7 @@ export function renderReport(record: ChaosRecord): string {
   const { reads, writes } = readsAndWritesOf(record.calls);
   const impacts = faultImpacts(record.faults, { reads, writes });
   const verdict = verdictOf(record.checks);
+  const parts = { record, scale, kinds, calls, reads, writes };
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -41,8 +40,8 @@ ${record.checks
   .filter(({ passed }) => !passed)
   .map(renderViolation)
   .join('\n')}
-${renderSummary({ record, calls, reads, writes })}
-${renderTimeline({ record, scale, kinds, calls, reads, writes })}
+${renderSummary(parts)}
+${renderTimeline(parts)}
 <section><h2>Checks</h2>${tables.renderChecks(record.checks)}</section>
 <section><h2>Faults by kind</h2>
 <p class="note">The longest outage (time in which no call succeeded) from the start of a fault until ${formatDuration(aftermathMs)} after its end. It counts for every fault that was active. ≥ means that it continued after that.</p>
@@ -87,12 +86,7 @@ function renderViolation({ name, text, drawing }: CheckResult): string {
 <p>${escapeHtml(text)}</p>${picture}</section>`;
 }
 
-type Summary = ReadsAndWrites & {
-  readonly record: ChaosRecord;
-  readonly calls: CallStats;
-};
-
-function renderSummary({ record, calls, reads, writes }: Summary): string {
+function renderSummary({ record, calls, reads, writes }: TimelineParts): string {
   const wholeRun = { from: 0, to: Infinity };
   const count = (outcome: 'failed' | 'unknown'): string =>
     formatCount(calls.groups.reduce((sum, group) => sum + group[outcome], 0));

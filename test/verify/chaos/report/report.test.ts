@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ChaosRecord, CheckResult } from '../../../../verify/chaos/record.ts';
-import { renderReport } from '../../../../verify/chaos/report/index.ts';
+import { renderReport } from '../../../../verify/chaos/report/report.ts';
 import { formatCountOf } from '../../../../verify/chaos/report/text.ts';
 import { sampleRecord } from '../../../support/chaos-sample.ts';
 

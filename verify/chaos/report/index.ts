@@ -1,2 +1,0 @@
-/** The HTML report of a chaos run. */
-export { renderReport } from './report.ts';
