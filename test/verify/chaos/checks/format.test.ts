@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { formatCount, summarize, seconds } from '../../../../verify/chaos/checks/format.ts';
+import { formatSeconds } from '../../../../base/format.ts';
+import { formatCount, summarize } from '../../../../verify/chaos/checks/format.ts';
 
 test('groups digits in thousands', () => {
   expect([0, 999, 1000, 48_210, 1_234_567].map(formatCount)).toEqual([
@@ -17,5 +18,5 @@ test('summarizes findings as the first one and a count', () => {
 });
 
 test('formats durations in seconds', () => {
-  expect([0, 2449, 61_000].map(seconds)).toEqual(['0.0 s', '2.4 s', '61.0 s']);
+  expect([0, 2449, 61_000].map(formatSeconds)).toEqual(['0.0 s', '2.4 s', '61.0 s']);
 });
