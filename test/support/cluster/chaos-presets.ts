@@ -21,6 +21,7 @@ import { unaryStore } from './stores.ts';
 
 type Counts<Name extends string> = Readonly<Record<Name, number>>;
 
+const now = (): number => performance.now();
 const leaderDownMs = 1000;
 /** For the steps whose length grows with a soak's size. */
 const stepMsMax = 1_200_000;
@@ -91,7 +92,6 @@ export async function runChanges(
     if (outcome !== 'done') failures += 1;
     else if (kind === 'write') commits += 1;
   };
-  const now = (): number => performance.now();
   const load = new ChangesWorkload({ kvs, since: '0', seed, pauseMs: 0 }, { now, onCall });
   // Commits that the feeds must leave out.
   const others = new CounterWorkload(kvs, { now, onCall: () => undefined });

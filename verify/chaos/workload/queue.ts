@@ -54,9 +54,12 @@ export class QueueWorkload extends Loops {
 
   async check(): Promise<CheckResult> {
     const { endpoints, token, stores } = this.#options;
-    const deadLetters = await drainQueue({ endpoints, token }, topic, drainMsMax).finally(
-      async () => await this.#handling.stop(),
-    );
+    let deadLetters: number;
+    try {
+      deadLetters = await drainQueue({ endpoints, token }, topic, drainMsMax);
+    } finally {
+      await this.#handling.stop();
+    }
     const [count, unknown, notSent] = [this.#count, this.#unknown, this.#notSent];
     return checkQueue({ count, unknown, notSent, effects: await readEffects(stores), deadLetters });
   }
