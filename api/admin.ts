@@ -1,8 +1,6 @@
 /** Cluster administration: membership changes, leadership transfer and tokens. */
-import type { LogIndex, MonotonicMs, NodeId } from '../base/brand.ts';
-import type { PlacementChange } from './placement.ts';
+import type { LogIndex, NodeId } from '../base/brand.ts';
 import type { TokenKind } from './model/index.ts';
-import type { ClusterMembers } from './status.ts';
 
 /** A member is identified by its name or its id. */
 export type AdminChange =
@@ -51,7 +49,6 @@ export type TokenRequest = {
   readonly label: string;
 };
 
-/** Every method throws `KvorumError`, whose `outcome` says whether the change may still have happened. */
 /** The progress of the last compaction that was requested of a node. Sizes are those of its state directory. */
 export type CompactionStatus = {
   readonly isRunning: boolean;
@@ -71,30 +68,3 @@ export type ScrubStatus = {
   readonly repairedCount: number;
   readonly lostKeys: readonly Uint8Array[];
 };
-
-export interface ScrubPort {
-  /** Starts a pass without pauses, unless one is running. */
-  request(): void;
-  readonly progress: ScrubStatus;
-  /** The damaged records that wait for a copy now. */
-  readonly pendingCount: number;
-}
-
-export interface CompactionPort {
-  /** Starts a compaction of this node's state, unless one is running. */
-  request(): void;
-  readonly progress: CompactionStatus;
-}
-
-export interface AdminPort {
-  members(): ClusterMembers;
-  change(
-    request: ChangeRequest<AdminChange | PlacementChange>,
-    options: { readonly deadline: MonotonicMs },
-  ): Promise<ChangeResult>;
-  /** Resolves to the new leader. The default target is the voter with the longest log. */
-  transfer(
-    target: string | undefined,
-    options: { readonly deadline: MonotonicMs },
-  ): Promise<NodeId>;
-}

@@ -1,6 +1,5 @@
 /** Continuous backup: the operator's calls, and what a node reports about it. */
-import type { MonotonicMs } from '../base/brand.ts';
-import type { BackupGap, BackupPoint, BackupProblem, BackupSetting } from './model/index.ts';
+import type { BackupGap, BackupPoint, BackupProblem } from './model/index.ts';
 
 export const backupLimits = {
   targetCharactersMax: 1024,
@@ -50,12 +49,3 @@ export type ProbeResult = {
   /** Absent if the probe is removed, and from release 0.2.0. */
   readonly report?: TargetReport | undefined;
 };
-
-/** Every method throws `KvorumError`. */
-export interface ContinuousBackupPort {
-  /** Writes this node's probe. */
-  probe(probe: BackupProbe, deadline: MonotonicMs): Promise<ProbeResult>;
-  /** Tries the target from this node, then commits the setting. */
-  start(setting: BackupSetting, deadline: MonotonicMs): Promise<void>;
-  stop(deadline: MonotonicMs): Promise<void>;
-}

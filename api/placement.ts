@@ -1,6 +1,6 @@
 /** Regions, zones, and what the operator has chosen for them. */
 import type { LogIndex } from '../base/brand.ts';
-import type { Placement } from '../raft/index.ts';
+import type { Placement } from '../base/region.ts';
 
 /** An absent list stays as it is, and an empty one means none. */
 export type PlacementChange = { readonly kind: 'setPlacement' } & Partial<Placement>;

@@ -7,7 +7,7 @@ import { diskStates, impairments, unreadyCauses } from './health.ts';
 import type { NodeHealth } from './health.ts';
 import type { BackupStatus } from './continuous-backup.ts';
 import type { NodeDetails, RequestTotals } from './node-details.ts';
-import type { Placement } from '../raft/index.ts';
+import type { Placement } from '../base/region.ts';
 import type {
   ClusterMembers,
   MembershipStatus,

@@ -1,8 +1,8 @@
 /** What a node reports about itself and its cluster. */
 import type { ClusterId, LogIndex, NodeId, Term } from '../base/brand.ts';
 import type { BacklogStatus } from '../base/scheduler.ts';
-import type { ClockStatus, DivergenceStatus, Placement, Role } from '../raft/index.ts';
-import type { DiskStatus } from '../storage/index.ts';
+import type { ClockStatus, DiskStatus, DivergenceStatus, Role } from '../base/node-state.ts';
+import type { Placement } from '../base/region.ts';
 import type { BackupStatus } from './continuous-backup.ts';
 import type { NodeHealth } from './health.ts';
 import type { NodeDetails } from './node-details.ts';

@@ -22,3 +22,10 @@ export function parseRegionName(text: string): string | undefined {
   const name = text.trim().toLowerCase();
   return isRegionName(name) ? name : undefined;
 }
+
+export type Placement = {
+  /** Where the leader should be, best first. */
+  readonly leaderRegions: readonly string[];
+  /** The members in these regions may hold read leases. Sorted. */
+  readonly readLeaseRegions: readonly string[];
+};

@@ -1,5 +1,5 @@
 /** The first phase of a start: opens the peer service, then bootstraps or joins a cluster if the data directory has none. */
-import type { JoinedCluster, JoinRequest } from '../api/index.ts';
+import { requireReplicaSupport, type JoinedCluster, type JoinRequest } from '../service/index.ts';
 import { decodeMembership, encodeMembership, locationOf } from '../raft/index.ts';
 import {
   createJoinCall,
@@ -11,7 +11,6 @@ import {
   randomClusterId,
 } from '../rpc/index.ts';
 import type { ClusterDecision, LocalCluster } from '../rpc/index.ts';
-import { requireReplicaSupport } from '../service/index.ts';
 import { latestClusterVersion } from '../api/model/index.ts';
 import {
   listSetAside,

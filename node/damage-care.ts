@@ -1,5 +1,5 @@
 /** The background work that finds damage in a running node, and repairs its records from the other voters. */
-import type { ScrubPort } from '../api/index.ts';
+import type { ScrubPort } from '../service/index.ts';
 import { fetchRecord } from '../rpc/index.ts';
 import type { LocalCluster } from '../rpc/index.ts';
 import { otherVoters, RecordRepair, Scrub } from '../storage/index.ts';

@@ -1,7 +1,7 @@
 /** The background work that looks after a node's disk space. */
-import type { CompactionPort } from '../api/index.ts';
+import type { CompactionPort } from '../service/index.ts';
 import { Compactor, DiskMonitor, MassDeletion, stateDirectory } from '../storage/index.ts';
-import type { DiskStatus } from '../storage/index.ts';
+import type { DiskStatus } from '../base/node-state.ts';
 import { heldFilesTask } from './held-files.ts';
 import { cutLogs, historyTask, logTask } from './log-budget.ts';
 import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';

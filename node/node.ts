@@ -5,15 +5,6 @@ import { invariant } from '../base/invariant.ts';
 import { Scheduler } from '../base/scheduler.ts';
 import { locationOf, transferBeforeShutdown, RaftNode } from '../raft/index.ts';
 import type { Envelope } from '../raft/index.ts';
-import type { CompactionPort, NodeHealth, NodeStatus, ScrubPort } from '../api/index.ts';
-import type { LocalCluster, PeerIdentity } from '../rpc/index.ts';
-import {
-  connectDispatch,
-  GrpcBootstrapPeers,
-  RequestMeter,
-  RoundTrips,
-  withStreamTimeouts,
-} from '../rpc/index.ts';
 import {
   auditJoin,
   AuditLog,
@@ -25,7 +16,16 @@ import {
   Roster,
   ScanScheduler,
 } from '../service/index.ts';
-import type { ContinuousBackup } from '../service/index.ts';
+import type { CompactionPort, ContinuousBackup, ScrubPort } from '../service/index.ts';
+import type { NodeHealth, NodeStatus } from '../api/index.ts';
+import type { LocalCluster, PeerIdentity } from '../rpc/index.ts';
+import {
+  connectDispatch,
+  GrpcBootstrapPeers,
+  RequestMeter,
+  RoundTrips,
+  withStreamTimeouts,
+} from '../rpc/index.ts';
 import { NodeStreams } from './streams.ts';
 import type { Applied } from '../storage/index.ts';
 import { entryChecksum, WrongOwnerError } from '../storage/index.ts';

@@ -1,5 +1,6 @@
 /** What the caller of `startNode` supplies: settings, and the ports through which the node reaches the outside world. */
-import type { JoinRequest } from '../api/index.ts';
+import type { AuditLog, BackupLimits, JoinRequest, RequestGateway } from '../service/index.ts';
+import type { OpenBackupRepository } from '../storage/backup/continuous/index.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
@@ -9,13 +10,13 @@ import type { Membership, RaftNode } from '../raft/index.ts';
 import type { GrpcBootstrapPeers, PeerIdentity, RoundTrips } from '../rpc/index.ts';
 import type { LocalCluster, PeerDialer, PeerService, PeerTransport } from '../rpc/index.ts';
 import type {
-  AuditLog,
-  BackupLimits,
-  OpenBackupRepository,
-  RequestGateway,
-} from '../service/index.ts';
-import type { Applied, Delivery, OpenStores, PeerStarts } from '../storage/index.ts';
-import type { DiskStatus, stateMachineDefaults } from '../storage/index.ts';
+  Applied,
+  Delivery,
+  OpenStores,
+  PeerStarts,
+  stateMachineDefaults,
+} from '../storage/index.ts';
+import type { DiskStatus } from '../base/node-state.ts';
 import type { DataDirectory } from './data-directory.ts';
 import type { ProcessStats } from './disk-usage.ts';
 import type { OpenResources } from './open-resources.ts';

@@ -1,7 +1,7 @@
 import type { NodeId } from '../base/brand.ts';
 import type { Logger } from '../base/logger.ts';
 import type { CoreEvent, ReadLeaseChange } from './core/ready.ts';
-import type { ClockStatus } from './core/types.ts';
+import type { ClockStatus } from '../base/node-state.ts';
 
 export function logEvent(logger: Logger, event: CoreEvent, self: NodeId): void {
   switch (event.kind) {

@@ -15,7 +15,7 @@ export {
 } from './core/membership/membership.ts';
 export { isSameLocation, locationOf } from './core/membership/placement.ts';
 export { hashInterval } from './core/health/divergence.ts';
-export type { DivergenceStatus, Fence } from './core/health/divergence.ts';
+export type { Fence } from '../base/node-state.ts';
 export { defaultCoreConfig } from './core/config.ts';
 export type { CoreConfig } from './core/config.ts';
 export type { DiskSpeed } from './core/health/own-disk.ts';
@@ -23,7 +23,8 @@ export type { Echo } from './core/reads/freshness.ts';
 export type { ReadLeaseOrder } from './core/reads/read-lease.ts';
 export type { CoreStatus } from './core/status.ts';
 export type { Envelope, RaftMessage } from './core/message.ts';
-export type { CoreEvent, LogWrite, ReadTicket, Role } from './core/ready.ts';
+export type { CoreEvent, LogWrite, ReadTicket } from './core/ready.ts';
+export type { Role } from '../base/node-state.ts';
 export { votersMax } from './core/membership/membership-change.ts';
 export type { MembershipChange } from './core/membership/membership-change.ts';
 export type { MembershipRequest } from './core/membership/reconfiguration.ts';
@@ -36,10 +37,9 @@ export type {
   Location,
   Member,
   Membership,
-  Placement,
-  HashReport,
-  ClockStatus,
 } from './core/types.ts';
+export type { Placement } from '../base/region.ts';
+export type { HashReport } from '../base/node-state.ts';
 export type { RaftMeters } from './meters.ts';
 export { RaftNode } from './node.ts';
 export type { ProposalOutcome } from './requests/pending-proposals.ts';

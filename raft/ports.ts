@@ -1,5 +1,5 @@
 /** The interfaces that a Raft node depends on. storage/ and rpc/ implement them; tests and the simulator fake them. */
-import type { Fence } from './core/health/divergence.ts';
+import type { Fence } from '../base/node-state.ts';
 import type { LogIndex, NodeId, Term } from '../base/brand.ts';
 import type { LogReader } from './core/log-reader.ts';
 import type { IndexedMembership } from './core/membership/membership.ts';

@@ -1,7 +1,8 @@
 /**
- * The request logic of a node: implements the interfaces of api/ over Raft and the state machine, independently of any
+ * The request logic of a node: implements the interfaces of ports/ over Raft and the state machine, independently of any
  * transport.
  *
+ *   ports/   the interfaces that front ends call, and the messages between nodes
  *   kv/      writes (batching, forwarding, safe retries) and reads (leases, ReadIndex, bounded staleness)
  *   watch/   watches and change streams
  *   queue/   consumers on each node, and the dispatcher on the leader
@@ -25,15 +26,6 @@ export { Roster } from './admin/roster.ts';
 export { VersionKeeper } from './admin/version-keeper.ts';
 export { ContinuousBackup } from './backup/continuous-backup.ts';
 export type { BackupLimits } from './backup/continuous-backup.ts';
-export type {
-  BackupRepository,
-  ClosedGap,
-  Listing,
-  LogSegment,
-  OpenBackupRepository,
-  RepositoryPlace,
-  StoredObject,
-} from './backup/repository.ts';
 export { RequestGateway } from './kv/gateway.ts';
 export { LocalReads, ReadCounts } from './kv/local-reads.ts';
 export type { WithStaleness } from './kv/local-reads.ts';
@@ -44,6 +36,13 @@ export type { FoundKeys } from './kv/read-keys.ts';
 export { ScanScheduler } from './kv/scan-scheduler.ts';
 export { SharedBarrier } from './kv/shared-barrier.ts';
 export { readsOf } from './kv/state-reads.ts';
+export type * from './ports/access.ts';
+export type * from './ports/admin.ts';
+export type * from './ports/changes.ts';
+export type * from './ports/dispatch.ts';
+export type * from './ports/gateway.ts';
+export * from './ports/peer.ts';
+export type * from './ports/watch.ts';
 export type { QueueConsumer } from './queue/consumer.ts';
 export { Dispatcher } from './queue/dispatcher.ts';
 export { QueueHub } from './queue/hub.ts';

@@ -1,4 +1,5 @@
 /** Polls the free space of the data directory and raises an alarm before it runs out (W-13), or at once if it has (W-15). */
+import type { DiskStatus } from '../base/node-state.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import type { LogFields, Logger } from '../base/logger.ts';
 import type { DiskBudget } from './disk-budget.ts';
@@ -12,9 +13,6 @@ const intervalMs = 1000;
 const clearFactor = 1.25;
 /** The budget is tight below the first multiple of the reserve, until the second is free again. */
 const tightFactors = [1.4, 1.8] as const;
-
-/** `isLow` is the alarm. `freeBytes` is undefined until the first successful poll. */
-export type DiskStatus = { readonly freeBytes: number | undefined; readonly isLow: boolean };
 
 type Deps = {
   readonly disk: Pick<Disk, 'space'>;

@@ -21,7 +21,6 @@ export { Compactor } from './compaction/compactor.ts';
 export { DiskRoom } from './disk-room.ts';
 export type { DiskBudget } from './disk-budget.ts';
 export { DiskMonitor } from './disk-monitor.ts';
-export type { DiskStatus } from './disk-monitor.ts';
 export {
   CorruptionError,
   IoError,

@@ -1,5 +1,5 @@
 /** The `members` command: lists the members as the leader sees them. */
-import { regionOf } from '../../api/index.ts';
+import { regionOf } from '../../base/region.ts';
 import type { ClusterMembers, MemberStatus } from '../../api/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';

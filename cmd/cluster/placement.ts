@@ -1,6 +1,6 @@
 /** Actions of `cluster prefer-leader` and `cluster read-leases`. Both are safe to repeat. */
-import { regionOf } from '../../api/index.ts';
-import type { ClusterMembers, MemberStatus, Placement } from '../../api/index.ts';
+import { regionOf, type Placement } from '../../base/region.ts';
+import type { ClusterMembers, MemberStatus } from '../../api/index.ts';
 import {
   describeRoundTrip,
   findUnworkableTimeout,

@@ -1,6 +1,6 @@
 /** Declares `cluster regions`, `cluster prefer-leader` and `cluster read-leases`. */
 import { Command, Option } from 'commander';
-import { regionsMax } from '../../api/index.ts';
+import { regionsMax } from '../../base/region.ts';
 import { parseRegion } from '../config/cluster-settings.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { parseBoolean } from '../input/choice.ts';

@@ -1,5 +1,5 @@
 /** The `status` command: shows the status of every member in one table. */
-import { regionOf } from '../../api/index.ts';
+import { regionOf } from '../../base/region.ts';
 import { formatBytes, formatSeconds } from '../../base/format.ts';
 import {
   backupOf,

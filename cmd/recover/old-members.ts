@@ -2,7 +2,8 @@
  * The recovered node's side of the fence. The handshake already keeps the two clusters apart, but old members that
  * return could serve clients among themselves, so this looks for them and tells them to stop.
  */
-import type { NodeWarning, PeerInfo } from '../../api/index.ts';
+import type { NodeWarning } from '../../api/index.ts';
+import type { PeerInfo } from '../../service/index.ts';
 import type { ClusterId } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';

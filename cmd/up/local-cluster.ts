@@ -1,5 +1,5 @@
 /** One run of `kvorum up`: starts the nodes, prints the first screen, and serves the keys and the console until it is stopped. */
-import type { Placement } from '../../api/index.ts';
+import type { Placement } from '../../base/region.ts';
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import { viewCluster } from '../../tools/doctor/index.ts';

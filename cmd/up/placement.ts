@@ -1,6 +1,5 @@
 /** Sets the placement of a cluster with regions, and waits until it is in effect. */
-import { regionOf } from '../../api/index.ts';
-import type { Placement } from '../../api/index.ts';
+import { regionOf, type Placement } from '../../base/region.ts';
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';

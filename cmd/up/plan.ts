@@ -1,7 +1,6 @@
 /** The shape of the cluster that `up` starts. Its directory records it, because the node count, the ports and the regions cannot change once there is data. */
 import { join } from 'node:path';
-import { parseRegionName, regionNameRule } from '../../api/index.ts';
-import type { Placement } from '../../api/index.ts';
+import { parseRegionName, regionNameRule, type Placement } from '../../base/region.ts';
 import { portsOf } from '../../tools/launcher/index.ts';
 import type { ClusterShape } from '../../tools/launcher/index.ts';
 import { initialMembersMax } from '../config/cluster-settings.ts';

@@ -3,7 +3,7 @@
  * waits until the cluster works without it, and then sets its files aside (M-13). Until then they stay in place, where
  * `kvorum cluster recover` may need them.
  */
-import { addressPattern } from '../../api/index.ts';
+import { addressPattern, AuditLog, unlessFailed } from '../../service/index.ts';
 import { asNodeId } from '../../base/brand.ts';
 import type { ClusterId, NodeId } from '../../base/brand.ts';
 import { pause } from '../../base/clock.ts';
@@ -11,7 +11,6 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { fetchRecord, GrpcBootstrapPeers } from '../../rpc/index.ts';
 import type { CallPeer } from '../../rpc/index.ts';
-import { AuditLog, unlessFailed } from '../../service/index.ts';
 import {
   findOwner,
   isSalvaging,

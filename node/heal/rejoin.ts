@@ -1,10 +1,9 @@
 /** With `auto-heal`, a node without a cluster first looks for a running one, because it may have lost its disk. */
-import type { JoinedCluster, PeerInfo } from '../../api/index.ts';
+import { unlessFailed, type JoinedCluster, type PeerInfo } from '../../service/index.ts';
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { dialWaitMs } from '../../rpc/index.ts';
-import { unlessFailed } from '../../service/index.ts';
 
 const retryMs = 200;
 /** After this long, the node looks again: the cluster may be gone, or be a new one that has adopted this node. */

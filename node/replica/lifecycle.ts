@@ -8,7 +8,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import { PeerRefusedError } from '../../api/index.ts';
-import type { ReplicaReport, ReplicaStanding } from '../../api/index.ts';
+import type { ReplicaReport, ReplicaStanding } from '../../service/index.ts';
 import type { RaftNode } from '../../raft/index.ts';
 import { healthLimitsOf } from '../health/limits.ts';
 

@@ -7,7 +7,7 @@ import { ClockSkew } from './health/clock-skew.ts';
 import { validateCoreConfig } from './config.ts';
 import type { CoreConfig } from './config.ts';
 import { Divergence } from './health/divergence.ts';
-import type { Fence } from './health/divergence.ts';
+import type { Fence } from '../../base/node-state.ts';
 import { Freshness } from './reads/freshness.ts';
 import type { LogReader } from './log-reader.ts';
 import { RaftLog } from './log.ts';

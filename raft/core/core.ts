@@ -15,7 +15,8 @@ import type { IndexedMembership } from './membership/membership.ts';
 import type { MembershipRequest } from './membership/reconfiguration.ts';
 import type { Envelope } from './message.ts';
 import { ReadyBuilder } from './ready-builder.ts';
-import type { ReadTicket, Ready, Role } from './ready.ts';
+import type { ReadTicket, Ready } from './ready.ts';
+import type { HashReport, Role } from '../../base/node-state.ts';
 import { refusalOf } from './replication/proposals.ts';
 import type { Proposal } from './replication/proposals.ts';
 import { needsSnapshot, restore } from './replication/restore.ts';
@@ -31,7 +32,7 @@ import { send } from './shared.ts';
 import type { CoreDeps, Shared } from './shared.ts';
 import { statusOf } from './status.ts';
 import type { CoreStatus } from './status.ts';
-import type { Entry, EntryId, HardState, HashReport } from './types.ts';
+import type { Entry, EntryId, HardState } from './types.ts';
 
 /**
  * Bytes of applied entries kept in memory although no peer needs them. Small, so that they die in V8's young

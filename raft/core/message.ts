@@ -6,7 +6,8 @@ import type { LogIndex, NodeId, Term, WallMs } from '../../base/brand.ts';
 import type { DiskSpeed } from './health/own-disk.ts';
 import type { Echo } from './reads/freshness.ts';
 import type { ReadLeaseOrder } from './reads/read-lease.ts';
-import type { Entry, EntryId, HashReport } from './types.ts';
+import type { Entry, EntryId } from './types.ts';
+import type { HashReport } from '../../base/node-state.ts';
 
 /** `term` is the sender's term, except in `preVote`, where it is the term that the sender would campaign in. */
 export type Envelope = {

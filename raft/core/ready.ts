@@ -4,9 +4,10 @@
  * Unlike etcd, the core withholds messages that must wait for durability (P-1 to P-3) until the first `Ready` after
  * `onDurable`. So the driver may send all `messages` at once. Writes must complete in issue order (P-4).
  */
+import type { ClockStatus, Role } from '../../base/node-state.ts';
 import type { LogIndex, NodeId, Term } from '../../base/brand.ts';
 import type { Envelope } from './message.ts';
-import type { Entry, EntryId, HardState, Membership, ClockStatus } from './types.ts';
+import type { Entry, EntryId, HardState, Membership } from './types.ts';
 
 /** One atomic write batch for the log store. */
 export type LogWrite = {
@@ -97,8 +98,6 @@ export type CoreEvent =
       readonly index: LogIndex;
       readonly hashes: ReadonlyMap<NodeId, string>;
     };
-
-export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader';
 
 export type Ready = {
   readonly write: LogWrite | undefined;

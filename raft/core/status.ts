@@ -1,14 +1,13 @@
 /** A read-only view of the core. */
 import type { LogIndex, MonotonicMs, NodeId, Term } from '../../base/brand.ts';
 import type { RoleState } from './election/election.ts';
-import type { DivergenceStatus } from './health/divergence.ts';
+import type { ClockStatus, DivergenceStatus, Role } from '../../base/node-state.ts';
 import type { DiskSpeed } from './health/own-disk.ts';
 import type { Leader } from './leader.ts';
 import type { ProgressState } from './replication/progress.ts';
-import type { Role } from './ready.ts';
 import type { LearnerStatus } from './membership/reconfiguration.ts';
 import type { Shared } from './shared.ts';
-import type { Membership, ClockStatus } from './types.ts';
+import type { Membership } from './types.ts';
 
 export type PeerStatus = {
   readonly peer: NodeId;

@@ -1,4 +1,5 @@
 /** The core's plain, immutable value types (C-3). */
+import type { Placement } from '../../base/region.ts';
 import type { LogIndex, NodeId, Term, WallMs } from '../../base/brand.ts';
 
 /**
@@ -49,13 +50,6 @@ export type Member = Location & {
   readonly isReplica?: true;
 };
 
-export type Placement = {
-  /** Where the leader should be, best first. */
-  readonly leaderRegions: readonly string[];
-  /** The members in these regions may hold read leases. Sorted. */
-  readonly readLeaseRegions: readonly string[];
-};
-
 /**
  * A cluster configuration, in force as soon as it is appended (M-1). While `votersOld` is present it is joint and needs
  * a majority of both sets (M-5); a learner that is in `votersOld` still votes there (M-9). Ids are sorted, voters and
@@ -80,15 +74,3 @@ export const removedMax = 256;
  * big-endian), then the command. Injected, because the core does no byte encoding of entries.
  */
 export type EntryChecksum = (entry: Omit<Entry, 'crc'>) => number;
-
-/** A state machine's hash at `index`: 16 hex digits, opaque to Raft. */
-export type HashReport = { readonly index: LogIndex; readonly hash: string };
-
-/**
- * `skewMs`: how far this clock is ahead of the voters' median; `off` means beyond the limit. `disputed`: the voters'
- * clocks differ by `spreadMs`, beyond the limit, and no majority agrees.
- */
-export type ClockStatus =
-  | { readonly kind: 'unknown' }
-  | { readonly kind: 'right' | 'off'; readonly skewMs: number }
-  | { readonly kind: 'disputed'; readonly spreadMs: number };

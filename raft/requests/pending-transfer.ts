@@ -1,7 +1,7 @@
 /** Callers that wait for the outcome of a leadership transfer, decided from this node's view after each turn. */
 import type { MonotonicMs, NodeId, Term } from '../../base/brand.ts';
 import type { TransferResult } from '../core/results.ts';
-import type { Role } from '../core/ready.ts';
+import type { Role } from '../../base/node-state.ts';
 
 export type TransferOutcome =
   | { readonly kind: 'transferred'; readonly leader: NodeId }

@@ -2,24 +2,16 @@
 import { asLogIndex, isCount } from '../../base/brand.ts';
 import type { LogIndex, NodeId } from '../../base/brand.ts';
 import * as wire from '../../protos/gen/admin.ts';
-import type {
-  AdminChange,
-  ChangeResult,
-  ChangeRequest,
-  Placement,
-  PlacementChange,
-} from '../../api/index.ts';
-import { decodeMessage, requireValid } from '../../api/wire/index.ts';
 import {
+  adminRequestBytesMax,
   InvalidRequestError,
   LimitExceededError,
-  adminRequestBytesMax,
   memberNameCharactersMax,
-  addressPattern,
-  parseRegionName,
-  regionNameRule,
-  regionsMax,
 } from '../../api/index.ts';
+import type { AdminChange, ChangeRequest, ChangeResult, PlacementChange } from '../../api/index.ts';
+import { parseRegionName, regionNameRule, regionsMax, type Placement } from '../../base/region.ts';
+import { decodeMessage, requireValid } from '../../api/wire/index.ts';
+import { addressPattern } from '../../service/index.ts';
 
 type WireChange = wire.IChangeMembershipRequest;
 

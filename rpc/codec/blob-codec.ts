@@ -4,8 +4,7 @@ import * as wire from '../../protos/gen/kv.ts';
 import { versionstampAt } from '../../api/model/index.ts';
 import type { BlobCommand } from '../../storage/index.ts';
 import { limits } from '../../api/index.ts';
-import type { ReadConsistency } from '../../api/index.ts';
-import type { BlobPart, BlobPosition, OpenedBlob } from '../../service/index.ts';
+import type { BlobPart, BlobPosition, OpenedBlob, ReadConsistency } from '../../service/index.ts';
 import { requireKeySize } from './mutation-codec.ts';
 import { decodeReadOptions } from './read-options.ts';
 import {

@@ -8,7 +8,7 @@ import {
   versionstampAt,
   versionstampWithin,
 } from '../../api/model/index.ts';
-import type { ResyncReason, ChangeStreamEvent } from '../../api/index.ts';
+import type { ChangeStreamEvent, ResyncReason } from '../../service/index.ts';
 import { countFields, decodeMessage } from '../../api/wire/index.ts';
 import type { MessageShape } from '../../api/wire/index.ts';
 import { InvalidRequestError, versionstampBytes } from '../../api/index.ts';

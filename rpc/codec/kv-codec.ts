@@ -39,7 +39,7 @@ import {
 } from '../../api/wire/index.ts';
 import { decodeReadOptions } from './read-options.ts';
 import { decodeSessionRequest, sessionShape } from './session-codec.ts';
-import type { ReadConsistency } from '../../api/index.ts';
+import type { ReadConsistency } from '../../service/index.ts';
 
 const { AtomicRequest, AtomicResponse, GetRequest, GetResponse } = wire;
 const wireEncodings = wire.ValueEncoding;

@@ -11,7 +11,7 @@ import { requireKeySize } from './mutation-codec.ts';
 import type { ReadAt } from './kv-codec.ts';
 import { encodeListMessage } from './entries-message.ts';
 import { decodeReadOptions } from './read-options.ts';
-import type { ReadConsistency } from '../../api/index.ts';
+import type { ReadConsistency } from '../../service/index.ts';
 
 export type ListCall = {
   /** Inclusive. */

@@ -4,7 +4,7 @@ import type { LogIndex } from '../../base/brand.ts';
 import { Consistency } from '../../protos/gen/kv.ts';
 import { logIndexOfVersionstamp, orderOfVersionstamp } from '../../api/model/index.ts';
 import { InvalidRequestError, versionstampBytes } from '../../api/index.ts';
-import type { ReadConsistency } from '../../api/index.ts';
+import type { ReadConsistency } from '../../service/index.ts';
 
 // Enum numbers that are missing from this table are rejected.
 const kindByNumber: Readonly<Record<number, ReadConsistency['kind']>> = {

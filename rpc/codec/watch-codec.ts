@@ -7,7 +7,7 @@ import type { MessageShape } from '../../api/wire/index.ts';
 import { LimitExceededError, limits } from '../../api/index.ts';
 import { decodeEach, encodeEntry, encodeReadAt } from './kv-codec.ts';
 import { requireKeySize } from './mutation-codec.ts';
-import type { WatchedState } from '../../api/index.ts';
+import type { WatchedState } from '../../service/index.ts';
 
 /** Mirrors protos/kv.proto; a test compares them. */
 export const watchShape: MessageShape = { 1: 'bytes' };

@@ -10,9 +10,8 @@ import {
   NotABlobError,
   limits,
 } from '../../api/index.ts';
-import type { Gateway } from '../../api/index.ts';
 import { LocalReads, openBlob, readBlobPart } from '../../service/index.ts';
-import type { BlobPosition, CallAccess, OpenedBlob } from '../../service/index.ts';
+import type { BlobPosition, CallAccess, Gateway, OpenedBlob } from '../../service/index.ts';
 import {
   decodeAbortBlob,
   decodeReadBlob,

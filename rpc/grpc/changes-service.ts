@@ -1,18 +1,15 @@
 /** `KV.Changes`: decodes the request and encodes the stream of commits. */
 import { asLogIndex } from '../../base/brand.ts';
 import { decodeChangesRequest, encodeChanges, encodeProgress } from '../codec/changes-codec.ts';
+import { LongLivedStream, sourceOf } from '../../service/index.ts';
 import type {
   ChangesPort,
   ChangesReader,
   ChangeStreamEvent,
   Gateway,
+  LongLivedStreamDeps,
+  Outlet,
   Receiver,
-} from '../../api/index.ts';
-import {
-  sourceOf,
-  LongLivedStream,
-  type LongLivedStreamDeps,
-  type Outlet,
 } from '../../service/index.ts';
 import type { LongLivedCall } from './watch-service.ts';
 

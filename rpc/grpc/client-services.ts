@@ -5,9 +5,18 @@
 import { asMonotonicMs, type MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
-import type { CallAccess, CallGuard, RequiredAccess, Outlet } from '../../service/index.ts';
-import type { ContinuousBackupPort } from '../../api/index.ts';
-import type { CompactionPort, ChangesPort, ScrubPort, WatchPort } from '../../api/index.ts';
+import { SharedBarrier } from '../../service/index.ts';
+import type {
+  CallAccess,
+  CallGuard,
+  ChangesPort,
+  CompactionPort,
+  ContinuousBackupPort,
+  Outlet,
+  RequiredAccess,
+  ScrubPort,
+  WatchPort,
+} from '../../service/index.ts';
 import { AdminService, type AdminServiceDeps } from './admin/admin-service.ts';
 import { BackupService, type OpenBackup } from './admin/backup-service.ts';
 import { BlobService } from './blob-service.ts';
@@ -36,7 +45,6 @@ import { PipelineService } from './pipeline-service.ts';
 import { respondToProbe } from './probe-service.ts';
 import type { ListenSession } from './queue-listen.ts';
 import type { QueueService } from './queue-service.ts';
-import { SharedBarrier } from '../../service/index.ts';
 import { describeFailure, encodeFailure, isReportable } from '../../api/wire/index.ts';
 import { RequestMeter, type OperationMeter } from '../request-meter.ts';
 import { writeStream, type StreamedMessage } from './stream-writer.ts';

@@ -1,6 +1,6 @@
 /** `KV.Identify` needs no token: a client calls it to verify the cluster before it sends one. */
 import * as wire from '../../protos/gen/kv.ts';
-import type { Gateway } from '../../api/index.ts';
+import type { Gateway } from '../../service/index.ts';
 import type { MethodHandler } from '../../net/index.ts';
 import { unreadResponses } from './open-responses.ts';
 

@@ -12,7 +12,14 @@ import type {
   ListedEntry,
   ReadView,
 } from '../../storage/index.ts';
-import type { CallAccess, FoundKeys } from '../../service/index.ts';
+import { LocalReads, readKeys } from '../../service/index.ts';
+import type {
+  CallAccess,
+  FoundKeys,
+  Gateway,
+  KeyReads,
+  WithStaleness,
+} from '../../service/index.ts';
 import {
   DeadlineExceededError,
   DivergedError,
@@ -23,7 +30,6 @@ import {
   SlowReaderError,
   limits,
 } from '../../api/index.ts';
-import type { Gateway, KeyReads } from '../../api/index.ts';
 import {
   decodeAtomicRequest,
   decodeGetRequest,
@@ -33,7 +39,6 @@ import {
 } from '../codec/kv-codec.ts';
 import { decodeListRequest, encodeListResponse, type ListCall } from '../codec/list-codec.ts';
 import { listEncoding } from '../codec/entries-message.ts';
-import { LocalReads, type WithStaleness, readKeys } from '../../service/index.ts';
 import {
   decodeCloseSession,
   decodeOpenSession,

@@ -1,7 +1,6 @@
 /** `KV.Pipeline`: routes each stream's requests to the KV service, and reports this node's status to the clients. */
 import type { MonotonicMs } from '../../base/brand.ts';
-import type { CallAccess } from '../../service/index.ts';
-import type { Gateway } from '../../api/index.ts';
+import type { CallAccess, Gateway } from '../../service/index.ts';
 import type { MethodHandler, ServerCall } from '../../net/index.ts';
 import type { UnaryResponse, KvService } from './kv-service.ts';
 import type { PipelinedMethod, PipelineNode } from '../codec/pipeline-codec.ts';

@@ -1,8 +1,7 @@
 /** `KV.Probe`: what a client needs in order to choose the node for its reads. */
 import { regionOf } from '../../base/region.ts';
 import { ProbeRequest, ProbeResponse } from '../../protos/gen/kv.ts';
-import type { Gateway } from '../../api/index.ts';
-import type { CallAccess } from '../../service/index.ts';
+import type { CallAccess, Gateway } from '../../service/index.ts';
 import { decodeMessage } from '../../api/wire/index.ts';
 
 const uint32Max = 2 ** 32 - 1;

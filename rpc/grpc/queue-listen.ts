@@ -19,10 +19,9 @@ import {
   settlingMax,
   limits,
 } from '../../api/index.ts';
-import type { Gateway } from '../../api/index.ts';
+import type { Gateway, QueueConsumer, QueueHub } from '../../service/index.ts';
 import { decodeListenRequest, encodeListenResponse, toWireMessage } from '../codec/queue-codec.ts';
 import type { ListenCommand, Settlement } from '../codec/queue-codec.ts';
-import type { QueueConsumer, QueueHub } from '../../service/index.ts';
 
 export type ListenCall = {
   readonly database: number;

@@ -7,7 +7,7 @@ import type { MonotonicMs } from '../../base/brand.ts';
 import type { Timer } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import * as wire from '../../protos/gen/queue.ts';
-import type { Gateway } from '../../api/index.ts';
+import type { Gateway } from '../../service/index.ts';
 import { decodePollRequest } from '../codec/queue-codec.ts';
 import { requireServing, takeMessages } from './queue-listen.ts';
 import type { ListenDeps } from './queue-listen.ts';

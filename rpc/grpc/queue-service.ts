@@ -23,11 +23,10 @@ import {
   readSummaries,
   ViewEndedError,
 } from '../../storage/index.ts';
-import type { CallAccess, SizeOfRejection, QueueHub } from '../../service/index.ts';
+import { endOfBatch, LocalReads } from '../../service/index.ts';
+import type { CallAccess, Gateway, QueueHub, SizeOfRejection } from '../../service/index.ts';
 import { OutcomeUnknownError, queueLimits } from '../../api/index.ts';
-import type { Gateway } from '../../api/index.ts';
 import { requireWriting } from './kv-service.ts';
-import { LocalReads, endOfBatch } from '../../service/index.ts';
 import {
   decodeChangeDeadLetters,
   decodeExtendRequest,

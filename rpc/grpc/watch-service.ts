@@ -1,7 +1,15 @@
 /** `KV.Watch`: decodes the request and encodes the stream of states. */
 import type { MonotonicMs } from '../../base/brand.ts';
-import type { Gateway, Receiver, WatchedState, WatchPort, WatchParams } from '../../api/index.ts';
-import { LongLivedStream, type LongLivedStreamDeps, type Outlet } from '../../service/index.ts';
+import { LongLivedStream } from '../../service/index.ts';
+import type {
+  Gateway,
+  LongLivedStreamDeps,
+  Outlet,
+  Receiver,
+  WatchedState,
+  WatchParams,
+  WatchPort,
+} from '../../service/index.ts';
 import {
   decodeWatchRequest,
   encodeKeepAlive,

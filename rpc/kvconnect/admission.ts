@@ -7,7 +7,7 @@ import {
   InvalidRequestError,
   UnauthenticatedError,
 } from '../../api/index.ts';
-import type { DatabaseChoice } from '../../api/index.ts';
+import type { DatabaseChoice } from '../../service/index.ts';
 import type { HttpAdmission, HttpHead, BufferedResponse } from '../http/http-port.ts';
 import type { RequestMeter } from '../request-meter.ts';
 import type { Callers } from './callers.ts';

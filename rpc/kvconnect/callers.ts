@@ -1,7 +1,7 @@
 /**
  * Caches authorization per set of request headers until the catalog changes, since most requests repeat their headers.
  */
-import type { Access, AccessControl } from '../../api/index.ts';
+import type { Access, AccessControl } from '../../service/index.ts';
 import type { HttpHead } from '../http/http-port.ts';
 
 /** A token and the access that it grants. */

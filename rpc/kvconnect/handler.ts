@@ -11,10 +11,10 @@ import type { Clock } from '../../base/clock.ts';
 import { InvariantError } from '../../base/invariant.ts';
 import type { AtomicCommand, CommandResult } from '../../storage/index.ts';
 import { InvalidRequestError, MutationRejectedError, NoLeaderError } from '../../api/index.ts';
-import type { DatabaseChoice, Gateway, WatchPort } from '../../api/index.ts';
+import { SharedBarrier } from '../../service/index.ts';
+import type { DatabaseChoice, Gateway, WatchPort } from '../../service/index.ts';
 import type { HttpResponse, HttpHandler, HttpRequest } from '../http/http-port.ts';
 import { RequestMeter, type OperationMeter } from '../request-meter.ts';
-import { SharedBarrier } from '../../service/index.ts';
 import {
   bearerToken,
   databaseIdOf,

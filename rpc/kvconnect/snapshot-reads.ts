@@ -28,9 +28,8 @@ import {
   listChunkEntriesMax,
   streamedReadMsMax,
 } from '../../api/index.ts';
-import type { Gateway, KeyReads } from '../../api/index.ts';
+import { LocalReads, type Gateway, type KeyReads } from '../../service/index.ts';
 import type { HttpResponse, HttpRequest } from '../http/http-port.ts';
-import { LocalReads } from '../../service/index.ts';
 import type { Caller } from './callers.ts';
 import type { WireRange } from './datapath-decoder.ts';
 import { requireValid } from '../../api/wire/index.ts';

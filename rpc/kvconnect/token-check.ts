@@ -1,9 +1,9 @@
 /** Authenticates tokens, allowing for a new one that this node has not applied yet. */
 import type { Clock } from '../../base/clock.ts';
-import type { Access, AccessControl, DatabaseChoice, Gateway } from '../../api/index.ts';
+import { SharedBarrier } from '../../service/index.ts';
+import type { Access, AccessControl, DatabaseChoice, Gateway } from '../../service/index.ts';
 import { NoLeaderError, tokenWaitMsMax } from '../../api/index.ts';
 import type { HttpHandler } from '../http/http-port.ts';
-import { SharedBarrier } from '../../service/index.ts';
 import { bearerToken, deniedDatabase, invalidToken } from './admission.ts';
 import { toErrorResponse, errorResponse } from './failures.ts';
 import { holdMs } from './limits.ts';

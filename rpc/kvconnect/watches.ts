@@ -7,16 +7,22 @@
  * state to its program; after the barrier, this node has everything that any node can have sent.
  */
 import type { Clock } from '../../base/clock.ts';
-import type { Gateway, Receiver, WatchedState, WatchPort, WatchParams } from '../../api/index.ts';
+import { LongLivedStream, pullMessages } from '../../service/index.ts';
+import type {
+  Gateway,
+  Receiver,
+  SharedBarrier,
+  WatchedState,
+  WatchParams,
+  WatchPort,
+} from '../../service/index.ts';
 import type { HttpResponse } from '../http/http-port.ts';
 import { keyBytesMax, watchGapMs } from '../../api/index.ts';
-import { LongLivedStream, pullMessages } from '../../service/index.ts';
 import { decodeWatch, requireSize } from './datapath-decoder.ts';
 import { encodeWatchFrame, keepAliveFrame } from './datapath-encoder.ts';
 import { toErrorResponse } from './failures.ts';
 import { staleWatchMsMax, watchHeadMsMax } from './limits.ts';
 import { releasing } from './releasing.ts';
-import type { SharedBarrier } from '../../service/index.ts';
 
 const contentType = 'application/octet-stream';
 

@@ -28,7 +28,7 @@ import {
 } from '../../api/index.ts';
 import type { ClusterDecision, MembershipCodec } from './ports.ts';
 import { decodeWire } from './codec/raft-codec.ts';
-import type { PeerInfo } from '../../api/index.ts';
+import type { PeerInfo } from '../../service/index.ts';
 
 const callTimeoutMs = 2000;
 const retryMs = 200;

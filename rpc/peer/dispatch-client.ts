@@ -11,7 +11,7 @@ import {
   encodeDispatchHandshake,
   encodeDispatchRequests,
 } from './codec/dispatch-codec.ts';
-import type { DispatchHandlers, DispatchLink, DispatchRequest } from '../../api/index.ts';
+import type { DispatchHandlers, DispatchLink, DispatchRequest } from '../../service/index.ts';
 import { createHandshake } from './handshake.ts';
 import type { PeerIdentity } from './handshake.ts';
 import { peerMethods } from './channel.ts';

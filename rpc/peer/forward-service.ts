@@ -7,7 +7,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { EntryId } from '../../raft/index.ts';
 import { encodeForwardAcceptance, encodeForwardOutcomes } from './codec/forward-codec.ts';
 import type { ForwardCommand, NumberedCommand, NumberedOutcome } from './codec/forward-codec.ts';
-import type { ForwardOutcome } from '../../api/index.ts';
+import type { ForwardOutcome } from '../../service/index.ts';
 
 /** Limit on one peer's undecided commands. The client enforces the same limit, so a correct peer never exceeds it. */
 const undecidedMax = 20_000;

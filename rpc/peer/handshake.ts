@@ -9,7 +9,8 @@ import { mixedTimeoutsVersion } from '../../base/election-timeout.ts';
 import type * as raftWire from '../../protos/gen/raft.ts';
 import { firstClusterVersion, latestClusterVersion } from '../../api/model/index.ts';
 import type { PeerStart, PeerStarts } from '../../storage/index.ts';
-import { PeerProtocolError, findVersionMismatch, addressPattern } from '../../api/index.ts';
+import { PeerProtocolError } from '../../api/index.ts';
+import { addressPattern, findVersionMismatch } from '../../service/index.ts';
 
 /** Version of the peer protocol. A node supports exactly one. */
 export const peerProtocol = 1;

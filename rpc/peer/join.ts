@@ -17,12 +17,12 @@ import type { CallPeer } from './channel.ts';
 import { BootstrapError, PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
 import type { MembershipCodec } from './ports.ts';
 import type {
-  JoinResult,
   JoinedCluster,
   JoinRequest,
+  JoinResult,
   ReplicaReport,
   ReplicaStanding,
-} from '../../api/index.ts';
+} from '../../service/index.ts';
 
 /** Longer than a membership change takes with a healthy quorum. */
 const callTimeoutMs = 5000;

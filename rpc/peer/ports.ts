@@ -8,11 +8,11 @@ import type { PeerStarts, RecordCopy } from '../../storage/index.ts';
 import type {
   DispatchHandlers,
   DispatchLink,
-  JoinResult,
   JoinRequest,
+  JoinResult,
   ReplicaReport,
   ReplicaStanding,
-} from '../../api/index.ts';
+} from '../../service/index.ts';
 import type { Propose } from './forward-service.ts';
 import type { Handshake, HandshakeContext } from './handshake.ts';
 import type { OfferSnapshot } from './snapshot-service.ts';

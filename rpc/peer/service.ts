@@ -19,7 +19,7 @@ import { startTimeout } from '../../base/timeouts.ts';
 import * as wire from '../../protos/gen/raft.ts';
 import type { PeerStarts } from '../../storage/index.ts';
 import { decodeDispatch, encodeDispatchEvents } from './codec/dispatch-codec.ts';
-import type { DispatchLink } from '../../api/index.ts';
+import type { DispatchLink } from '../../service/index.ts';
 import { decodeForward } from './codec/forward-codec.ts';
 import { ForwardSession } from './forward-service.ts';
 import type { Handshake } from './handshake.ts';

@@ -11,7 +11,7 @@ import { createHash, timingSafeEqual } from 'node:crypto';
 import type { ClusterId } from '../../base/brand.ts';
 import { defaultDatabaseName, type CatalogReads, type Token } from '../../storage/index.ts';
 import { defaultDatabaseId } from '../../api/model/index.ts';
-import type { Access, AccessControl, DatabaseChoice } from '../../api/index.ts';
+import type { Access, AccessControl, DatabaseChoice } from '../ports/access.ts';
 import {
   DatabaseNotFoundError,
   NoLeaderError,

@@ -3,7 +3,7 @@ import type { ClusterId, LogIndex, NodeId } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import type { RaftNode } from '../../raft/index.ts';
-import type { PeerInfo } from '../../api/index.ts';
+import type { PeerInfo } from '../ports/peer.ts';
 import type { AuditLog } from './audit-log.ts';
 
 export type AdminNode = Pick<

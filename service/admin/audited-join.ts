@@ -1,6 +1,6 @@
 /** A node that starts with `--join` changes the membership through the peer port. */
 import { PeerUnreachableError } from '../../api/index.ts';
-import type { JoinRequest, JoinResult } from '../../api/index.ts';
+import type { JoinRequest, JoinResult } from '../ports/peer.ts';
 import { endOfError } from './audit-log.ts';
 import type { AuditLog } from './audit-log.ts';
 

@@ -3,7 +3,6 @@ import type { NodeId } from '../../base/brand.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { assertNever } from '../../base/invariant.ts';
 import type { Membership, MembershipChange } from '../../raft/index.ts';
-import type { AdminChange, PeerInfo, PlacementChange } from '../../api/index.ts';
 import {
   InvalidRequestError,
   LearnerBehindError,
@@ -12,6 +11,8 @@ import {
   PeerRefusedError,
   PeerUnreachableError,
 } from '../../api/index.ts';
+import type { AdminChange, PlacementChange } from '../../api/index.ts';
+import type { PeerInfo } from '../ports/peer.ts';
 import { findConflict, findMember, isRemoved, nameOf, resolveMember } from './member-names.ts';
 import { obstacleOf } from './admin-node.ts';
 import type { ClusterAdminDeps, ClusterAdminOptions, CoreStatus } from './admin-node.ts';

@@ -7,22 +7,21 @@
  */
 import type { LogIndex, MonotonicMs, NodeId } from '../../base/brand.ts';
 import type { Membership } from '../../raft/index.ts';
-import type {
-  AdminChange,
-  AdminPort,
-  ChangeResult,
-  ChangeRequest,
-  ClusterMembers,
-  PlacementChange,
-  JoinResult,
-  JoinRequest,
-} from '../../api/index.ts';
 import {
   DeadlineExceededError,
   MembershipBusyError,
   NotLeaderError,
   TransferFailedError,
 } from '../../api/index.ts';
+import type {
+  AdminChange,
+  ChangeRequest,
+  ChangeResult,
+  ClusterMembers,
+  PlacementChange,
+} from '../../api/index.ts';
+import type { AdminPort } from '../ports/admin.ts';
+import type { JoinRequest, JoinResult } from '../ports/peer.ts';
 import { nameOf, resolveMember } from './member-names.ts';
 import { describeMembers, describeMembership } from './member-status.ts';
 import { changeFailure, transferFailure } from './membership-errors.ts';

@@ -1,7 +1,7 @@
 /** Admits the nodes that ask to join, as learners. A repeated request gets the same response. */
 import type { NodeId } from '../../base/brand.ts';
 import type { Membership, MembershipChange } from '../../raft/index.ts';
-import type { JoinResult, JoinRequest } from '../../api/index.ts';
+import type { JoinRequest, JoinResult } from '../ports/peer.ts';
 import { PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
 import { describeNonMember, findConflict, findMember, isRemoved } from './member-names.ts';
 import { changeFailure } from './membership-errors.ts';

@@ -1,5 +1,5 @@
 /** The leader's part of `auto-heal`: it gives a dead voter's vote to a spare, and records the addresses of moved members. */
-import type { PeerInfo } from '../../api/index.ts';
+import type { PeerInfo } from '../ports/peer.ts';
 import type { NodeId, Term } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { MembershipChange } from '../../raft/index.ts';

@@ -3,8 +3,7 @@ import { mixedTimeoutsVersion } from '../../base/election-timeout.ts';
 import type { NodeId } from '../../base/brand.ts';
 import { votersMax } from '../../raft/index.ts';
 import type { Member, Membership, MembershipChange } from '../../raft/index.ts';
-import type { PeerInfo, JoinRequest } from '../../api/index.ts';
-import { findVersionMismatch } from '../../api/index.ts';
+import { findVersionMismatch, type JoinRequest, type PeerInfo } from '../ports/peer.ts';
 import { findMember, isRival } from './member-names.ts';
 import type { ClusterAdminDeps, ClusterAdminOptions } from './admin-node.ts';
 

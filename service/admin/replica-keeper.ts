@@ -5,7 +5,7 @@
 import type { ClusterId, NodeId, Term } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
-import type { JoinRequest, PeerInfo, ReplicaReport, ReplicaStanding } from '../../api/index.ts';
+import type { JoinRequest, PeerInfo, ReplicaReport, ReplicaStanding } from '../ports/peer.ts';
 import type { CoreStatus, Member, RaftNode } from '../../raft/index.ts';
 import { unlessFailed } from './admin-node.ts';
 import type { AuditLog } from './audit-log.ts';

@@ -9,7 +9,7 @@ import type { Logger } from '../../base/logger.ts';
 import type { RaftNode } from '../../raft/index.ts';
 import { encodeCommand } from '../../storage/index.ts';
 import { firstClusterVersion, latestClusterVersion } from '../../api/model/index.ts';
-import type { PeerInfo } from '../../api/index.ts';
+import type { PeerInfo } from '../ports/peer.ts';
 import { unlessFailed } from './admin-node.ts';
 import type { AuditLog } from './audit-log.ts';
 

@@ -3,14 +3,20 @@
  * compaction which entries to keep. Every node keeps them, because any may have to ship them after a failover.
  */
 import { BackupTargetError } from '../../api/index.ts';
-import type { BackupProbe, BackupStatus, ContinuousBackupPort, Gateway } from '../../api/index.ts';
-import type { ProbeResult, TargetReport } from '../../api/index.ts';
+import type { BackupProbe, BackupStatus, ProbeResult, TargetReport } from '../../api/index.ts';
+import type { ContinuousBackupPort } from '../ports/admin.ts';
+import type { Gateway } from '../ports/gateway.ts';
 import type { ClusterId, LogIndex, MonotonicMs, NodeId, Term } from '../../base/brand.ts';
 import type { LogStore, RaftNode } from '../../raft/index.ts';
 import type { BackupSetting } from '../../api/model/index.ts';
-import type { DiskStatus, KvStateMachine } from '../../storage/index.ts';
+import type { DiskStatus } from '../../base/node-state.ts';
+import type { KvStateMachine } from '../../storage/index.ts';
 import { describeBackup, progressOf } from './progress.ts';
-import type { BackupRepository, OpenBackupRepository, RepositoryPlace } from './repository.ts';
+import type {
+  BackupRepository,
+  OpenBackupRepository,
+  RepositoryPlace,
+} from '../../storage/backup/continuous/index.ts';
 import { Shipper } from './shipper.ts';
 import type { ShipperDeps, ShipperLimits } from './shipper.ts';
 import { StoreCalls } from './store-calls.ts';

@@ -8,7 +8,7 @@ import type { BackupPoint } from '../../api/model/index.ts';
 import type { BackupProgress, KvStateMachine } from '../../storage/index.ts';
 import { holdsFull } from './progress.ts';
 import { entryAt } from './read-segment.ts';
-import type { ListObjects, StoredObject } from './repository.ts';
+import type { ListObjects, StoredObject } from '../../storage/backup/continuous/index.ts';
 
 /** The first cluster version whose nodes know more than one history. */
 export const historiesClusterVersion = 3;

@@ -7,7 +7,7 @@ import type { OwnLog } from './history.ts';
 import type { ProgressRecorder, RecorderDeps } from './progress-recorder.ts';
 import { withOpenGap } from './progress.ts';
 import { entryAt, isProgress, readSegment } from './read-segment.ts';
-import type { LogSegment } from './repository.ts';
+import type { LogSegment } from '../../storage/backup/continuous/index.ts';
 import { SegmentSize } from './segment-size.ts';
 
 /** After a segment of this size, the next follows without a pause. */

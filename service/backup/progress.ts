@@ -3,7 +3,7 @@ import type { BackupStatus } from '../../api/index.ts';
 import { asLogIndex } from '../../base/brand.ts';
 import type { BackupPoint } from '../../api/model/index.ts';
 import type { BackupProgress, BackupState } from '../../storage/index.ts';
-import type { StoredObject } from './repository.ts';
+import type { StoredObject } from '../../storage/backup/continuous/index.ts';
 
 /** Older gaps are recorded only in the target. */
 const gapsMax = 16;

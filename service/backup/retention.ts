@@ -1,7 +1,7 @@
 /** Decides which objects of a repository are no longer needed. */
 import type { BackupPoint } from '../../api/model/index.ts';
 import { holdsFull } from './progress.ts';
-import type { ListObjects, StoredObject } from './repository.ts';
+import type { ListObjects, StoredObject } from '../../storage/backup/continuous/index.ts';
 
 /** Objects of a kind that are listed at a time. */
 const batchMax = 1000;

@@ -15,7 +15,12 @@ import { LogShipper } from './log-shipper.ts';
 import { ProgressRecorder } from './progress-recorder.ts';
 import type { RecorderDeps } from './progress-recorder.ts';
 import { holdsFull, noProgress, reconcile, withClosedGap } from './progress.ts';
-import type { BackupRepository, ListObjects, LogSegment, StoredObject } from './repository.ts';
+import type {
+  BackupRepository,
+  ListObjects,
+  LogSegment,
+  StoredObject,
+} from '../../storage/backup/continuous/index.ts';
 import { findExpired } from './retention.ts';
 import type { StoreCalls } from './store-calls.ts';
 import { findLoss, withLoss } from './target-check.ts';

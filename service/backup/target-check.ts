@@ -2,7 +2,7 @@
 import type { BackupPoint } from '../../api/model/index.ts';
 import type { BackupProgress } from '../../storage/index.ts';
 import { beginning, withOpenGap } from './progress.ts';
-import type { ListObjects } from './repository.ts';
+import type { ListObjects } from '../../storage/backup/continuous/index.ts';
 
 /** Segments that are listed at a time. */
 const pageMax = 10_000;

@@ -12,21 +12,15 @@ import { AppliedWaiters } from './applied-waiters.ts';
 import {
   DiskFullError,
   DivergedError,
+  electionHoldMs,
   NoLeaderError,
   OverloadedError,
   StoppingError,
-  electionHoldMs,
   writesInFlightMax,
 } from '../../api/index.ts';
-import type {
-  Gateway,
-  HolderPermit,
-  KvReads,
-  NodeStatus,
-  ReadPermit,
-  RequestTimes,
-  ForwardOutcome,
-} from '../../api/index.ts';
+import type { NodeStatus } from '../../api/index.ts';
+import type { Gateway, HolderPermit, KvReads, ReadPermit, RequestTimes } from '../ports/gateway.ts';
+import type { ForwardOutcome } from '../ports/peer.ts';
 import { SetBatcher } from './set-batcher.ts';
 import { LeaderWaiters } from './leader-waiters.ts';
 import { PendingWrites } from './pending-writes.ts';

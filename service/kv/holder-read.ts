@@ -4,7 +4,7 @@
  */
 import type { LogIndex } from '../../base/brand.ts';
 import { AnswerTooLargeError } from '../../api/index.ts';
-import type { HolderPermit, KeyReads, KvReads } from '../../api/index.ts';
+import type { HolderPermit, KeyReads, KvReads } from '../ports/gateway.ts';
 import { RecordedReads } from './recorded-reads.ts';
 
 /** One attempt to read. `read` is synchronous; `discard` releases a result that must not be returned. */

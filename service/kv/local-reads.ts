@@ -13,7 +13,7 @@
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { DivergedError, NoLeaderError, TooStaleError } from '../../api/index.ts';
-import type { Gateway, HolderPermit, ReadConsistency, ReadPermit } from '../../api/index.ts';
+import type { Gateway, HolderPermit, ReadConsistency, ReadPermit } from '../ports/gateway.ts';
 import { attemptHolderRead } from './holder-read.ts';
 import type { Attempt, Reading } from './holder-read.ts';
 

@@ -28,7 +28,8 @@ import {
   StoppingError,
   electionHoldMs,
 } from '../../api/index.ts';
-import type { RequestTimes, ForwardOutcome } from '../../api/index.ts';
+import type { RequestTimes } from '../ports/gateway.ts';
+import type { ForwardOutcome } from '../ports/peer.ts';
 import type { LeaderWaiters } from './leader-waiters.ts';
 import { refusals, tryDecode } from './proposal-outcomes.ts';
 

@@ -9,7 +9,7 @@ import {
   OverloadedError,
   StoppingError,
 } from '../../api/index.ts';
-import type { ForwardOutcome } from '../../api/index.ts';
+import type { ForwardOutcome } from '../ports/peer.ts';
 
 /** The client's error for each reason why the core refuses a proposal. */
 export const refusals = {

@@ -2,7 +2,7 @@
 import { readInlineBlobSize, type StoredEntry } from '../../storage/index.ts';
 import { inlineBlob, inlineChunkKeys } from '../../api/model/index.ts';
 import { BlobGoneError, NotABlobError } from '../../api/index.ts';
-import type { KeyReads, KvReads } from '../../api/index.ts';
+import type { KeyReads, KvReads } from '../ports/gateway.ts';
 
 /** The unread rest of an uploaded blob. */
 export type BlobPosition = {

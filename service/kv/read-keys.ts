@@ -2,7 +2,7 @@
 import type { LogIndex } from '../../base/brand.ts';
 import type { StoredEntry } from '../../storage/index.ts';
 import { AnswerTooLargeError, limits } from '../../api/index.ts';
-import type { KeyReads } from '../../api/index.ts';
+import type { KeyReads } from '../ports/gateway.ts';
 
 /** One entry per key. */
 export type FoundKeys = {

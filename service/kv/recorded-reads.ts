@@ -8,7 +8,7 @@ import type {
   StoredEntry,
 } from '../../storage/index.ts';
 import { Footprint, recordExpiresAt } from '../../storage/index.ts';
-import type { KeyReads, KvReads, PlannedList } from '../../api/index.ts';
+import type { KeyReads, KvReads, PlannedList } from '../ports/gateway.ts';
 
 /** Limits on the entries that are scanned for one read, only to learn how far its lists reach. */
 const probeEntriesMax = 1000;

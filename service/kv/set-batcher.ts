@@ -13,7 +13,7 @@ import { invariant } from '../../base/invariant.ts';
 import type { AtomicCommand, ClientCommand, CommandResult } from '../../storage/index.ts';
 import { logIndexOfVersionstamp, versionstampWithin } from '../../api/model/index.ts';
 import type { Mutation } from '../../api/model/index.ts';
-import type { Gateway, RequestTimes } from '../../api/index.ts';
+import type { Gateway, RequestTimes } from '../ports/gateway.ts';
 
 /** The limits of one batch, which is applied, and responded to, without a pause. */
 const setsMax = 128;

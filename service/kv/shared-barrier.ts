@@ -7,7 +7,7 @@
 import { asMonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { NoLeaderError } from '../../api/index.ts';
-import type { Gateway, ReadPermit } from '../../api/index.ts';
+import type { Gateway, ReadPermit } from '../ports/gateway.ts';
 
 type SharedBarrierDeps = { readonly gateway: Pick<Gateway, 'readBarrier'>; readonly clock: Clock };
 

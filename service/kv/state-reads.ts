@@ -1,5 +1,5 @@
 import type { KvStateMachine, ReadView } from '../../storage/index.ts';
-import type { KvReads } from '../../api/index.ts';
+import type { KvReads } from '../ports/gateway.ts';
 
 /** Exposes the reads of a state machine. `wrapView` lets the node schedule the scans of its views. */
 export function readsOf(

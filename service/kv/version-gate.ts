@@ -6,7 +6,7 @@
 import { asLogIndex, asMonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { NoLeaderError, UpgradeRequiredError, upgradeWaitMs } from '../../api/index.ts';
-import type { Gateway, KvReads, RequestTimes } from '../../api/index.ts';
+import type { Gateway, KvReads, RequestTimes } from '../ports/gateway.ts';
 
 type VersionGateDeps = {
   readonly gateway: Pick<Gateway, 'readBarrier' | 'whenApplied'> & {

@@ -3,7 +3,7 @@
  * message until this node applies the end of that delivery, so any client on any node may settle it.
  */
 import type { Delivery, QueueChange } from '../../storage/index.ts';
-import type { DispatchRequest } from '../../api/index.ts';
+import type { DispatchRequest } from '../ports/dispatch.ts';
 
 export type ConsumerOptions = {
   readonly database: number;

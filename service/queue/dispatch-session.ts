@@ -4,7 +4,7 @@ import type {
   DispatchHandlers,
   DispatchLink,
   DispatchRequest,
-} from '../../api/index.ts';
+} from '../ports/dispatch.ts';
 
 export type StartRequest = Extract<DispatchRequest, { readonly kind: 'start' }>;
 

@@ -22,7 +22,7 @@ import {
   encodeDelivery,
   queueNameOf,
 } from '../../storage/index.ts';
-import type { ConsumerEnd, DispatchHandlers, DispatchLink } from '../../api/index.ts';
+import type { ConsumerEnd, DispatchHandlers, DispatchLink } from '../ports/dispatch.ts';
 import { DispatchSession } from './dispatch-session.ts';
 import type { SessionPorts, StartRequest } from './dispatch-session.ts';
 import { claimsMax } from '../../api/index.ts';

@@ -14,8 +14,8 @@ import type {
   DispatchHandlers,
   DispatchLink,
   DispatchRequest,
-  Gateway,
-} from '../../api/index.ts';
+} from '../ports/dispatch.ts';
+import type { Gateway } from '../ports/gateway.ts';
 import { NoLeaderError, OverloadedError, StoppingError, queueLimits } from '../../api/index.ts';
 import { QueueConsumer } from './consumer.ts';
 import type { ConsumerOptions } from './consumer.ts';

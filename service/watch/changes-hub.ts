@@ -23,13 +23,13 @@ import type {
   WatchedRanges,
 } from '../../storage/index.ts';
 import type {
+  ChangesParams,
   ChangesPort,
   ChangesReader,
-  ChangesParams,
-  ResyncReason,
   ChangeStreamEvent,
-  Gateway,
-} from '../../api/index.ts';
+  ResyncReason,
+} from '../ports/changes.ts';
+import type { Gateway } from '../ports/gateway.ts';
 import {
   ChangesOffError,
   DivergedError,

@@ -1,5 +1,5 @@
 /** Adapts an async generator to a `Source`. */
-import type { Receiver, Source } from '../../api/index.ts';
+import type { Receiver, Source } from '../ports/watch.ts';
 
 /** Closing aborts `gone`, which ends a pending wait, and returns the generator, which frees an idle one. */
 export function sourceOf<Item>(

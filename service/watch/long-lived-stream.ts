@@ -22,7 +22,8 @@ import {
   watchKeepAliveMs,
   unreadResponsesMessage,
 } from '../../api/index.ts';
-import type { Gateway, Receiver, Source } from '../../api/index.ts';
+import type { Gateway } from '../ports/gateway.ts';
+import type { Receiver, Source } from '../ports/watch.ts';
 
 export type LongLivedStreamDeps = {
   readonly gateway: Pick<Gateway, 'isFenced' | 'readBarrier'>;

@@ -18,14 +18,8 @@ import { createHash } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
 import type { CatalogReads, KeyWatch, WatchedKeys } from '../../storage/index.ts';
 import { DivergedError, OverloadedError, TooStaleError, limits } from '../../api/index.ts';
-import type {
-  Gateway,
-  Receiver,
-  Source,
-  WatchedState,
-  WatchPort,
-  WatchParams,
-} from '../../api/index.ts';
+import type { Gateway } from '../ports/gateway.ts';
+import type { Receiver, Source, WatchedState, WatchParams, WatchPort } from '../ports/watch.ts';
 import { readKeys } from '../kv/read-keys.ts';
 import type { Callee, Waiter } from './wait-queue.ts';
 import { WaitQueue } from './wait-queue.ts';

@@ -1,5 +1,5 @@
 /** Groups a view's members by region and zone: the distances between them, and whose loss the cluster survives. */
-import { defaultRegion, regionOf } from '../../api/index.ts';
+import { defaultRegion, regionOf } from '../../base/region.ts';
 import type { NodeStatus } from '../../api/index.ts';
 import { countTolerated, isVoter } from './cluster-view.ts';
 import type { ClusterView, MemberView } from './cluster-view.ts';

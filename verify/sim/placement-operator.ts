@@ -1,5 +1,6 @@
 /** An operator who repeats a change of the placement until the cluster has committed it. */
-import type { Placement, PlacementChange } from '../../api/index.ts';
+import type { Placement } from '../../base/region.ts';
+import type { PlacementChange } from '../../api/index.ts';
 import type { MembershipView } from './membership-view.ts';
 import type { Scheduler } from './world/scheduler.ts';
 

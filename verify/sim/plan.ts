@@ -1,5 +1,5 @@
 /** The parameters of a run, drawn from its seed: cluster size, clock rates, log and checkpoint limits, and load. */
-import type { Placement } from '../../api/index.ts';
+import type { Placement } from '../../base/region.ts';
 import { defaultCoreConfig } from '../../raft/index.ts';
 import type { CompactionConfig, CoreConfig } from '../../raft/index.ts';
 import type { NodeProcessOptions } from './node/node-process.ts';

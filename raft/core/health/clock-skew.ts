@@ -10,7 +10,7 @@ import { asWallMs } from '../../../base/brand.ts';
 import type { MonotonicMs, WallMs } from '../../../base/brand.ts';
 import type { CoreConfig } from '../config.ts';
 import type { CoreEvent } from '../ready.ts';
-import type { ClockStatus } from '../types.ts';
+import type { ClockStatus } from '../../../base/node-state.ts';
 
 /** Election timeouts after the last measurement during which a skewed node lets others campaign first. */
 const delayTimeouts = 5;

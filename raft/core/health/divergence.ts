@@ -6,12 +6,12 @@
  * Reports concern committed entries, so they stay valid across leaders. An index that too few nodes reported counts as
  * uncompared, not as equal.
  */
+import type { DivergenceStatus, Fence, HashReport } from '../../../base/node-state.ts';
 import { asLogIndex } from '../../../base/brand.ts';
 import type { LogIndex, NodeId } from '../../../base/brand.ts';
 import { allVoters, tallyVotes } from '../quorum.ts';
 import type { VoterSets } from '../quorum.ts';
 import type { CoreEvent } from '../ready.ts';
-import type { HashReport } from '../types.ts';
 
 /** Entries between two comparisons of state hashes (H-2). */
 export const hashInterval = 256;
@@ -20,19 +20,6 @@ export const hashInterval = 256;
 const pointsMax = 64;
 /** Repeated reports after which the leader stops waiting for the other voters: about ten heartbeats from two nodes. */
 const repetitionsMax = 20;
-
-/** Evidence that this node diverged: its hash at `index`, and the quorum's. */
-export type Fence = HashReport & { readonly quorumHash: string };
-
-export type DivergenceStatus = {
-  readonly fence: Fence | undefined;
-  /** The last index at which a quorum agreed, or 0. Only a leader compares. */
-  readonly comparedIndex: LogIndex;
-  /** Peer reports that were evicted before they, or a later one, could be compared (H-3). */
-  readonly uncomparedCount: number;
-  /** Peers known to have diverged. */
-  readonly diverged: readonly NodeId[];
-};
 
 /** The reports for one index. */
 type Point = {

@@ -16,8 +16,8 @@ import {
   locationOf,
   withLocation,
 } from './placement.ts';
-import { removedMax } from '../types.ts';
-import type { Location, Member, Membership, Placement } from '../types.ts';
+import { removedMax, type Location, type Member, type Membership } from '../types.ts';
+import type { Placement } from '../../../base/region.ts';
 
 export type MembershipChange =
   /** Each id must never have been used (M-11). */

@@ -9,7 +9,8 @@ import { invariant } from '../../../base/invariant.ts';
 import { allVoters } from '../quorum.ts';
 import { findPlacementProblems } from './placement.ts';
 import { removedMax } from '../types.ts';
-import type { Entry, EntryChecksum, Member, Membership, Placement } from '../types.ts';
+import type { Entry, EntryChecksum, Member, Membership } from '../types.ts';
+import type { Placement } from '../../../base/region.ts';
 
 /** A `config` entry is malformed. From a peer, the message is dropped; from disk, it is corruption. */
 export class MembershipDecodeError extends defineError(

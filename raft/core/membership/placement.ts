@@ -1,6 +1,6 @@
 /** The part of a membership that concerns regions: the members' locations, read replicas, and the placement. */
-import { isRegionName, regionsMax } from '../../../base/region.ts';
-import type { Location, Member, Membership, Placement } from '../types.ts';
+import { isRegionName, regionsMax, type Placement } from '../../../base/region.ts';
+import type { Location, Member, Membership } from '../types.ts';
 
 /** Returns only the location, without undefined fields. */
 export function locationOf(node: {

@@ -16,18 +16,11 @@ import {
   encodePlacementResponse,
   encodeTransferResponse,
 } from '../../codec/admin-codec.ts';
-import type {
-  AdminPort,
-  CompactionPort,
-  Gateway,
-  NodeDetails,
-  NodeMeasurements,
-  NodeWarning,
-  ScrubPort,
-} from '../../../api/index.ts';
+import type { AdminPort, CompactionPort, Gateway, ScrubPort } from '../../../service/index.ts';
+import { encodeMembersResponse, encodeStatus, NotLeaderError } from '../../../api/index.ts';
+import type { NodeDetails, NodeMeasurements, NodeWarning } from '../../../api/index.ts';
 import type { CallHead } from '../../../net/index.ts';
 import { countFields, decodeMessage } from '../../../api/wire/index.ts';
-import { encodeMembersResponse, encodeStatus, NotLeaderError } from '../../../api/index.ts';
 
 /** Allows for fields that later versions may add. */
 const fieldsMax = 64;

@@ -1,13 +1,12 @@
 /** `Backup.Save`: streams a full backup of this node's state. */
 import { DatabaseNotFoundError, InvalidRequestError, OverloadedError } from '../../../api/index.ts';
-import type { Gateway } from '../../../api/index.ts';
+import { LocalReads, type Gateway } from '../../../service/index.ts';
 import { BackupError } from '../../../storage/backup/index.ts';
 import type { FullBackup } from '../../../storage/backup/index.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
 import type { Clock, Timer } from '../../../base/clock.ts';
 import type { ServerCall } from '../../../net/index.ts';
 import { SaveRequest, SaveResponse } from '../../../protos/gen/backup.ts';
-import { LocalReads } from '../../../service/index.ts';
 import { writeStream } from '../stream-writer.ts';
 
 /** Each pins memtables, and takes time from other requests. */

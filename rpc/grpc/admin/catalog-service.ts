@@ -10,7 +10,7 @@ import type { Random } from '../../../base/random.ts';
 import { defaultDatabaseName } from '../../../storage/index.ts';
 import type { CatalogReads, ClientCommand } from '../../../storage/index.ts';
 import { defaultDatabaseId, formatUuid } from '../../../api/model/index.ts';
-import { LocalReads } from '../../../service/index.ts';
+import { LocalReads, type Gateway } from '../../../service/index.ts';
 import {
   decodeCreateDatabase,
   decodeCreateToken,
@@ -33,12 +33,12 @@ import type { ListedDatabase, Page } from '../../codec/catalog-codec.ts';
 import {
   AlreadyExistsError,
   CatalogFullError,
+  catalogPageMax,
   DatabaseNotFoundError,
   InvalidRequestError,
   TokenNotFoundError,
-  catalogPageMax,
 } from '../../../api/index.ts';
-import type { Gateway, TokenRequest } from '../../../api/index.ts';
+import type { TokenRequest } from '../../../api/index.ts';
 
 export type CatalogServiceDeps = {
   readonly gateway: Gateway;

@@ -1,6 +1,6 @@
 /** The Admin service's calls for continuous backup. Any node serves them. */
-import { backupLimits } from '../../../api/index.ts';
-import type { BackupProbe, ContinuousBackupPort } from '../../../api/index.ts';
+import { backupLimits, type BackupProbe } from '../../../api/index.ts';
+import type { ContinuousBackupPort } from '../../../service/index.ts';
 import { isCount } from '../../../base/brand.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
 import type { MethodHandler } from '../../../net/index.ts';

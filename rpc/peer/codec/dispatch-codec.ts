@@ -2,7 +2,7 @@
 import { asLogIndex } from '../../../base/brand.ts';
 import { assertNever } from '../../../base/invariant.ts';
 import * as wire from '../../../protos/gen/raft.ts';
-import type { DispatchEvent, DispatchRequest } from '../../../api/index.ts';
+import type { DispatchEvent, DispatchRequest } from '../../../service/index.ts';
 import type { Handshake } from '../handshake.ts';
 import { handshakeFromWire } from '../handshake.ts';
 import { PeerProtocolError } from '../../../api/index.ts';

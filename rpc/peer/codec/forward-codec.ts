@@ -8,7 +8,7 @@ import type { Handshake } from '../handshake.ts';
 import { handshakeFromWire } from '../handshake.ts';
 import { PeerProtocolError } from '../../../api/index.ts';
 import { decodeWire, fromU64, toU64 } from './raft-codec.ts';
-import type { ForwardOutcome } from '../../../api/index.ts';
+import type { ForwardOutcome } from '../../../service/index.ts';
 
 /** A command that only the leader of exactly this term may propose. */
 export type ForwardCommand = { readonly term: Term; readonly command: Uint8Array };

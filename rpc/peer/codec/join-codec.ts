@@ -4,14 +4,15 @@ import { isRegionName } from '../../../base/region.ts';
 import * as wire from '../../../protos/gen/raft.ts';
 import type { Location, Membership } from '../../../raft/index.ts';
 import { peerProtocol, versionFromWire } from '../handshake.ts';
-import { PeerProtocolError, PeerRefusedError, addressPattern } from '../../../api/index.ts';
-import { decodeWire, fromU64, toU64 } from './raft-codec.ts';
+import { PeerProtocolError, PeerRefusedError } from '../../../api/index.ts';
+import { addressPattern } from '../../../service/index.ts';
 import type {
-  JoinResult,
   JoinRequest,
+  JoinResult,
   ReplicaReport,
   ReplicaStanding,
-} from '../../../api/index.ts';
+} from '../../../service/index.ts';
+import { decodeWire, fromU64, toU64 } from './raft-codec.ts';
 
 const nameBytesMax = 128;
 

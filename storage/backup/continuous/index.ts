@@ -1,4 +1,4 @@
-/** Implements the port of continuous backup (service/backup/) over a directory or S3, in the repository's format. */
+/** Implements the port of continuous backup (port.ts) over a directory or S3, in the repository's format. */
 import { asLogIndex, asWallMs } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import type {
@@ -8,7 +8,7 @@ import type {
   LogSegment,
   RepositoryPlace,
   StoredObject,
-} from '../../../service/index.ts';
+} from './port.ts';
 import { BackupError } from '../errors.ts';
 import { ByteReader, watched } from '../format/byte-reader.ts';
 import type { Bytes } from '../format/byte-reader.ts';
@@ -29,6 +29,8 @@ import { DirectoryStore } from '../stores/directory-store.ts';
 import { openStore } from '../stores/location.ts';
 import type { Store } from '../stores/store.ts';
 import { inspectTarget } from './inspect-target.ts';
+
+export type * from './port.ts';
 
 /** Each write to a file waits for a turn of a busy node's event loop, so small chunks are joined. */
 const writeBytes = 512 * 1024;

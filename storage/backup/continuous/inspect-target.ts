@@ -1,5 +1,5 @@
 /** What `backup start` should know of a target before the cluster uses it. */
-import type { BackupRepository, RepositoryPlace } from '../../../service/index.ts';
+import type { BackupRepository, RepositoryPlace } from './port.ts';
 import { isUrl } from '../stores/location.ts';
 import { findDirectoryRisks, findStoreRisks } from '../stores/risks.ts';
 import type { Store } from '../stores/store.ts';

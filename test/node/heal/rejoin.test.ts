@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { PeerUnreachableError } from '../../../api/index.ts';
-import type { JoinedCluster } from '../../../api/index.ts';
+import type { JoinedCluster } from '../../../service/index.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { joinRunningCluster } from '../../../node/heal/rejoin.ts';
 import { ManualClock } from '../../support/manual-clock.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { PeerRefusedError, PeerUnreachableError } from '../../../api/index.ts';
-import type { ReplicaStanding } from '../../../api/index.ts';
+import type { ReplicaStanding } from '../../../service/index.ts';
 import { pause } from '../../../base/clock.ts';
 import { ReplicaLifecycle } from '../../../node/replica/lifecycle.ts';
 import { FakeAdminNode, membership } from '../../service/admin/fake-admin-node.ts';

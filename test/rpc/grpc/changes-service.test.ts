@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
 import { ChangesRequest, ChangesResponse } from '../../../protos/gen/kv.ts';
-import type { ChangesParams, ChangeStreamEvent } from '../../../api/changes.ts';
+import type { ChangesParams, ChangeStreamEvent } from '../../../service/index.ts';
 import { ChangesService } from '../../../rpc/grpc/changes-service.ts';
 import { pullMessages } from '../../../service/watch/pulled-messages.ts';
 import { ManualClock } from '../../support/manual-clock.ts';

@@ -1,7 +1,8 @@
 /** An in-memory `AdminPort` that records its calls and fails on demand. */
 import { asClusterId, asLogIndex, asNodeId, asTerm } from '../../../base/brand.ts';
 import type { NodeId } from '../../../base/brand.ts';
-import type { AdminPort, ChangeResult, ChangeRequest } from '../../../api/admin.ts';
+import type { AdminPort } from '../../../service/index.ts';
+import type { ChangeRequest, ChangeResult } from '../../../api/admin.ts';
 import type { ClusterMembers } from '../../../api/index.ts';
 
 const id = asNodeId('00000000000000a2');

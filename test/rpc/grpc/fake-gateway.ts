@@ -12,7 +12,7 @@ import type {
 import { formatVersionstamp, type Value } from '../../../api/model/index.ts';
 import { textOfBytes } from '../../../storage/kv/model/keyspace.ts';
 import { encodeRecord } from '../../../storage/kv/model/record.ts';
-import type { Gateway, KvReads, ReadPermit, RequestTimes } from '../../../api/gateway.ts';
+import type { Gateway, KvReads, ReadPermit, RequestTimes } from '../../../service/index.ts';
 import type { NodeStatus } from '../../../api/index.ts';
 
 export class FakeGateway implements Gateway {

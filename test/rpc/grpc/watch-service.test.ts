@@ -4,7 +4,7 @@ import { WatchRequest, WatchResponse } from '../../../protos/gen/kv.ts';
 import { LimitExceededError } from '../../../api/errors.ts';
 import { sourceOf } from '../../../service/watch/generator-source.ts';
 import { pullMessages } from '../../../service/watch/pulled-messages.ts';
-import type { WatchedState, WatchPort, WatchParams } from '../../../api/watch.ts';
+import type { WatchedState, WatchParams, WatchPort } from '../../../service/index.ts';
 import { WatchService } from '../../../rpc/grpc/watch-service.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { bytesValue, FakeGateway, keyOf, stamp } from './fake-gateway.ts';

@@ -1,10 +1,14 @@
 /** Builds KV Connect requests for tests, and sends them to a handler. */
-import type { Access, AccessControl, DatabaseChoice } from '../../../api/access.ts';
+import type {
+  Access,
+  AccessControl,
+  DatabaseChoice,
+  Gateway,
+  WatchPort,
+} from '../../../service/index.ts';
 import type { HttpResponse, HttpHandler, HttpRequest } from '../../../rpc/http/http-port.ts';
-import type { Gateway } from '../../../api/gateway.ts';
 import { Callers } from '../../../rpc/kvconnect/callers.ts';
 import { makeKvConnectHandler } from '../../../rpc/kvconnect/handler.ts';
-import type { WatchPort } from '../../../api/watch.ts';
 import { encodeKey, type KeyPart } from '../../../api/model/index.ts';
 import type { KvNode } from '../../support/rpc/kv-node.ts';
 import { startKvNode } from '../../support/rpc/kv-node.ts';

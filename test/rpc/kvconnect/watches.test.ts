@@ -9,7 +9,13 @@ import {
 import type { HttpResponse, HttpHandler } from '../../../rpc/http/http-port.ts';
 import { sourceOf } from '../../../service/watch/generator-source.ts';
 import { electionHoldMs } from '../../../api/limits.ts';
-import type { Receiver, Source, WatchedState, WatchPort, WatchParams } from '../../../api/watch.ts';
+import type {
+  Receiver,
+  Source,
+  WatchedState,
+  WatchParams,
+  WatchPort,
+} from '../../../service/index.ts';
 import { CorruptionError } from '../../../storage/errors.ts';
 import type { StoredEntry } from '../../../storage/index.ts';
 import { ManualClock } from '../../support/manual-clock.ts';

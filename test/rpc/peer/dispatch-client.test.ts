@@ -6,7 +6,7 @@ import {
   encodeDispatchEvents,
   encodeDispatchHandshake,
 } from '../../../rpc/peer/codec/dispatch-codec.ts';
-import type { DispatchEvent, DispatchRequest } from '../../../api/dispatch.ts';
+import type { DispatchEvent, DispatchRequest } from '../../../service/index.ts';
 import type { StreamHandlers } from '../../../rpc/peer/channel.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 

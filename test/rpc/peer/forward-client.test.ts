@@ -4,7 +4,7 @@ import { asLogIndex, asTerm } from '../../../base/brand.ts';
 import type { Term } from '../../../base/brand.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { ForwardClient, ForwardStream } from '../../../rpc/peer/forward-client.ts';
-import type { ForwardOutcome } from '../../../api/peer.ts';
+import type { ForwardOutcome } from '../../../service/index.ts';
 import {
   decodeForward,
   encodeForwardAcceptance,

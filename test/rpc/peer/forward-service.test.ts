@@ -8,7 +8,7 @@ import {
 import type { NumberedCommand } from '../../../rpc/peer/codec/forward-codec.ts';
 import { ForwardSession } from '../../../rpc/peer/forward-service.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
-import type { ForwardOutcome } from '../../../api/peer.ts';
+import type { ForwardOutcome } from '../../../service/index.ts';
 
 const term = asTerm(3);
 

@@ -13,7 +13,7 @@ import {
   systemClock,
 } from '../../support/rpc/peer-nodes.ts';
 import { snapshotMeta } from '../../support/raft/snapshot-fixtures.ts';
-import type { JoinResult } from '../../../api/peer.ts';
+import type { JoinResult } from '../../../service/index.ts';
 
 const self = {
   name: 'n1',

@@ -5,13 +5,13 @@ import {
   PeerRefusedError,
   PeerUnreachableError,
 } from '../../../api/index.ts';
-import type { JoinRequest, JoinResult } from '../../../api/index.ts';
+import { auditJoin, AuditLog, RecentEvents } from '../../../service/index.ts';
+import type { JoinRequest, JoinResult } from '../../../service/index.ts';
 import { asLogIndex, asNodeId, asTerm } from '../../../base/brand.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import type { LogFields } from '../../../base/logger.ts';
 import { auditRecovery } from '../../../cmd/recover/audited-recovery.ts';
 import type { RecoveryHandlers } from '../../../rpc/index.ts';
-import { auditJoin, AuditLog, RecentEvents } from '../../../service/index.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
 function setUp() {

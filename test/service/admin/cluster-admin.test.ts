@@ -10,7 +10,7 @@ import {
 import { ManualClock } from '../../support/manual-clock.ts';
 import { clusterA, clusterB, nodeId } from '../../support/rpc/peer-nodes.ts';
 import { FakeAdminNode, member, membership } from './fake-admin-node.ts';
-import type { PeerInfo, JoinRequest } from '../../../api/peer.ts';
+import type { JoinRequest, PeerInfo } from '../../../service/index.ts';
 
 const deadline = asMonotonicMs(6_000);
 const three = membership({ voters: [1, 2, 3] });

@@ -7,7 +7,7 @@ import { PeerUnreachableError } from '../../../api/peer-errors.ts';
 import { clusterA } from '../../support/rpc/peer-nodes.ts';
 import { idOf, memberOf } from '../../support/raft/core-cluster.ts';
 import { NodeCluster } from '../../support/raft/node-cluster.ts';
-import type { PeerInfo, JoinResult } from '../../../api/peer.ts';
+import type { JoinResult, PeerInfo } from '../../../service/index.ts';
 
 const electionTimeoutMs = 500;
 

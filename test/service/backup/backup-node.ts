@@ -3,15 +3,14 @@ import { asClusterId, asLogIndex, asNodeId, asTerm } from '../../../base/brand.t
 import { pause } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import type { Entry } from '../../../raft/index.ts';
-import { ContinuousBackup } from '../../../service/index.ts';
+import { ContinuousBackup, type BackupLimits } from '../../../service/index.ts';
 import type {
-  BackupLimits,
   BackupRepository,
   LogSegment,
   StoredObject,
-} from '../../../service/index.ts';
-import { encodeCommand, MemoryEngine } from '../../../storage/index.ts';
-import type { DiskStatus, KvStateMachine } from '../../../storage/index.ts';
+} from '../../../storage/backup/continuous/index.ts';
+import { encodeCommand, MemoryEngine, type KvStateMachine } from '../../../storage/index.ts';
+import type { DiskStatus } from '../../../base/node-state.ts';
 import type { BackupSetting } from '../../../api/model/index.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { atomic, bytesValue, openMachine, setOf } from '../../support/storage/kv-fixture.ts';

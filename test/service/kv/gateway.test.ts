@@ -6,7 +6,7 @@ import { silentLogger } from '../../../base/logger.ts';
 import type { Entry, ProposalOutcome, ReadTicket } from '../../../raft/index.ts';
 import type { Applied, ClientCommand, CommandResult } from '../../../storage/index.ts';
 import { decodeCommand, encodeCommand, encodeCommandResult } from '../../../storage/index.ts';
-import type { ForwardOutcome } from '../../../api/peer.ts';
+import type { ForwardOutcome } from '../../../service/index.ts';
 import { RequestGateway } from '../../../service/kv/gateway.ts';
 import type { GatewayNode } from '../../../service/kv/gateway.ts';
 import { ManualClock } from '../../support/manual-clock.ts';

@@ -4,7 +4,7 @@ import { DivergedError, NoLeaderError, StoppingError, TooStaleError } from '../.
 import { LocalReads } from '../../../service/kv/local-reads.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { FakeGateway } from '../../rpc/grpc/fake-gateway.ts';
-import type { ReadConsistency } from '../../../api/gateway.ts';
+import type { ReadConsistency } from '../../../service/index.ts';
 
 const deadline = asMonotonicMs(1_000_000);
 let gateway = new FakeGateway();

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { asLogIndex, asMonotonicMs } from '../../../base/brand.ts';
 import { NoLeaderError } from '../../../api/errors.ts';
 import { SetBatcher } from '../../../service/kv/set-batcher.ts';
-import type { RequestTimes } from '../../../api/gateway.ts';
+import type { RequestTimes } from '../../../service/index.ts';
 import { writesInFlightMax } from '../../../api/limits.ts';
 import type { AtomicCommand, ClientCommand, CommandResult } from '../../../storage/index.ts';
 import { encodeKey, versionstampAt } from '../../../api/model/index.ts';

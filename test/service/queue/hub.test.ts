@@ -1,7 +1,7 @@
 /** The consumers of one node across leader changes. The test plays the leader. */
 import { beforeEach, expect, test } from 'vitest';
 import { asLogIndex, asMonotonicMs, asNodeId, asTerm } from '../../../base/brand.ts';
-import type { DispatchHandlers, DispatchRequest } from '../../../api/dispatch.ts';
+import type { DispatchHandlers, DispatchRequest } from '../../../service/index.ts';
 import { NoLeaderError, OverloadedError } from '../../../api/errors.ts';
 import { QueueHub } from '../../../service/queue/hub.ts';
 import { encodeDelivery, QueueChanges } from '../../../storage/index.ts';

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { asLogIndex, asTerm } from '../../../base/brand.ts';
 import { ChangesHub } from '../../../service/watch/changes-hub.ts';
-import type { ChangesParams, ChangeStreamEvent } from '../../../api/changes.ts';
+import type { ChangesParams, ChangeStreamEvent } from '../../../service/index.ts';
 import {
   ChangesOffError,
   DivergedError,

@@ -11,7 +11,7 @@ import {
 import { sourceOf } from '../../../service/watch/generator-source.ts';
 import { LongLivedStream } from '../../../service/watch/long-lived-stream.ts';
 import { pullMessages } from '../../../service/watch/pulled-messages.ts';
-import type { Receiver, Source } from '../../../api/watch.ts';
+import type { Receiver, Source } from '../../../service/index.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
 /** A fake read barrier. */

@@ -10,7 +10,7 @@ import {
 import { watchedKeyBytesMax, watchedKeysMax, watchesMax } from '../../../api/limits.ts';
 import { readsOf } from '../../../service/kv/state-reads.ts';
 import { WatchHub } from '../../../service/watch/watch-hub.ts';
-import type { WatchedState, WatchParams } from '../../../api/watch.ts';
+import type { WatchedState, WatchParams } from '../../../service/index.ts';
 import { KvModel } from '../../../verify/sim/oracle/model/kv-model.ts';
 import {
   indexOfVersionstamp,

@@ -22,7 +22,7 @@ import {
 } from '../../../storage/backup/stores/risks.ts';
 import { configOf } from '../../../storage/backup/stores/s3-config.ts';
 import { asLogIndex } from '../../../base/brand.ts';
-import type { RepositoryPlace } from '../../../service/index.ts';
+import type { RepositoryPlace } from '../../../storage/backup/continuous/index.ts';
 import { all, bytesOf, streamOf, temporaryDirectory } from './samples.ts';
 
 const { signal } = new AbortController();

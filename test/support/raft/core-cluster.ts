@@ -6,7 +6,7 @@ import { asLogIndex, asMonotonicMs, asNodeId, asTerm, asWallMs } from '../../../
 import type { LogIndex, MonotonicMs, NodeId, WallMs } from '../../../base/brand.ts';
 import type { Random } from '../../../base/random.ts';
 import { defaultCoreConfig } from '../../../raft/core/config.ts';
-import type { Fence } from '../../../raft/core/health/divergence.ts';
+import type { Fence } from '../../../base/node-state.ts';
 import type { CoreConfig } from '../../../raft/core/config.ts';
 import { RaftCore } from '../../../raft/core/core.ts';
 import type {

@@ -5,7 +5,8 @@
 import type { NodeId } from '../../../base/brand.ts';
 import type { Envelope, RaftMessage } from '../../../raft/core/message.ts';
 import type { CoreEvent, LogWrite } from '../../../raft/core/ready.ts';
-import type { Entry, EntryId, Membership, ClockStatus } from '../../../raft/core/types.ts';
+import type { Entry, EntryId, Membership } from '../../../raft/core/types.ts';
+import type { ClockStatus } from '../../../base/node-state.ts';
 import { numberOf } from './core-cluster.ts';
 import type { Happening } from './core-cluster.ts';
 

@@ -15,7 +15,7 @@ import type { Settle } from '../../../raft/requests/pending-proposals.ts';
 import { ForwardClient } from '../../../rpc/peer/forward-client.ts';
 import { RequestGateway } from '../../../service/kv/gateway.ts';
 import type { GatewayDeps, GatewayNode } from '../../../service/kv/gateway.ts';
-import type { KvReads } from '../../../api/gateway.ts';
+import type { KvReads } from '../../../service/index.ts';
 import type { PeerService } from '../../../rpc/peer/service.ts';
 import type { Applied, ClientCommand } from '../../../storage/index.ts';
 import { decodeCommand } from '../../../storage/index.ts';

@@ -1,5 +1,5 @@
 /** Adapts a watch to an async generator, for tests. */
-import type { Receiver, WatchedState, WatchPort, WatchParams } from '../../../api/watch.ts';
+import type { Receiver, WatchedState, WatchParams, WatchPort } from '../../../service/index.ts';
 
 type WatchEvent =
   | { readonly kind: 'state'; readonly state: WatchedState }

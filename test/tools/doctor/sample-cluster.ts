@@ -1,11 +1,6 @@
 /** A cluster with nothing to find, which tests break in one place. */
-import type {
-  BackupStatus,
-  MemberStatus,
-  NodeDetails,
-  NodeStatus,
-  Placement,
-} from '../../../api/index.ts';
+import type { BackupStatus, MemberStatus, NodeDetails, NodeStatus } from '../../../api/index.ts';
+import type { Placement } from '../../../base/region.ts';
 import { asLogIndex } from '../../../base/brand.ts';
 import { FakeClient } from '../../cmd/fake-client.ts';
 import { addressOf, idOf, sampleMembers, sampleStatus } from '../../cmd/node-status.ts';

@@ -2,7 +2,7 @@
  * Pauses a process in the middle of a read, after it has checked its lease. The pause outlasts the lease, so the second
  * check must fail, and the node must not serve the read under that lease (G-8, Q-6).
  */
-import type { KvReads } from '../../../api/index.ts';
+import type { KvReads } from '../../../service/index.ts';
 import type { Findings } from '../world/findings.ts';
 import type { Host } from '../world/host.ts';
 import type { Scheduler } from '../world/scheduler.ts';

@@ -4,7 +4,7 @@
  */
 import type { BackupStatus } from '../../../api/index.ts';
 import type { Entry } from '../../../raft/index.ts';
-import type { LogSegment } from '../../../service/index.ts';
+import type { LogSegment } from '../../../storage/backup/continuous/index.ts';
 import { decodeCommand } from '../../../storage/index.ts';
 import type { BackupProgress } from '../../../storage/index.ts';
 import type { NodeProcess } from '../node/node-process.ts';

@@ -10,7 +10,7 @@ import type {
   LogSegment,
   RepositoryPlace,
   StoredObject,
-} from '../../../service/index.ts';
+} from '../../../storage/backup/continuous/index.ts';
 import { between, chance } from '../seeded-random.ts';
 import type { Host } from './host.ts';
 import type { Scheduler } from './scheduler.ts';

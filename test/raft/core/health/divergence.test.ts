@@ -4,7 +4,7 @@ import type { NodeId } from '../../../../base/brand.ts';
 import { Divergence } from '../../../../raft/core/health/divergence.ts';
 import type { VoterSets } from '../../../../raft/core/quorum.ts';
 import type { CoreEvent } from '../../../../raft/core/ready.ts';
-import type { HashReport } from '../../../../raft/core/types.ts';
+import type { HashReport } from '../../../../base/node-state.ts';
 
 const idOf = (number: number): NodeId => asNodeId(String(number).padStart(16, '0'));
 const [one, two, three, four] = [idOf(1), idOf(2), idOf(3), idOf(4)];

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import type { Gateway } from '../../../../api/index.ts';
+import type { Gateway } from '../../../../service/index.ts';
 import { asMonotonicMs } from '../../../../base/brand.ts';
 import * as wire from '../../../../protos/gen/backup.ts';
 import { BackupService } from '../../../../rpc/grpc/admin/backup-service.ts';

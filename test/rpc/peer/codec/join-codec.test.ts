@@ -9,7 +9,7 @@ import {
 } from '../../../../rpc/peer/codec/join-codec.ts';
 import { clusterA, membershipCodec, nodeId } from '../../../support/rpc/peer-nodes.ts';
 import { snapshotMeta } from '../../../support/raft/snapshot-fixtures.ts';
-import type { JoinResult, JoinRequest } from '../../../../api/peer.ts';
+import type { JoinRequest, JoinResult } from '../../../../service/index.ts';
 
 const request: JoinRequest = {
   name: 'n4',

@@ -1,5 +1,5 @@
 /** The nodes and the health of a cluster, as the UI shows them. Pure. */
-import { regionOf } from '../../../../api/index.ts';
+import { regionOf } from '../../../../base/region.ts';
 import type { NodeStatus } from '../../../../api/index.ts';
 import {
   describeHealth,

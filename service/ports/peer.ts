@@ -1,6 +1,6 @@
 /** Messages between nodes for bootstrapping, joining and forwarding writes. */
-import type { EntryId, IndexedMembership, Location } from '../raft/index.ts';
-import type { ClusterId, NodeId } from '../base/brand.ts';
+import type { EntryId, IndexedMembership, Location } from '../../raft/index.ts';
+import type { ClusterId, NodeId } from '../../base/brand.ts';
 
 /** Matches a printable host:port. */
 export const addressPattern = /^[^\s\p{Cc}\p{Cf}]{1,255}:\d{1,5}$/u;

@@ -1,6 +1,6 @@
 /** Watches: consistent snapshots of a set of keys, as they change. */
-import type { LogIndex } from '../base/brand.ts';
-import type { StoredEntry } from '../storage/index.ts';
+import type { LogIndex } from '../../base/brand.ts';
+import type { StoredEntry } from '../../storage/index.ts';
 
 /** All watched keys at one applied index, in request order. */
 export type WatchedState = {

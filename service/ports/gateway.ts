@@ -1,6 +1,6 @@
 /** The transport-independent interface through which front ends write, read and get a node's status. */
-import type { LogIndex, MonotonicMs } from '../base/brand.ts';
-import type { Entry } from '../raft/index.ts';
+import type { LogIndex, MonotonicMs } from '../../base/brand.ts';
+import type { Entry } from '../../raft/index.ts';
 import type {
   ClientCommand,
   CommandResult,
@@ -13,8 +13,8 @@ import type {
   StoredEntry,
   Touches,
   UnappliedWindow,
-} from '../storage/index.ts';
-import type { NodeStatus } from './status.ts';
+} from '../../storage/index.ts';
+import type { NodeStatus } from '../../api/index.ts';
 
 /** The consistency that a read requires. */
 export type ReadConsistency =

@@ -1,6 +1,6 @@
 /** Change streams: the commits in a key range, whole and in order, from any retained versionstamp. */
-import type { LogIndex } from '../base/brand.ts';
-import type { ChangeRange, CommittedChanges } from '../storage/index.ts';
+import type { LogIndex } from '../../base/brand.ts';
+import type { ChangeRange, CommittedChanges } from '../../storage/index.ts';
 
 export type ChangesParams = {
   readonly range: ChangeRange;

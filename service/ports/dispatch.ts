@@ -2,7 +2,7 @@
  * The queue dispatch protocol between a node with consumers and the leader, which may be the same node. The leader
  * tracks claims in memory only (N-4): a message whose claim is lost is delivered again.
  */
-import type { LogIndex } from '../base/brand.ts';
+import type { LogIndex } from '../../base/brand.ts';
 
 /** The sending node numbers its consumers and requests. Deliveries are encoded by `encodeDelivery`. */
 export type DispatchRequest =

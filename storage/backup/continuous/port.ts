@@ -1,10 +1,10 @@
 /** The port through which a node reaches this cluster's folder of a backup repository. */
-import type { TargetReport } from '../../api/index.ts';
-import type { ClusterId } from '../../base/brand.ts';
-import type { Clock } from '../../base/clock.ts';
-import type { Entry } from '../../raft/index.ts';
-import type { BackupPoint, BackupSetting } from '../../api/model/index.ts';
-import type { KvStateMachine } from '../../storage/index.ts';
+import type { TargetReport } from '../../../api/index.ts';
+import type { ClusterId } from '../../../base/brand.ts';
+import type { Clock } from '../../../base/clock.ts';
+import type { Entry } from '../../../raft/index.ts';
+import type { BackupPoint, BackupSetting } from '../../../api/model/index.ts';
+import type { KvStateMachine } from '../../index.ts';
 
 /** What the name of a stored object tells. */
 export type StoredObject = {
