@@ -1,7 +1,7 @@
 /** The Admin messages about databases and tokens. Decoders throw `InvalidRequestError`. */
 import * as wire from '../../protos/gen/admin.ts';
 import { decodeLoadAction, findLoadProblem, isUuid, type Token } from '../../storage/index.ts';
-import type { LoadCommand, Replacement, TokenKind } from '../../api/model/index.ts';
+import type { LoadCommand, Replacement } from '../../api/model/index.ts';
 import { decodeAdminMessage } from './admin-codec.ts';
 import { decodeMessage, requireValid } from '../../api/wire/index.ts';
 import { numberByTokenKind, tokenKindByNumber, tokenLabelCharactersMax } from '../../api/index.ts';
