@@ -36,7 +36,6 @@ export async function finishBackup(run: Run, cluster: Cluster, kv: Kv): Promise<
   await cluster.waitFor('the backup of the last commit', async () => {
     // The command fails while a node catches up.
     const status = await cluster.cli('status', '--output=json').catch(() => '{}');
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- documented output
     const { backup } = JSON.parse(status) as Status;
     if ((backup?.restorable?.versionstamp ?? '') < last.versionstamp) return false;
     run.log(`the backup has the last commit; status lists ${backup?.gaps.length} gaps`);
@@ -72,7 +71,6 @@ export async function compareWithModel(run: Run, cluster: Cluster, model: Model)
   }
   const entries = items.length;
   const stats = await cluster.cli('queue', 'stats', '--output=json');
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- documented output
   for (const { topic, messages } of JSON.parse(stats) as QueueStats) {
     await using queue = kv.queue<Message>({ topic });
     for (let left = messages; left > 0;) {

@@ -27,7 +27,6 @@ export class Expiries {
     this.#watcher = new LocalProcess(nodeCommand([watchedDatabase, ...endpoints], { program }), {
       kind: 'supervised',
       logPath: join(run.directory, 'watcher.log'),
-      // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- our own program sends it
       onMessage: (wait) => this.#check(wait as Span),
       onExit: (exit) => run.abortOn(checkExit('the watcher', exit, this.#sent)),
     });
