@@ -27,7 +27,7 @@ import {
   PeerUnreachableError,
 } from '../../api/index.ts';
 import type { ClusterDecision, MembershipCodec } from './ports.ts';
-import { decodeWire } from './codec/raft-codec.ts';
+import { decodeCopy } from './codec/raft-codec.ts';
 import type { PeerInfo } from '../../service/index.ts';
 
 const callTimeoutMs = 2000;
@@ -311,17 +311,15 @@ export class GrpcBootstrapPeers implements BootstrapPeers {
       },
       this.#clock,
     );
-    const response = decodeWire(() => wire.HelloResponse.decode(new Uint8Array(reply)));
-    const { name, nodeId, clusterId, grpcAddress, electionTimeoutMs } = response;
+    const response = decodeCopy(wire.HelloResponse, reply);
+    const { nodeId, clusterId, grpcAddress } = response;
     if (!isNodeId(nodeId) || grpcAddress === '' || (clusterId !== '' && !isClusterId(clusterId))) {
       throw new PeerProtocolError(`${address} sent a malformed Hello response`);
     }
     return {
-      name,
+      ...response,
       nodeId,
-      grpcAddress,
       clusterId: clusterId === '' ? undefined : asClusterId(clusterId),
-      electionTimeoutMs,
       maxClusterVersion: versionFromWire(response.maxClusterVersion),
     };
   }

@@ -15,33 +15,16 @@ import { addressPattern, findVersionMismatch } from '../../service/index.ts';
 /** Version of the peer protocol. A node supports exactly one. */
 export const peerProtocol = 1;
 
-export type Handshake = {
-  readonly protocol: number;
+export type Handshake = Omit<raftWire.Handshake, 'isReplica'> & {
   readonly clusterId: ClusterId;
   readonly from: NodeId;
   readonly to: NodeId;
-  /** How often the sender has started. Never decreases on an intact disk. */
-  readonly incarnation: number;
-  readonly electionTimeoutMs: number;
-  /** host:port of the sender's peer listener. */
-  readonly peerAddress: string;
-  /** Wall clock at the sender's start. Two start times for one incarnation reveal a restored or copied disk. */
-  readonly startedAtMs: number;
-  /** The highest cluster version that the sender's build supports. */
-  readonly maxClusterVersion: number;
-  /** The sender is a read replica. */
   readonly isReplica?: true;
 };
 
-/** This node's part of a handshake; see `Handshake` for the fields. */
-export type PeerIdentity = {
+/** This node's part of a handshake. */
+export type PeerIdentity = Omit<Handshake, 'protocol' | 'from' | 'to' | 'maxClusterVersion'> & {
   readonly nodeId: NodeId;
-  readonly clusterId: ClusterId;
-  readonly incarnation: number;
-  readonly electionTimeoutMs: number;
-  readonly peerAddress: string;
-  readonly startedAtMs: number;
-  readonly isReplica?: true;
 };
 
 export function createHandshake({ nodeId, ...self }: PeerIdentity, to: NodeId): Handshake {
@@ -126,13 +109,13 @@ export class HandshakeChecker {
     const isRepeated = incarnation === seen.incarnation && startedAtMs !== seen.startedAtMs;
     const isRolledBack = seen.isRolledBack || isRepeated;
     if (isRolledBack || incarnation < seen.incarnation) {
-      this.#remember(from, { ...seen, isRolledBack: isRolledBack });
+      this.#remember(from, { ...seen, isRolledBack });
       return (
         `this node has seen start ${seen.incarnation} of ${from}, but the caller reports start ${incarnation}; its ` +
         `disk was set back to an older copy, so it must be removed and added as a new member`
       );
     }
-    this.#remember(from, { incarnation, startedAtMs, isRolledBack: isRolledBack });
+    this.#remember(from, { incarnation, startedAtMs, isRolledBack });
     return undefined;
   }
 
@@ -148,9 +131,8 @@ export class HandshakeChecker {
 }
 
 /** Throws `PeerProtocolError` unless every field is well formed. */
-export function handshakeFromWire(wire: raftWire.IHandshake): Handshake {
-  const { clusterId = '', from = '', to = '' } = wire;
-  const incarnation = wire.incarnation ?? 0;
+export function handshakeFromWire({ isReplica, ...wire }: raftWire.Handshake): Handshake {
+  const { clusterId, from, to, incarnation, startedAtMs, peerAddress } = wire;
   if (!isClusterId(clusterId)) {
     throw new PeerProtocolError('the handshake carries no valid cluster id');
   }
@@ -160,26 +142,14 @@ export function handshakeFromWire(wire: raftWire.IHandshake): Handshake {
   if (!isCount(incarnation)) {
     throw new PeerProtocolError('the incarnation in the handshake is not a safe integer');
   }
-  const startedAtMs = wire.startedAtMs ?? 0;
   if (!isCount(startedAtMs)) {
     throw new PeerProtocolError('the start time in the handshake is not a safe integer');
   }
-  const peerAddress = wire.peerAddress ?? '';
   if (!addressPattern.test(peerAddress)) {
     throw new PeerProtocolError('the handshake carries no valid address');
   }
-  return {
-    protocol: wire.protocol ?? 0,
-    clusterId,
-    from,
-    to,
-    incarnation,
-    electionTimeoutMs: wire.electionTimeoutMs ?? 0,
-    peerAddress,
-    startedAtMs,
-    maxClusterVersion: versionFromWire(wire.maxClusterVersion),
-    ...(wire.isReplica === true && { isReplica: true }),
-  };
+  const maxClusterVersion = versionFromWire(wire.maxClusterVersion);
+  return { ...wire, clusterId, from, to, maxClusterVersion, ...(isReplica && { isReplica }) };
 }
 
 /**
@@ -197,6 +167,6 @@ export function standingInRejection(rejection: string): 'removed' | 'rolledBack'
 }
 
 /** Release 0.1.0 sends no cluster version. */
-export function versionFromWire(version: number | undefined): number {
-  return Math.max(version ?? 0, firstClusterVersion);
+export function versionFromWire(version: number): number {
+  return Math.max(version, firstClusterVersion);
 }

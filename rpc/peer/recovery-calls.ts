@@ -6,7 +6,7 @@ import { PeerProtocolError } from '../../api/index.ts';
 import * as wire from '../../protos/gen/raft.ts';
 import { peerMethods } from './channel.ts';
 import type { CallPeer } from './channel.ts';
-import { decodeWire } from './codec/raft-codec.ts';
+import { decodeCopy } from './codec/raft-codec.ts';
 
 const lineageTimeoutMs = 2000;
 /** The callee may make Lineage calls of its own. */
@@ -18,19 +18,8 @@ export type Lineage = {
   readonly formerClusterIds: readonly ClusterId[];
 };
 
-export type AdminReset = {
-  /** SHA-256 of the new token, 64 hex digits. */
-  readonly hash: string;
-  readonly revokesOthers: boolean;
-  /** How long the node may wait for a leader. */
-  readonly timeoutMs: number;
-};
-
-export type AdminResetResult = {
-  readonly id: string;
-  /** The other admin tokens, which are revoked if that was requested. */
-  readonly otherIds: readonly string[];
-};
+export type AdminReset = wire.ResetAdminRequest;
+export type AdminResetResult = wire.ResetAdminResponse;
 
 /** Each throws `PeerUnreachableError` if a retry may help, and `PeerRefusedError` if not. `address` is the caller's. */
 export type RecoveryHandlers = {
@@ -48,12 +37,9 @@ export function recoveryMethods(handlers: RecoveryHandlers): ReadonlyMap<string,
     return wire.SupersedeResponse.encode({}).finish();
   };
   const resetAdmin = async (request: Uint8Array, address?: string): Promise<Uint8Array> => {
-    const { hash, revokesOthers, timeoutMs } = decodeWire(() =>
-      wire.ResetAdminRequest.decode(new Uint8Array(request)),
-    );
-    if (!/^[0-9a-f]{64}$/.test(hash)) throw new PeerProtocolError('invalid token hash');
-    const { id, otherIds } = await handlers.resetAdmin({ hash, revokesOthers, timeoutMs }, address);
-    return wire.ResetAdminResponse.encode({ id, otherIds: [...otherIds] }).finish();
+    const reset = decodeCopy(wire.ResetAdminRequest, request);
+    if (!/^[0-9a-f]{64}$/.test(reset.hash)) throw new PeerProtocolError('invalid token hash');
+    return wire.ResetAdminResponse.encode(await handlers.resetAdmin(reset, address)).finish();
   };
   return new Map<string, Method>([
     [peerMethods.lineage, () => encodeLineage(handlers.lineage())],
@@ -94,24 +80,16 @@ export class RecoveryCalls {
       { address, method: peerMethods.resetAdmin, bytes, timeoutMs },
       this.#clock,
     );
-    const { id, otherIds } = decodeWire(() =>
-      wire.ResetAdminResponse.decode(new Uint8Array(reply)),
-    );
-    return { id, otherIds };
+    return decodeCopy(wire.ResetAdminResponse, reply);
   }
 }
 
-function encodeLineage({ clusterId, formerClusterIds }: Lineage): Uint8Array {
-  return wire.ClusterLineage.encode({
-    clusterId,
-    formerClusterIds: [...formerClusterIds],
-  }).finish();
+function encodeLineage(lineage: Lineage): Uint8Array {
+  return wire.ClusterLineage.encode(lineage).finish();
 }
 
 function decodeLineage(bytes: Uint8Array): Lineage {
-  const { clusterId, formerClusterIds } = decodeWire(() =>
-    wire.ClusterLineage.decode(new Uint8Array(bytes)),
-  );
+  const { clusterId, formerClusterIds } = decodeCopy(wire.ClusterLineage, bytes);
   if (!isClusterId(clusterId) || !formerClusterIds.every((id) => isClusterId(id))) {
     throw new PeerProtocolError('invalid cluster id');
   }

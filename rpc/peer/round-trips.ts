@@ -13,7 +13,7 @@ import { locationOf } from '../../raft/index.ts';
 import type { Location } from '../../raft/index.ts';
 import { peerMethods } from './channel.ts';
 import type { DialPeer, PeerStream } from './channel.ts';
-import { decodeWire } from './codec/raft-codec.ts';
+import { decodeCopy } from './codec/raft-codec.ts';
 import { createHandshake, handshakeFromWire } from './handshake.ts';
 import type { Handshake, PeerIdentity } from './handshake.ts';
 
@@ -141,7 +141,7 @@ type ProbeContent =
 
 /** Throws `PeerProtocolError`. */
 export function decodeProbe(bytes: Uint8Array): ProbeContent {
-  const { handshake, ping } = decodeWire(() => ProbeRequest.decode(new Uint8Array(bytes)));
+  const { handshake, ping } = decodeCopy(ProbeRequest, bytes);
   if (handshake) return { kind: 'handshake', handshake: handshakeFromWire(handshake) };
   if (!ping) throw new PeerProtocolError('the Probe message is empty');
   const location = locationOf({ region: ping.region || undefined, zone: ping.zone || undefined });

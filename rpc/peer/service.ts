@@ -33,7 +33,7 @@ import {
 } from './codec/join-codec.ts';
 import { peerMessageBytesMax } from './channel.ts';
 import { PeerProtocolError, PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
-import { decodeExchange, decodeWire, fromU64 } from './codec/raft-codec.ts';
+import { decodeCopy, decodeExchange, decodeWire, fromU64 } from './codec/raft-codec.ts';
 import { decodeFetchRequest, decodeSnapshotRequest } from './codec/snapshot-codec.ts';
 import { recordRequestBytesMax, serveRecord } from './record-fetch.ts';
 import { decodeProbe } from './round-trips.ts';
@@ -398,7 +398,7 @@ export class PeerService {
 
   #decodeDecision(bytes: Uint8Array): ClusterDecision {
     requireSize(bytes, decisionBytesMax);
-    const request = decodeWire(() => wire.AdoptRequest.decode(new Uint8Array(bytes)));
+    const request = decodeCopy(wire.AdoptRequest, bytes);
     if (!isClusterId(request.clusterId)) throw new PeerProtocolError('invalid cluster id');
     const stampedAt = asWallMs(fromU64(request.stampedAtMs));
     const membership = decodeWire(() => this.#deps.membershipCodec.decode(request.membership));

@@ -12,13 +12,12 @@ export function encodeCount(value: number): number {
   return value;
 }
 
-export function decodeCount(value: number | undefined): number {
-  const number = value ?? 0;
+export function decodeCount(number: number): number {
   if (!isCount(number)) throw unknown('a number that is not a safe integer');
   return number;
 }
 
-export function decodeTerm(value: number | undefined): Term {
+export function decodeTerm(value: number): Term {
   return asTerm(decodeCount(value));
 }
 

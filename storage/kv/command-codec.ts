@@ -2,12 +2,13 @@
  * Encodes commands and results as protos/storage.proto. The node that receives a request encodes it once, and the bytes
  * pass through the log unchanged. An undecodable command is never skipped: it stops the node (N-7).
  */
-import { asNodeId } from '../../base/brand.ts';
+import { nameOf } from '../../base/enum.ts';
+import { isCount, asNodeId } from '../../base/brand.ts';
 import { assertNever, invariant } from '../../base/invariant.ts';
 import * as wire from '../../protos/gen/storage.ts';
 import type { Entry } from '../../raft/index.ts';
 import { decodeBlobResult, encodeBlobResult } from './blobs/blob-codec.ts';
-import { decodeCount, emptyBytes, encodeCount, unknown } from './codec-fields.ts';
+import { decodeCount, encodeCount, unknown } from './codec-fields.ts';
 import { decodeMutation, mutationOf } from './commands/mutations.ts';
 import { commandKinds, definitionOf } from './commands/table.ts';
 import { decodeCatalogResult, encodeCatalogResult } from './catalog/catalog-codec.ts';
@@ -15,12 +16,7 @@ import type { AtomicCommand, Command, CommandResult, SessionRefusal } from './mo
 import { encodingNumber, encodingOf, versionstampBytes } from '../../api/model/index.ts';
 import type { Check, SessionRequest, Value } from '../../api/model/index.ts';
 import { asBuffer } from './model/keyspace.ts';
-import {
-  decodeEnqueue,
-  decodeQueueResult,
-  encodeEnqueue,
-  encodeQueueResult,
-} from './queue/queue-codec.ts';
+import { decodeEnqueue, encodeEnqueue } from './queue/queue-codec.ts';
 import type { Origin } from './model/origin.ts';
 
 /** The caller owns the returned bytes. */
@@ -50,23 +46,15 @@ function encodeAtomic(command: AtomicCommand): wire.IAtomic {
   invariant(database >>> 0 === database, 'a database id must fit in 32 bits');
   return {
     database,
-    checks: checks.map((check) => ({
-      key: check.key,
-      ...(check.versionstamp !== undefined && { versionstamp: check.versionstamp }),
-    })),
+    checks,
     mutations: mutations.map((mutation) => mutationOf(mutation).encode(mutation)),
-    ...(enqueues !== undefined && {
-      enqueues: enqueues.map((enqueue) => encodeEnqueue(enqueue)),
-    }),
-    ...(acknowledgements !== undefined && { acknowledgements: [...acknowledgements] }),
-    session:
-      session === undefined
-        ? undefined
-        : {
-            id: encodeCount(session.id),
-            seq: encodeCount(session.seq),
-            ackedUpTo: encodeCount(session.ackedUpTo),
-          },
+    enqueues: enqueues?.map((enqueue) => encodeEnqueue(enqueue)),
+    acknowledgements,
+    session: session && {
+      id: encodeCount(session.id),
+      seq: encodeCount(session.seq),
+      ackedUpTo: encodeCount(session.ackedUpTo),
+    },
   };
 }
 
@@ -75,7 +63,7 @@ export function decodeCommand(bytes: Uint8Array): Command {
   const message = decoding(() => wire.Command.decode(asBuffer(bytes)));
   const { queueAtomic, reportingAtomic, separateCommits } = message;
   const atomic = message.atomic ?? message.enqueuingAtomic;
-  const from = message.origin ? decodeOrigin(message.origin) : undefined;
+  const from = message.origin && decodeOrigin(message.origin);
   if (atomic) return decodeAtomic(atomic, { isDelivered: false, origin: from });
   if (queueAtomic) return decodeAtomic(queueAtomic, { isDelivered: true, origin: from });
   if (reportingAtomic) {
@@ -97,31 +85,31 @@ export function decodeCommand(bytes: Uint8Array): Command {
 
 /** Always sets the same properties, so that V8 sees one object shape. */
 function decodeAtomic(
-  atomic: wire.IAtomic,
+  atomic: wire.Atomic,
   context: Pick<AtomicCommand, 'origin' | 'returnsValues' | 'areSeparate'> & {
     readonly isDelivered: boolean;
   },
 ): AtomicCommand {
   const { isDelivered, origin, returnsValues, areSeparate } = context;
-  const { database, checks, mutations, enqueues, session } = atomic;
-  const acknowledgements = (isDelivered ? atomic.acknowledgements : undefined) ?? [];
+  const { database, checks, mutations, enqueues, acknowledgements, session } = atomic;
   return {
     kind: 'atomic',
-    database: database ?? 0,
-    checks: (checks ?? []).map((check) => decodeCheck(check)),
-    mutations: (mutations ?? []).map((mutation) => decodeMutation(mutation)),
-    enqueues: enqueues?.length
-      ? enqueues.map((enqueue) => decodeEnqueue(enqueue, isDelivered))
-      : undefined,
-    acknowledgements: acknowledgements.length > 0 ? acknowledgements : undefined,
+    database,
+    checks: checks.map((check) => decodeCheck(check)),
+    mutations: mutations.map((mutation) => decodeMutation(mutation)),
+    enqueues:
+      enqueues.length > 0
+        ? enqueues.map((enqueue) => decodeEnqueue(enqueue, isDelivered))
+        : undefined,
+    acknowledgements: isDelivered && acknowledgements.length > 0 ? acknowledgements : undefined,
     returnsValues,
     areSeparate,
-    session: session ? decodeSessionRequest(session) : undefined,
+    session: session && decodeSessionRequest(session),
     origin,
   };
 }
 
-function decodeSessionRequest(session: wire.ISessionRequest): SessionRequest {
+function decodeSessionRequest(session: wire.SessionRequest): SessionRequest {
   return {
     id: decodeCount(session.id),
     seq: decodeCount(session.seq),
@@ -136,52 +124,24 @@ const numberByRefusal = {
   reused: wireRefusal.SESSION_REFUSAL_REUSED,
   ahead: wireRefusal.SESSION_REFUSAL_AHEAD,
 } as const satisfies Record<SessionRefusal, number>;
-const refusalByNumber: Readonly<Record<number, SessionRefusal>> = {
-  [wireRefusal.SESSION_REFUSAL_EXPIRED]: 'expired',
-  [wireRefusal.SESSION_REFUSAL_STALE]: 'stale',
-  [wireRefusal.SESSION_REFUSAL_REUSED]: 'reused',
-  [wireRefusal.SESSION_REFUSAL_AHEAD]: 'ahead',
-};
 
 /** The caller owns the returned bytes. */
 export function encodeCommandResult(result: CommandResult): Uint8Array {
-  switch (result.kind) {
-    case 'committed':
-      return wire.Result.encode({
-        committed: {
-          versionstamp: result.versionstamp,
-          ...(result.values !== undefined && { values: result.values.map(encodeCombined) }),
-        },
-      }).finish();
-    case 'conflict':
-      return wire.Result.encode({ conflict: encodeConflict(result) }).finish();
-    case 'rejected':
-      return wire.Result.encode({ rejected: { message: result.message } }).finish();
-    case 'sessionOpened':
-      return wire.Result.encode({ sessionOpened: { session: result.session } }).finish();
-    case 'sessionClosed':
-      return wire.Result.encode({ sessionClosed: {} }).finish();
-    case 'backupSet':
-      return wire.Result.encode({ backupSet: {} }).finish();
-    case 'sessionRefused':
-      return wire.Result.encode({
-        sessionRefused: { reason: numberByRefusal[result.reason] },
-      }).finish();
-    case 'sessionsSwept':
-      return wire.Result.encode({ sessionsSwept: { count: result.count } }).finish();
-    case 'entriesExpired':
-      return wire.Result.encode({ entriesExpired: { count: result.count } }).finish();
-    case 'messagesSettled':
-    case 'deadLettersChanged':
-    case 'queueTimersEnded':
-      return wire.Result.encode(encodeQueueResult(result)).finish();
-    case 'blob':
-      return wire.Result.encode({ blob: encodeBlobResult(result) }).finish();
-    case 'catalog':
-      return wire.Result.encode({ catalog: encodeCatalogResult(result) }).finish();
-    default:
-      return assertNever(result);
+  return wire.Result.encode(resultToWire(result)).finish();
+}
+
+function resultToWire(result: CommandResult): wire.IResult {
+  if (result.kind === 'committed') {
+    const { versionstamp, values } = result;
+    return { committed: { versionstamp, values: values?.map(encodeCombined) } };
   }
+  if (result.kind === 'sessionRefused') {
+    return { sessionRefused: { reason: numberByRefusal[result.reason] } };
+  }
+  if (result.kind === 'blob') return { blob: encodeBlobResult(result) };
+  if (result.kind === 'catalog') return { catalog: encodeCatalogResult(result) };
+  // The others have the names and the fields of their messages.
+  return { [result.kind satisfies keyof wire.IResult]: result };
 }
 
 /** Throws `UnrepairableError` if `bytes` are not a result. */
@@ -189,50 +149,37 @@ export function decodeCommandResult(bytes: Uint8Array): CommandResult {
   const result = decoding(() => wire.Result.decode(asBuffer(bytes)));
   const { committed, conflict, rejected } = result;
   if (committed) {
-    const versionstamp = committed.versionstamp ?? emptyBytes;
+    const { versionstamp } = committed;
     if (versionstamp.length !== versionstampBytes) throw unknown('a malformed versionstamp');
-    const values = (committed.values ?? []).map((value) => decodeCombined(value));
+    const values = committed.values.map((value) => decodeCombined(value));
     return { kind: 'committed', versionstamp, ...(values.length > 0 && { values }) };
   }
   if (conflict) return decodeConflict(conflict);
-  if (rejected) return { kind: 'rejected', message: rejected.message ?? '' };
+  if (rejected) return { kind: 'rejected', message: rejected.message };
   const { sessionOpened, sessionClosed, sessionRefused, sessionsSwept } = result;
   if (sessionOpened) return { kind: 'sessionOpened', session: decodeCount(sessionOpened.session) };
   if (sessionClosed) return { kind: 'sessionClosed' };
   if (sessionRefused) {
-    const reason = refusalByNumber[sessionRefused.reason ?? 0];
+    const reason = nameOf(numberByRefusal, sessionRefused.reason);
     if (reason !== undefined) return { kind: 'sessionRefused', reason };
   }
-  if (sessionsSwept) return { kind: 'sessionsSwept', count: decodeCount(sessionsSwept.count) };
-  const { entriesExpired } = result;
-  if (entriesExpired) return { kind: 'entriesExpired', count: decodeCount(entriesExpired.count) };
+  if (sessionsSwept) return { kind: 'sessionsSwept', ...sessionsSwept };
+  const { entriesExpired, messagesSettled, deadLettersChanged, queueTimersEnded } = result;
+  if (entriesExpired) return { kind: 'entriesExpired', ...entriesExpired };
+  if (messagesSettled) return { kind: 'messagesSettled', ...messagesSettled };
+  if (deadLettersChanged) return { kind: 'deadLettersChanged', ...deadLettersChanged };
+  if (queueTimersEnded) return { kind: 'queueTimersEnded', ...queueTimersEnded };
   if (result.backupSet) return { kind: 'backupSet' };
   if (result.blob) return decodeBlobResult(result.blob);
   if (result.catalog) return decodeCatalogResult(result.catalog);
-  const queueResult = decodeQueueResult(result);
-  if (queueResult === undefined) throw unknown('a result of an unknown kind');
-  return queueResult;
+  throw unknown('a result of an unknown kind');
 }
 
-type ConflictResult = Extract<CommandResult, { readonly kind: 'conflict' }>;
-
-function encodeConflict(result: ConflictResult): wire.IConflict {
-  const { failedChecks, failedAcknowledgements = [], missingEntries = [] } = result;
-  return {
-    failedChecks: [...failedChecks],
-    ...(failedAcknowledgements.length > 0 && {
-      failedAcknowledgements: [...failedAcknowledgements],
-    }),
-    ...(missingEntries.length > 0 && { missingEntries: [...missingEntries] }),
-  };
-}
-
-function decodeConflict(conflict: wire.IConflict): ConflictResult {
-  const failedAcknowledgements = conflict.failedAcknowledgements ?? [];
-  const missingEntries = conflict.missingEntries ?? [];
+function decodeConflict(conflict: wire.Conflict): CommandResult {
+  const { failedChecks, failedAcknowledgements, missingEntries } = conflict;
   return {
     kind: 'conflict',
-    failedChecks: conflict.failedChecks ?? [],
+    failedChecks,
     ...(failedAcknowledgements.length > 0 && { failedAcknowledgements }),
     ...(missingEntries.length > 0 && { missingEntries }),
   };
@@ -244,9 +191,9 @@ function encodeCombined(value: Value | undefined): wire.ICombinedValue {
     : { value: value.bytes, encoding: encodingNumber(value.encoding) };
 }
 
-function decodeCombined({ value, encoding: number }: wire.ICombinedValue): Value | undefined {
-  const encoding = encodingOf(number ?? 0);
-  return encoding === undefined ? undefined : { bytes: value ?? emptyBytes, encoding };
+function decodeCombined({ value, encoding: number }: wire.CombinedValue): Value | undefined {
+  const encoding = encodingOf(number);
+  return encoding === undefined ? undefined : { bytes: value, encoding };
 }
 
 function encodeOrigin(origin: Origin): wire.IOrigin {
@@ -261,31 +208,19 @@ function encodeOrigin(origin: Origin): wire.IOrigin {
   };
 }
 
-function decodeOrigin(origin: wire.IOrigin): Origin {
+function decodeOrigin(origin: wire.Origin): Origin {
   const { nodeId, requestId, incarnation } = origin;
-  if (nodeId?.length !== 8 || !isSafe(requestId) || !isSafe(incarnation)) {
+  if (nodeId.length !== 8 || !isCount(requestId) || !isCount(incarnation)) {
     throw unknown('a malformed origin');
   }
-  return {
-    nodeId: asNodeId(asBuffer(nodeId).toString('hex')),
-    requestId: requestId ?? 0,
-    incarnation: incarnation ?? 0,
-  };
+  return { nodeId: asNodeId(asBuffer(nodeId).toString('hex')), requestId, incarnation };
 }
 
-function isSafe(value: number | undefined): boolean {
-  return value === undefined || Number.isSafeInteger(value);
-}
-
-function decodeCheck(check: wire.ICheck): Check {
-  const versionstamp = check.versionstamp ?? emptyBytes;
+function decodeCheck({ key, versionstamp }: wire.Check): Check {
   if (versionstamp.length !== 0 && versionstamp.length !== versionstampBytes) {
     throw unknown(`a check with a versionstamp of ${versionstamp.length} bytes`);
   }
-  return {
-    key: check.key ?? emptyBytes,
-    versionstamp: versionstamp.length === 0 ? undefined : versionstamp,
-  };
+  return { key, versionstamp: versionstamp.length === 0 ? undefined : versionstamp };
 }
 
 function decoding<Message>(decode: () => Message): Message {

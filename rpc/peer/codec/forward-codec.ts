@@ -7,7 +7,7 @@ import type { EntryId } from '../../../raft/index.ts';
 import type { Handshake } from '../handshake.ts';
 import { handshakeFromWire } from '../handshake.ts';
 import { PeerProtocolError } from '../../../api/index.ts';
-import { decodeWire, fromU64, toU64 } from './raft-codec.ts';
+import { decodeCopy, decodeWire, fromU64, toU64 } from './raft-codec.ts';
 import type { ForwardOutcome } from '../../../service/index.ts';
 
 /** A command that only the leader of exactly this term may propose. */
@@ -38,15 +38,15 @@ export function encodeForwardCommands(commands: readonly NumberedCommand[]): Uin
 
 /** Copies `bytes`. Throws `PeerProtocolError`. */
 export function decodeForward(bytes: Uint8Array): ForwardContent {
-  const request = decodeWire(() => wire.ForwardRequest.decode(new Uint8Array(bytes)));
+  const request = decodeCopy(wire.ForwardRequest, bytes);
   if (request.handshake) {
     return { kind: 'handshake', handshake: handshakeFromWire(request.handshake) };
   }
   if (!request.commands) throw new PeerProtocolError('the Forward message is empty');
-  const commands = (request.commands.commands ?? []).map(({ id, term, command }) => ({
+  const commands = request.commands.commands.map(({ id, term, command }) => ({
     id: fromU64(id),
     term: asTerm(fromU64(term)),
-    command: command ?? new Uint8Array(),
+    command,
   }));
   return { kind: 'commands', commands };
 }
@@ -54,7 +54,7 @@ export function decodeForward(bytes: Uint8Array): ForwardContent {
 /** Encodes the acknowledgement of the handshake. For `logEnd`, see `RaftNode.logEnd`. */
 export function encodeForwardAcceptance(logEnd: EntryId | undefined): Uint8Array {
   const end = logEnd && { term: toU64(logEnd.term), index: toU64(logEnd.index) };
-  return wire.ForwardResponse.encode({ ...(end !== undefined && { logEnd: end }) }).finish();
+  return wire.ForwardResponse.encode({ logEnd: end }).finish();
 }
 
 /** Throws `PeerProtocolError`. */
@@ -70,7 +70,7 @@ export function encodeForwardOutcomes(outcomes: readonly NumberedOutcome[]): Uin
 
 /** Copies `bytes`. Throws `PeerProtocolError`. */
 export function decodeForwardOutcomes(bytes: Uint8Array): readonly NumberedOutcome[] {
-  const response = decodeWire(() => wire.ForwardResponse.decode(new Uint8Array(bytes)));
+  const response = decodeCopy(wire.ForwardResponse, bytes);
   return response.answers.map((item) => ({
     id: fromU64(item.id),
     outcome: outcomeFromWire(item),
@@ -82,7 +82,7 @@ function outcomeToWire({ id, outcome }: NumberedOutcome): wire.IForwardAnswer {
     case 'result':
       return { id: toU64(id), result: outcome.bytes };
     case 'refused':
-      return { id: toU64(id), refused: { code: outcome.code, message: outcome.message } };
+      return { id: toU64(id), refused: outcome };
     case 'unknown':
       return { id: toU64(id), unknown: {} };
     default:
@@ -90,11 +90,8 @@ function outcomeToWire({ id, outcome }: NumberedOutcome): wire.IForwardAnswer {
   }
 }
 
-function outcomeFromWire(item: wire.IForwardAnswer): ForwardOutcome {
-  if (item.refused) {
-    const { code, message } = item.refused;
-    return { kind: 'refused', code: code ?? '', message: message ?? '' };
-  }
+function outcomeFromWire(item: wire.ForwardAnswer): ForwardOutcome {
+  if (item.refused) return { kind: 'refused', ...item.refused };
   // An absent result is undefined, so an empty one still counts as present.
   if (item.result) return { kind: 'result', bytes: item.result };
   // Also covers kinds that a later version may add: they prove neither success nor failure.

@@ -12,28 +12,24 @@ import type {
   ReplicaReport,
   ReplicaStanding,
 } from '../../../service/index.ts';
-import { decodeWire, fromU64, toU64 } from './raft-codec.ts';
+import { decodeCopy, fromU64, toU64 } from './raft-codec.ts';
 
 const nameBytesMax = 128;
 
-export function encodeJoinRequest({ replaces, ...request }: JoinRequest): Uint8Array {
-  return wire.JoinRequest.encode({
-    protocol: peerProtocol,
-    ...request,
-    replaces: replaces ?? '',
-  }).finish();
+export function encodeJoinRequest({ replaces = '', ...request }: JoinRequest): Uint8Array {
+  return wire.JoinRequest.encode({ protocol: peerProtocol, ...request, replaces }).finish();
 }
 
 /** Throws `PeerProtocolError` for malformed input, `PeerRefusedError` for another protocol version. */
 export function decodeJoinRequest(bytes: Uint8Array): JoinRequest {
-  const request = decodeWire(() => wire.JoinRequest.decode(new Uint8Array(bytes)));
-  if (request.protocol !== peerProtocol) {
-    throw new PeerRefusedError(
-      `this node speaks protocol ${peerProtocol}, the caller ${request.protocol}`,
-    );
+  const { protocol, autoHeal, isUnasked, replica, ...request } = decodeCopy(
+    wire.JoinRequest,
+    bytes,
+  );
+  if (protocol !== peerProtocol) {
+    throw new PeerRefusedError(`this node speaks protocol ${peerProtocol}, the caller ${protocol}`);
   }
-  const { name, nodeId, peerAddress, grpcAddress, staysLearner, replaces } = request;
-  const { electionTimeoutMs } = request;
+  const { name, nodeId, peerAddress, grpcAddress, replaces } = request;
   if (name === '' || name.length > nameBytesMax) {
     throw new PeerProtocolError('the node name is missing or too long');
   }
@@ -42,21 +38,17 @@ export function decodeJoinRequest(bytes: Uint8Array): JoinRequest {
     if (!addressPattern.test(address)) throw new PeerProtocolError('invalid address');
   }
   return {
-    name,
+    ...request,
     nodeId,
-    peerAddress,
-    grpcAddress,
-    staysLearner,
-    replaces: replaces === '' ? undefined : replaces,
-    electionTimeoutMs,
+    replaces: replaces || undefined,
     maxClusterVersion: versionFromWire(request.maxClusterVersion),
-    ...(request.autoHeal && { autoHeal: true }),
-    ...(request.isUnasked && { isUnasked: true }),
-    ...(request.replica && { replica: locationFromWire(request.replica) }),
+    ...(autoHeal && { autoHeal: true }),
+    ...(isUnasked && { isUnasked: true }),
+    ...(replica && { replica: locationFromWire(replica) }),
   };
 }
 
-function locationFromWire({ region, zone }: wire.IReplicaLocation): Location {
+function locationFromWire({ region, zone }: wire.ReplicaLocation): Location {
   if ([region, zone].some((name) => name && !isRegionName(name))) {
     throw new PeerProtocolError('invalid region or zone');
   }
@@ -85,7 +77,7 @@ export function decodeJoinResponse(
   bytes: Uint8Array,
   decodeMembership: (bytes: Uint8Array) => Membership,
 ): JoinResult {
-  const { joined, leader } = decodeWire(() => wire.JoinResponse.decode(new Uint8Array(bytes)));
+  const { joined, leader } = decodeCopy(wire.JoinResponse, bytes);
   if (!joined) {
     if (typeof leader !== 'string' || !addressPattern.test(leader)) {
       throw new PeerProtocolError(
@@ -94,18 +86,13 @@ export function decodeJoinResponse(
     }
     return { kind: 'redirect', leader };
   }
-  const { clusterId = '', electionTimeoutMs } = joined;
+  const { clusterId, electionTimeoutMs } = joined;
   if (!isClusterId(clusterId)) {
     throw new PeerProtocolError('invalid cluster id');
   }
-  const membership = decodeMembership(joined.membership ?? new Uint8Array());
+  const membership = decodeMembership(joined.membership);
   const index = asLogIndex(fromU64(joined.membershipIndex));
-  return {
-    kind: 'joined',
-    clusterId,
-    membership: { index, membership },
-    electionTimeoutMs: electionTimeoutMs ?? 0,
-  };
+  return { kind: 'joined', clusterId, membership: { index, membership }, electionTimeoutMs };
 }
 
 export function encodeReplicaReport(report: ReplicaReport): Uint8Array {
@@ -114,9 +101,7 @@ export function encodeReplicaReport(report: ReplicaReport): Uint8Array {
 
 /** Throws `PeerProtocolError`. */
 export function decodeReplicaReport(bytes: Uint8Array): ReplicaReport {
-  const { clusterId, nodeId, isLeaving } = decodeWire(() =>
-    wire.ReplicaRequest.decode(new Uint8Array(bytes)),
-  );
+  const { clusterId, nodeId, isLeaving } = decodeCopy(wire.ReplicaRequest, bytes);
   if (!isClusterId(clusterId)) throw new PeerProtocolError('invalid cluster id');
   if (!isNodeId(nodeId)) throw new PeerProtocolError('invalid node id');
   return { clusterId, nodeId, isLeaving };
@@ -135,9 +120,7 @@ export function encodeReplicaStanding(standing: ReplicaStanding): Uint8Array {
 
 /** Throws `PeerProtocolError`. */
 export function decodeReplicaStanding(bytes: Uint8Array): ReplicaStanding {
-  const { isMember, isRolledBack, leader } = decodeWire(() =>
-    wire.ReplicaResponse.decode(new Uint8Array(bytes)),
-  );
+  const { isMember, isRolledBack, leader } = decodeCopy(wire.ReplicaResponse, bytes);
   if (isRolledBack) return { kind: 'rolledBack' };
   // It is in a oneof, so false is present on the wire too.
   if (typeof isMember === 'boolean') return { kind: isMember ? 'member' : 'removed' };

@@ -46,14 +46,19 @@ export function decodeExchange(
   bytes: Uint8Array,
   route: { readonly from: NodeId; readonly to: NodeId } | undefined,
 ): ExchangeContent {
-  const request = decodeWire(() => wire.ExchangeRequest.decode(new Uint8Array(bytes)));
+  const request = decodeCopy(wire.ExchangeRequest, bytes);
   if (request.handshake) {
     return { kind: 'handshake', handshake: handshakeFromWire(request.handshake) };
   }
   if (!request.messages) throw new PeerProtocolError('the Exchange message is empty');
   if (route === undefined) throw new PeerProtocolError('expected a handshake');
-  const envelopes = (request.messages.messages ?? []).map((message) => fromWire(message, route));
+  const envelopes = request.messages.messages.map((message) => fromWire(message, route));
   return { kind: 'messages', envelopes };
+}
+
+/** Decodes a copy of `bytes`, so that the result does not pin a network buffer. Throws `PeerProtocolError`. */
+export function decodeCopy<T>(codec: { decode(bytes: Uint8Array): T }, bytes: Uint8Array): T {
+  return decodeWire(() => codec.decode(new Uint8Array(bytes)));
 }
 
 /** Runs a generated decoder and converts its plain errors to `PeerProtocolError`. */
@@ -71,15 +76,13 @@ export function toU64(value: number): number {
   return value;
 }
 
-/** Checks an incoming u64. Absent means 0, as in proto3. */
-export function fromU64(value: number | undefined): number {
-  const number = value ?? 0;
+/** Checks an incoming u64. */
+export function fromU64(number: number): number {
   if (!isCount(number)) throw new PeerProtocolError('a u64 field is not a safe integer');
   return number;
 }
 
-function fromS64(value: number | undefined): number {
-  const number = value ?? 0;
+function fromS64(number: number): number {
   if (!Number.isSafeInteger(number)) {
     throw new PeerProtocolError('an s64 field is not a safe integer');
   }
@@ -144,8 +147,8 @@ function messageToWire({ term, message }: Envelope): wire.IRaftMessage {
           commitIndex: toU64(message.commitIndex),
           round: toU64(message.round),
           leaseHeld: message.leaseHeld,
-          echo: message.echo ? echoToWire(message.echo) : undefined,
-          diverged: message.diverged ? hashToWire(message.diverged) : undefined,
+          echo: message.echo && echoToWire(message.echo),
+          diverged: message.diverged && hashToWire(message.diverged),
           clockSkewMs: message.clockSkewMs,
           readLeaseGrant: grantToWire(message.readLease),
           readLeaseRevoked: message.readLease === 'revoked' ? true : undefined,
@@ -158,10 +161,10 @@ function messageToWire({ term, message }: Envelope): wire.IRaftMessage {
           round: toU64(message.round),
           stamp: toU64(message.stamp),
           appliedIndex: toU64(message.appliedIndex),
-          stateHash: message.stateHash ? hashToWire(message.stateHash) : undefined,
+          stateHash: message.stateHash && hashToWire(message.stateHash),
           wallMs: message.wall === undefined ? undefined : toU64(message.wall),
           diskLow: message.isDiskLow,
-          disk: message.disk ? diskToWire(message.disk) : undefined,
+          disk: message.disk && diskToWire(message.disk),
           wantsReadLease: message.wantsReadLease,
         },
       };
@@ -179,7 +182,7 @@ function messageToWire({ term, message }: Envelope): wire.IRaftMessage {
         term,
         readIndexResponse: {
           requestId: toU64(message.requestId),
-          ...(message.index === undefined ? {} : { index: toU64(message.index) }),
+          index: message.index === undefined ? undefined : toU64(message.index),
         },
       };
     default:
@@ -200,7 +203,7 @@ function diskToWire({ syncMs, stalledMs }: DiskSpeed): wire.IDiskSpeed {
   return { syncUs: Math.round(1000 * syncMs), stalledUs: Math.round(1000 * stalledMs) };
 }
 
-function diskFromWire({ syncUs, stalledUs }: wire.IDiskSpeed): DiskSpeed {
+function diskFromWire({ syncUs, stalledUs }: wire.DiskSpeed): DiskSpeed {
   return { syncMs: fromU64(syncUs) / 1000, stalledMs: fromU64(stalledUs) / 1000 };
 }
 
@@ -208,7 +211,7 @@ function echoToWire({ stamp, commitIndex }: Echo): wire.IEcho {
   return { stamp: toU64(stamp), commitIndex: toU64(commitIndex) };
 }
 
-function echoFromWire({ stamp, commitIndex }: wire.IEcho): Echo {
+function echoFromWire({ stamp, commitIndex }: wire.Echo): Echo {
   return { stamp: fromU64(stamp), commitIndex: logIndex(commitIndex) };
 }
 
@@ -218,7 +221,7 @@ function grantToWire(order: ReadLeaseOrder | undefined): wire.IReadLeaseGrant | 
   return { stamp: toU64(stamp), durationMs: toU64(durationMs), floor: toU64(floor) };
 }
 
-function readLeaseFromWire(heartbeat: wire.IHeartbeat): ReadLeaseOrder | undefined {
+function readLeaseFromWire(heartbeat: wire.Heartbeat): ReadLeaseOrder | undefined {
   if (heartbeat.readLeaseRevoked) return 'revoked';
   if (!heartbeat.readLeaseGrant) return undefined;
   const { stamp, durationMs, floor } = heartbeat.readLeaseGrant;
@@ -229,9 +232,8 @@ function hashToWire({ index, hash }: HashReport): wire.IStateHash {
   return { index: toU64(index), hash: Buffer.from(hash, 'hex') };
 }
 
-function hashFromWire({ index, hash }: wire.IStateHash): HashReport {
-  if (hash?.length !== hashBytes)
-    throw new PeerProtocolError('the state hash has the wrong length');
+function hashFromWire({ index, hash }: wire.StateHash): HashReport {
+  if (hash.length !== hashBytes) throw new PeerProtocolError('the state hash has the wrong length');
   return { index: logIndex(index), hash: Buffer.from(hash).toString('hex') };
 }
 
@@ -247,15 +249,15 @@ function entryToWire(entry: Entry): wire.IEntry {
 }
 
 function fromWire(
-  message: wire.IRaftMessage,
+  message: wire.RaftMessage,
   route: { readonly from: NodeId; readonly to: NodeId },
 ): Envelope {
   const term = asTerm(fromU64(message.term));
-  const timeoutMs = message.electionTimeoutMs ?? undefined;
+  const timeoutMs = message.electionTimeoutMs;
   return { from: route.from, to: route.to, term, message: kindFromWire(message, term), timeoutMs };
 }
 
-function kindFromWire(message: wire.IRaftMessage, term: Term): RaftMessage {
+function kindFromWire(message: wire.RaftMessage, term: Term): RaftMessage {
   if (message.append) return appendFromWire(message.append, term);
   if (message.appendAccepted) {
     const { matchIndex, round } = message.appendAccepted;
@@ -277,9 +279,9 @@ function kindFromWire(message: wire.IRaftMessage, term: Term): RaftMessage {
       kind: 'heartbeat',
       commitIndex: logIndex(commitIndex),
       round: fromU64(round),
-      leaseHeld: leaseHeld ?? false,
-      echo: echo ? echoFromWire(echo) : undefined,
-      diverged: diverged ? hashFromWire(diverged) : undefined,
+      leaseHeld,
+      echo: echo && echoFromWire(echo),
+      diverged: diverged && hashFromWire(diverged),
       clockSkewMs: typeof clockSkewMs === 'number' ? fromS64(clockSkewMs) : undefined,
       readLease: readLeaseFromWire(message.heartbeat),
     };
@@ -292,9 +294,9 @@ function kindFromWire(message: wire.IRaftMessage, term: Term): RaftMessage {
       round: fromU64(round),
       stamp: fromU64(stamp),
       appliedIndex: logIndex(appliedIndex),
-      stateHash: stateHash ? hashFromWire(stateHash) : undefined,
+      stateHash: stateHash && hashFromWire(stateHash),
       wall: typeof wallMs === 'number' ? asWallMs(fromU64(wallMs)) : undefined,
-      disk: disk ? diskFromWire(disk) : undefined,
+      disk: disk && diskFromWire(disk),
       isDiskLow: diskLow === true || undefined,
       wantsReadLease: message.heartbeatResponse.wantsReadLease === true || undefined,
     };
@@ -303,27 +305,27 @@ function kindFromWire(message: wire.IRaftMessage, term: Term): RaftMessage {
 }
 
 /** Decodes the less frequent kinds. */
-function rareKindFromWire(message: wire.IRaftMessage): RaftMessage {
+function rareKindFromWire(message: wire.RaftMessage): RaftMessage {
   if (message.preVote) {
     const { lastIndex, lastTerm, nonce } = message.preVote;
     return { kind: 'preVote', last: entryId(lastIndex, lastTerm), nonce: fromU64(nonce) };
   }
   if (message.preVoteResponse) {
     const { granted, nonce } = message.preVoteResponse;
-    return { kind: 'preVoteResponse', granted: granted ?? false, nonce: fromU64(nonce) };
+    return { kind: 'preVoteResponse', granted, nonce: fromU64(nonce) };
   }
   if (message.requestVote) {
     const { lastIndex, lastTerm, transfer, nonce } = message.requestVote;
     return {
       kind: 'requestVote',
       last: entryId(lastIndex, lastTerm),
-      transfer: transfer ?? false,
+      transfer,
       nonce: fromU64(nonce),
     };
   }
   if (message.voteResponse) {
     const { granted, nonce } = message.voteResponse;
-    return { kind: 'voteResponse', granted: granted ?? false, nonce: fromU64(nonce) };
+    return { kind: 'voteResponse', granted, nonce: fromU64(nonce) };
   }
   if (message.readIndexRequest) {
     return { kind: 'readIndexRequest', requestId: fromU64(message.readIndexRequest.requestId) };
@@ -344,11 +346,11 @@ function rareKindFromWire(message: wire.IRaftMessage): RaftMessage {
   throw new PeerProtocolError('unknown kind of Raft message');
 }
 
-function appendFromWire(append: wire.IAppend, term: Term): RaftMessage {
+function appendFromWire(append: wire.Append, term: Term): RaftMessage {
   const prev = entryId(append.prevIndex, append.prevTerm);
   const entries: Entry[] = [];
   let last = prev;
-  for (const entryOnWire of append.entries ?? []) {
+  for (const entryOnWire of append.entries) {
     const entry = entryFromWire(entryOnWire);
     if (entry.index !== last.index + 1 || entry.term < last.term || entry.term > term) {
       throw new PeerProtocolError(
@@ -367,19 +369,19 @@ function appendFromWire(append: wire.IAppend, term: Term): RaftMessage {
   };
 }
 
-function entryFromWire(entry: wire.IEntry): Entry {
+function entryFromWire(entry: wire.Entry): Entry {
   return {
     index: logIndex(entry.index),
     term: asTerm(fromU64(entry.term)),
     kind: entryKind(entry.kind),
     stampedAt: asWallMs(fromU64(entry.stampedAtMs)),
     // The generated decoder returns empty bytes as a Buffer.
-    command: entry.command?.length ? entry.command : new Uint8Array(),
+    command: entry.command.length ? entry.command : new Uint8Array(),
     crc: fromU64(entry.crc),
   };
 }
 
-function entryKind(kind: wire.EntryKind | undefined): EntryKind {
+function entryKind(kind: wire.EntryKind): EntryKind {
   switch (kind) {
     case wire.EntryKind.ENTRY_KIND_NORMAL:
       return 'normal';
@@ -389,17 +391,15 @@ function entryKind(kind: wire.EntryKind | undefined): EntryKind {
       return 'config';
     case wire.EntryKind.ENTRY_KIND_INTERNAL:
       return 'internal';
-    case wire.EntryKind.ENTRY_KIND_UNSPECIFIED:
-    case undefined:
     default:
-      throw new PeerProtocolError(`unknown entry kind ${kind ?? 0}`);
+      throw new PeerProtocolError(`unknown entry kind ${kind}`);
   }
 }
 
-function entryId(index: number | undefined, term: number | undefined): EntryId {
+function entryId(index: number, term: number): EntryId {
   return { index: logIndex(index), term: asTerm(fromU64(term)) };
 }
 
-function logIndex(value: number | undefined): LogIndex {
+function logIndex(value: number): LogIndex {
   return asLogIndex(fromU64(value));
 }

@@ -7,7 +7,7 @@ import type { Membership, SnapshotChunk, SnapshotMeta } from '../../../raft/inde
 import type { Handshake } from '../handshake.ts';
 import { handshakeFromWire } from '../handshake.ts';
 import { PeerProtocolError } from '../../../api/index.ts';
-import { decodeWire, fromU64, toU64 } from './raft-codec.ts';
+import { decodeCopy, decodeWire, fromU64, toU64 } from './raft-codec.ts';
 
 export type SnapshotOffer = { readonly term: Term; readonly meta: SnapshotMeta };
 
@@ -51,10 +51,8 @@ export function encodeSnapshotRequest(
       };
       return wire.SnapshotRequest.encode({ offer }).finish();
     }
-    case 'chunk': {
-      const { number, bytes, crc } = request.chunk;
-      return wire.SnapshotRequest.encode({ chunk: { number: toU64(number), bytes, crc } }).finish();
-    }
+    case 'chunk':
+      return wire.SnapshotRequest.encode({ chunk: request.chunk }).finish();
     case 'end':
       return wire.SnapshotRequest.encode({ end: {} }).finish();
     default:
@@ -82,7 +80,7 @@ export function decodeFetchReply(
   const request = decodeWire(() =>
     wire.SnapshotRequest.decode(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)),
   );
-  if (request.declined) return { kind: 'declined', isBusy: request.declined.isBusy === true };
+  if (request.declined) return { kind: 'declined', isBusy: request.declined.isBusy };
   if (request.handshake) {
     return { kind: 'handshake', handshake: handshakeFromWire(request.handshake) };
   }
@@ -91,8 +89,8 @@ export function decodeFetchReply(
   }
   if (request.chunk) {
     const { number, bytes: content, crc } = request.chunk;
-    const bytesOf = content?.length ? content : new Uint8Array();
-    return { kind: 'chunk', chunk: { number: fromU64(number), bytes: bytesOf, crc: crc ?? 0 } };
+    const bytesOf = content.length ? content : new Uint8Array();
+    return { kind: 'chunk', chunk: { number: fromU64(number), bytes: bytesOf, crc } };
   }
   if (request.end) return { kind: 'end' };
   throw new PeerProtocolError('the snapshot request is empty');
@@ -115,7 +113,7 @@ export function encodeSnapshotResponse(response: SnapshotResponse): Uint8Array {
 
 /** Throws `PeerProtocolError`. */
 export function decodeSnapshotResponse(bytes: Uint8Array): SnapshotResponse {
-  const response = decodeWire(() => wire.SnapshotResponse.decode(new Uint8Array(bytes)));
+  const response = decodeCopy(wire.SnapshotResponse, bytes);
   if (response.done) return { kind: 'done' };
   if (response.deferred) return { kind: 'deferred' };
   if (response.refused) return { kind: 'refused', term: asTerm(fromU64(response.refused.term)) };
@@ -132,7 +130,7 @@ export function encodeFetchRequest({ handshake, minIndex }: FetchStart): Uint8Ar
 
 /** Throws `PeerProtocolError`. */
 export function decodeFetchRequest(bytes: Uint8Array): FetchStart {
-  const { fetch } = decodeWire(() => wire.SnapshotResponse.decode(new Uint8Array(bytes)));
+  const { fetch } = decodeCopy(wire.SnapshotResponse, bytes);
   if (!fetch?.handshake) throw new PeerProtocolError('expected a handshake');
   const minIndex = asLogIndex(fromU64(fetch.minIndex));
   return { handshake: handshakeFromWire(fetch.handshake), minIndex };
@@ -143,12 +141,12 @@ export function encodeFetchDeclined(isBusy: boolean): Uint8Array {
 }
 
 function offerFromWire(
-  offer: wire.ISnapshotOffer,
+  offer: wire.SnapshotOffer,
   decodeMembership: (bytes: Uint8Array) => Membership,
 ): SnapshotOffer {
-  const id = offer.id ?? '';
+  const { id } = offer;
   if (!idPattern.test(id)) throw new PeerProtocolError('malformed snapshot id');
-  const membership = decodeMembership(offer.membership ?? new Uint8Array());
+  const membership = decodeMembership(offer.membership);
   const index = asLogIndex(fromU64(offer.membershipIndex));
   const last = {
     index: asLogIndex(fromU64(offer.lastIndex)),

@@ -2,18 +2,14 @@
 import { asLogIndex } from '../../../base/brand.ts';
 import * as wire from '../../../protos/gen/storage.ts';
 import { CorruptionError } from '../../errors.ts';
-import { decodeCount, encodeCount } from '../codec-fields.ts';
+import { decodeCount, emptyBytes, encodeCount } from '../codec-fields.ts';
 import type { BackupPoint, BackupSetting } from '../../../api/model/index.ts';
 import type { BackupProgress, BackupState } from '../model/backup.ts';
 import { metaBackupKey } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 
-export function encodeBackupState({ setting, setAt, progress }: BackupState): RecordText {
-  const bytes = wire.BackupState.encode({
-    setting: encodeSetting(setting),
-    setAt,
-    progress: progress ? encodeProgress(progress) : undefined,
-  }).finish();
+export function encodeBackupState(state: BackupState): RecordText {
+  const bytes = wire.BackupState.encode(state).finish();
   return Buffer.from(bytes).toString('base64url');
 }
 
@@ -25,7 +21,7 @@ export function decodeBackupState(record: RecordText): BackupState {
     return {
       setting: decodeSetting(setting),
       setAt: asLogIndex(decodeCount(setAt)),
-      progress: progress ? decodeProgress(progress) : undefined,
+      progress: progress && decodeProgress(progress),
     };
   } catch (error) {
     throw new CorruptionError('the stored state of continuous backup is malformed', {
@@ -45,55 +41,33 @@ export function shippedIndexIn(
 }
 
 export function encodeSetting(setting: BackupSetting): wire.IBackupSetting {
-  return {
-    target: setting.target,
-    everyMs: encodeCount(setting.everyMs),
-    keepMs: encodeCount(setting.keepMs),
-    recipients: [...setting.recipients],
-  };
+  return { ...setting, everyMs: encodeCount(setting.everyMs), keepMs: encodeCount(setting.keepMs) };
 }
 
-export function decodeSetting(setting: wire.IBackupSetting): BackupSetting {
-  return {
-    target: setting.target ?? '',
-    everyMs: decodeCount(setting.everyMs),
-    keepMs: decodeCount(setting.keepMs),
-    recipients: setting.recipients ?? [],
-  };
+export function decodeSetting(setting: wire.BackupSetting): BackupSetting {
+  return { ...setting, everyMs: decodeCount(setting.everyMs), keepMs: decodeCount(setting.keepMs) };
 }
 
-export function encodeProgress(progress: BackupProgress): wire.IBackupProgress {
-  const { shipped, full, gaps, problem, ...same } = progress;
-  return {
-    ...same,
-    shipped,
-    full,
-    gaps: gaps.map(({ after, until }) => ({ after, until })),
-    problem,
-  };
-}
-
-export function decodeProgress(progress: wire.IBackupProgress): BackupProgress {
+export function decodeProgress(
+  { history, ...progress } = wire.BackupProgress.decode(emptyBytes),
+): BackupProgress {
   const { shipped, full, gaps, problem } = progress;
-  const history = decodeCount(progress.history);
   return {
-    clusterId: progress.clusterId ?? '',
-    ...(history > 0 && { history }),
-    shipped: shipped ? decodePoint(shipped) : undefined,
+    ...progress,
+    // A zero would be written to the stored record.
+    ...(history > 0 && { history: decodeCount(history) }),
+    shipped: shipped && decodePoint(shipped),
     segmentStart: decodeCount(progress.segmentStart),
-    full: full ? decodePoint(full) : undefined,
+    full: full && decodePoint(full),
     fullTakenAtMs: decodeCount(progress.fullTakenAtMs),
-    gaps: (gaps ?? []).map(({ after, until }) => ({
-      after: decodePoint(after ?? {}),
-      until: until ? decodePoint(until) : undefined,
+    gaps: gaps.map(({ after, until }) => ({
+      after: decodePoint(after),
+      until: until && decodePoint(until),
     })),
-    hasUnstoredGap: progress.hasUnstoredGap ?? false,
-    problem: problem
-      ? { message: problem.message ?? '', sinceMs: decodeCount(problem.sinceMs) }
-      : undefined,
+    problem: problem && { ...problem, sinceMs: decodeCount(problem.sinceMs) },
   };
 }
 
-function decodePoint({ index, timeMs }: wire.IBackupPoint): BackupPoint {
+function decodePoint({ index, timeMs }: wire.BackupPoint = { index: 0, timeMs: 0 }): BackupPoint {
   return { index: asLogIndex(decodeCount(index)), timeMs: decodeCount(timeMs) };
 }

@@ -15,7 +15,7 @@ export function encodeBlobResult({ outcome, blob }: BlobResult): wire.IBlobResul
   return { outcome: outcomes.find(([name]) => name === outcome)?.[1], blob };
 }
 
-export function decodeBlobResult(result: wire.IBlobResult): BlobResult {
+export function decodeBlobResult(result: wire.BlobResult): BlobResult {
   const outcome = outcomes.find(([, number]) => number === result.outcome)?.[0];
   if (outcome === undefined) throw unknown('a blob result of an unknown kind');
   return { kind: 'blob', outcome, blob: decodeCount(result.blob) };

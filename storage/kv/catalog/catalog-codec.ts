@@ -1,12 +1,11 @@
 /** Converts the catalog's ids and results to and from the messages of protos/storage.proto. */
 import { formatUuid } from '../../../api/model/index.ts';
+import { nameOf } from '../../../base/enum.ts';
 import { invariant } from '../../../base/invariant.ts';
 import * as wire from '../../../protos/gen/storage.ts';
 import { UnknownFormatError } from '../../errors.ts';
 import type { CatalogOutcome, CatalogResult } from '../model/catalog-command.ts';
 import { asBuffer } from '../model/keyspace.ts';
-
-type Bytes = Uint8Array | undefined;
 
 const wireOutcomes = wire.CatalogOutcome;
 const numberByOutcome = {
@@ -15,12 +14,6 @@ const numberByOutcome = {
   notFound: wireOutcomes.CATALOG_OUTCOME_NOT_FOUND,
   limit: wireOutcomes.CATALOG_OUTCOME_LIMIT,
 } as const satisfies Record<CatalogOutcome, number>;
-const outcomeByNumber: Readonly<Record<number, CatalogOutcome>> = {
-  [wireOutcomes.CATALOG_OUTCOME_DONE]: 'done',
-  [wireOutcomes.CATALOG_OUTCOME_EXISTS]: 'exists',
-  [wireOutcomes.CATALOG_OUTCOME_NOT_FOUND]: 'notFound',
-  [wireOutcomes.CATALOG_OUTCOME_LIMIT]: 'limit',
-};
 const databaseIdBytes = 16;
 
 export function encodeCatalogResult({ outcome, id }: CatalogResult): wire.ICatalogResult {
@@ -28,10 +21,10 @@ export function encodeCatalogResult({ outcome, id }: CatalogResult): wire.ICatal
 }
 
 /** Throws `UnknownFormatError` for an unknown outcome. */
-export function decodeCatalogResult(result: wire.ICatalogResult): CatalogResult {
-  const outcome = outcomeByNumber[result.outcome ?? 0];
+export function decodeCatalogResult(result: wire.CatalogResult): CatalogResult {
+  const outcome = nameOf(numberByOutcome, result.outcome);
   if (outcome === undefined) throw malformed('an unknown outcome');
-  const hex = asBuffer(result.id ?? new Uint8Array(0)).toString('hex');
+  const hex = asBuffer(result.id).toString('hex');
   const isOfDatabase = hex.length === 2 * databaseIdBytes;
   return { kind: 'catalog', outcome, id: isOfDatabase ? formatUuid(hex) : hex };
 }
@@ -54,12 +47,12 @@ export function bytesOfHex(hex: string, byteCount: number): Uint8Array {
   return bytes;
 }
 
-export function uuidOf(bytes: Bytes): string {
+export function uuidOf(bytes: Uint8Array): string {
   return formatUuid(hexOf(bytes, databaseIdBytes));
 }
 
-export function hexOf(bytes: Bytes, byteCount: number): string {
-  if (bytes?.length !== byteCount) throw malformed('an id of the wrong length');
+export function hexOf(bytes: Uint8Array, byteCount: number): string {
+  if (bytes.length !== byteCount) throw malformed('an id of the wrong length');
   return asBuffer(bytes).toString('hex');
 }
 

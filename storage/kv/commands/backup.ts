@@ -1,10 +1,5 @@
 import { asLogIndex } from '../../../base/brand.ts';
-import {
-  decodeProgress,
-  decodeSetting,
-  encodeProgress,
-  encodeSetting,
-} from '../backup/backup-codec.ts';
+import { decodeProgress, decodeSetting, encodeSetting } from '../backup/backup-codec.ts';
 import { decodeCount, decodeTerm } from '../codec-fields.ts';
 import { nothing } from '../touches/touches.ts';
 import type { Definitions } from './definition.ts';
@@ -14,20 +9,17 @@ export const backupCommands: Definitions<'setBackup' | 'recordBackup'> = {
     since: 2,
     storesMore: false,
     encode: ({ setting }) => ({ setting: setting && encodeSetting(setting) }),
-    decode: ({ setting }) => ({
-      kind: 'setBackup',
-      setting: setting ? decodeSetting(setting) : undefined,
-    }),
+    decode: ({ setting }) => ({ kind: 'setBackup', setting: setting && decodeSetting(setting) }),
     touches: () => nothing,
     apply: (command, at, { backup }) => backup.set(command, at),
   },
   recordBackup: {
-    encode: ({ term, setAt, progress }) => ({ term, setAt, progress: encodeProgress(progress) }),
+    encode: (command) => command,
     decode: ({ term, setAt, progress }) => ({
       kind: 'recordBackup',
       term: decodeTerm(term),
       setAt: asLogIndex(decodeCount(setAt)),
-      progress: decodeProgress(progress ?? {}),
+      progress: decodeProgress(progress),
     }),
     touches: () => nothing,
     apply: (command, at, { backup }) => backup.record(command, at),

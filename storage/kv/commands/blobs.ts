@@ -1,5 +1,5 @@
 /** These touch no read: they write only to blobs that no key owns. */
-import { decodeCount, decodeTerm, emptyBytes, encodeCount } from '../codec-fields.ts';
+import { decodeCount, decodeTerm, encodeCount } from '../codec-fields.ts';
 import type { Effects } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import type { BlobCommand } from '../model/blob.ts';
@@ -11,48 +11,33 @@ export const blobCommands: Definitions<BlobCommand['kind'] | 'removeBlobs'> = {
   beginBlob: {
     since: 2,
     storesMore: true,
-    encode: ({ database }) => ({ database }),
-    decode: ({ database }) => ({ kind: 'beginBlob', database: database ?? 0 }),
+    encode: (command) => command,
+    decode: (wire) => ({ kind: 'beginBlob', ...wire }),
     touches: () => nothing,
     apply,
   },
   writeBlob: {
     since: 2,
     storesMore: true,
-    encode: ({ database, blob, chunk, data }) => ({
-      database,
-      blob: encodeCount(blob),
-      chunk,
-      data,
-    }),
-    decode: ({ database, blob, chunk, data }) => ({
-      kind: 'writeBlob',
-      database: database ?? 0,
-      blob: decodeCount(blob),
-      chunk: chunk ?? 0,
-      data: data ?? emptyBytes,
-    }),
+    encode: (command) => ({ ...command, blob: encodeCount(command.blob) }),
+    decode: (wire) => ({ kind: 'writeBlob', ...wire, blob: decodeCount(wire.blob) }),
     touches: () => nothing,
     apply,
   },
   abortBlob: {
     since: 2,
     storesMore: false,
-    encode: ({ database, blob }) => ({ database, blob: encodeCount(blob) }),
-    decode: ({ database, blob }) => ({
-      kind: 'abortBlob',
-      database: database ?? 0,
-      blob: decodeCount(blob),
-    }),
+    encode: (command) => ({ ...command, blob: encodeCount(command.blob) }),
+    decode: (wire) => ({ kind: 'abortBlob', ...wire, blob: decodeCount(wire.blob) }),
     touches: () => nothing,
     apply,
   },
   removeBlobs: {
-    encode: ({ term, blobs }) => ({ term, blobs: blobs.map(encodeCount) }),
+    encode: (command) => ({ ...command, blobs: command.blobs.map(encodeCount) }),
     decode: ({ term, blobs }) => ({
       kind: 'removeBlobs',
       term: decodeTerm(term),
-      blobs: (blobs ?? []).map(decodeCount),
+      blobs: blobs.map(decodeCount),
     }),
     touches: () => nothing,
     apply: (command, at, { blobs }) => blobs.removeDue(command, at),

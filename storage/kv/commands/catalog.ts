@@ -1,3 +1,4 @@
+import { nameOf } from '../../../base/enum.ts';
 import * as wire from '../../../protos/gen/storage.ts';
 import { bytesOfHex, bytesOfUuid, hexOf, uuidOf } from '../catalog/catalog-codec.ts';
 import { decodeTerm, unknown } from '../codec-fields.ts';
@@ -19,11 +20,6 @@ const numberByKind = {
   full: wireKinds.TOKEN_KIND_FULL,
   readOnly: wireKinds.TOKEN_KIND_READ_ONLY,
 } as const satisfies Record<TokenKind, number>;
-const kindByNumber: Readonly<Record<number, TokenKind>> = {
-  [wireKinds.TOKEN_KIND_ADMIN]: 'admin',
-  [wireKinds.TOKEN_KIND_FULL]: 'full',
-  [wireKinds.TOKEN_KIND_READ_ONLY]: 'readOnly',
-};
 const tokenIdBytes = 8;
 const hashBytes = 32;
 
@@ -34,7 +30,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     since: 1,
     storesMore: true,
     encode: ({ id, name }) => ({ id: bytesOfUuid(id), name }),
-    decode: ({ id, name }) => ({ kind: 'createDatabase', id: uuidOf(id), name: name ?? '' }),
+    decode: ({ id, name }) => ({ kind: 'createDatabase', id: uuidOf(id), name }),
     touches: () => nothing,
     apply,
   },
@@ -69,10 +65,10 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     }),
     decode: ({ id, copyId, keptId, keptName }) => ({
       kind: 'replaceDatabase',
-      id: id?.length ? uuidOf(id) : '',
+      id: id.length > 0 ? uuidOf(id) : '',
       copyId: uuidOf(copyId),
       keptId: uuidOf(keptId),
-      keptName: keptName ?? '',
+      keptName,
     }),
     touches: () => ({ ...everything, movesSlots: true }),
     apply,
@@ -87,9 +83,9 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     decode: ({ term, database, keys, last }) => ({
       kind: 'clearDatabase',
       term: decodeTerm(term),
-      database: database ?? 0,
-      keys: (keys ?? []).map(textOfBytes),
-      isLast: last ?? false,
+      database,
+      keys: keys.map(textOfBytes),
+      isLast: last,
     }),
     touches: ({ database }) => wholeDatabase(database),
     apply,
@@ -105,15 +101,15 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
       label,
     }),
     decode({ id, hash, kind, database, label }) {
-      const tokenKind = kindByNumber[kind ?? 0];
+      const tokenKind = nameOf(numberByKind, kind);
       if (tokenKind === undefined) throw unknown('a token of an unknown kind');
       return {
         kind: 'createToken',
         id: hexOf(id, tokenIdBytes),
         hash: hexOf(hash, hashBytes),
         tokenKind,
-        database: database ?? 0,
-        label: label ?? '',
+        database,
+        label,
       };
     },
     // The first admin token closes the gRPC port to callers without a token.

@@ -17,10 +17,10 @@ export type EarlierState = {
 };
 
 /** `encode` and `decode` leave the origin to their caller. */
-export type Behavior<Value, Wire> = {
-  encode(command: Value): Wire;
+export type Behavior<Value, Input, Decoded> = {
+  encode(command: Value): Input;
   /** Throws `UnknownFormatError` for unknown or malformed fields. */
-  decode(wire: Wire): Value;
+  decode(wire: Decoded): Value;
   touches(command: Value, state: EarlierState): Touches;
   /** Must be deterministic (N-1). */
   apply(command: Value, at: ApplyPosition, state: Executor): Effects;
@@ -29,7 +29,8 @@ export type Behavior<Value, Wire> = {
 export type Definitions<Kinds extends CommandKind = CommandKind> = {
   readonly [Kind in Kinds]: Behavior<
     Extract<Command, { readonly kind: Kind }>,
-    NonNullable<storageWire.ICommand[Kind]>
+    NonNullable<storageWire.ICommand[Kind]>,
+    NonNullable<storageWire.Command[Kind]>
   > &
     (Kind extends ClientCommand['kind'] ? Admission : unknown);
 };

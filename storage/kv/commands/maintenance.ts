@@ -1,5 +1,5 @@
 /** The leader's upkeep. It touches no read: it removes only what log time or a tombstone already hides. */
-import { decodeCount, decodeTerm } from '../codec-fields.ts';
+import { decodeTerm } from '../codec-fields.ts';
 import { joinWrites } from '../effects.ts';
 import { decodeReclaim, encodeReclaim } from '../ranges/reclaim-codec.ts';
 import { nothing } from '../touches/touches.ts';
@@ -9,22 +9,14 @@ export const maintenanceCommands: Definitions<
   'raiseClusterVersion' | 'expireEntries' | 'reclaimRanges'
 > = {
   raiseClusterVersion: {
-    encode: ({ term, version }) => ({ term, version }),
-    decode: ({ term, version }) => ({
-      kind: 'raiseClusterVersion',
-      term: decodeTerm(term),
-      version: decodeCount(version),
-    }),
+    encode: (command) => command,
+    decode: (wire) => ({ kind: 'raiseClusterVersion', ...wire, term: decodeTerm(wire.term) }),
     touches: () => nothing,
     apply: (command, at, { version }) => version.raise(command, at),
   },
   expireEntries: {
-    encode: ({ term, indexKeys }) => ({ term, indexKeys: [...indexKeys] }),
-    decode: ({ term, indexKeys }) => ({
-      kind: 'expireEntries',
-      term: decodeTerm(term),
-      indexKeys: indexKeys ?? [],
-    }),
+    encode: (command) => command,
+    decode: (wire) => ({ kind: 'expireEntries', ...wire, term: decodeTerm(wire.term) }),
     touches: () => nothing,
     apply(command, at, state) {
       const { result, writes } = state.expiries.expire(command, at);

@@ -1,6 +1,6 @@
 /** How the values and expiries of mutations are encoded and digested. */
 import type * as wire from '../../../protos/gen/storage.ts';
-import { decodeCount, emptyBytes, encodeCount, unknown } from '../codec-fields.ts';
+import { decodeCount, encodeCount, unknown } from '../codec-fields.ts';
 import type { Digest } from '../digest.ts';
 import { encodingNumber, encodingOf, type Expiry, type Value } from '../../../api/model/index.ts';
 
@@ -12,18 +12,18 @@ export function withValue(key: Uint8Array, kind: wire.MutationKind, value: Value
   return { key, kind, value: value.bytes, encoding: encodingNumber(value.encoding) };
 }
 
-export function decodeExpiry({ expireAtMs, expireInMs }: wire.IMutation): Expiry {
+export function decodeExpiry({ expireAtMs, expireInMs }: wire.Mutation): Expiry {
   const at = decodeCount(expireAtMs);
   return at > 0 ? { kind: 'at', ms: at } : { kind: 'in', ms: decodeCount(expireInMs) };
 }
 
-export function decodeValue(mutation: wire.IMutation): Value {
-  const encoding = encodingOf(mutation.encoding ?? 0);
+export function decodeValue(mutation: wire.Mutation): Value {
+  const encoding = encodingOf(mutation.encoding);
   if (encoding === undefined) throw unknown(`a value of the unknown encoding ${mutation.encoding}`);
-  return { bytes: mutation.value ?? emptyBytes, encoding };
+  return { bytes: mutation.value, encoding };
 }
 
-export function decodeUpload({ blob, blobBytes }: wire.IMutation): {
+export function decodeUpload({ blob, blobBytes }: wire.Mutation): {
   readonly blob: number;
   readonly bytes: number;
 } {

@@ -1,7 +1,7 @@
 /** The mutations of an atomic operation. The compiler rejects a kind without a complete definition. */
 import type { LogIndex } from '../../../base/brand.ts';
 import * as storageWire from '../../../protos/gen/storage.ts';
-import { emptyBytes, encodeCount, unknown } from '../codec-fields.ts';
+import { encodeCount, unknown } from '../codec-fields.ts';
 import { inlineChunkSuffixes } from '../commit-draft.ts';
 import type { Digest } from '../digest.ts';
 import type { Admission, AtomicCommand } from '../model/command.ts';
@@ -28,7 +28,7 @@ import {
   withValue,
 } from './mutation-fields.ts';
 
-type Wire = storageWire.IMutation;
+type Wire = storageWire.Mutation;
 type WireKind = storageWire.MutationKind;
 type Decode<Value> = (key: Uint8Array, wire: Wire) => Value;
 
@@ -38,7 +38,7 @@ type Definition<Value> = Admission & {
   readonly digestTag: number;
   /** Adds everything but the kind and the key. */
   digest(mutation: Value, digest: Digest): void;
-  encode(mutation: Value): Wire;
+  encode(mutation: Value): storageWire.IMutation;
   readonly decoders: Readonly<Record<number, Decode<Value>>>;
   touches(
     mutation: Value,
@@ -157,9 +157,9 @@ const mutations: { readonly [Kind in Mutation['kind']]: Of<Kind> } = {
         kind: 'sum',
         key,
         value: decodeValue(wire),
-        min: wire.sumMin ?? emptyBytes,
-        max: wire.sumMax ?? emptyBytes,
-        clamp: wire.sumClamp ?? false,
+        min: wire.sumMin,
+        max: wire.sumMax,
+        clamp: wire.sumClamp,
       }),
     },
     touches: itsKey,
@@ -174,11 +174,7 @@ const mutations: { readonly [Kind in Mutation['kind']]: Of<Kind> } = {
     digest: ({ end }, digest) => digest.addBytes(end),
     encode: ({ key, end }) => ({ key, kind: kinds.MUTATION_KIND_DELETE_RANGE, end }),
     decoders: {
-      [kinds.MUTATION_KIND_DELETE_RANGE]: (key, { end }) => ({
-        kind: 'deleteRange',
-        key,
-        end: end ?? emptyBytes,
-      }),
+      [kinds.MUTATION_KIND_DELETE_RANGE]: (key, { end }) => ({ kind: 'deleteRange', key, end }),
     },
     touches: ({ end }, start, prefix) => [{ start, end: prefix + textOfBytes(end) }],
     apply({ end }, start, { draft, prefix }): undefined {
@@ -253,9 +249,9 @@ export function mutationOf({ kind }: Mutation): Definition<Mutation> {
 }
 
 export function decodeMutation(wire: Wire): Mutation {
-  const decode = decoders[wire.kind ?? 0];
-  if (decode === undefined) throw unknown(`a mutation of the unknown kind ${String(wire.kind)}`);
-  return decode(wire.key ?? emptyBytes, wire);
+  const decode = decoders[wire.kind];
+  if (decode === undefined) throw unknown(`a mutation of the unknown kind ${wire.kind}`);
+  return decode(wire.key, wire);
 }
 
 export function touchesOfMutations(command: AtomicCommand, index: LogIndex): Touches {

@@ -26,7 +26,7 @@ export const commandKinds = Object.keys(commands).filter(
 );
 
 /** The result must be given only commands and messages of that kind. */
-export function definitionOf(kind: CommandKind): Behavior<Command, object> {
+export function definitionOf(kind: CommandKind): Behavior<Command, object, object> {
   return commands[kind];
 }
 

@@ -1,7 +1,7 @@
 /** The protobuf codec for `ReclaimRangesCommand`; see command-codec.ts. */
 import { asTerm } from '../../../base/brand.ts';
 import type * as wire from '../../../protos/gen/storage.ts';
-import { decodeCount, emptyBytes } from '../codec-fields.ts';
+import { decodeCount } from '../codec-fields.ts';
 import type { ReclaimRangesCommand } from '../model/command.ts';
 import { asBuffer, bytesOfText, textOfBytes } from '../model/keyspace.ts';
 
@@ -17,15 +17,15 @@ export function encodeReclaim({ term, steps }: ReclaimRangesCommand): wire.IRecl
   };
 }
 
-export function decodeReclaim({ term, steps }: wire.IReclaimRanges): ReclaimRangesCommand {
+export function decodeReclaim({ term, steps }: wire.ReclaimRanges): ReclaimRangesCommand {
   return {
     kind: 'reclaimRanges',
     term: asTerm(decodeCount(term)),
-    steps: (steps ?? []).map(({ versionstamp, from, next, keys }) => ({
-      versionstamp: asBuffer(versionstamp ?? emptyBytes).toString('hex'),
-      from: textOfBytes(from ?? emptyBytes),
-      next: textOfBytes(next ?? emptyBytes),
-      keys: (keys ?? []).map((key) => textOfBytes(key)),
+    steps: steps.map(({ versionstamp, from, next, keys }) => ({
+      versionstamp: asBuffer(versionstamp).toString('hex'),
+      from: textOfBytes(from),
+      next: textOfBytes(next),
+      keys: keys.map((key) => textOfBytes(key)),
     })),
   };
 }
