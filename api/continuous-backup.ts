@@ -1,5 +1,4 @@
-/** Continuous backup: the operator's calls, and what a node reports about it. */
-import type { BackupGap, BackupPoint, BackupProblem } from './model/index.ts';
+/** Continuous backup: the operator's calls. */
 
 export const backupLimits = {
   targetCharactersMax: 1024,
@@ -7,23 +6,6 @@ export const backupLimits = {
   /** For the time between full backups, and for the retention. */
   periodMsMin: 1000,
 } as const;
-
-/** As of this node's applied state. */
-export type BackupStatus = {
-  readonly target: string;
-  readonly everyMs: number;
-  readonly keepMs: number;
-  readonly isEncrypted: boolean;
-  /** Release 0.2.0 does not report them. */
-  readonly recipients?: readonly string[];
-  /** The newest point that the target is known to hold. */
-  readonly restorable: BackupPoint | undefined;
-  readonly lastFull: BackupPoint | undefined;
-  readonly problem: BackupProblem | undefined;
-  readonly gaps: readonly BackupGap[];
-  /** The number of the history that the cluster writes. Absent for the first. */
-  readonly history?: number;
-};
 
 /** A small object that a node writes to a target. Nodes that see each other's probes share the target. */
 export type BackupProbe = {

@@ -44,28 +44,18 @@ export type QuorumHealth = {
   readonly toleratedFailures: number;
 };
 
-export type NodeHealth = {
-  /** Undefined if the node is ready: it serves strong reads, and has caught up. `reason` is for people. */
-  readonly unready: { readonly cause: UnreadyCause; readonly reason: string } | undefined;
-  /** Its state may be stale. If this is false, `unready` says why. */
-  readonly servesEventual: boolean;
-  /** False if the node should be restarted. `unready` then says why. */
-  readonly isLive: boolean;
-  /** The state has every write that was acknowledged longer ago than this. Undefined until the node has caught up. */
-  readonly lagMs: number | undefined;
-  readonly disk: DiskHealth;
-  /** Only on the leader. */
-  readonly quorum: QuorumHealth | undefined;
-};
+/** `reason` is for people. */
+export type Unready = { readonly cause: UnreadyCause; readonly reason: string };
 
 /** How long the leader may go without hearing from a healthy voter: twice the longest default election timeout. */
 export const silentMsMax = 2000;
 
 /** What a voter's own report says against it. */
-export function ownImpairment({
-  unready,
-  disk,
-}: Pick<NodeHealth, 'unready' | 'disk'>): Impairment | undefined {
+export function ownImpairment(health: {
+  readonly unready: Unready | undefined;
+  readonly disk: DiskHealth;
+}): Impairment | undefined {
+  const { unready, disk } = health;
   if (unready?.cause === 'diverged') return 'diverged';
   if (disk.state === 'stalled' || disk.state === 'nearly full') return `disk ${disk.state}`;
   // A missing leader or quorum is no fault of this voter.

@@ -8,7 +8,6 @@ export * from './errors.ts';
 export * from './health.ts';
 export * from './limits.ts';
 export * from './methods.ts';
-export type * from './node-details.ts';
 export * from './peer-errors.ts';
 export type * from './placement.ts';
 export * from './queue-limits.ts';

@@ -35,7 +35,7 @@ export type LoadCommand = {
 };
 
 /** The log and the Admin service have the same fields for an action. */
-export type WireAction = Omit<wire.ILoadDatabase, 'id' | 'step'>;
+type WireAction = Omit<wire.ILoadDatabase, 'id' | 'step'>;
 
 export function encodeLoadAction(action: LoadAction): WireAction {
   switch (action.kind) {
