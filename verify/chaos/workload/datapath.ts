@@ -1,5 +1,5 @@
 /** The client side of the KV Connect messages. Shares no code with the server's codec, so that a bug cannot cancel out. */
-import { hexOf } from '../../../base/bytes.ts';
+import { hexOf } from '../../../base/byte-arrays.ts';
 import * as wire from '../../../protos/gen/datapath.ts';
 import { encodings } from '../../../tools/transfer/index.ts';
 import type { Entry, Mutation } from '../../sim/linearizability/index.ts';
