@@ -14,6 +14,7 @@
  *
  * A key that starts with `[` is tagged JSON: `["users", 42, {"$bigint":"42"}]`.
  */
+import { bytesOfHex, concatBytes, encodeUtf8, hexOf } from '../../base/byte-arrays.ts';
 import type { KeyPart } from '../model/index.ts';
 import { JsonError, parseJson } from './json-node.ts';
 import { keyFromJson } from './keys.ts';
@@ -112,7 +113,7 @@ function parseConstant(segment: string): KeyPart {
 }
 
 function parseHex(digits: string): Uint8Array {
-  if (/^(?:[0-9a-f]{2})*$/i.test(digits)) return new Uint8Array(Buffer.from(digits, 'hex'));
+  if (/^(?:[0-9a-f]{2})*$/i.test(digits)) return new Uint8Array(bytesOfHex(digits));
   throw new KeySyntaxError(
     `key part "0x${digits}": is not pairs of hex digits; to start a string with 0x, write %30x`,
   );
@@ -127,10 +128,10 @@ function unescapeString(segment: string, whole: string): string {
   }
   const chunks = segment.split(/(%[0-9a-f]{2})/i).map((chunk, position) =>
     // Odd positions hold the escapes.
-    position % 2 === 1 ? Buffer.from(chunk.slice(1), 'hex') : Buffer.from(chunk, 'utf8'),
+    position % 2 === 1 ? bytesOfHex(chunk.slice(1)) : encodeUtf8(chunk),
   );
   try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(Buffer.concat(chunks));
+    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(concatBytes(chunks));
   } catch (error) {
     throw new KeySyntaxError(`key "${whole}": its escapes are not UTF-8; write bytes as 0x…`, {
       cause: error,
@@ -143,7 +144,7 @@ function formatPart(part: KeyPart): string {
   if (typeof part === 'number') return `#${formatNumber(part)}`;
   if (typeof part === 'bigint') return `${part}n`;
   if (typeof part === 'boolean') return `:${part}`;
-  return `0x${Buffer.from(part).toString('hex')}`;
+  return `0x${hexOf(part)}`;
 }
 
 /** Characters that are key syntax, or that a shell or terminal would interpret. */
@@ -157,7 +158,5 @@ function formatString(text: string): string {
 }
 
 function escapeCharacter(character: string): string {
-  return [...Buffer.from(character, 'utf8')]
-    .map((byte) => `%${byte.toString(16).toUpperCase().padStart(2, '0')}`)
-    .join('');
+  return hexOf(encodeUtf8(character)).toUpperCase().replaceAll(/../g, '%$&');
 }

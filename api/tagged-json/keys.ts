@@ -1,13 +1,14 @@
 /** A key as JSON: `["users", 42, true, {"$bigint":"42"}, {"$bytes":"ff00"}, {"$number":"NaN"}]`. */
 import type { KeyPart } from '../model/index.ts';
 import type { JsonNode } from './json-node.ts';
-import { formatHex, formatNumber, parseBigint, parseHex, parseNumber } from './scalars.ts';
+import { hexOf } from '../../base/byte-arrays.ts';
+import { formatNumber, parseBigint, parseHex, parseNumber } from './scalars.ts';
 
 /** Converts a key for `JSON.stringify`. */
 export function keyToJson(parts: readonly KeyPart[]): readonly unknown[] {
   return parts.map((part) => {
     if (typeof part === 'bigint') return { $bigint: String(part) };
-    if (typeof part === 'object') return { $bytes: formatHex(part) };
+    if (typeof part === 'object') return { $bytes: hexOf(part) };
     if (typeof part !== 'number' || survivesJson(part)) return part;
     return { $number: formatNumber(part) };
   });

@@ -1,4 +1,5 @@
 /** Numbers, bigints and bytes as text. Each parser throws a `RangeError` that says what is wrong with the text. */
+import { bytesOfHex } from '../../base/byte-arrays.ts';
 
 /** More than the largest bigint that fits in a value. */
 const bigintDigitsMax = 160_000;
@@ -15,7 +16,7 @@ export function formatNumber(value: number): string {
 
 /** Parses a double. A fraction is rounded as usual, but overflow, underflow and a rounded integer are refused. */
 export function parseNumber(text: string): number {
-  if (text === '-NaN') return Buffer.from('fff8000000000000', 'hex').readDoubleBE(0);
+  if (text === '-NaN') return new DataView(parseHex('fff8000000000000').buffer).getFloat64(0);
   const value = Number(text);
   if (/^(?:[+-]?Infinity|NaN)$/.test(text)) return value;
   const { whole, fraction = '', exponent = '0' } = decimal.exec(text)?.groups ?? {};
@@ -53,14 +54,10 @@ export function parseBigint(text: string): bigint {
   return BigInt(text);
 }
 
-export function formatHex(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('hex');
-}
-
 /** The result has a buffer of its own, because V8 serializes a view together with its whole buffer. */
 export function parseHex(text: string): Uint8Array {
   if (text.length % 2 === 1 || /[^0-9a-f]/i.test(text)) {
     throw new RangeError('is not pairs of hex digits');
   }
-  return new Uint8Array(Buffer.from(text, 'hex'));
+  return new Uint8Array(bytesOfHex(text));
 }

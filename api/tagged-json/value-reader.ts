@@ -3,7 +3,8 @@ import { errorTypes, serialize } from '../values/index.ts';
 import { assertNever } from '../../base/invariant.ts';
 import type { Value } from '../model/index.ts';
 import type { JsonNode } from './json-node.ts';
-import { formatHex, parseBigint, parseHex, parseNumber } from './scalars.ts';
+import { hexOf } from '../../base/byte-arrays.ts';
+import { parseBigint, parseHex, parseNumber } from './scalars.ts';
 import { findTag, namedViews, pointerTo } from './tags.ts';
 import type { Tag } from './tags.ts';
 
@@ -190,7 +191,7 @@ class ValueReader {
       buffer instanceof ArrayBuffer &&
       isIndex(offset) &&
       offset + bytes.length <= buffer.byteLength &&
-      formatHex(new Uint8Array(buffer, offset, bytes.length)) === formatHex(bytes);
+      hexOf(new Uint8Array(buffer, offset, bytes.length)) === hexOf(bytes);
     if (!isInBuffer) throw content.invalid('is not what $buffer holds at $offset');
     const size = View.BYTES_PER_ELEMENT ?? 1;
     if (bytes.length % size !== 0 || offset % size !== 0) {
@@ -212,8 +213,8 @@ function box(node: JsonNode, value: unknown): unknown {
 function parseU64(text: string): Uint8Array {
   const value = parseBigint(text);
   if (BigInt.asUintN(64, value) !== value) throw new RangeError('is not from 0 to 2^64 - 1');
-  const bytes = Buffer.alloc(8);
-  bytes.writeBigUInt64LE(value);
+  const bytes = new Uint8Array(8);
+  new DataView(bytes.buffer).setBigUint64(0, value, true);
   return bytes;
 }
 

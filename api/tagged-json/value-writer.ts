@@ -1,8 +1,7 @@
 /** Converts stored values to tagged JSON. Values are untrusted, so the depth and size of the result are bounded. */
-import { types } from 'node:util';
 import { deserialize, serialize } from '../values/index.ts';
 import type { Value } from '../model/index.ts';
-import { formatHex } from './scalars.ts';
+import { hexOf } from '../../base/byte-arrays.ts';
 import { findTag, namedViews, pointerTo } from './tags.ts';
 
 /** A deeper value is written as `$v8`. */
@@ -28,9 +27,9 @@ export function valueToJsonWithReferences(value: Value): unknown {
 /** Tries a `ValueWriter` with each of `copyLimits`. */
 function convert({ encoding, bytes }: Value, copyLimits: readonly (number | undefined)[]): unknown {
   if (encoding === 'le64' && bytes.length === 8) {
-    return { $u64: String(Buffer.from(bytes).readBigUInt64LE()) };
+    return { $u64: String(new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(0, true)) };
   }
-  if (encoding !== 'v8') return { $bytes: formatHex(bytes) };
+  if (encoding !== 'v8') return { $bytes: hexOf(bytes) };
   const decoded = deserialize(bytes);
   for (const copyBytesMax of decoded === undefined ? [] : copyLimits) {
     try {
@@ -44,7 +43,7 @@ function convert({ encoding, bytes }: Value, copyLimits: readonly (number | unde
       // This form cannot express the value.
     }
   }
-  return { $v8: formatHex(bytes) };
+  return { $v8: hexOf(bytes) };
 }
 
 /** Writes one value. `at` is always the JSON pointer of the result. */
@@ -90,16 +89,16 @@ class ValueWriter {
   #object(value: object, at: string): object {
     if (Array.isArray(value)) return this.#array(value, at);
     if (Object.getPrototypeOf(value) === Object.prototype) return this.#plain(value, at);
-    if (types.isDate(value)) {
+    if (value instanceof Date) {
       return { $date: Number.isNaN(value.getTime()) ? 'invalid' : value.toISOString() };
     }
     if (value instanceof Map) return { $map: this.#items([...value], `${at}/$map`) };
     if (value instanceof Set) return { $set: this.#items([...value], `${at}/$set`) };
     if (value instanceof RegExp) return { $regexp: String(value) };
     if (value instanceof Error && !(value instanceof DOMException)) return this.#error(value, at);
-    if (value instanceof ArrayBuffer) return { $bytes: hexOf(value), $type: 'ArrayBuffer' };
+    if (value instanceof ArrayBuffer) return { $bytes: hexOfMemory(value), $type: 'ArrayBuffer' };
     if (ArrayBuffer.isView(value)) return this.#view(value, at);
-    if (types.isBoxedPrimitive(value)) return { $boxed: writePrimitive(value.valueOf()) };
+    if (!isObject(value.valueOf())) return { $boxed: writePrimitive(value.valueOf()) };
     throw new TypeError('the value has an unknown type');
   }
 
@@ -167,7 +166,7 @@ class ValueWriter {
     if (type === undefined) throw new TypeError('the view has an unknown type');
     this.hasViews = true;
     const json = {
-      $bytes: hexOf(buffer, byteOffset, byteLength),
+      $bytes: hexOfMemory(buffer, byteOffset, byteLength),
       ...(type !== Uint8Array && { $type: type.name }),
     };
     if (byteLength < buffer.byteLength || this.#seen.has(buffer)) {
@@ -197,7 +196,7 @@ function countIndexes(array: readonly unknown[], names: readonly string[]): numb
   return names.findLastIndex(isIndex) + 1;
 }
 
-function hexOf(buffer: ArrayBufferLike, offset = 0, length = buffer.byteLength): string {
+function hexOfMemory(buffer: ArrayBufferLike, offset = 0, length = buffer.byteLength): string {
   if (Reflect.get(buffer, 'resizable') === true) throw new TypeError('the buffer is resizable');
-  return formatHex(new Uint8Array(buffer, offset, length));
+  return hexOf(new Uint8Array(buffer, offset, length));
 }
