@@ -1,5 +1,5 @@
 /**
- * The key-value state machine: applies log entries, serves reads and makes the state durable.
+ * The key-value state machine: applies log entries and makes the state durable. read/state-queries.ts has its reads.
  *
  * Writes are visible at once, in memory (applied-state.ts). A periodic checkpoint writes them to the engine with the
  * applied index in one synced batch, so the engine always holds an exact prefix of the log (D-1, D-4). After a crash,
@@ -8,7 +8,6 @@
  * A snapshot is sent from a view and received into a staged engine. Installing it replaces the whole state in one turn
  * and ends every view (S-4, S-11).
  */
-import type { LogIndex, Term, WallMs } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -19,36 +18,24 @@ import type { EngineDirectory, StagedEngine } from '../engine/engine-directory.t
 import { SnapshotRejectedError, ViewEndedError } from '../errors.ts';
 import type { AppliedStateDeps, AppliedStateOptions, Checkpoint } from './applied-state.ts';
 import { AppliedState } from './applied-state.ts';
-import type { CatalogReads } from './catalog/catalog.ts';
-import type { RecordRepairs, StateFormat } from './checked-engine.ts';
+import type { RecordRepairs } from './checked-engine.ts';
 import { Salvage } from './salvage.ts';
 import type { CheckpointMark } from './memtable/checkpoint-mark.ts';
 import { CheckpointTiming } from './memtable/checkpoint-timing.ts';
 import type { CheckpointBounds } from './memtable/checkpoint-timing.ts';
-import type { ChangeHistory, ChangeReads } from './changes/change-log.ts';
-import type { BackupState } from './model/backup.ts';
 import type { Applied } from './model/command.ts';
-import { findFence, putFence } from './fence-marker.ts';
-import { chunkKey, findBlobRecord, findOwnedBlob } from './blobs/blob-record.ts';
+import { putFence } from './fence-marker.ts';
 import { reclaimKeysMaxDefault } from './ranges/reclaim.ts';
 import type { KeyText } from './model/keyspace.ts';
-import { bytesOfText, textOfBytes, userDataPrefix } from './model/keyspace.ts';
-import type { EncodedList, ListLimit } from './read/list-cache.ts';
 import { repairLookupsIfNeeded } from './lookup-marker.ts';
 import { pinnedBytesMaxDefault } from './memtable/pinned-memtables.ts';
 import { QueueChanges } from './queue/queue-changes.ts';
-import type { Delivery } from './queue/queue-keys.ts';
-import type { QueuedMessage } from './queue/queued-message.ts';
-import { attemptsOfMessage, decodeQueuedMessage, rejectionSize } from './queue/queued-message.ts';
-import type { EncodedRange, ReadView, StateView } from './read/reader.ts';
-import type { StoredEntry } from './model/record.ts';
-import { findSnapshotMarker } from './snapshot/snapshot-marker.ts';
+import type { ReadView } from './read/reader.ts';
 import { StagedSnapshotSink } from './snapshot/snapshot-sink.ts';
 import { ViewSnapshotSource } from './snapshot/snapshot-source.ts';
 import { StateRecords } from './snapshot/state-records.ts';
+import { StateQueries } from './read/state-queries.ts';
 import { SweepSearches } from './sweep-searches.ts';
-import type { Touches } from './touches/touches.ts';
-import { touchesOf } from './touches/entry-touches.ts';
 import { WatchedKeys } from './changes/watched-keys.ts';
 import { WatchedRanges } from './changes/watched-ranges.ts';
 
@@ -73,14 +60,6 @@ export type KvStateMachineDeps = {
   readonly onFatal: (error: unknown) => void;
 };
 
-/** An uploaded blob, and the entry that owns it. */
-export type StoredBlob = {
-  readonly blob: number;
-  readonly bytes: number;
-  readonly chunkCount: number;
-  readonly entry: StoredEntry;
-};
-
 /** 16 MiB is two or three seconds of writes at full speed. Size and interval bound the replay after a restart. */
 export const stateMachineDefaults: KvStateMachineOptions = {
   checkpointBytesMax: 16 * 1024 * 1024,
@@ -103,7 +82,7 @@ const migrationPauseMs = 10;
 /** Size of a migration step as a fraction of `checkpointBytesMax`: 2 MiB by default. */
 const migrationStepFraction = 1 / 8;
 
-export class KvStateMachine implements StateMachine<Applied> {
+export class KvStateMachine extends StateQueries implements StateMachine<Applied> {
   /** These three are notified of applied writes and installed snapshots. */
   readonly watchedKeys: WatchedKeys;
   readonly queueChanges: QueueChanges;
@@ -114,7 +93,7 @@ export class KvStateMachine implements StateMachine<Applied> {
   readonly #options: KvStateMachineOptions;
   readonly #deps: KvStateMachineDeps;
   readonly #stateDeps: AppliedStateDeps;
-  #state: AppliedState;
+  protected state: AppliedState;
   readonly #timing: CheckpointTiming;
   /** The engine write in progress. This and the promises below never reject. */
   #writing: Promise<void> | undefined;
@@ -136,22 +115,23 @@ export class KvStateMachine implements StateMachine<Applied> {
     deps: KvStateMachineDeps,
     { state, stateDeps }: { readonly state: AppliedState; readonly stateDeps: AppliedStateDeps },
   ) {
+    super();
     this.#options = options;
     this.#deps = deps;
     this.#stateDeps = stateDeps;
     this.repairs = stateDeps.repairs ?? {};
-    this.#state = state;
+    this.state = state;
     this.#timing = new CheckpointTiming(options, {
       clock: deps.clock,
       random: deps.random,
-      waiting: () => this.#state.active,
+      waiting: () => this.state.active,
       onInterval: () => this.#schedule(),
     });
     this.watchedKeys = stateDeps.watchedKeys;
     this.queueChanges = stateDeps.queueChanges;
     this.watchedRanges = stateDeps.watchedRanges;
     this.sweeps = new SweepSearches(options, {
-      state: () => this.#state,
+      state: () => this.state,
       isEnding: () => (this.#installing ?? this.#closing) !== undefined,
     });
     deps.room?.onShortage(() => this.#onShortage?.());
@@ -167,10 +147,7 @@ export class KvStateMachine implements StateMachine<Applied> {
     deps: KvStateMachineDeps,
   ): Promise<KvStateMachine> {
     const stateDeps = {
-      directory: deps.directory,
-      clock: deps.clock,
-      logger: deps.logger,
-      room: deps.room,
+      ...deps,
       repairs: {},
       salvage: options.isSalvaged === true ? new Salvage(deps.logger) : undefined,
       watchedKeys: new WatchedKeys(),
@@ -183,134 +160,10 @@ export class KvStateMachine implements StateMachine<Applied> {
     return new KvStateMachine(options, deps, { state, stateDeps });
   }
 
-  get lastApplied(): LogIndex {
-    return this.#state.applied.index;
-  }
-
-  /** The term of the entry at `lastApplied`; 0 before the first. */
-  get lastAppliedTerm(): Term {
-    return this.#state.applied.term;
-  }
-
-  /** The cluster version as of `lastApplied` (N-6). */
-  get clusterVersion(): number {
-    return this.#state.clusterVersion;
-  }
-
-  /** Undefined while continuous backup is off. */
-  get backup(): BackupState | undefined {
-    return this.#state.executor.backup.state;
-  }
-
-  get format(): StateFormat {
-    return this.#state.engine.format;
-  }
-
-  /** Log time: the highest timestamp of any applied entry (N-2). */
-  get now(): WallMs {
-    return this.#state.applied.now;
-  }
-
-  /** Returns the state hash at `index` (H-1), if it is among the last 1024 entries applied since the start. */
-  hashAt(index: LogIndex): string | undefined {
-    return this.#state.hashAt(index);
-  }
-
-  /** The number of sessions, including expired ones. */
-  get sessionCount(): number {
-    return this.#state.executor.sessions.count;
-  }
-
-  /** The number of range tombstones whose records are not yet reclaimed. */
-  get tombstoneCount(): number {
-    return this.#state.executor.deletedRanges.tombstones.length;
-  }
-
-  /** If true, further range deletions should wait. */
-  get isReclaimBehind(): boolean {
-    return this.#state.executor.deletedRanges.isBehind;
-  }
-
-  /** The number of uploaded blobs, including unfinished ones and those that await removal. */
-  get blobCount(): number {
-    return this.#state.executor.blobs.count;
-  }
-
-  /** Returns the uploaded blob under a key; undefined if it holds nothing or anything else. Sees the same state as `get`. */
-  findBlob(database: number, key: Uint8Array): StoredBlob | undefined {
-    const entry = this.get(database, key);
-    const slot = this.catalog.slots.of(database);
-    const id = entry && findOwnedBlob(userDataPrefix(slot) + textOfBytes(key), this.#state.find);
-    const blob = id === undefined ? undefined : findBlobRecord(id, this.#state.find);
-    return (
-      entry && blob && { blob: blob.id, bytes: blob.bytes, chunkCount: blob.chunkCount, entry }
-    );
-  }
-
-  /** Returns a chunk of a blob that a key of `database` owns, or did within the grace period. Blocks for two lookups. */
-  readBlobChunk(database: number, id: number, chunk: number): Uint8Array | undefined {
-    const blob = findBlobRecord(id, this.#state.find);
-    const slot = this.catalog.slots.of(database);
-    if (blob?.database !== slot || blob.state === 'uploading' || chunk >= blob.chunkEnd)
-      return undefined;
-    const text = this.#state.findUncached(chunkKey(id, chunk));
-    return text === undefined ? undefined : bytesOfText(text);
-  }
-
-  /** Returns true unless the delivery is stale. Blocks for one lookup. */
-  isDeliveryCurrent({ key, attempts }: Delivery): boolean {
-    const record = this.#state.find(key);
-    return record !== undefined && attemptsOfMessage(record) === attempts;
-  }
-
-  /** Returns the message's `rejectionSize`, or undefined if it does not exist. */
-  sizeOfRejection({ key }: Delivery): number | undefined {
-    const record = this.#state.find(key);
-    return record === undefined ? undefined : rejectionSize(record);
-  }
-
-  /** Returns the message unless the delivery is stale. Blocks for one lookup. */
-  findMessage({ key, attempts }: Delivery): QueuedMessage | undefined {
-    const record = this.#state.find(key);
-    if (record === undefined || attemptsOfMessage(record) !== attempts) return undefined;
-    return decodeQueuedMessage(record);
-  }
-
-  /** The number of stored records with a deadline, including expired ones. */
-  get expiringCount(): number {
-    return this.#state.executor.expiries.count;
-  }
-
-  /** Do not retain the result: installing a snapshot replaces it. */
-  get catalog(): CatalogReads {
-    return this.#state.executor.catalog;
-  }
-
-  /** Do not retain the result: installing a snapshot replaces it. */
-  get changes(): ChangeReads {
-    return this.#state.changeLog;
-  }
-
-  /** The last entry whose effects survive a crash without the log. */
-  get durableIndex(): LogIndex {
-    return this.#state.checkpointed;
-  }
-
-  /** The installed snapshot, if no later checkpoint exists. Only then may the state be ahead of the log at startup. */
-  get installedSnapshot(): SnapshotMeta | undefined {
-    const meta = findSnapshotMarker(this.#state.engine)?.header.meta;
-    return meta?.last.index === this.#state.checkpointed ? meta : undefined;
-  }
-
-  get fence(): Fence | undefined {
-    return findFence(this.#state.engine);
-  }
-
   storeFence(fence: Fence): void {
     if (this.#fencing !== undefined) return;
-    const fencing = this.#storeFence(fence);
-    this.#fencing = fencing;
-    void fencing.then(() => {
+    this.#fencing = this.#storeFence(fence);
+    void this.#fencing.then(() => {
       this.#fencing = undefined;
     });
   }
@@ -318,7 +171,7 @@ export class KvStateMachine implements StateMachine<Applied> {
   get isFull(): boolean {
     if (this.#installing !== undefined) return true;
     if (this.#writing === undefined || !this.#timing.isFull) return false;
-    return this.#deps.room?.isWaiting !== true || this.#state.active.bytes >= waitingBytesMax;
+    return this.#deps.room?.isWaiting !== true || this.state.active.bytes >= waitingBytesMax;
   }
 
   async whenDrained(): Promise<void> {
@@ -329,23 +182,13 @@ export class KvStateMachine implements StateMachine<Applied> {
     await Promise.race([this.#writing, shortage]);
   }
 
-  /** Do not retain the result: installing a snapshot replaces it. */
-  get history(): ChangeHistory {
-    return this.#state.changeLog;
-  }
-
   /** Deletes a part of the change log's excess, unless a checkpoint is about to. */
   async trimHistory(): Promise<void> {
-    if (!this.#isIdle) return;
-    const state = this.#state;
+    const state = this.state;
+    const busy = this.#writing ?? this.#installing ?? this.#closing ?? this.#failure;
+    if (busy !== undefined || state.applied.index !== state.checkpointed) return;
     this.#writing = this.#writeExclusive(async () => await state.writeChangeLog());
     await this.#writing;
-  }
-
-  get #isIdle(): boolean {
-    const isBusy =
-      (this.#writing ?? this.#installing ?? this.#closing ?? this.#failure) !== undefined;
-    return !isBusy && this.#state.applied.index === this.#state.checkpointed;
   }
 
   apply(entries: readonly Entry[], shouldContinue = (): boolean => true): readonly Applied[] {
@@ -354,31 +197,17 @@ export class KvStateMachine implements StateMachine<Applied> {
     if (this.#failure !== undefined) throw this.#failure.error;
     const applied: Applied[] = [];
     for (const entry of entries) {
-      applied.push(this.#state.apply(entry));
+      applied.push(this.state.apply(entry));
       if (!shouldContinue()) break;
     }
     this.#schedule();
     return applied;
   }
 
-  /** Returns the key's entry unless it has expired. Calls in one turn see the same state. Blocks for one lookup. */
-  get(database: number, key: Uint8Array): StoredEntry | undefined {
-    return this.#state.get(database, key);
-  }
-
-  /** Returns the first entries of `range` if the list cache has them all. Sees the same state as `get`. */
-  findList(range: EncodedRange, limit: ListLimit): EncodedList | undefined {
-    return this.#state.findList(range, limit);
-  }
-
-  /** Returns what an entry above `lastApplied` may change. Blocks for one lookup per rejected message. */
-  touchesOf(entry: Entry): Touches {
-    return touchesOf(entry, { find: this.#state.find, catalog: this.catalog });
-  }
-
   /** Opens a view of the applied state. The caller must close it soon, because it pins memory. */
   openView(): ReadView {
-    return this.#openView();
+    invariant(this.#closing === undefined, 'openView on a closed state machine');
+    return this.state.openView();
   }
 
   /**
@@ -391,7 +220,7 @@ export class KvStateMachine implements StateMachine<Applied> {
   ): AsyncGenerator<number, void, undefined> {
     let after: KeyText | undefined = cursor.after;
     while (after !== undefined && this.format !== 'plain' && this.#closing === undefined) {
-      const view = this.#openView();
+      const view = this.state.openView();
       const scan = view.scanAll(after);
       let bytes = 0;
       try {
@@ -422,28 +251,23 @@ export class KvStateMachine implements StateMachine<Applied> {
     if ((this.#closing ?? this.#failure) !== undefined) return false;
     let isReplaced = false;
     this.#writing = this.#writeExclusive(async () => {
-      isReplaced = await this.#state.engine.replace(key, damaged, copy);
+      isReplaced = await this.state.engine.replace(key, damaged, copy);
     });
     await this.#writing;
     return isReplaced;
   }
 
   openSnapshot(meta: SnapshotMeta): SnapshotSource {
-    const { index, term } = this.#state.applied;
+    const { index, term } = this.state.applied;
     invariant(
       meta.last.index === index && meta.last.term === term,
       () =>
         `cannot snapshot entry ${meta.last.index}: the state is at entry ${index} of term ${term}`,
     );
-    const state = this.#state;
+    const state = this.state;
     const { mark, hasFormat5 } = state;
     const options = { meta, mark, hasFormat5, tables: state.checkTables() };
     return new ViewSnapshotSource(options, state.openViewForPeer());
-  }
-
-  /** True while a backup or a snapshot holds a view. */
-  get isBeingCopied(): boolean {
-    return this.#state.hasViewForPeer;
   }
 
   /** If true, a reader should release its view as soon as it can. */
@@ -454,7 +278,7 @@ export class KvStateMachine implements StateMachine<Applied> {
   /** Opens the records for a backup. Like a snapshot's view, theirs is the last to be evicted. */
   openRecords(): StateRecords {
     if (this.#closing !== undefined) throw new ViewEndedError('the node is stopping');
-    const state = this.#state;
+    const state = this.state;
     const options = { mark: state.mark, hasFormat5: state.hasFormat5, tables: state.checkTables() };
     return new StateRecords(state.openViewForPeer(), { ...options, slots: this.catalog.slots });
   }
@@ -469,22 +293,15 @@ export class KvStateMachine implements StateMachine<Applied> {
     this.#sink = await StagedSnapshotSink.open(meta, {
       directory: this.#deps.directory,
       room: this.#deps.room,
-      install: async (staged, mark) => {
-        await this.#install(staged, mark);
-      },
+      install: async (staged, mark) => await this.#install(staged, mark),
     });
     return this.#sink;
   }
 
-  #openView(): StateView {
-    invariant(this.#closing === undefined, 'openView on a closed state machine');
-    return this.#state.openView();
-  }
-
   /** Resolves when everything applied before the call is durable in the engine. */
   async checkpoint(): Promise<void> {
-    const target = this.#state.applied.index;
-    while (this.#state.checkpointed < target && this.#failure === undefined) {
+    const target = this.state.applied.index;
+    while (this.state.checkpointed < target && this.#failure === undefined) {
       if (this.#installing === undefined && this.#writing === undefined) this.#startCheckpoint();
       await (this.#writing ?? this.#installing);
     }
@@ -510,11 +327,11 @@ export class KvStateMachine implements StateMachine<Applied> {
       });
     }
     await this.#writing;
-    await this.#state.migration.close();
+    await this.state.migration.close();
     this.#timing.reset();
     // End the views first, so that readers get this reason instead of a closed-engine error.
-    this.#state.endAllViews('the node is stopping');
-    await this.#state.changeLog.close();
+    this.state.endAllViews('the node is stopping');
+    await this.state.changeLog.close();
     await this.#deps.directory.close();
   }
 
@@ -536,13 +353,13 @@ export class KvStateMachine implements StateMachine<Applied> {
         if (this.#closing === undefined) this.#schedule();
       });
     }
-    if (this.#state.applied.index === this.#state.checkpointed) return;
+    if (this.state.applied.index === this.state.checkpointed) return;
     if (this.#timing.isDue) this.#startCheckpoint();
     else this.#timing.wait();
   }
 
   async #migrate(): Promise<void> {
-    await this.#state.migration.step(migrationStepFraction * this.#options.checkpointBytesMax);
+    await this.state.migration.step(migrationStepFraction * this.#options.checkpointBytesMax);
     if (this.format === 'checked')
       this.#deps.logger.info({}, 'every stored record has a checksum now');
   }
@@ -550,7 +367,7 @@ export class KvStateMachine implements StateMachine<Applied> {
   #startCheckpoint(): void {
     invariant(this.#writing === undefined, 'a checkpoint is already in progress');
     this.#timing.reset();
-    this.#writing = this.#write(this.#state.freeze());
+    this.#writing = this.#write(this.state.freeze());
   }
 
   /** Removes stale staged snapshots. A failure is harmless, and the next start retries. */
@@ -562,16 +379,14 @@ export class KvStateMachine implements StateMachine<Applied> {
     }
   }
 
-  /**
-   * Stores the fence between checkpoints, since batches must not overlap (D-4). Never rejects. Calls must not overlap.
-   */
+  /** Runs between checkpoints, since batches must not overlap (D-4). Never rejects. Calls must not overlap. */
   async #storeFence(fence: Fence): Promise<void> {
-    const state = this.#state;
+    const state = this.state;
     while (this.#writing !== undefined || this.#installing !== undefined) {
       await (this.#writing ?? this.#installing);
     }
     // Skip the write if a snapshot has replaced the diverged state.
-    if (this.#state === state && this.#failure === undefined && this.fence === undefined) {
+    if (this.state === state && this.#failure === undefined && this.fence === undefined) {
       this.#writing = this.#writeExclusive(async () => await state.engine.write([putFence(fence)]));
       await this.#writing;
     }
@@ -593,10 +408,10 @@ export class KvStateMachine implements StateMachine<Applied> {
 
   /** Replaces the state with a staged engine that holds the state at `mark`. A failure is fatal. */
   async #install(staged: StagedEngine, mark: CheckpointMark): Promise<void> {
-    if (mark.index <= this.#state.applied.index) {
+    if (mark.index <= this.state.applied.index) {
       await staged.discard();
       throw new SnapshotRejectedError(
-        `the snapshot at entry ${mark.index} is stale: entry ${this.#state.applied.index} is already applied`,
+        `the snapshot at entry ${mark.index} is stale: entry ${this.state.applied.index} is already applied`,
       );
     }
     invariant(this.#installing === undefined, 'a snapshot install is already in progress');
@@ -618,11 +433,11 @@ export class KvStateMachine implements StateMachine<Applied> {
     if (this.#failure !== undefined) throw this.#failure.error;
     await staged.install();
     const state = await AppliedState.open(this.#options, this.#stateDeps);
-    const before = this.#state;
+    const before = this.state;
     // The swap happens in one turn, so no reader sees a mix of old and new state.
     before.endAllViews('a snapshot was installed while the view was read');
     this.#timing.reset();
-    this.#state = state;
+    this.state = state;
     this.watchedKeys.onReplaced();
     this.queueChanges.onReplaced();
     this.watchedRanges.onReplaced();
@@ -639,7 +454,7 @@ export class KvStateMachine implements StateMachine<Applied> {
   /** Never rejects: a failure is recorded and reported once. */
   async #write(checkpoint: Checkpoint): Promise<void> {
     const { logger } = this.#deps;
-    const state = this.#state;
+    const state = this.state;
     try {
       await state.write(checkpoint);
     } catch (error) {

@@ -1,0 +1,181 @@
+/** The synchronous queries of the state machine. They change nothing, and all see the same state within one turn. */
+import type { LogIndex, Term, WallMs } from '../../../base/brand.ts';
+import type { Entry, Fence, SnapshotMeta } from '../../../raft/index.ts';
+import type { AppliedState } from '../applied-state.ts';
+import type { CatalogReads } from '../catalog/catalog.ts';
+import type { StateFormat } from '../checked-engine.ts';
+import type { ChangeHistory, ChangeReads } from '../changes/change-log.ts';
+import type { BackupState } from '../model/backup.ts';
+import { findFence } from '../fence-marker.ts';
+import { chunkKey, findBlobRecord, findOwnedBlob } from '../blobs/blob-record.ts';
+import { bytesOfText, textOfBytes, userDataPrefix } from '../model/keyspace.ts';
+import type { EncodedList, ListLimit } from './list-cache.ts';
+import type { Delivery } from '../queue/queue-keys.ts';
+import type { QueuedMessage } from '../queue/queued-message.ts';
+import { attemptsOfMessage, decodeQueuedMessage, rejectionSize } from '../queue/queued-message.ts';
+import type { EncodedRange } from './reader.ts';
+import type { StoredEntry } from '../model/record.ts';
+import { findSnapshotMarker } from '../snapshot/snapshot-marker.ts';
+import type { Touches } from '../touches/touches.ts';
+import { touchesOf } from '../touches/entry-touches.ts';
+
+/** An uploaded blob, and the entry that owns it. */
+export type StoredBlob = {
+  readonly blob: number;
+  readonly bytes: number;
+  readonly chunkCount: number;
+  readonly entry: StoredEntry;
+};
+
+export abstract class StateQueries {
+  /** Installing a snapshot replaces it. */
+  protected abstract state: AppliedState;
+
+  get lastApplied(): LogIndex {
+    return this.state.applied.index;
+  }
+
+  /** The term of the entry at `lastApplied`; 0 before the first. */
+  get lastAppliedTerm(): Term {
+    return this.state.applied.term;
+  }
+
+  /** The cluster version as of `lastApplied` (N-6). */
+  get clusterVersion(): number {
+    return this.state.clusterVersion;
+  }
+
+  /** Undefined while continuous backup is off. */
+  get backup(): BackupState | undefined {
+    return this.state.executor.backup.state;
+  }
+
+  get format(): StateFormat {
+    return this.state.engine.format;
+  }
+
+  /** Log time: the highest timestamp of any applied entry (N-2). */
+  get now(): WallMs {
+    return this.state.applied.now;
+  }
+
+  /** Returns the state hash at `index` (H-1), if it is among the last 1024 entries applied since the start. */
+  hashAt(index: LogIndex): string | undefined {
+    return this.state.hashAt(index);
+  }
+
+  /** The last entry whose effects survive a crash without the log. */
+  get durableIndex(): LogIndex {
+    return this.state.checkpointed;
+  }
+
+  /** The installed snapshot, if no later checkpoint exists. Only then may the state be ahead of the log at startup. */
+  get installedSnapshot(): SnapshotMeta | undefined {
+    const meta = findSnapshotMarker(this.state.engine)?.header.meta;
+    return meta?.last.index === this.state.checkpointed ? meta : undefined;
+  }
+
+  get fence(): Fence | undefined {
+    return findFence(this.state.engine);
+  }
+
+  /** True while a backup or a snapshot holds a view. */
+  get isBeingCopied(): boolean {
+    return this.state.hasViewForPeer;
+  }
+
+  /** The number of sessions, including expired ones. */
+  get sessionCount(): number {
+    return this.state.executor.sessions.count;
+  }
+
+  /** The number of stored records with a deadline, including expired ones. */
+  get expiringCount(): number {
+    return this.state.executor.expiries.count;
+  }
+
+  /** The number of range tombstones whose records are not yet reclaimed. */
+  get tombstoneCount(): number {
+    return this.state.executor.deletedRanges.tombstones.length;
+  }
+
+  /** If true, further range deletions should wait. */
+  get isReclaimBehind(): boolean {
+    return this.state.executor.deletedRanges.isBehind;
+  }
+
+  /** The number of uploaded blobs, including unfinished ones and those that await removal. */
+  get blobCount(): number {
+    return this.state.executor.blobs.count;
+  }
+
+  /** Do not retain the result: installing a snapshot replaces it. */
+  get catalog(): CatalogReads {
+    return this.state.executor.catalog;
+  }
+
+  /** Do not retain the result: installing a snapshot replaces it. */
+  get changes(): ChangeReads {
+    return this.state.changeLog;
+  }
+
+  /** Do not retain the result: installing a snapshot replaces it. */
+  get history(): ChangeHistory {
+    return this.state.changeLog;
+  }
+
+  /** Returns the key's entry unless it has expired. Calls in one turn see the same state. Blocks for one lookup. */
+  get(database: number, key: Uint8Array): StoredEntry | undefined {
+    return this.state.get(database, key);
+  }
+
+  /** Returns the first entries of `range` if the list cache has them all. Sees the same state as `get`. */
+  findList(range: EncodedRange, limit: ListLimit): EncodedList | undefined {
+    return this.state.findList(range, limit);
+  }
+
+  /** Returns what an entry above `lastApplied` may change. Blocks for one lookup per rejected message. */
+  touchesOf(entry: Entry): Touches {
+    return touchesOf(entry, { find: this.state.find, catalog: this.catalog });
+  }
+
+  /** Returns the uploaded blob under a key; undefined if it holds nothing or anything else. Sees the same state as `get`. */
+  findBlob(database: number, key: Uint8Array): StoredBlob | undefined {
+    const entry = this.get(database, key);
+    const slot = this.catalog.slots.of(database);
+    const id = entry && findOwnedBlob(userDataPrefix(slot) + textOfBytes(key), this.state.find);
+    const blob = id === undefined ? undefined : findBlobRecord(id, this.state.find);
+    return (
+      entry && blob && { blob: blob.id, bytes: blob.bytes, chunkCount: blob.chunkCount, entry }
+    );
+  }
+
+  /** Returns a chunk of a blob that a key of `database` owns, or did within the grace period. Blocks for two lookups. */
+  readBlobChunk(database: number, id: number, chunk: number): Uint8Array | undefined {
+    const blob = findBlobRecord(id, this.state.find);
+    const slot = this.catalog.slots.of(database);
+    if (blob?.database !== slot || blob.state === 'uploading' || chunk >= blob.chunkEnd)
+      return undefined;
+    const text = this.state.findUncached(chunkKey(id, chunk));
+    return text === undefined ? undefined : bytesOfText(text);
+  }
+
+  /** Returns true unless the delivery is stale. Blocks for one lookup. */
+  isDeliveryCurrent({ key, attempts }: Delivery): boolean {
+    const record = this.state.find(key);
+    return record !== undefined && attemptsOfMessage(record) === attempts;
+  }
+
+  /** Returns the message's `rejectionSize`, or undefined if it does not exist. */
+  sizeOfRejection({ key }: Delivery): number | undefined {
+    const record = this.state.find(key);
+    return record === undefined ? undefined : rejectionSize(record);
+  }
+
+  /** Returns the message unless the delivery is stale. Blocks for one lookup. */
+  findMessage({ key, attempts }: Delivery): QueuedMessage | undefined {
+    const record = this.state.find(key);
+    if (record === undefined || attemptsOfMessage(record) !== attempts) return undefined;
+    return decodeQueuedMessage(record);
+  }
+}
