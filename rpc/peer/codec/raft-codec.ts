@@ -297,8 +297,8 @@ function kindFromWire(message: wire.RaftMessage, term: Term): RaftMessage {
       stateHash: stateHash && hashFromWire(stateHash),
       wall: typeof wallMs === 'number' ? asWallMs(fromU64(wallMs)) : undefined,
       disk: disk && diskFromWire(disk),
-      isDiskLow: diskLow === true || undefined,
-      wantsReadLease: message.heartbeatResponse.wantsReadLease === true || undefined,
+      isDiskLow: diskLow || undefined,
+      wantsReadLease: message.heartbeatResponse.wantsReadLease || undefined,
     };
   }
   return rareKindFromWire(message);
