@@ -39,7 +39,7 @@ test(
     for (const part of ['storage', 'test/soak/storage']) {
       cpSync(join(root, part), join(folder, part), { recursive: true });
     }
-    for (const part of ['base', 'protos', 'raft', 'verify', 'test/support']) {
+    for (const part of ['api', 'base', 'protos', 'raft', 'verify', 'test/support']) {
       symlinkSync(join(root, part), join(folder, part));
     }
     const mutant = {
