@@ -88,3 +88,11 @@ const utf8 = /* @__PURE__ */ new TextDecoder('utf-8', { ignoreBOM: true });
 export function decodeUtf8(bytes: Uint8Array): string {
   return utf8.decode(bytes);
 }
+
+/** FNV-1a folded to 30 bits, so that V8 stores it unboxed. Not collision resistant. */
+export function fingerprintOf(bytes: Uint8Array): number {
+  let hash = 0x81_1c_9d_c5 | 0;
+  for (let at = 0; at < bytes.length; at += 1)
+    hash = Math.imul(hash ^ (bytes[at] ?? 0), 0x1_00_01_93);
+  return (hash ^ (hash >>> 30)) & 0x3f_ff_ff_ff;
+}

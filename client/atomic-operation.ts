@@ -21,6 +21,7 @@ import type {
   KvSetOptions,
 } from './types.ts';
 import { serializeValue } from './internal/values.ts';
+import type { ValueCodec } from './internal/values.ts';
 
 export type Commit = (
   plan: CommitPlan,
@@ -33,6 +34,7 @@ export class AtomicOperation {
     inheritFromDeno(this, 'AtomicOperation');
   }
 
+  readonly #codec: ValueCodec;
   readonly #commit: Commit;
   readonly #checks: AtomicCheck[] = [];
   readonly #mutations: PlannedMutation[] = [];
@@ -40,7 +42,8 @@ export class AtomicOperation {
   readonly #acknowledge: readonly Uint8Array[];
 
   /** Use `Kv.atomic()` to create one. The commit also acknowledges the queue deliveries in `acknowledge`. */
-  constructor(commit: Commit, acknowledge: readonly Uint8Array[] = []) {
+  constructor(codec: ValueCodec, commit: Commit, acknowledge: readonly Uint8Array[] = []) {
+    this.#codec = codec;
     this.#commit = commit;
     this.#acknowledge = acknowledge;
   }
@@ -56,7 +59,7 @@ export class AtomicOperation {
 
   /** Adds mutations given as objects. */
   mutate(...mutations: KvMutation[]): this {
-    for (const mutation of mutations) this.#mutations.push(planMutation(mutation));
+    for (const mutation of mutations) this.#mutations.push(planMutation(this.#codec, mutation));
     return this;
   }
 
@@ -77,7 +80,7 @@ export class AtomicOperation {
 
   /** Sets `key` to `value`, replacing any existing entry. */
   set(key: KvKey, value: unknown, options?: KvSetOptions): this {
-    this.#mutations.push(planSet(key, value, options));
+    this.#mutations.push(planSet(this.#codec, key, value, options));
     return this;
   }
 
@@ -102,7 +105,7 @@ export class AtomicOperation {
 
   /** Enqueues a message if the commit succeeds. */
   enqueue(value: unknown, options?: KvEnqueueOptions): this {
-    this.#enqueues.push(planEnqueue(value, options));
+    this.#enqueues.push(planEnqueue(this.#codec, value, options));
     return this;
   }
 
@@ -127,11 +130,11 @@ export class AtomicOperation {
   }
 
   [denoInspect](inspect: Inspect, options: object): string {
-    return describeCommit(this.#plan(), (value) => inspect(value, options));
+    return describeCommit(this.#codec, this.#plan(), (value) => inspect(value, options));
   }
 
   [Symbol.for('nodejs.util.inspect.custom')](_: number, options: object, inspect: Inspect): string {
-    return describeCommit(this.#plan(), (value) => inspect(value, options));
+    return describeCommit(this.#codec, this.#plan(), (value) => inspect(value, options));
   }
 
   #plan(): CommitPlan {
@@ -144,19 +147,20 @@ export class AtomicOperation {
   }
 
   #combine(type: 'sum' | 'min' | 'max', key: KvKey, n: bigint): this {
-    this.#mutations.push({ type, key, value: serializeValue(new KvU64(n)) });
+    this.#mutations.push({ type, key, value: serializeValue(this.#codec, new KvU64(n)) });
     return this;
   }
 }
 
 export function planSet(
+  codec: ValueCodec,
   key: KvKey,
   value: unknown,
   options?: KvSetOptions,
 ): Extract<PlannedMutation, { type: 'set' }> {
   const expireIn: unknown = options?.expireIn;
   checkExpireIn(expireIn);
-  return { type: 'set', key, value: serializeValue(value), expireIn };
+  return { type: 'set', key, value: serializeValue(codec, value), expireIn };
 }
 
 function checkExpireIn(expireIn: unknown): asserts expireIn is number | undefined {
@@ -166,7 +170,7 @@ function checkExpireIn(expireIn: unknown): asserts expireIn is number | undefine
   }
 }
 
-function planMutation(mutation: KvMutation): PlannedMutation {
+function planMutation(codec: ValueCodec, mutation: KvMutation): PlannedMutation {
   const key = mutation.key;
   const type: unknown = mutation.type;
   switch (mutation.type) {
@@ -183,10 +187,11 @@ function planMutation(mutation: KvMutation): PlannedMutation {
         throw new TypeError(`Invalid mutation '${mutation.type}' without value`);
       }
       if (mutation.type !== 'set') {
-        return { type: mutation.type, key, value: serializeValue(mutation.value) };
+        return { type: mutation.type, key, value: serializeValue(codec, mutation.value) };
       }
       // Deno ignores a non-numeric `expireIn` here.
       return planSet(
+        codec,
         key,
         mutation.value,
         typeof mutation.expireIn === 'number' ? { expireIn: mutation.expireIn } : {},

@@ -12,6 +12,7 @@ import { inlineBlob, uploadedBlob } from '../api/model/index.ts';
 import { planSet } from './atomic-operation.ts';
 import type { PlannedMutation } from './internal/commit.ts';
 import type { KvEntryMaybe, KvKey, KvSetOptions } from './types.ts';
+import type { ValueCodec } from './internal/values.ts';
 
 const { layout, chunkPart, chunkBytes, chunksMax } = inlineBlob;
 const bytesMax = chunksMax * chunkBytes;
@@ -40,6 +41,7 @@ export function isStreamed(head: unknown): boolean {
 
 /** `bytes` must pass `fitsEntries`. */
 export function planSetBlob(
+  codec: ValueCodec,
   key: KvKey,
   bytes: Uint8Array,
   options: KvSetOptions,
@@ -47,9 +49,9 @@ export function planSetBlob(
   const chunks = chunkKeys(key).map((chunkKey, number): EntryMutation => {
     const start = number * chunkBytes;
     if (start >= bytes.length) return { type: 'delete', key: chunkKey };
-    return planSet(chunkKey, bytes.subarray(start, start + chunkBytes), options);
+    return planSet(codec, chunkKey, bytes.subarray(start, start + chunkBytes), options);
   });
-  return [planSet(key, { blob: layout, bytes: bytes.length }, options), ...chunks];
+  return [planSet(codec, key, { blob: layout, bytes: bytes.length }, options), ...chunks];
 }
 
 export function planDeleteBlob(key: KvKey): readonly EntryMutation[] {

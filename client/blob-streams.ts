@@ -1,7 +1,5 @@
 /** Blobs of any size: uploaded in chunks that lie outside the user's keys, then committed in one mutation. */
-import { setMaxListeners } from 'node:events';
 import { formatVersionstamp, uploadedBlob } from '../api/model/index.ts';
-import { KvorumCallError, type BlobPart } from './core/index.ts';
 import { BadResource } from './errors.ts';
 import type { Calls } from './internal/calls.ts';
 import { decodeStoredKey, describe, encodeReadKey } from './internal/keys.ts';
@@ -12,6 +10,8 @@ import type {
   KvKey,
   KvReadOptions,
 } from './types.ts';
+import { KvorumCallError } from './core/errors.ts';
+import type { BlobPart } from './core/blob-client.ts';
 
 const blobBytesMax = uploadedBlob.chunksMax * uploadedBlob.chunkBytesMax;
 
@@ -35,7 +35,7 @@ export async function uploadBlob<Result>(
   };
   try {
     const { signal } = end;
-    const uploading = calls.transport.blobs.upload(pieces, commitUploaded, { timeoutMs, signal });
+    const uploading = calls.client.blobs.upload(pieces, commitUploaded, { timeoutMs, signal });
     return await calls.holdProcess(uploading);
   } catch (error) {
     // Only the commit knows its outcome.
@@ -57,7 +57,7 @@ export async function downloadBlob(
   const encoded = encodeReadKey(key);
   const readOptions = calls.readOptionsOf(options);
   const end = linkedSignal(calls, options.signal);
-  const parts = calls.transport.blobs.read(encoded, { ...readOptions, signal: end.signal });
+  const parts = calls.client.blobs.read(encoded, { ...readOptions, signal: end.signal });
   const next = async (): Promise<BlobPart | undefined> => {
     try {
       end.signal.throwIfAborted();
@@ -150,17 +150,17 @@ function checkSize(size: number): void {
 
 /** The signal aborts with the reason of `given`, with `BadResource` when the database closes, or on `release`. */
 function linkedSignal(
-  { closing }: Calls,
+  calls: Calls,
   given: AbortSignal | undefined,
 ): { readonly signal: AbortSignal; readonly release: () => void } {
   const end = new AbortController();
   const { signal } = end;
   const onClose = (): void => end.abort(new BadResource());
   const onAbort = (): void => end.abort(given?.reason);
-  if (given !== undefined) setMaxListeners(0, given);
-  closing.addEventListener('abort', onClose, { signal });
+  calls.share(given);
+  calls.closing.addEventListener('abort', onClose, { signal });
   given?.addEventListener('abort', onAbort, { signal });
-  if (closing.aborted) onClose();
+  if (calls.closing.aborted) onClose();
   if (given?.aborted === true) onAbort();
   return { signal, release: () => end.abort() };
 }

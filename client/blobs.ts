@@ -30,9 +30,11 @@ export async function setBlob<Result>(
   commit: (mutations: readonly PlannedMutation[]) => Promise<Result>,
 ): Promise<Result> {
   const { source, options } = params;
-  if (fitsEntries(source)) return await commit(planSetBlob(params.key, source, options));
+  if (fitsEntries(source))
+    return await commit(planSetBlob(calls.codec, params.key, source, options));
   // Fails now, not after the upload, if the key or the expiry is invalid. Reads and deletes use all these keys.
-  for (const each of blobKeys(params.key)) encodeOnlyMutation(planSet(each, null, options));
+  for (const each of blobKeys(params.key))
+    encodeOnlyMutation(planSet(calls.codec, each, null, options));
   const key = [...params.key];
   const { expireIn } = options;
   return await uploadBlob(calls, params, ({ blob, bytes }) =>
@@ -86,6 +88,6 @@ async function readEntries(
 ): Promise<KvEntryMaybe<Uint8Array> | undefined> {
   const keys = blobKeys(key);
   const found = await calls.get(keys.map(encodeReadKey), options);
-  const entries = toEntriesMaybe<unknown[]>(found, keys);
+  const entries = toEntriesMaybe<unknown[]>(calls.codec, found, keys);
   return isStreamed(entries[0]?.value) ? undefined : joinBlob(key, entries);
 }

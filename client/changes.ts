@@ -1,5 +1,5 @@
 /** Implements `Kv.changes`: decodes the keys and values of a change feed. */
-import type { ChangesEvent } from './core/index.ts';
+import { compareBytes } from '../base/byte-arrays.ts';
 import { stampBytes } from './internal/calls.ts';
 import type { Calls } from './internal/calls.ts';
 import { toEntry } from './internal/entries.ts';
@@ -15,6 +15,8 @@ import type {
   KvDeletedRange,
   KvListSelector,
 } from './types.ts';
+import type { ValueCodec } from './internal/values.ts';
+import type { ChangesEvent } from './core/streams/changes.ts';
 
 /** Starts the feed immediately. Throws `TypeError` for an invalid selector or `since`. */
 export function changesOf<T>(
@@ -29,14 +31,14 @@ export function changesOf<T>(
     ...(since !== undefined && { since: stampBytes(since) }),
   };
   return longLivedStream(calls, signal, async function* (abortSignal) {
-    const events = calls.transport.changes({ start, end }, { ...options, signal: abortSignal });
-    for await (const event of events) yield* toEvents<T>(event);
+    const events = calls.client.changes({ start, end }, { ...options, signal: abortSignal });
+    for await (const event of events) yield* toEvents<T>(calls.codec, event);
   });
 }
 
-function* toEvents<T>(event: ChangesEvent): Generator<KvChangesEvent<T>> {
+function* toEvents<T>(codec: ValueCodec, event: ChangesEvent): Generator<KvChangesEvent<T>> {
   if (event.kind === 'commits') {
-    for (const commit of event.commits) yield toCommitEvent<T>(commit);
+    for (const commit of event.commits) yield toCommitEvent<T>(codec, commit);
     return;
   }
   const versionstamp = formatVersionstamp(event.versionstamp ?? new Uint8Array(10));
@@ -48,9 +50,9 @@ function* toEvents<T>(event: ChangesEvent): Generator<KvChangesEvent<T>> {
 type WireCommit = Extract<ChangesEvent, { kind: 'commits' }>['commits'][number];
 type WireChange = WireCommit['changes'][number];
 
-function toCommitEvent<T>(commit: WireCommit): KvChangesEvent<T> {
+function toCommitEvent<T>(codec: ValueCodec, commit: WireCommit): KvChangesEvent<T> {
   const versionstamp = formatVersionstamp(commit.versionstamp);
-  const changes = toChanges<T>(commit.changes, versionstamp);
+  const changes = toChanges<T>(codec, commit.changes, versionstamp);
   if (commit.deletedRanges === undefined) return { kind: 'commit', versionstamp, changes };
   const deletedRanges = commit.deletedRanges.map(toDeletedRange);
   // Other gRPC clients can delete between bounds that are no keys, which a selector cannot express.
@@ -76,25 +78,26 @@ function toDeletedRange(range: {
       : { start: [], end: [], ...bounds },
     includes: (key) => {
       const bytes = encodeParts(partsOf(key));
-      return Buffer.compare(range.start, bytes) <= 0 && Buffer.compare(bytes, range.end) < 0;
+      return compareBytes(range.start, bytes) <= 0 && compareBytes(bytes, range.end) < 0;
     },
   };
 }
 
 /** Throws `UnreadableChangeError` for a value that this runtime cannot read. */
 function toChanges<T>(
+  codec: ValueCodec,
   changes: readonly WireChange[],
   versionstamp: string,
 ): readonly KvChange<T>[] {
   try {
-    return changes.map((change) => toChange<T>(change));
+    return changes.map((change) => toChange<T>(codec, change));
   } catch (error) {
     throw new UnreadableChangeError(versionstamp, error);
   }
 }
 
-function toChange<T>({ key, kind, value }: WireChange): KvChange<T> {
+function toChange<T>(codec: ValueCodec, { key, kind, value }: WireChange): KvChange<T> {
   if (kind !== 'set') return { kind, key: decodeStoredKey(key) };
-  const entry = toEntry<T>({ key, value, versionstamp: undefined });
+  const entry = toEntry<T>(codec, { key, value, versionstamp: undefined });
   return { kind, key: entry.key, value: entry.value };
 }

@@ -1,6 +1,7 @@
 /**
  * The package's main export, `import { openKv } from 'kvorum'`: the API, types and errors of `Deno.Kv`, with
- * extensions. `internal/` validates, serializes and batches calls; `core/` handles connections, retries and sessions.
+ * extensions. `internal/` validates, serializes and batches calls; `core/` handles retries and sessions.
+ * Both run anywhere: `openKv` passes them the sockets of `transport/` and the V8 codec of `native/`.
  *
  * Input that Deno rejects is rejected here at the same point, with the same error class and message. The client caches
  * nothing, and does not retry a commit whose checks failed: both depend on what the program intends.
@@ -16,7 +17,7 @@ export type { KvReceivedMessage } from './queue.ts';
 export type { KvMessage, KvQueueHandler } from './queue-listener.ts';
 export { openKv } from './open-kv.ts';
 export type { KvTarget, OpenKvOptions, OpenPathOptions } from './target.ts';
-export { KvorumCallError } from './core/index.ts';
+export { KvorumCallError } from './core/errors.ts';
 export type {
   AtomicCheck,
   KvBlobSource,

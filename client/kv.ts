@@ -1,5 +1,4 @@
 import { formatVersionstamp } from '../api/model/index.ts';
-import type { AtomicWrite, QueueClient } from './core/index.ts';
 import { AtomicOperation, planSet } from './atomic-operation.ts';
 import type { Commit } from './atomic-operation.ts';
 import { planDeleteBlob } from './blob-entries.ts';
@@ -49,6 +48,8 @@ import type {
   KvWatchOptions,
 } from './types.ts';
 import { watchStream } from './watch-stream.ts';
+import type { ValueCodec } from './internal/values.ts';
+import type { AtomicWrite } from './core/codec/kv-codec.ts';
 
 const emptyPlan: CommitPlan = { checks: [], mutations: [], enqueues: [], acknowledge: [] };
 
@@ -63,12 +64,12 @@ export class Kv {
   }
 
   readonly #calls: Calls;
-  readonly #queues: Pick<QueueClient, 'listen'>;
+  readonly #codec: ValueCodec;
 
   /** Use `openKv` to create one. */
-  constructor(calls: Calls, queues: Pick<QueueClient, 'listen'>) {
+  constructor(calls: Calls) {
     this.#calls = calls;
-    this.#queues = queues;
+    this.#codec = calls.codec;
   }
 
   /** Reads one entry. If the key is absent, `value` and `versionstamp` are `null`. */
@@ -76,10 +77,10 @@ export class Kv {
     const given = options ?? undefined;
     if (given === undefined) {
       const { entries, position } = this.#calls.batchGet(encodeReadKey(key));
-      return toEntryMaybe((await entries)[position], key);
+      return toEntryMaybe(this.#codec, (await entries)[position], key);
     }
     const [entry] = await this.#calls.get([encodeReadKey(key)], given);
-    return toEntryMaybe(entry, key);
+    return toEntryMaybe(this.#codec, entry, key);
   }
 
   /**
@@ -95,14 +96,14 @@ export class Kv {
     const requested: readonly KvKey[] = [...keys];
     const encoded = requested.map((key) => encodeReadKey(key));
     const entries = await this.#calls.get(encoded, options ?? {});
-    return toEntriesMaybe<T>(entries, requested);
+    return toEntriesMaybe<T>(this.#codec, entries, requested);
   }
 
   /** Writes an entry. The value can be any structured-cloneable data of up to 65,536 bytes when serialized. */
   set(key: KvKey, value: unknown, options?: KvSetOptions & KvCallOptions): Promise<KvCommitResult> {
     // Not an async function, to save a promise on this hot path.
     try {
-      return this.#mutate(planSet(key, value, options), options);
+      return this.#mutate(planSet(this.#codec, key, value, options), options);
     } catch (error) {
       return Promise.reject(error);
     }
@@ -136,7 +137,7 @@ export class Kv {
     options: KvListOptions = {},
   ): KvListIterator<KvEntry<T>> {
     const params = { selector, options, keysOnly: false };
-    return new KvListIterator(this.#calls, params, (entry) => toEntry<T>(entry));
+    return new KvListIterator(this.#calls, params, (entry) => toEntry<T>(this.#codec, entry));
   }
 
   /** Like `list`, but does not fetch the values. */
@@ -197,7 +198,10 @@ export class Kv {
 
   /** Starts an atomic operation. Chain checks and mutations, then call `commit()`. */
   atomic(): AtomicOperation {
-    return new AtomicOperation(async (plan, options) => await this.#commit(plan, options));
+    return new AtomicOperation(
+      this.#codec,
+      async (plan, options) => await this.#commit(plan, options),
+    );
   }
 
   /**
@@ -218,7 +222,7 @@ export class Kv {
       return new ReadableStream({ start: (controller) => controller.close() });
     }
     return watchStream(this.#calls, { keys: encoded, options }, (entries) =>
-      toEntriesMaybe<T>(entries, requested),
+      toEntriesMaybe<T>(this.#codec, entries, requested),
     );
   }
 
@@ -242,7 +246,7 @@ export class Kv {
     value: unknown,
     options?: KvEnqueueOptions & KvCallOptions,
   ): Promise<KvCommitResult> {
-    const enqueues = [planEnqueue(value, options)];
+    const enqueues = [planEnqueue(this.#codec, value, options)];
     const result = await this.#commit({ ...emptyPlan, enqueues }, options ?? {});
     if (!result.ok) throw new TypeError('Failed to enqueue value');
     return result;
@@ -263,7 +267,7 @@ export class Kv {
     const signal =
       options.signal === undefined ? closing : AbortSignal.any([closing, options.signal]);
     const params = { handler, options, signal };
-    const listening = listenToQueue(this.#queues, params, (...delivery) =>
+    const listening = listenToQueue(this.#calls, params, (...delivery) =>
       this.#acknowledging(...delivery),
     );
     await this.#calls.holdProcess(this.#calls.trackConsumer(listening));
@@ -275,7 +279,6 @@ export class Kv {
     this.#calls.checkOpen();
     return new KvQueue<T>(options, {
       calls: this.#calls,
-      queues: this.#queues,
       begin: (...delivery) => this.#acknowledging(...delivery),
     });
   }
@@ -290,7 +293,7 @@ export class Kv {
    * as `atLeastVersionstamp` sees them too.
    */
   seenVersionstamp(): string {
-    return formatVersionstamp(this.#calls.transport.seenVersionstamp);
+    return formatVersionstamp(this.#calls.client.seenVersionstamp);
   }
 
   /** Closes the database: pending calls reject and watches end. Throws `BadResource` if it is already closed. */
@@ -321,7 +324,7 @@ export class Kv {
         on.ended(isSettled);
       }
     };
-    return new AtomicOperation(commit, [delivery]);
+    return new AtomicOperation(this.#codec, commit, [delivery]);
   }
 
   async #commit(
@@ -353,6 +356,6 @@ export class Kv {
       returnValues ? { returnsValues: true, ...write } : write,
       options,
     );
-    return toCommitResult(outcome, returnValues);
+    return toCommitResult(this.#codec, outcome, returnValues);
   }
 }

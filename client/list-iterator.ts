@@ -1,9 +1,9 @@
-import type { ClientEntry } from './core/index.ts';
 import { encodeCursor, resolveSelector } from '../api/model/index.ts';
 import type { Calls, RangeRead } from './internal/calls.ts';
 import { inheritFromDeno } from './internal/deno-runtime.ts';
 import { checkBoundary, describe, encodeParts, kindOf, partsOf } from './internal/keys.ts';
 import type { KvKey, KvListOptions, KvListSelector } from './types.ts';
+import type { ClientEntry } from './core/codec/kv-codec.ts';
 
 const batchSizeDefault = 100;
 /** Applies to a batch size derived from `limit`; `batchSizeMax` applies to an explicit one. */

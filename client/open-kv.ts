@@ -2,28 +2,23 @@
  * An open database does not keep the process alive: its timers and sockets are unreferenced, and `ProcessHold` keeps
  * the process running only while a call is pending.
  */
+import { grpcCodes } from '../base/error-codes.ts';
 import { ProcessHold, SystemClock, SystemRandom } from '../base/system.ts';
-import {
-  AdminClient,
-  Channel,
-  ClusterPin,
-  findRoute,
-  isNonGrpcServer,
-  isWebEndpoint,
-  KvorumCallError,
-  KvorumClient,
-  QueueClient,
-} from './core/index.ts';
-import type { NoRoute, Route } from './core/index.ts';
 import { Calls } from './internal/calls.ts';
 import { Kv } from './kv.ts';
 import { headerValue, memoryPath, parseEndpoint, resolveTarget, urlsOf } from './target.ts';
 import type { KvTarget, OpenKvOptions, OpenPathOptions } from './target.ts';
+import { notApplied, KvorumCallError } from './core/errors.ts';
+import { nativeRuntime } from './native/runtime.ts';
+import { Channel } from './transport/channel.ts';
+import { ClusterPin } from './transport/cluster-pin.ts';
+import { findRoute } from './transport/url-route.ts';
+import { isNonGrpcServer } from './core/call-failures.ts';
+import { isWebEndpoint } from './transport/web-connection.ts';
+import { KvorumClient } from './transport/client.ts';
+import type { NoRoute, Route } from './transport/url-route.ts';
 
 const timeoutMsDefault = 10_000;
-const grpcCodes = { notFound: 5, unimplemented: 12, unavailable: 14, unauthenticated: 16 };
-/** About 35,000 years: a queue listener waits out any outage. */
-const listenMsMax = 2 ** 50;
 
 type ConnectDeps = {
   readonly hold: ProcessHold;
@@ -151,14 +146,9 @@ async function followRoute(
 }
 
 function noRouteError(found: NoRoute, endpoint: string): Error {
-  const refused = (code: string, grpcCode: number): Error => {
-    const retryable = found.kind === 'silent';
-    const fields = { code, grpcCode, retryable, endpoint };
-    return new KvorumCallError(found.reason, { ...fields, outcome: 'not-applied' });
-  };
-  if (found.kind === 'silent') return refused('UNREACHABLE', grpcCodes.unavailable);
-  if (found.status === 401) return refused('UNAUTHENTICATED', grpcCodes.unauthenticated);
-  if (found.status === 404) return refused('DATABASE_NOT_FOUND', grpcCodes.notFound);
+  if (found.kind === 'silent') return notApplied('UNREACHABLE', found.reason, endpoint);
+  if (found.status === 401) return notApplied('UNAUTHENTICATED', found.reason, endpoint);
+  if (found.status === 404) return notApplied('DATABASE_NOT_FOUND', found.reason, endpoint);
   return new TypeError(found.reason);
 }
 
@@ -194,7 +184,7 @@ async function openDirectory(
 /** Returns true if the response came from a web server or a node's HTTP port, not from Kvorum's gRPC listener. */
 function isNotGrpcListener(error: KvorumCallError): boolean {
   return (
-    isNonGrpcServer(error) || (error.code === 'GRPC' && error.grpcCode === grpcCodes.unimplemented)
+    isNonGrpcServer(error) || (error.code === 'GRPC' && error.grpcCode === grpcCodes.UNIMPLEMENTED)
   );
 }
 
@@ -206,25 +196,21 @@ async function connect(target: OpenKvOptions, deps: ConnectDeps): Promise<Kv> {
   const opening = { isOver: false, isWebServer: false };
   const onWebServer = (): void => {
     opening.isWebServer = true;
-    if (!opening.isOver) transport.close();
+    if (!opening.isOver) client.close();
   };
   const { pin = new ClusterPin(endpoints, { onWebServer }), openMs = timeoutMs } = deps;
-  const transport: KvorumClient = new KvorumClient(options, { clock, pin, ...deps });
+  const client: KvorumClient = new KvorumClient(options, { clock, pin, ...deps });
   try {
     // Checks that a node is reachable and accepts the token.
-    await transport.get([], { consistency: 'eventual', timeoutMs: openMs });
+    await client.get([], { consistency: 'eventual', timeoutMs: openMs });
   } catch (error) {
-    transport.close();
+    client.close();
     const isNotGrpc =
       error instanceof KvorumCallError && (opening.isWebServer || isNotGrpcListener(error));
     throw isNotGrpc ? new NotGrpcError(endpoints, error) : error;
   }
   opening.isOver = true;
   const isEmbedded = deps.closeNode !== undefined;
-  if (!isEmbedded) transport.useNearestNodes();
-  const calls = new Calls({ timeoutMs }, { transport, clock, ...deps });
-  const queues = { ...options, timeoutMs: listenMsMax };
-  const admin = new AdminClient(queues, { clock, pin });
-  calls.closing.addEventListener('abort', () => admin.close());
-  return new Kv(calls, new QueueClient(queues, { admin, clock, pin, ...deps }));
+  if (!isEmbedded) client.useNearestNodes();
+  return new Kv(new Calls({ timeoutMs }, { client, clock, ...nativeRuntime, ...deps }));
 }

@@ -1,10 +1,11 @@
 /** Implements `Kv.listenQueue`. */
 import type { Timer } from '../base/clock.ts';
-import { SystemClock } from '../base/system.ts';
-import type { MessageOutcome, QueueClient, QueueMessage } from './core/index.ts';
 import type { AtomicOperation } from './atomic-operation.ts';
 import type { KvListenOptions } from './types.ts';
-import { deserializeV8 } from './native/v8-reader.ts';
+import type { ValueCodec } from './internal/values.ts';
+import type { Calls } from './internal/calls.ts';
+import type { MessageOutcome } from './core/queue/queue-handlers.ts';
+import type { QueueMessage } from './core/queue/listen-call.ts';
 
 const concurrencyDefault = 100;
 export const concurrencyMax = 1000;
@@ -48,7 +49,7 @@ export function concurrencyOf({ concurrency = concurrencyDefault }: KvListenOpti
 
 /** Resolves once `signal` has aborted and all handlers have finished or outlasted `graceMs`. */
 export async function listenToQueue<T>(
-  queues: Pick<QueueClient, 'listen'>,
+  { client, clock, codec }: Calls,
   params: {
     readonly handler: KvQueueHandler<T>;
     readonly options: ListenerOptions;
@@ -62,20 +63,20 @@ export async function listenToQueue<T>(
   let timer: Timer | undefined;
   const startGrace = (): void => {
     if (graceMs === undefined) return;
-    timer = new SystemClock().after(graceMs, () => {
+    timer = clock.after(graceMs, () => {
       for (const settle of running) settle('released');
     });
   };
   signal.addEventListener('abort', startGrace);
   try {
-    await queues.listen({
+    await client.listen({
       topic,
       inFlightMax: concurrencyOf(options),
       signal,
       handle: async (message, delivery) =>
         await new Promise((settle) => {
           running.add(settle);
-          void runHandler(handler, message, (on) => begin(delivery, on)).then((outcome) => {
+          void runHandler(codec, handler, message, (on) => begin(delivery, on)).then((outcome) => {
             running.delete(settle);
             settle(outcome);
           });
@@ -89,6 +90,7 @@ export async function listenToQueue<T>(
 
 /** Never rejects. */
 async function runHandler<T>(
+  codec: ValueCodec,
   handler: KvQueueHandler<T>,
   { id, attempt, payload }: QueueMessage,
   begin: (on: Parameters<BeginCommit>[1]) => AtomicOperation,
@@ -105,7 +107,7 @@ async function runHandler<T>(
     });
   try {
     // The caller asserts the type.
-    await handler(deserializeV8(payload) as T, { id, attempt, atomic });
+    await handler(codec.deserialize(payload) as T, { id, attempt, atomic });
   } catch (error) {
     // oxlint-disable-next-line no-console -- as in Deno; the error would be lost otherwise
     console.error('Exception in queue handler', error);

@@ -1,13 +1,12 @@
-import { setMaxListeners } from 'node:events';
 import type { Timer } from '../base/clock.ts';
-import { KvorumCallError } from './core/index.ts';
-import type { MessageOutcome, QueueClient, QueueMessage } from './core/index.ts';
 import type { Calls } from './internal/calls.ts';
 import { BadResource } from './errors.ts';
 import { concurrencyOf } from './queue-listener.ts';
 import type { BeginCommit, KvMessage } from './queue-listener.ts';
 import type { KvCallOptions, KvListenOptions } from './types.ts';
-import { deserializeV8 } from './native/v8-reader.ts';
+import { notApplied, KvorumCallError } from './core/errors.ts';
+import type { MessageOutcome } from './core/queue/queue-handlers.ts';
+import type { QueueMessage } from './core/queue/listen-call.ts';
 
 /** How long a message that arrives with no `receive` pending is buffered before it is released to other consumers. */
 const bufferMsMax = 5000;
@@ -21,7 +20,7 @@ export type KvReceivedMessage<T> = KvMessage & {
   readonly reject: () => void;
 };
 
-/** `settle` resolves the handler that was passed to `QueueClient.listen`. */
+/** `settle` resolves the handler that was passed to `CoreClient.listen`. */
 type Arrived = {
   readonly message: QueueMessage;
   readonly delivery: Uint8Array;
@@ -38,7 +37,6 @@ type Waiting = {
 /** A pull consumer, created by `Kv.queue`. It holds each message until the program settles it or closes the queue. */
 export class KvQueue<T = unknown> {
   readonly #calls: Calls;
-  readonly #queues: Pick<QueueClient, 'listen'>;
   readonly #begin: BeginCommit;
   readonly #topic: string;
   readonly #concurrency: number;
@@ -55,15 +53,10 @@ export class KvQueue<T = unknown> {
 
   constructor(
     options: KvListenOptions,
-    deps: {
-      readonly calls: Calls;
-      readonly queues: Pick<QueueClient, 'listen'>;
-      readonly begin: BeginCommit;
-    },
+    deps: { readonly calls: Calls; readonly begin: BeginCommit },
   ) {
     const { topic = '', signal } = options;
     this.#calls = deps.calls;
-    this.#queues = deps.queues;
     this.#begin = deps.begin;
     this.#topic = topic;
     this.#concurrency = concurrencyOf(options);
@@ -134,7 +127,7 @@ export class KvQueue<T = unknown> {
         if (this.#waiting.size > 0) this.#request(this.#waiting.size);
       };
       const onAbort = (): void => cancel(signal?.reason);
-      if (signal !== undefined) setMaxListeners(0, signal);
+      this.#calls.share(signal);
       signal?.addEventListener('abort', onAbort);
       if (timeoutMs < Infinity) {
         timer = this.#calls.clock.after(timeoutMs, () => cancel(noMessageError(timeoutMs)));
@@ -146,7 +139,7 @@ export class KvQueue<T = unknown> {
   }
 
   #listen(): void {
-    const listening = this.#queues.listen({
+    const listening = this.#calls.client.listen({
       topic: this.#topic,
       inFlightMax: this.#concurrency,
       signal: this.#end,
@@ -201,7 +194,7 @@ export class KvQueue<T = unknown> {
         id,
         attempt,
         // The caller asserts the type.
-        value: deserializeV8(payload) as T,
+        value: this.#calls.codec.deserialize(payload) as T,
         atomic,
         accept: async (options) => (await atomic().commit(options)).ok,
         reject: () => this.#settle(arrived, 'failed'),
@@ -239,11 +232,5 @@ export class KvQueue<T = unknown> {
 }
 
 function noMessageError(timeoutMs: number): KvorumCallError {
-  return new KvorumCallError(`no message arrived within ${timeoutMs} ms`, {
-    code: 'DEADLINE_EXCEEDED',
-    retryable: false,
-    outcome: 'not-applied',
-    grpcCode: 4,
-    endpoint: '',
-  });
+  return notApplied('DEADLINE_EXCEEDED', `no message arrived within ${timeoutMs} ms`);
 }

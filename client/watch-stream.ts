@@ -1,7 +1,7 @@
-import type { ClientEntry } from './core/index.ts';
 import type { Calls } from './internal/calls.ts';
 import { longLivedStream } from './internal/long-lived-stream.ts';
 import type { KvWatchOptions } from './types.ts';
+import type { ClientEntry } from './core/codec/kv-codec.ts';
 
 /** Implements `Kv.watch`: one chunk per state, with all keys. Ends when the database closes or `signal` aborts. */
 export function watchStream<Chunk>(
@@ -12,7 +12,7 @@ export function watchStream<Chunk>(
   const { keys, options } = params;
   const { signal, timeoutMs = Infinity } = options;
   const chunks = longLivedStream(calls, signal, async function* (end) {
-    const states = calls.transport.watch(keys, { signal: end, timeoutMs });
+    const states = calls.client.watch(keys, { signal: end, timeoutMs });
     for await (const { entries } of states) yield toChunk(entries);
   });
   return new ReadableStream<Chunk>(

@@ -1,4 +1,5 @@
 /** Uploads and reads blobs. Every call is idempotent or resumable, so a transfer survives the loss of a node. */
+import { kvMethods, type Method } from '../../api/methods.ts';
 import * as wire from '../../protos/gen/kv.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { uploadBlob, type BlobChunk, type BlobPieces, type UploadedBlob } from './blob-upload.ts';
@@ -9,9 +10,6 @@ import { explainOlderNode } from './older-nodes.ts';
 import { resumableStream, type ResumableDeps } from './streams/resumable-stream.ts';
 import type { SeenCommits } from './streams/seen-commits.ts';
 import type { Clock } from '../../base/clock.ts';
-
-const { AbortBlobRequest, BeginBlobRequest, BeginBlobResponse, WriteBlobRequest } = wire;
-const { ReadBlobRequest, ReadBlobResponse } = wire;
 
 /** `timeoutMs` applies to each chunk, not to the whole blob. */
 type BlobOptions = { readonly timeoutMs?: number; readonly signal?: AbortSignal | undefined };
@@ -58,16 +56,15 @@ export class BlobClient {
 
   /** Returns the upload's id. An upload whose response was lost expires on its own. */
   async begin(options: BlobOptions = {}): Promise<number> {
-    const request = BeginBlobRequest.encode({}).finish();
-    return BeginBlobResponse.decode(await this.#call('BeginBlob', request, options)).blob;
+    return (await this.#call(kvMethods.BeginBlob, {}, options)).blob;
   }
 
   async write(chunk: BlobChunk, options: BlobOptions = {}): Promise<void> {
-    await this.#call('WriteBlob', WriteBlobRequest.encode(chunk).finish(), options);
+    await this.#call(kvMethods.WriteBlob, chunk, options);
   }
 
   async abort(blob: number, options: BlobOptions = {}): Promise<void> {
-    await this.#call('AbortBlob', AbortBlobRequest.encode({ blob }).finish(), options);
+    await this.#call(kvMethods.AbortBlob, { blob }, options);
   }
 
   /**
@@ -84,9 +81,10 @@ export class BlobClient {
     let cursor: wire.IBlobCursor | undefined;
     const responses = resumableStream(
       {
-        path: '/kvorum.kv.v1.KV/ReadBlob',
-        request: () => ReadBlobRequest.encode(cursor === undefined ? start : { cursor }).finish(),
-        read: (message) => ReadBlobResponse.decode(message),
+        path: kvMethods.ReadBlob.path,
+        request: () =>
+          wire.ReadBlobRequest.encode(cursor === undefined ? start : { cursor }).finish(),
+        read: (message) => wire.ReadBlobResponse.decode(message),
         timeoutMs,
         signal,
       },
@@ -97,9 +95,7 @@ export class BlobClient {
         seen?.add(head?.versionstamp ?? readVersionstamp);
         if (options.consistency === 'eventual') seen?.add(options.atLeastVersionstamp);
         if (!head && cursor === undefined) return;
-        // A missing field decodes as an empty array, not as bytes.
-        const bytes = data.length > 0 ? data : noBytes;
-        yield head ? { head: decodeHead(head), data: bytes } : { data: bytes };
+        yield head ? { head: decodeHead(head), data } : { data };
         if (!next) return;
         cursor = next;
       }
@@ -109,16 +105,19 @@ export class BlobClient {
     throw cancelledError('', false);
   }
 
-  async #call(method: string, request: Uint8Array, options: BlobOptions): Promise<Uint8Array> {
+  async #call<Request, Response>(
+    method: Method<Request, Response>,
+    request: Request,
+    options: BlobOptions,
+  ): Promise<Response> {
+    const bytes = method.request.encode(request).finish();
     try {
-      return await this.#deps.call(`/kvorum.kv.v1.KV/${method}`, request, options);
+      return method.response.decode(await this.#deps.call(method.path, bytes, options));
     } catch (error) {
       throw explainBlobFailure(error);
     }
   }
 }
-
-const noBytes = new Uint8Array(0);
 
 /** None of these calls changes an entry, whatever became of it. */
 function explainBlobFailure(error: unknown): unknown {
@@ -127,11 +126,10 @@ function explainBlobFailure(error: unknown): unknown {
   return error.outcome === 'not-applied' ? error : error.withOutcome('not-applied');
 }
 
-function decodeHead(head: wire.IBlobHead): NonNullable<BlobPart['head']> {
-  const expireAtMs = head.expireAtMs ?? 0;
-  return {
-    versionstamp: head.versionstamp ?? noBytes,
-    bytes: head.bytes ?? 0,
-    expireAtMs: expireAtMs === 0 ? null : expireAtMs,
-  };
+function decodeHead({
+  versionstamp,
+  bytes,
+  expireAtMs,
+}: wire.BlobHead): NonNullable<BlobPart['head']> {
+  return { versionstamp, bytes, expireAtMs: expireAtMs === 0 ? null : expireAtMs };
 }

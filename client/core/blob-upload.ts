@@ -1,11 +1,10 @@
 /** One upload: cuts a source into chunks and sends a few at a time, so that memory does not grow with the blob. */
-import { limits } from '../../api/index.ts';
+import { blobBytesMax, blobChunkBytesMax, blobIdleMsMax } from '../../api/limits.ts';
 import type { Clock } from '../../base/clock.ts';
-import { grpcCodes } from '../../base/error-codes.ts';
-import { KvorumCallError } from './errors.ts';
+import { KvorumCallError, notApplied } from './errors.ts';
 
 const chunksInFlightMax = 4;
-const keepAliveMs = limits.blobIdleMsMax / 3;
+const keepAliveMs = blobIdleMsMax / 3;
 /** An upload that cannot be removed in this time expires on its own. */
 const abortTimeoutMs = 1000;
 
@@ -87,7 +86,7 @@ async function sendChunks(
   let bytes = 0;
   for await (const data of chunksOf(source, end.signal)) {
     bytes += data.length;
-    if (bytes > limits.blobBytesMax) throw tooLarge();
+    if (bytes > blobBytesMax) throw tooLarge();
     inFlight.push(write(count++, data).catch((error: unknown) => end.abort(error)));
     if (inFlight.length === chunksInFlightMax) await inFlight.shift();
   }
@@ -100,7 +99,7 @@ async function* chunksOf(
   source: BlobPieces,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  let chunk = new Uint8Array(limits.blobChunkBytesMax);
+  let chunk = new Uint8Array(blobChunkBytesMax);
   let filled = 0;
   for await (const piece of source) {
     for (let at = 0; at < piece.length;) {
@@ -120,11 +119,5 @@ async function* chunksOf(
 }
 
 function tooLarge(): KvorumCallError {
-  return new KvorumCallError(`Blob too large (max ${limits.blobBytesMax} bytes)`, {
-    code: 'TOO_LARGE',
-    retryable: false,
-    outcome: 'not-applied',
-    grpcCode: grpcCodes.RESOURCE_EXHAUSTED,
-    endpoint: '',
-  });
+  return notApplied('TOO_LARGE', `Blob too large (max ${blobBytesMax} bytes)`);
 }

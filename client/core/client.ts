@@ -2,10 +2,11 @@
  * The low-level KV client. A call tries the endpoints in turn until its deadline. A read is retried after any transient
  * failure, and a write only if it is known not to be applied. Only a session resends a write whose outcome is unknown.
  */
+import type { Method } from '../../api/methods.ts';
+import { kvMethods } from '../../api/methods.ts';
+import { requestBytesMax } from '../../api/limits.ts';
 import type { SessionRequest } from '../../api/model/index.ts';
 import { invariant } from '../../base/invariant.ts';
-import { requestBytesMax, kvMethods, type Method } from '../../api/index.ts';
-import { grpcCodes } from '../../base/error-codes.ts';
 import { BlobClient } from './blob-client.ts';
 import {
   decodeAtomicResponse,
@@ -18,7 +19,7 @@ import {
   type ListSelector,
   type WatchState,
 } from './codec/kv-codec.ts';
-import { KvorumCallError } from './errors.ts';
+import { KvorumCallError, notApplied } from './errors.ts';
 import { Reads, type ListOptions, type ReadOptions } from './reads.ts';
 import { Router, type CallOptions, type RetryPolicy, type RouterDeps } from './router.ts';
 import { SeenCommits } from './streams/seen-commits.ts';
@@ -227,15 +228,10 @@ export class CoreClient {
   #encodeWrite(write: AtomicWrite, session?: SessionRequest): Uint8Array {
     const request = encodeAtomicRequest(write, session);
     if (request.length <= requestBytesMax) return request;
-    throw new KvorumCallError(
+    throw notApplied(
+      'TOO_LARGE',
       `the request has ${request.length} bytes and the limit is ${requestBytesMax}; it was not sent`,
-      {
-        code: 'TOO_LARGE',
-        retryable: false,
-        outcome: 'not-applied',
-        grpcCode: grpcCodes.RESOURCE_EXHAUSTED,
-        endpoint: this.router.current().endpoint,
-      },
+      this.router.current().endpoint,
     );
   }
 }

@@ -1,3 +1,4 @@
+import { grpcCodes } from '../../base/error-codes.ts';
 import { KvorumError, type WriteOutcome } from '../../base/errors.ts';
 
 /**
@@ -48,4 +49,27 @@ export class KvorumCallError extends KvorumError {
     const fields = { code, retryable, outcome, grpcCode, endpoint, leader, httpStatus };
     return new KvorumCallError(this.message, { ...fields, cause: this });
   }
+}
+
+/** The failures that the client finds by itself: the gRPC status, and whether a retry may succeed. */
+const localFailures = {
+  UNREACHABLE: [grpcCodes.UNAVAILABLE, true],
+  OVERLOADED: [grpcCodes.RESOURCE_EXHAUSTED, true],
+  TOO_LARGE: [grpcCodes.RESOURCE_EXHAUSTED, false],
+  DEADLINE_EXCEEDED: [grpcCodes.DEADLINE_EXCEEDED, false],
+  UPGRADE_REQUIRED: [grpcCodes.FAILED_PRECONDITION, false],
+  UNAUTHENTICATED: [grpcCodes.UNAUTHENTICATED, false],
+  DATABASE_NOT_FOUND: [grpcCodes.NOT_FOUND, false],
+} as const;
+
+/** Returns the error of a call that is known to have changed nothing. */
+export function notApplied(
+  code: keyof typeof localFailures,
+  message: string,
+  endpoint = '',
+  cause?: unknown,
+): KvorumCallError {
+  const [grpcCode, retryable] = localFailures[code];
+  const outcome = 'not-applied';
+  return new KvorumCallError(message, { code, retryable, outcome, grpcCode, endpoint, cause });
 }

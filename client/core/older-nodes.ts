@@ -1,7 +1,6 @@
 /** Recognizes the responses of a node of release 0.1.0 to requests that it does not know. */
-import { grpcCodes } from '../../base/error-codes.ts';
 import type { ClientEntry } from './codec/kv-codec.ts';
-import { KvorumCallError } from './errors.ts';
+import { KvorumCallError, notApplied } from './errors.ts';
 
 /** Its whole response to a newer mutation. This client sends no other unknown kind. */
 const unknownKind = /^Invalid mutation kind or arguments: the kind \d+ is unknown\./;
@@ -11,16 +10,11 @@ export function explainOlderNode(
   what: string,
 ): KvorumCallError {
   const endpoint = cause?.endpoint ?? '';
-  return new KvorumCallError(
+  return notApplied(
+    'UPGRADE_REQUIRED',
     `${endpoint || 'the node'} runs an older release, which cannot ${what}; finish the upgrade of the cluster`,
-    {
-      code: 'UPGRADE_REQUIRED',
-      retryable: false,
-      outcome: 'not-applied',
-      grpcCode: grpcCodes.FAILED_PRECONDITION,
-      endpoint,
-      cause,
-    },
+    endpoint,
+    cause,
   );
 }
 

@@ -1,4 +1,5 @@
 /** Gets and lists. Each attempt has a timeout of its own, so that a node that hangs or lags does not use up the call's. */
+import { kvMethods } from '../../api/methods.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import {
   decodeGetResponse,
@@ -38,7 +39,7 @@ export class Reads {
     this.#deps = deps;
   }
 
-  /** See `KvorumClient.read`. */
+  /** See `CoreClient.read`. */
   async get(keys: readonly Uint8Array[], options: ReadOptions): Promise<GetResult> {
     const { clock, router, seen } = this.#deps;
     const attempts = new ReadAttempts(options, this.#deps);
@@ -50,7 +51,7 @@ export class Reads {
           deadline: Math.min(deadline, clock.wall() + attempts.begin(channel)),
           signal,
         };
-        return channel.unary('/kvorum.kv.v1.KV/Get', request, timing);
+        return channel.unary(kvMethods.Get.path, request, timing);
       });
     } catch (error) {
       throw attempts.explain(error);
@@ -61,7 +62,7 @@ export class Reads {
     return requireExpiries(result, options);
   }
 
-  /** See `KvorumClient.list`. */
+  /** See `CoreClient.list`. */
   async *list(
     selector: ListSelector,
     options: ListOptions,
@@ -179,7 +180,7 @@ async function* listOn(
   );
   const timing = { deadline: isWhole ? deadline : Infinity, signal: end.signal };
   try {
-    for await (const message of channel.stream('/kvorum.kv.v1.KV/List', request, timing)) {
+    for await (const message of channel.stream(kvMethods.List.path, request, timing)) {
       timer?.cancel();
       yield message;
       timer = abortAfter(pageMs);

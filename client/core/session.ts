@@ -6,9 +6,8 @@
  * acknowledgement to the cluster, the abandoned one can no longer be applied.
  */
 import type { SessionRequest } from '../../api/model/index.ts';
-import { grpcCodes } from '../../base/error-codes.ts';
 import type { AtomicOutcome, AtomicWrite } from './codec/kv-codec.ts';
-import { KvorumCallError } from './errors.ts';
+import { KvorumCallError, notApplied } from './errors.ts';
 
 /** The window size, counted from the oldest pending write. The cluster retains this many results per session. */
 const outstandingMax = 64;
@@ -84,13 +83,7 @@ export class ClientSession<Options> {
 }
 
 function windowFullError(): KvorumCallError {
-  return new KvorumCallError('too many concurrent writes in one session; wait for the oldest', {
-    code: 'OVERLOADED',
-    retryable: true,
-    outcome: 'not-applied',
-    grpcCode: grpcCodes.RESOURCE_EXHAUSTED,
-    endpoint: '',
-  });
+  return notApplied('OVERLOADED', 'too many concurrent writes in one session; wait for the oldest');
 }
 
 const sessionErrorCodes: ReadonlySet<string> = new Set([

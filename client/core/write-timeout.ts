@@ -2,7 +2,7 @@
  * How long one attempt of a resendable write may take. A paused node must not use up the whole call. But each attempt is
  * another log entry that waits as long as the one before it, so the timeout follows the time that writes take now.
  */
-import { deadlineMarginMs } from '../../api/index.ts';
+import { deadlineMarginMs } from '../../api/limits.ts';
 import { idempotentAttemptMs } from './attempt.ts';
 import type { KvorumCallError } from './errors.ts';
 

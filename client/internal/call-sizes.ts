@@ -1,5 +1,5 @@
 /** What calls count against the window of a `Pacer`. */
-import type { AtomicWrite, ClientEntry } from '../core/index.ts';
+import type { AtomicWrite, ClientEntry } from '../core/codec/kv-codec.ts';
 
 /** A node's work for a mutation or message besides its bytes, so that many small ones are paced too. */
 const itemBytes = 256;

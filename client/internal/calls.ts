@@ -1,18 +1,6 @@
 /** Runs the reads and commits of a `Kv`: applies timeouts and signals, and maps failures to Deno KV's errors. */
-import { setMaxListeners } from 'node:events';
-import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import { InFlight } from '../../base/in-flight.ts';
-import type { ProcessHold } from '../../base/system.ts';
-import { backoffMsMax, firstBackoffMs, KvorumCallError } from '../core/index.ts';
-import type {
-  AtomicOutcome,
-  AtomicWrite,
-  CallOptions,
-  ClientEntry,
-  KvorumClient,
-  ReadOptions,
-} from '../core/index.ts';
 import type { Mutation } from '../../api/model/index.ts';
 import { BadResource, OutcomeUnknownError } from '../errors.ts';
 import { bytesOfEntries, bytesOfWrite, SizeEstimate } from './call-sizes.ts';
@@ -22,11 +10,27 @@ import { WriteBatcher, type BatchedWrite } from './write-batcher.ts';
 import { kindOf, versionstampOf } from './keys.ts';
 import type { KvReadOptions } from '../types.ts';
 import { Writer } from './writer.ts';
+import { retry } from '../core/attempt.ts';
+import type { ValueCodec } from './values.ts';
+import { KvorumCallError } from '../core/errors.ts';
+import type { AtomicOutcome, AtomicWrite, ClientEntry } from '../core/codec/kv-codec.ts';
+import type { CallOptions } from '../core/router.ts';
+import type { CoreClient } from '../core/client.ts';
+import type { ReadOptions } from '../core/reads.ts';
 
-export type Transport = Pick<
-  KvorumClient,
-  'get' | 'list' | 'watch' | 'changes' | 'blobs' | 'openSession' | 'seenVersionstamp' | 'close'
->;
+export type CallsDeps = {
+  readonly client: CoreClient;
+  readonly codec: ValueCodec;
+  readonly clock: Clock;
+  /** Runs `task` when the calls of this tick have been made, to send them together. Default: in a microtask. */
+  readonly defer?: (task: () => void) => void;
+  /** Lets any number of calls listen to a signal, in a runtime that would warn of a leak. */
+  readonly shareSignal?: (signal: AbortSignal) => void;
+  /** Keeps the process alive while calls are pending. */
+  readonly hold?: { until<T>(work: Promise<T>): Promise<T>; take(): void; release(): void };
+  /** Stops the embedded node after `last` resolves. Neither promise may reject. */
+  readonly closeNode?: (last: Promise<void>) => Promise<void>;
+};
 
 /** The server's limit. */
 const keysPerReadMax = 1000;
@@ -47,7 +51,8 @@ export type RangeRead = {
 };
 
 export class Calls {
-  readonly transport: Transport;
+  readonly client: CoreClient;
+  readonly codec: ValueCodec;
   readonly clock: Clock;
   readonly #timeoutMs: number;
   readonly #writer: Writer;
@@ -55,47 +60,43 @@ export class Calls {
   readonly #pacers: Readonly<Record<'commit' | 'strong' | 'eventual', Pacer>>;
   readonly #entrySize = new SizeEstimate(2 * 1024);
   readonly #rangeSize = new SizeEstimate(8 * 1024);
-  readonly #hold: Pick<ProcessHold, 'until' | 'take' | 'release'> | undefined;
-  readonly #closeNode: ((last: Promise<void>) => Promise<void>) | undefined;
+  readonly #deps: CallsDeps;
   readonly #closing = new AbortController();
   /** Rejects each call in flight. Unbounded: the program decides how many there are. */
   readonly #pending = new InFlight<(reason: Error) => void>();
   #callCount = 0;
-  readonly #gets = new GetBatcher((keys) => this.get(keys, {}));
-  readonly #writes = new WriteBatcher((write) => this.commit(write, {}));
+  readonly #gets: GetBatcher;
+  readonly #writes: WriteBatcher;
   /** Queue consumers, which must still settle their messages when the database closes. */
   readonly #consumers = new Set<Promise<void>>();
   #closed: Promise<void> | undefined;
 
-  constructor(
-    options: { readonly timeoutMs: number },
-    deps: {
-      readonly transport: Transport;
-      readonly clock: Clock;
-      /** Keeps the process alive while calls are pending. */
-      readonly hold?: Pick<ProcessHold, 'until' | 'take' | 'release'>;
-      /** Stops the embedded node after `last` resolves. Neither promise may reject. */
-      readonly closeNode?: (last: Promise<void>) => Promise<void>;
-    },
-  ) {
+  constructor(options: { readonly timeoutMs: number }, deps: CallsDeps) {
     this.#timeoutMs = options.timeoutMs;
-    this.#hold = deps.hold;
-    this.#closeNode = deps.closeNode;
-    this.transport = deps.transport;
+    this.#deps = deps;
+    this.codec = deps.codec;
+    this.client = deps.client;
     this.clock = deps.clock;
-    this.#writer = new Writer(deps.transport, deps);
-    const { clock } = deps;
+    this.#writer = new Writer(deps.client, deps);
+    const { clock, defer = (task) => queueMicrotask(task) } = deps;
+    this.#gets = new GetBatcher((keys) => this.get(keys, {}), defer);
+    this.#writes = new WriteBatcher((write) => this.commit(write, {}), defer);
     this.#pacers = {
       commit: new Pacer(clock),
       strong: new Pacer(clock),
       eventual: new Pacer(clock),
     };
     // Every watch, change feed and consumer listens to this signal.
-    setMaxListeners(0, this.closing);
+    this.share(this.closing);
   }
 
   get closing(): AbortSignal {
     return this.#closing.signal;
+  }
+
+  /** Call this before listening to a signal that other calls may have too. */
+  share(signal: AbortSignal | undefined): void {
+    if (signal !== undefined) this.#deps.shareSignal?.(signal);
   }
 
   checkOpen(): void {
@@ -104,7 +105,7 @@ export class Calls {
 
   /** Keeps the process alive until `work` settles. */
   holdProcess<T>(work: Promise<T>): Promise<T> {
-    return this.#hold?.until(work) ?? work;
+    return this.#deps.hold?.until(work) ?? work;
   }
 
   /** Makes `close` wait up to `consumerDrainMsMax` for `work`, which must end by itself on `closing`. */
@@ -129,9 +130,9 @@ export class Calls {
     const inOrder = this.#pending.entries().toSorted(([a], [b]) => a - b);
     for (const [, reject] of inOrder) reject(new BadResource());
     for (const pacer of Object.values(this.#pacers)) pacer.failWaiting(new BadResource());
-    const closed = this.#writer.close().then(() => this.transport.close());
+    const closed = this.#writer.close().then(() => this.client.close());
     const last = Promise.all([closed, this.#drainConsumers()]).then(() => undefined);
-    await (this.#closeNode?.(last) ?? last);
+    await (this.#deps.closeNode?.(last) ?? last);
   }
 
   async #drainConsumers(): Promise<void> {
@@ -191,7 +192,7 @@ export class Calls {
     const left = { ...readOptions, timeoutMs };
     this.checkOpen();
     try {
-      return await this.transport.get(keys, left);
+      return await this.client.get(keys, left);
     } catch (error) {
       const isTooLarge = error instanceof KvorumCallError && error.code === 'ANSWER_TOO_LARGE';
       if (!isTooLarge || keys.length < 2) throw error;
@@ -215,24 +216,22 @@ export class Calls {
     const bytes = (): number => this.#rangeSize.bytes;
     await this.#runRead(options, bytes, async (readOptions, deadline) => {
       const leftMs = (): number => deadline - this.clock.monotonic();
-      for (let backoffMs = firstBackoffMs; ; backoffMs = Math.min(2 * backoffMs, backoffMsMax)) {
+      const attempt = async (): Promise<void> => {
         const onEntries = begin();
         let readBytes = 0;
         const left = { ...readOptions, timeoutMs: Math.max(0, leftMs()) };
-        try {
-          for await (const { entries } of this.transport.list({ ...readOptions, ...range }, left)) {
-            readBytes += bytesOfEntries(entries);
-            onEntries(entries);
-          }
-          this.#rangeSize.record(readBytes);
-          return;
-        } catch (error) {
-          const isTransient = error instanceof KvorumCallError && error.retryable;
-          if (!isTransient || this.closing.aborted || leftMs() - backoffMs < retryMsMin)
-            throw error;
+        for await (const { entries } of this.client.list({ ...readOptions, ...range }, left)) {
+          readBytes += bytesOfEntries(entries);
+          onEntries(entries);
         }
-        await pause(this.clock, backoffMs);
-      }
+        this.#rangeSize.record(readBytes);
+      };
+      const onFailure = (error: KvorumCallError, backoffMs: number): number => {
+        const isOver = this.closing.aborted || leftMs() - backoffMs < retryMsMin;
+        if (isOver || !error.retryable) throw error;
+        return backoffMs;
+      };
+      await retry(this.clock, { attempt, onFailure });
     });
   }
 
@@ -278,18 +277,17 @@ export class Calls {
       const end = (): void => {
         if (!this.#pending.delete(id)) return;
         signal?.removeEventListener('abort', onAbort);
-        this.#hold?.release();
+        this.#deps.hold?.release();
       };
       const fail = (error: unknown): void => {
         end();
         reject(explain === undefined ? error : explain(error));
       };
       const onAbort = (): void => fail(reasonOf(signal));
-      // Any number of calls may share a signal.
-      if (signal !== undefined) setMaxListeners(0, signal);
+      this.share(signal);
       signal?.addEventListener('abort', onAbort);
       this.#pending.set(id, fail);
-      this.#hold?.take();
+      this.#deps.hold?.take();
       working.then((result) => {
         end();
         resolve(result);

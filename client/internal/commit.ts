@@ -1,6 +1,5 @@
 /** Validates an atomic operation and encodes it. The checks run in the same order as in Deno's runtime. */
-import { copyOf } from '../../base/bytes.ts';
-import type { AtomicWrite } from '../core/index.ts';
+import { allocate } from '../../base/byte-arrays.ts';
 import type { Expiry, KeyPart, Mutation, Value } from '../../api/model/index.ts';
 import {
   checkWrittenKey,
@@ -14,6 +13,7 @@ import { checkPayloadSize, encodeEnqueue, enqueuedBytes, undeliveredParts } from
 import type { PlannedEnqueue } from './enqueue.ts';
 import type { AtomicCheck, KvKey } from '../types.ts';
 import { checkValueSize } from './values.ts';
+import type { AtomicWrite } from '../core/codec/kv-codec.ts';
 
 const checksMax = 100;
 const mutationsMax = 1000;
@@ -145,7 +145,8 @@ function encodeMutation(mutation: PlannedMutation, { parts, isVersionstamped }: 
   }
   const { bytes, encoding } = mutation.value;
   // Copied, because the caller may modify its array before the request is sent.
-  const value: Value = { bytes: copyOf(bytes), encoding };
+  const value: Value = { bytes: allocate(bytes.length), encoding };
+  value.bytes.set(bytes);
   if (mutation.type === 'sum') {
     return { kind: 'sum', key, value, min: noBytes, max: noBytes, clamp: false };
   }

@@ -1,12 +1,13 @@
 /** Formats an atomic operation for `console.log`, as Deno does. */
 import type { CommitPlan, PlannedMutation } from './commit.ts';
 import type { PlannedEnqueue } from './enqueue.ts';
-import { deserializeV8 } from '../native/v8-reader.ts';
 import { deserializeValue } from './values.ts';
+import type { ValueCodec } from './values.ts';
 
 type Inspect = (value: unknown) => string;
 
 export function describeCommit(
+  codec: ValueCodec,
   { checks, mutations, enqueues }: CommitPlan,
   inspect: Inspect,
 ): string {
@@ -15,24 +16,28 @@ export function describeCommit(
       const stamp = versionstamp === null ? 'null' : `"${versionstamp}"`;
       return `check({ key: ${inspect(key)}, versionstamp: ${stamp} })`;
     }),
-    ...mutations.map((mutation) => describeMutation(mutation, inspect)),
-    ...enqueues.map((enqueue) => describeEnqueue(enqueue, inspect)),
+    ...mutations.map((mutation) => describeMutation(codec, mutation, inspect)),
+    ...enqueues.map((enqueue) => describeEnqueue(codec, enqueue, inspect)),
   ];
   return lines.length === 0
     ? 'AtomicOperation (empty)'
     : ['AtomicOperation', ...lines].join('\n  ');
 }
 
-function describeMutation(mutation: PlannedMutation, inspect: Inspect): string {
+function describeMutation(codec: ValueCodec, mutation: PlannedMutation, inspect: Inspect): string {
   const args = ['key' in mutation ? inspect(mutation.key) : '…'];
-  if ('value' in mutation) args.push(inspect(deserializeValue(mutation.value)));
+  if ('value' in mutation) args.push(inspect(deserializeValue(codec, mutation.value)));
   if ('expireIn' in mutation && mutation.expireIn !== undefined) {
     args.push(`{ expireIn: ${mutation.expireIn} }`);
   }
   return `${mutation.type}(${args.join(', ')})`;
 }
 
-function describeEnqueue({ payload, options }: PlannedEnqueue, inspect: Inspect): string {
+function describeEnqueue(
+  codec: ValueCodec,
+  { payload, options }: PlannedEnqueue,
+  inspect: Inspect,
+): string {
   const { delay, keysIfUndelivered, backoffSchedule, topic, deduplicationKey } = options;
   const shown = [
     (delay ?? 0) !== 0 && `delay: ${delay}`,
@@ -41,7 +46,7 @@ function describeEnqueue({ payload, options }: PlannedEnqueue, inspect: Inspect)
     topic !== undefined && `topic: ${inspect(topic)}`,
     deduplicationKey !== undefined && `deduplicationKey: ${inspect(deduplicationKey)}`,
   ].filter((option) => option !== false);
-  const message = inspect(deserializeV8(payload));
+  const message = inspect(codec.deserialize(payload));
   return shown.length === 0
     ? `enqueue(${message})`
     : `enqueue(${message}, { ${shown.join(', ')} })`;

@@ -1,9 +1,10 @@
 /** Validates and encodes queue messages, with the errors of Deno's runtime. */
-import type { EnqueueRequest } from '../core/index.ts';
+import { encodeUtf8 } from '../../base/byte-arrays.ts';
 import type { KeyPart } from '../../api/model/index.ts';
 import { describe, encodeParts, kindOf, notAnArray, partsOf } from './keys.ts';
 import type { KvEnqueueOptions } from '../types.ts';
-import { serializeV8 } from '../native/v8-writer.ts';
+import type { ValueCodec } from './values.ts';
+import type { EnqueueRequest } from '../core/codec/kv-codec.ts';
 
 const payloadBytesMax = 65_536;
 const delayMsMax = 30 * 24 * 60 * 60 * 1000;
@@ -18,11 +19,15 @@ export type PlannedEnqueue = {
 };
 
 /** Throws `TypeError` for input that Deno rejects in `enqueue`, before the commit. */
-export function planEnqueue(value: unknown, options?: KvEnqueueOptions): PlannedEnqueue {
+export function planEnqueue(
+  codec: ValueCodec,
+  value: unknown,
+  options?: KvEnqueueOptions,
+): PlannedEnqueue {
   const { delay, backoffSchedule } = options ?? {};
   if (delay !== undefined) checkDelay(delay);
   if (Array.isArray(backoffSchedule)) checkBackoff(backoffSchedule);
-  return { payload: serializeV8(value), options: { ...options } };
+  return { payload: codec.serialize(value), options: { ...options } };
 }
 
 function checkDelay(delay: number): void {
@@ -70,7 +75,7 @@ export function encodeEnqueue(
     keysIfUndelivered: keys.map((parts) => encodeParts(parts)),
     backoffMs: backoffSchedule?.map((interval) => Math.trunc(interval)),
     topic,
-    deduplicationKey: Buffer.from(deduplicationKey),
+    deduplicationKey: encodeUtf8(deduplicationKey),
   };
 }
 

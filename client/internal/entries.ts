@@ -1,5 +1,4 @@
 /** Decodes entries and commit results for the public API. The caller's value type `T` is not checked. */
-import type { AtomicOutcome, ClientEntry } from '../core/index.ts';
 import { formatVersionstamp, type Value } from '../../api/model/index.ts';
 import type { KvU64 } from '../kv-u64.ts';
 import { decodeStoredKey } from './keys.ts';
@@ -13,11 +12,16 @@ import type {
   KvKeyEntry,
 } from '../types.ts';
 import { deserializeValue } from './values.ts';
+import type { ValueCodec } from './values.ts';
+import type { AtomicOutcome, ClientEntry } from '../core/codec/kv-codec.ts';
 
-export function toEntry<T>({ key, value, versionstamp, expireAtMs }: ClientEntry): KvEntry<T> {
+export function toEntry<T>(
+  codec: ValueCodec,
+  { key, value, versionstamp, expireAtMs }: ClientEntry,
+): KvEntry<T> {
   const entry: KvEntry<T> = {
     key: decodeStoredKey(key),
-    value: (value === undefined ? undefined : deserializeValue(value)) as T,
+    value: (value === undefined ? undefined : deserializeValue(codec, value)) as T,
     versionstamp: formatVersionstamp(versionstamp ?? noBytes),
   };
   if (expireAtMs !== undefined) entry.expireAt = expireAtMs;
@@ -25,17 +29,24 @@ export function toEntry<T>({ key, value, versionstamp, expireAtMs }: ClientEntry
 }
 
 /** An absent entry carries the key that the caller passed. */
-export function toEntryMaybe<T>(entry: ClientEntry | undefined, key: KvKey): KvEntryMaybe<T> {
+export function toEntryMaybe<T>(
+  codec: ValueCodec,
+  entry: ClientEntry | undefined,
+  key: KvKey,
+): KvEntryMaybe<T> {
   return entry?.versionstamp === undefined
     ? { key, value: null, versionstamp: null }
-    : toEntry<T>(entry);
+    : toEntry<T>(codec, entry);
 }
 
 export function toEntriesMaybe<T extends readonly unknown[]>(
+  codec: ValueCodec,
   entries: readonly ClientEntry[],
   keys: readonly KvKey[],
 ): KvEntriesMaybe<T> {
-  return keys.map((key, position) => toEntryMaybe(entries[position], key)) as KvEntriesMaybe<T>;
+  return keys.map((key, position) =>
+    toEntryMaybe(codec, entries[position], key),
+  ) as KvEntriesMaybe<T>;
 }
 
 export function toKeyEntry({ key, versionstamp, expireAtMs }: ClientEntry): KvKeyEntry {
@@ -48,13 +59,14 @@ export function toKeyEntry({ key, versionstamp, expireAtMs }: ClientEntry): KvKe
 }
 
 export function toCommitResult(
+  codec: ValueCodec,
   outcome: AtomicOutcome,
   returnValues: boolean,
 ): KvCommitResult | KvCommitError {
   if (outcome.kind === 'committed') {
     const versionstamp = formatVersionstamp(outcome.versionstamp);
     if (!returnValues) return { ok: true, versionstamp };
-    return { ok: true, versionstamp, values: toCombinedValues(outcome.values ?? []) };
+    return { ok: true, versionstamp, values: toCombinedValues(codec, outcome.values ?? []) };
   }
   const { failedChecks, failedAcknowledgements = [], missingEntries = [] } = outcome;
   return Object.defineProperties(
@@ -75,10 +87,11 @@ export function committed(result: KvCommitResult | KvCommitError): KvCommitResul
 
 /** Decodes the results of `sum`, `min` and `max`. */
 function toCombinedValues(
+  codec: ValueCodec,
   values: readonly (Value | undefined)[],
 ): readonly (KvU64 | number | bigint | undefined)[] {
   return values.map((value) =>
-    value === undefined ? undefined : (deserializeValue(value) as KvU64 | number | bigint),
+    value === undefined ? undefined : (deserializeValue(codec, value) as KvU64 | number | bigint),
   );
 }
 

@@ -2,7 +2,7 @@
  * Batches the single-key gets of one event-loop tick into multi-key reads, because most of a get's cost is per request.
  * Each stays linearizable: the read starts after all were called and ends before any returns.
  */
-import type { ClientEntry } from '../core/index.ts';
+import type { ClientEntry } from '../core/codec/kv-codec.ts';
 
 /** Keys per read. Their values total at most 4 MiB, half the response limit. */
 const keysMax = 64;
@@ -16,18 +16,20 @@ type Read = (keys: readonly Uint8Array[]) => Promise<readonly ClientEntry[]>;
 
 export class GetBatcher {
   readonly #read: Read;
+  readonly #defer: (task: () => void) => void;
   /** The batch that is not sent yet and not full. */
   #open: { readonly keys: Uint8Array[]; readonly entries: BatchedGet['entries'] } | undefined;
 
   /** `read` returns one entry per key. If it fails, every get in the batch fails. */
-  constructor(read: Read) {
+  constructor(read: Read, defer: (task: () => void) => void) {
+    this.#defer = defer;
     this.#read = read;
   }
 
   add(key: Uint8Array): BatchedGet {
     if (this.#open === undefined) {
       const keys: Uint8Array[] = [];
-      const entries = endOfTick().then(async () => {
+      const entries = new Promise<void>((resolve) => this.#defer(resolve)).then(async () => {
         if (this.#open?.keys === keys) this.#open = undefined;
         return await this.#read(keys);
       });
@@ -38,8 +40,4 @@ export class GetBatcher {
     if (keys.length === keysMax) this.#open = undefined;
     return { entries, position: keys.length - 1 };
   }
-}
-
-function endOfTick(): Promise<void> {
-  return new Promise((resolve) => process.nextTick(resolve));
 }

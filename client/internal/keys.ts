@@ -1,4 +1,5 @@
 /** Validates, encodes and decodes keys, with the errors of Deno's runtime. */
+import { bytesOfHex } from '../../base/byte-arrays.ts';
 import { decodeKey, encodeKey, type KeyPart } from '../../api/model/index.ts';
 import type { KvKey } from '../types.ts';
 
@@ -27,7 +28,7 @@ function areParts(parts: readonly unknown[]): parts is readonly KeyPart[] {
 
 function isPart(part: unknown): part is KeyPart {
   if (typeof part === 'object') {
-    return part instanceof Uint8Array && !(part.buffer instanceof SharedArrayBuffer);
+    return part instanceof Uint8Array && !isShared(part);
   }
   return (
     typeof part === 'string' ||
@@ -46,8 +47,13 @@ function toPart(part: unknown): KeyPart {
   if (!ArrayBuffer.isView(part)) {
     throw new TypeError('expected string, number, bigint, ArrayBufferView, boolean');
   }
-  if (part.buffer instanceof SharedArrayBuffer) throw sharedBytes();
+  if (isShared(part)) throw sharedBytes();
   return new Uint8Array(part.buffer, part.byteOffset, part.byteLength);
+}
+
+/** Most web pages have no `SharedArrayBuffer`. */
+export function isShared({ buffer }: ArrayBufferView): boolean {
+  return typeof SharedArrayBuffer === 'function' && buffer instanceof SharedArrayBuffer;
 }
 
 /** Returns the error for shared memory, which could change while it is read. */
@@ -110,5 +116,5 @@ export function decodeStoredKey(bytes: Uint8Array): KvKey {
 
 /** Parses 20 hex digits into 10 bytes. Returns undefined for any other string. */
 export function versionstampOf(text: string): Uint8Array | undefined {
-  return /^[0-9a-f]{20}$/i.test(text) ? Buffer.from(text, 'hex') : undefined;
+  return /^[0-9a-f]{20}$/i.test(text) ? bytesOfHex(text) : undefined;
 }

@@ -1,4 +1,3 @@
-import { setMaxListeners } from 'node:events';
 import type { Calls } from './calls.ts';
 
 /**
@@ -17,8 +16,7 @@ export function longLivedStream<T>(
     for (const one of signals) one.removeEventListener('abort', release);
     end.abort();
   };
-  // Any number of streams may share a signal.
-  if (signal !== undefined) setMaxListeners(0, signal);
+  calls.share(signal);
   for (const one of signals) one.addEventListener('abort', release);
   if (signals.some(({ aborted }) => aborted)) release();
   const values = open(end.signal);

@@ -2,9 +2,9 @@
  * Batches the sets or deletes of one event-loop tick into one request of separate commits. Each gets its own
  * versionstamp, but together they cost one session request and one log entry.
  */
-import { fingerprintOf } from '../../base/bytes.ts';
-import type { AtomicOutcome, AtomicWrite } from '../core/index.ts';
+import { fingerprintOf } from '../../base/byte-arrays.ts';
 import { formatVersionstamp, versionstampsUpTo, type Mutation } from '../../api/model/index.ts';
+import type { AtomicOutcome, AtomicWrite } from '../core/codec/kv-codec.ts';
 
 /** Limits per batch, well below the server's limits for one write. */
 const commitsMax = 256;
@@ -29,11 +29,13 @@ type Commit = (write: AtomicWrite) => Promise<AtomicOutcome>;
 
 export class WriteBatcher {
   readonly #commit: Commit;
+  readonly #defer: (task: () => void) => void;
   /** The batch that is not sent yet. */
   #open: Batch | undefined;
 
   /** If `commit` fails, every commit in the batch fails. */
-  constructor(commit: Commit) {
+  constructor(commit: Commit, defer: (task: () => void) => void) {
+    this.#defer = defer;
     this.#commit = commit;
   }
 
@@ -62,7 +64,7 @@ export class WriteBatcher {
     const versionstamps = new Promise<readonly string[]>((resolve) => {
       settle = resolve;
     });
-    process.nextTick(() => this.flush());
+    this.#defer(() => this.flush());
     return { kind, mutations: [], keys: new Set(), bytes: 0, versionstamps, settle };
   }
 

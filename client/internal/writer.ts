@@ -4,15 +4,12 @@
  */
 import { pause } from '../../base/clock.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
-import { KvorumCallError } from '../core/index.ts';
-import type {
-  AtomicOutcome,
-  AtomicWrite,
-  CallOptions,
-  ClientSession,
-  KvorumClient,
-} from '../core/index.ts';
 import { BadResource } from '../errors.ts';
+import { notApplied, KvorumCallError } from '../core/errors.ts';
+import type { AtomicOutcome, AtomicWrite } from '../core/codec/kv-codec.ts';
+import type { CallOptions } from '../core/router.ts';
+import type { ClientSession } from '../core/session.ts';
+import type { CoreClient } from '../core/client.ts';
 
 /** Longer than an election, so that a session outlives the failures that lose responses. */
 const sessionTtlMs = 120_000;
@@ -53,7 +50,7 @@ type Waiting = {
 };
 
 export class Writer {
-  readonly #client: Pick<KvorumClient, 'openSession'>;
+  readonly #client: Pick<CoreClient, 'openSession'>;
   readonly #clock: Clock;
   readonly #sessions = new Set<PooledSession>();
   /** In FIFO order. */
@@ -65,7 +62,7 @@ export class Writer {
   #progressAt = -Infinity;
   #isClosed = false;
 
-  constructor(client: Pick<KvorumClient, 'openSession'>, deps: { readonly clock: Clock }) {
+  constructor(client: Pick<CoreClient, 'openSession'>, deps: { readonly clock: Clock }) {
     this.#client = client;
     this.#clock = deps.clock;
   }
@@ -258,24 +255,12 @@ function isTransient(error: unknown): error is KvorumCallError {
 }
 
 function tooMany(): KvorumCallError {
-  return unsent('too many concurrent commits; this one was not sent', {
-    code: 'OVERLOADED',
-    retryable: true,
-    grpcCode: 8,
-  });
+  return notApplied('OVERLOADED', 'too many concurrent commits; this one was not sent');
 }
 
 function noSession(): KvorumCallError {
-  return unsent('no session was opened before the deadline; the commit was not sent', {
-    code: 'DEADLINE_EXCEEDED',
-    retryable: false,
-    grpcCode: 4,
-  });
-}
-
-function unsent(
-  message: string,
-  fields: { readonly code: string; readonly retryable: boolean; readonly grpcCode: number },
-): KvorumCallError {
-  return new KvorumCallError(message, { ...fields, outcome: 'not-applied', endpoint: '' });
+  return notApplied(
+    'DEADLINE_EXCEEDED',
+    'no session was opened before the deadline; the commit was not sent',
+  );
 }

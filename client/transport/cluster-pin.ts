@@ -3,9 +3,8 @@
  * the token or a request, because a port forward or a restart can put another cluster at an address. This guards
  * against mistakes; only TLS guards against a malicious server.
  */
+import { adminMethods, kvMethods, type Method } from '../../api/methods.ts';
 import { isClusterId } from '../../base/brand.ts';
-import * as adminWire from '../../protos/gen/admin.ts';
-import * as kvWire from '../../protos/gen/kv.ts';
 import { ConnectError, Connection } from '../../net/index.ts';
 import type { CallEnd, ConnectionOptions, Field } from '../../net/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
@@ -91,11 +90,9 @@ export class ClusterPin {
     const onWebServer = this.#configured.has(endpoint) ? this.#options.onWebServer : undefined;
     const callee = { endpoint, connection, onWebServer };
     const fetchStatus = async (): Promise<Identity | undefined> =>
-      await callOnce(callee, '/kvorum.admin.v1.Admin/Status', adminWire.StatusResponse);
+      await callOnce(callee, adminMethods.Status);
     // Version 0.1.0 has no Identify. Its Status needs no token until the cluster has an admin token.
-    const identity =
-      (await callOnce(callee, '/kvorum.kv.v1.KV/Identify', kvWire.IdentifyResponse)) ??
-      (await fetchStatus());
+    const identity = (await callOnce(callee, kvMethods.Identify)) ?? (await fetchStatus());
     if (identity !== undefined || fields.length === 0 || !this.#mayTrust(endpoint)) return identity;
     // This endpoint gets the token anyway, and an admin token gives access to Status.
     connection.setFields(fields);
@@ -149,26 +146,24 @@ type Callee = {
   readonly connection: Connection;
   readonly onWebServer: PinOptions['onWebServer'] | undefined;
 };
-type Decoder = { decode(bytes: Uint8Array): Identity };
 
 /**
  * Sends an empty request. Returns undefined if it is rejected; throws `UnservedEndpointError` if a retry may succeed.
  */
 async function callOnce(
   { endpoint, connection, onWebServer }: Callee,
-  path: string,
-  type: Decoder,
+  method: Method<never, Identity>,
 ): Promise<Identity | undefined> {
   let response: Uint8Array | undefined;
   const onMessage = (message: Uint8Array): void => {
     response ??= Uint8Array.from(message);
   };
   const end = await new Promise<CallEnd>((onEnd) => {
-    connection.stream(path, { onMessage, onEnd }).end(new Uint8Array());
+    connection.stream(method.path, { onMessage, onEnd }).end(new Uint8Array());
   });
   if (end.kind === 'responded' && end.code === grpcCodes.OK) {
     try {
-      const identity = response && type.decode(response);
+      const identity = response && method.response.decode(response);
       return identity !== undefined && isClusterId(identity.clusterId) ? identity : undefined;
     } catch {
       // Another program has a method with the same name.

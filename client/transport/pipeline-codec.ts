@@ -1,4 +1,5 @@
 /** Encodes and decodes pipeline messages, which embed the request and response bytes of the unary calls. */
+import { kvMethods } from '../../api/methods.ts';
 import * as wire from '../../protos/gen/kv.ts';
 import {
   FieldReader,
@@ -12,15 +13,12 @@ import {
 } from '../../api/wire/index.ts';
 import type { NodeState } from '../core/transport.ts';
 
-const servicePath = '/kvorum.kv.v1.KV/';
-export const pipelinePath = `${servicePath}Pipeline`;
+const { Get, Atomic, List, OpenSession, CloseSession, Pipeline } = kvMethods;
+export const pipelinePath: string = Pipeline.path;
 
 /** Maps the path of a unary call to the tag of the field that holds its request. */
 const tagOf: ReadonlyMap<string, number> = new Map(
-  ['Get', 'Atomic', 'List', 'OpenSession', 'CloseSession'].map((method, at) => [
-    `${servicePath}${method}`,
-    ((at + 3) << 3) | 2,
-  ]),
+  [Get, Atomic, List, OpenSession, CloseSession].map(({ path }, at) => [path, ((at + 3) << 3) | 2]),
 );
 
 /** Returns undefined if the call cannot be pipelined. */

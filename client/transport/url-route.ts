@@ -4,12 +4,11 @@
  */
 import { createHash } from 'node:crypto';
 import { isClusterId } from '../../base/brand.ts';
-import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import { parseEndpoint } from '../../net/index.ts';
 import type { TlsTrust } from '../../net/index.ts';
 import { defaultDatabaseId } from '../../api/model/index.ts';
-import { backoffMsMax, firstBackoffMs } from '../core/attempt.ts';
+import { firstBackoffMs, retry } from '../core/attempt.ts';
 import { Channel } from './channel.ts';
 import { ClusterPin } from './cluster-pin.ts';
 import type { Identity } from './cluster-pin.ts';
@@ -17,6 +16,7 @@ import { discover } from './discovery.ts';
 import type { Discovery } from './discovery.ts';
 import { mayDial } from './permission.ts';
 import { endpointOf } from './web-session.ts';
+import { notApplied } from '../core/errors.ts';
 
 /** How long the first attempt waits for a connection to the URL. It doubles. */
 const connectMsFirst = 2000;
@@ -49,7 +49,8 @@ export type NoRoute = Extract<Discovery, { readonly kind: 'other' | 'silent' }>;
 
 export async function findRoute(options: RouteOptions, clock: Clock): Promise<Route | NoRoute> {
   const deadline = clock.monotonic() + options.timeoutMs;
-  for (let round = 0; ; round += 1) {
+  let round = 0;
+  const attempt = async (backoffMs: number): Promise<Route | NoRoute> => {
     let result: Route | NoRoute = { kind: 'silent', reason: 'there is no URL', isFinal: true };
     for (const url of options.urls) {
       const leftMs = Math.max(firstBackoffMs, deadline - clock.monotonic());
@@ -57,10 +58,11 @@ export async function findRoute(options: RouteOptions, clock: Clock): Promise<Ro
       result = await new Router(url, options, clock).route(connectMs);
       if (result.kind !== 'silent') return result;
     }
-    const backoffMs = Math.min(firstBackoffMs * 2 ** round, backoffMsMax);
     if (result.isFinal || clock.monotonic() + backoffMs >= deadline) return result;
-    await pause(clock, backoffMs);
-  }
+    round += 1;
+    throw notApplied('UNREACHABLE', result.reason);
+  };
+  return await retry(clock, { attempt, onFailure: (_, backoffMs) => backoffMs });
 }
 
 class Router {

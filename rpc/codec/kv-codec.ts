@@ -3,8 +3,8 @@
  * `InvalidRequestError` starts with Deno KV's text, then gives the actual and the allowed value. Decoded values are
  * views of the request's bytes.
  */
+import { fingerprintOf } from '../../base/byte-arrays.ts';
 import type { LogIndex, WallMs } from '../../base/brand.ts';
-import { fingerprintOf } from '../../base/bytes.ts';
 import * as wire from '../../protos/gen/kv.ts';
 import { versionstampAt } from '../../api/model/index.ts';
 import type {

@@ -7,7 +7,7 @@
  *
  * Writes keep their order. The sets of a batch share one outcome, so only sets that cannot fail alone are batched.
  */
-import { fingerprintOf } from '../../base/bytes.ts';
+import { fingerprintOf } from '../../base/byte-arrays.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { AtomicCommand, ClientCommand, CommandResult } from '../../storage/index.ts';

@@ -1,5 +1,6 @@
+import { fingerprintOf } from '../../base/byte-arrays.ts';
 import { expect, test } from 'vitest';
-import { areEqual, copyOf, fingerprintOf, sliceOf, viewAt } from '../../base/bytes.ts';
+import { areEqual, copyOf, sliceOf, viewAt } from '../../base/bytes.ts';
 
 test.each([0, 1, 100, 100_000])('a copy of %i bytes is independent of the original', (length) => {
   const bytes = new Uint8Array(length + 2).fill(7).subarray(1, -1);

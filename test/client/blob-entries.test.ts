@@ -8,15 +8,20 @@ import {
 } from '../../client/blob-entries.ts';
 import type { KvEntryMaybe, KvKey } from '../../client/types.ts';
 import { deserializeValue } from '../../client/internal/values.ts';
+import { nativeRuntime } from '../../client/native/runtime.ts';
 
 const key: KvKey = ['file'];
 const stamp = '0'.repeat(20);
 
 /** Returns the entries after `setBlob` on an empty database. */
 function stored(bytes: Uint8Array): KvEntryMaybe<unknown>[] {
-  return planSetBlob(key, bytes, {}).map((mutation) =>
+  return planSetBlob(nativeRuntime.codec, key, bytes, {}).map((mutation) =>
     mutation.type === 'set'
-      ? { key: mutation.key, value: deserializeValue(mutation.value), versionstamp: stamp }
+      ? {
+          key: mutation.key,
+          value: deserializeValue(nativeRuntime.codec, mutation.value),
+          versionstamp: stamp,
+        }
       : { key: mutation.key, value: null, versionstamp: null },
   );
 }

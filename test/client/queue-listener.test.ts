@@ -1,3 +1,4 @@
+import { SystemClock } from '../../base/system.ts';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,27 +8,34 @@ import { listenToQueue } from '../../client/queue-listener.ts';
 import type { KvQueueHandler } from '../../client/queue-listener.ts';
 import { openKv } from '../../client/open-kv.ts';
 import { serializeV8 } from '../../client/native/v8-writer.ts';
-import type { QueueClient } from '../../client/core/queue/queue-client.ts';
+import { nativeRuntime } from '../../client/native/runtime.ts';
+import type { CoreClient } from '../../client/core/client.ts';
+import { Calls } from '../../client/internal/calls.ts';
 
 const { signal } = new AbortController();
 const delivery = Uint8Array.of(7);
+
+function callsOf(client: Pick<CoreClient, 'listen'>): Calls {
+  const deps = { ...nativeRuntime, client: client as CoreClient, clock: new SystemClock() };
+  return new Calls({ timeoutMs: 1000 }, deps);
+}
 
 /** Returns the outcome of a message that `handler` processes. Its commits succeed if `isCommitted`. */
 async function settled(handler: KvQueueHandler, isCommitted = true): Promise<unknown> {
   let outcome: unknown = 'nothing';
   const payload = serializeV8({ order: 1 });
-  const queues: Pick<QueueClient, 'listen'> = {
+  const queues: Pick<CoreClient, 'listen'> = {
     listen: async ({ handle }) => {
       outcome = await handle({ id: 'ab', attempt: 2, payload, dueMs: 0 }, delivery);
     },
   };
-  await listenToQueue(queues, { handler, options: {}, signal }, (_, { begun, ended }) => {
+  await listenToQueue(callsOf(queues), { handler, options: {}, signal }, (_, { begun, ended }) => {
     const commit = async (): Promise<{ ok: true; versionstamp: string } | { ok: false }> => {
       begun();
       ended(isCommitted);
       return await Promise.resolve(isCommitted ? { ok: true, versionstamp: '' } : { ok: false });
     };
-    return new AtomicOperation(commit, [delivery]);
+    return new AtomicOperation(nativeRuntime.codec, commit, [delivery]);
   });
   return outcome;
 }
@@ -78,15 +86,19 @@ describe('a message', () => {
 test('a stopped listener releases the message of a handler that outlasts the grace period', async () => {
   const stop = new AbortController();
   let outcome: unknown;
-  const queues: Pick<QueueClient, 'listen'> = {
+  const queues: Pick<CoreClient, 'listen'> = {
     listen: async ({ handle }) => {
       outcome = await handle({ id: 'ab', attempt: 1, payload: serializeV8(1), dueMs: 0 }, delivery);
     },
   };
   const handler = async () => await new Promise<void>(() => stop.abort());
-  await listenToQueue(queues, { handler, options: { graceMs: 0 }, signal: stop.signal }, () => {
-    throw new Error('not expected');
-  });
+  await listenToQueue(
+    callsOf(queues),
+    { handler, options: { graceMs: 0 }, signal: stop.signal },
+    () => {
+      throw new Error('not expected');
+    },
+  );
   expect(outcome).toBe('released');
 });
 

@@ -9,21 +9,18 @@ import type {
   ValueEncoding,
 } from '../../../api/model/index.ts';
 
-const { AtomicRequest, AtomicResponse, Consistency, GetRequest, GetResponse, MutationKind } =
-  kvWire;
-const { ListRequest, ListResponse, WatchRequest, WatchResponse } = kvWire;
 const wireEncodings = kvWire.ValueEncoding;
 
 const numberByKind = {
-  set: MutationKind.MUTATION_KIND_SET,
-  setVersionstampedKey: MutationKind.MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY,
-  sum: MutationKind.MUTATION_KIND_SUM,
-  min: MutationKind.MUTATION_KIND_MIN,
-  max: MutationKind.MUTATION_KIND_MAX,
-  delete: MutationKind.MUTATION_KIND_DELETE,
-  deleteRange: MutationKind.MUTATION_KIND_DELETE_RANGE,
-  setExpiry: MutationKind.MUTATION_KIND_SET_EXPIRY,
-  setBlob: MutationKind.MUTATION_KIND_SET_BLOB,
+  set: kvWire.MutationKind.MUTATION_KIND_SET,
+  setVersionstampedKey: kvWire.MutationKind.MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY,
+  sum: kvWire.MutationKind.MUTATION_KIND_SUM,
+  min: kvWire.MutationKind.MUTATION_KIND_MIN,
+  max: kvWire.MutationKind.MUTATION_KIND_MAX,
+  delete: kvWire.MutationKind.MUTATION_KIND_DELETE,
+  deleteRange: kvWire.MutationKind.MUTATION_KIND_DELETE_RANGE,
+  setExpiry: kvWire.MutationKind.MUTATION_KIND_SET_EXPIRY,
+  setBlob: kvWire.MutationKind.MUTATION_KIND_SET_BLOB,
 } as const satisfies Record<Mutation['kind'], number>;
 const numberByEncoding = {
   v8: wireEncodings.VALUE_ENCODING_V8,
@@ -144,30 +141,33 @@ export function encodeGetRequest(
   options: ReadConsistency,
   atLeast?: Uint8Array,
 ): Uint8Array {
-  return GetRequest.encode({
-    keys: [...keys],
+  return kvWire.GetRequest.encode({
+    keys,
     ...encodeConsistency(options, atLeast),
     ...(options.withExpiry === true && { withExpiry: true }),
   }).finish();
 }
 
 export function decodeGetResponse(bytes: Uint8Array): GetResult {
-  const response = GetResponse.decode(bytes);
+  const response = kvWire.GetResponse.decode(bytes);
   return { entries: response.entries.map(decodeEntry), readAt: decodeReadAt(response) };
 }
 
 export function encodeListRequest(selector: ListSelector, atLeast?: Uint8Array): Uint8Array {
-  return ListRequest.encode({ ...selector, ...encodeConsistency(selector, atLeast) }).finish();
+  return kvWire.ListRequest.encode({
+    ...selector,
+    ...encodeConsistency(selector, atLeast),
+  }).finish();
 }
 
 export function decodeListResponse(bytes: Uint8Array): ListPage {
-  const response = ListResponse.decode(bytes);
+  const response = kvWire.ListResponse.decode(bytes);
   const { entries, cursor } = response;
   return { entries: entries.map(decodeEntry), cursor, readAt: decodeReadAt(response) };
 }
 
 export function encodeWatchRequest(keys: readonly Uint8Array[]): Uint8Array {
-  return WatchRequest.encode({ keys: [...keys] }).finish();
+  return kvWire.WatchRequest.encode({ keys }).finish();
 }
 
 type WatchMessage =
@@ -182,14 +182,11 @@ export function isStateMessage(message: Uint8Array): boolean {
 }
 
 export function decodeWatchResponse(bytes: Uint8Array): WatchMessage {
-  const { state, keepAlive } = WatchResponse.decode(bytes);
-  if (!state) return { kind: 'keepAlive', stalenessMs: keepAlive?.stalenessMs ?? undefined };
+  const { state, keepAlive } = kvWire.WatchResponse.decode(bytes);
+  if (!state) return { kind: 'keepAlive', stalenessMs: keepAlive?.stalenessMs };
   return {
     kind: 'state',
-    entries: (state.entries ?? []).map(({ entry, changed }) => ({
-      ...decodeEntry(entry ?? {}),
-      changed: changed ?? false,
-    })),
+    entries: state.entries.map(({ entry, changed }) => ({ ...decodeEntry(entry ?? {}), changed })),
     versionstamp: decodeReadAt(state).versionstamp,
   };
 }
@@ -198,39 +195,35 @@ export function encodeAtomicRequest(
   { checks, mutations, enqueues, acknowledge, returnsValues, areSeparate }: AtomicWrite,
   session?: SessionRequest,
 ): Uint8Array {
-  return AtomicRequest.encode({
-    checks: checks.map(({ key, versionstamp }) => ({
-      key,
-      ...(versionstamp !== undefined && { versionstamp }),
-    })),
+  return kvWire.AtomicRequest.encode({
+    checks,
     mutations: mutations.map(encodeMutation),
     session,
-    ...(enqueues !== undefined && { enqueues: enqueues.map(encodeEnqueue) }),
-    ...(acknowledge !== undefined && { acknowledge: [...acknowledge] }),
+    enqueues: enqueues?.map(encodeEnqueue),
+    acknowledge,
     ...(returnsValues === true && { returnValues: true }),
     ...(areSeparate === true && { separate: true }),
   }).finish();
 }
 
 export function decodeAtomicResponse(bytes: Uint8Array): AtomicOutcome {
-  const { committed, conflict } = AtomicResponse.decode(bytes);
+  const { committed, conflict } = kvWire.AtomicResponse.decode(bytes);
   if (committed) {
-    const values = (committed.values ?? []).map((value) =>
+    const values = committed.values.map((value) =>
       value.encoding ? decodeValue(value) : undefined,
     );
     return {
       kind: 'committed',
-      versionstamp: committed.versionstamp ?? emptyBytes,
+      versionstamp: committed.versionstamp,
       ...(values.length > 0 && { values }),
-      ...(committed.separate === true && { areSeparate: true }),
+      ...(committed.separate && { areSeparate: true }),
     };
   }
   if (conflict) {
-    const failedAcknowledgements = conflict.failedAcknowledge ?? [];
-    const missingEntries = conflict.missingEntries ?? [];
+    const { failedChecks, failedAcknowledge: failedAcknowledgements, missingEntries } = conflict;
     return {
       kind: 'conflict',
-      failedChecks: conflict.failedChecks ?? [],
+      failedChecks,
       ...(failedAcknowledgements.length > 0 && { failedAcknowledgements }),
       ...(missingEntries.length > 0 && { missingEntries }),
     };
@@ -239,11 +232,7 @@ export function decodeAtomicResponse(bytes: Uint8Array): AtomicOutcome {
 }
 
 function encodeEnqueue({ backoffMs, ...enqueue }: EnqueueRequest): kvWire.IEnqueue {
-  return {
-    ...enqueue,
-    keysIfUndelivered: [...enqueue.keysIfUndelivered],
-    ...(backoffMs !== undefined && { backoffSchedule: { intervalsMs: [...backoffMs] } }),
-  };
+  return { backoffSchedule: backoffMs && { intervalsMs: backoffMs }, ...enqueue };
 }
 
 function encodeMutation(mutation: Mutation): kvWire.IMutation {
@@ -274,30 +263,25 @@ function addExpiry(wire: kvWire.IMutation, expiry: Expiry | undefined): kvWire.I
 export function encodeConsistency(
   options: ReadConsistency,
   atLeastVersionstamp = options.atLeastVersionstamp,
-): {
-  readonly consistency: kvWire.Consistency;
-  readonly maxStalenessMs?: number;
-  readonly atLeastVersionstamp?: Uint8Array;
-} {
+): Pick<kvWire.IGetRequest, 'maxStalenessMs' | 'atLeastVersionstamp'> & { consistency: number } {
   const { consistency, maxStalenessMs } = options;
   return {
     consistency:
       consistency === 'eventual'
-        ? Consistency.CONSISTENCY_EVENTUAL
-        : Consistency.CONSISTENCY_STRONG,
-    ...(maxStalenessMs !== undefined && { maxStalenessMs }),
-    ...(atLeastVersionstamp !== undefined && { atLeastVersionstamp }),
+        ? kvWire.Consistency.CONSISTENCY_EVENTUAL
+        : kvWire.Consistency.CONSISTENCY_STRONG,
+    maxStalenessMs,
+    atLeastVersionstamp,
   };
 }
 
-function decodeReadAt(response: {
-  readonly readVersionstamp?: Uint8Array | undefined;
-  readonly stalenessMs?: number | undefined;
-}): ReadAt {
-  const { readVersionstamp, stalenessMs } = response;
+function decodeReadAt({
+  readVersionstamp,
+  stalenessMs,
+}: Omit<kvWire.IGetResponse, 'entries'>): ReadAt {
   return {
     versionstamp: readVersionstamp?.length ? readVersionstamp : undefined,
-    stalenessMs: stalenessMs ?? undefined,
+    stalenessMs,
   };
 }
 

@@ -1,9 +1,10 @@
 /** One Listen call to one node: it receives deliveries and sends their settlements. */
+import { watchKeepAliveMs } from '../../../api/limits.ts';
+import { hexOf } from '../../../base/byte-arrays.ts';
 import { queueMethods } from '../../../api/methods.ts';
 import { invariant } from '../../../base/invariant.ts';
 import type { Clock, Timer } from '../../../base/clock.ts';
 import * as wire from '../../../protos/gen/queue.ts';
-import { watchKeepAliveMs } from '../../../api/index.ts';
 import { requireConnection } from '../attempt.ts';
 import { withIdleTimeout } from '../streams/resumable-stream.ts';
 import type { BidiStream, ClientChannel } from '../transport.ts';
@@ -146,7 +147,7 @@ export class ListenCall {
 
   #take({ delivered, settled, subscribed, noMore }: wire.ListenResponse): void {
     // Keeps renewing the leases while handlers run.
-    if (subscribed) this.#renewLater(subscribed.leaseMs ?? 0);
+    if (subscribed) this.#renewLater(subscribed.leaseMs);
     if (settled) this.#settling.shift()?.(true);
     if (noMore) this.#stopping.shift()?.();
     for (const message of delivered?.messages ?? []) this.#deps.onDelivered(toMessage(message));
@@ -164,17 +165,6 @@ export class ListenCall {
   }
 }
 
-export function toMessage(message: wire.IMessage): Delivered {
-  const { delivery, id, attempt, payload, dueMs } = message;
-  return {
-    delivery: delivery ?? new Uint8Array(),
-    id: hexOf(id),
-    attempt: attempt ?? 0,
-    payload: payload ?? new Uint8Array(),
-    dueMs: dueMs ?? 0,
-  };
-}
-
-export function hexOf(bytes: Uint8Array | undefined): string {
-  return Buffer.from(bytes ?? []).toString('hex');
+export function toMessage({ delivery, id, attempt, payload, dueMs }: wire.Message): Delivered {
+  return { delivery, id: hexOf(id), attempt, payload, dueMs };
 }

@@ -1,8 +1,7 @@
 /** Consumes a queue. Any node serves a consumer, which fails over to the next. */
-import { pause } from '../../../base/clock.ts';
 import type { Clock } from '../../../base/clock.ts';
-import { backoffMsMax, firstBackoffMs } from '../attempt.ts';
-import { KvorumCallError } from '../errors.ts';
+import { firstBackoffMs, retry } from '../attempt.ts';
+import type { KvorumCallError } from '../errors.ts';
 import { failureAt, mayResume } from '../streams/resumable-stream.ts';
 import { QueueHandlers } from './queue-handlers.ts';
 import type { ListenOptions } from './queue-handlers.ts';
@@ -27,40 +26,35 @@ export async function listenToQueue(params: ListenOptions, deps: ConsumerDeps): 
   const { endpoints, timeoutMs, clock, openChannel } = deps;
   const channels = endpoints.map((endpoint) => openChannel(endpoint));
   let servedAt = clock.monotonic();
-  let backoffMs = firstBackoffMs;
+  let beganAt = servedAt;
+  let wasServed = false;
+  let turn = 0;
   const handlers = new QueueHandlers(params);
-  const isStopping = (): boolean => handlers.signal.aborted;
+  const onServed = (): void => {
+    servedAt = clock.monotonic();
+    wasServed = true;
+  };
+  const attempt = async (): Promise<void> => {
+    const channel = channels[turn++ % channels.length];
+    if (channel === undefined || handlers.isDone()) return;
+    beganAt = clock.monotonic();
+    wasServed = false;
+    await handlers.listenAt(channel, { clock, timeoutMs, onServed });
+    throw failureAt(channel, 'ended the stream');
+  };
+  const onFailure = (failure: KvorumCallError, backoffMs: number): number => {
+    // As in `resumableStream`: the time spent detecting a silent node does not count.
+    if (servedAt >= beganAt) servedAt = clock.monotonic();
+    const unservedMsMax = handlers.signal.aborted ? drainMsMax : timeoutMs;
+    const isOver = handlers.isDone() || clock.monotonic() - servedAt >= unservedMsMax;
+    if (isOver || !mayResume(failure)) throw failure;
+    return wasServed ? firstBackoffMs : backoffMs;
+  };
   try {
-    for (let turn = 0; !handlers.isDone(); turn += 1) {
-      const channel = channels[turn % channels.length];
-      if (channel === undefined) break;
-      const beganAt = clock.monotonic();
-      let failure: unknown = failureAt(channel, 'ended the stream');
-      try {
-        await handlers.listenAt(channel, {
-          clock,
-          timeoutMs,
-          onServed: () => {
-            servedAt = clock.monotonic();
-            backoffMs = firstBackoffMs;
-          },
-        });
-      } catch (error) {
-        failure = error;
-      }
-      if (handlers.isDone()) break;
-      // As in `resumableStream`: the time spent detecting a silent node does not count.
-      if (servedAt >= beganAt) servedAt = clock.monotonic();
-      const isPermanent = !(failure instanceof KvorumCallError) || !mayResume(failure);
-      const unservedMs = clock.monotonic() - servedAt;
-      if (isPermanent || unservedMs >= (isStopping() ? drainMsMax : timeoutMs)) {
-        // Unsettled messages will be redelivered.
-        if (isStopping()) break;
-        throw failure;
-      }
-      await pause(clock, backoffMs);
-      backoffMs = Math.min(2 * backoffMs, backoffMsMax);
-    }
+    await retry(clock, { attempt, onFailure });
+  } catch (error) {
+    // A stopping consumer gives up quietly: its unsettled messages will be redelivered.
+    if (!handlers.isDone() && !handlers.signal.aborted) throw error;
   } finally {
     for (const channel of channels) channel.close();
     await handlers.end();

@@ -2,9 +2,8 @@
  * Consumes a queue with unary calls, for a channel without bidirectional streams. Each `Poll` states the whole
  * subscription, so a load balancer may send each call to another node.
  */
-import { asMonotonicMs } from '../../../base/brand.ts';
-import * as wire from '../../../protos/gen/queue.ts';
-import { connectAndCall } from '../attempt.ts';
+import { queueMethods, type Method } from '../../../api/methods.ts';
+import { requireConnection } from '../attempt.ts';
 import { toMessage } from './listen-call.ts';
 import type { ConsumerCall, ConsumerHandlers, ListenCallDeps } from './listen-call.ts';
 import type { ClientChannel } from '../transport.ts';
@@ -59,7 +58,7 @@ export class PollCall implements ConsumerCall {
   async settle(delivery: Uint8Array, isDone: boolean): Promise<boolean> {
     const settle = isDone ? { acknowledge: [delivery] } : { reject: [delivery] };
     try {
-      await this.#call('Settle', wire.SettleRequest.encode({ settle }).finish());
+      await this.#call(queueMethods.Settle, { settle });
       return true;
     } catch (error) {
       this.#failure ??= { error };
@@ -80,8 +79,7 @@ export class PollCall implements ConsumerCall {
     const giveBack = { deliveries: this.#givenBack.splice(0) };
     const afterPoll: (() => void)[] = (this.#afterPoll = []);
     try {
-      const request = wire.PollRequest.encode({ subscribe, giveBack }).finish();
-      const { messages } = wire.PollResponse.decode(await this.#call('Poll', request));
+      const { messages } = await this.#call(queueMethods.Poll, { subscribe, giveBack });
       this.#deps.onServed();
       for (const message of messages) this.#deps.onDelivered(toMessage(message));
       return subscribe.wanted;
@@ -108,16 +106,14 @@ export class PollCall implements ConsumerCall {
     });
   }
 
-  async #call(method: string, request: Uint8Array): Promise<Uint8Array> {
+  async #call<Request, Response>(
+    method: Method<Request, Response>,
+    request: Request,
+  ): Promise<Response> {
     const { clock } = this.#deps;
-    return await connectAndCall(
-      this.#channel,
-      { deadline: asMonotonicMs(clock.monotonic() + callMsMax) },
-      {
-        clock,
-        call: (channel, timing) =>
-          channel.unary(`/kvorum.queue.v1.Queue/${method}`, request, timing),
-      },
-    );
+    const timing = { deadline: clock.wall() + callMsMax };
+    const bytes = method.request.encode(request).finish();
+    await requireConnection(this.#channel, callMsMax, clock);
+    return method.response.decode(await this.#channel.unary(method.path, bytes, timing));
   }
 }

@@ -1,4 +1,5 @@
 /** Sends, inspects and consumes queue messages. Any node serves these calls, and a consumer fails over to the next. */
+import { hexOf } from '../../../base/byte-arrays.ts';
 import type { Clock } from '../../../base/clock.ts';
 import * as kvWire from '../../../protos/gen/kv.ts';
 import * as wire from '../../../protos/gen/queue.ts';
@@ -6,7 +7,7 @@ import type { AdminClient } from '../admin/admin-client.ts';
 import { Channel } from '../../transport/channel.ts';
 import { ClusterPin } from '../../transport/cluster-pin.ts';
 import type { ListenOptions } from './queue-handlers.ts';
-import { hexOf, toMessage } from './listen-call.ts';
+import { toMessage } from './listen-call.ts';
 import type { Delivered, QueueMessage } from './listen-call.ts';
 import { listenToQueue } from './listen.ts';
 import type { ClientChannel } from '../transport.ts';

@@ -2,6 +2,7 @@
  * A change feed that resumes on another node after the last event delivered, without gaps or duplicates. Nodes retain
  * different amounts of history, so a resync is reported only after every endpoint was tried.
  */
+import { kvMethods } from '../../../api/methods.ts';
 import * as wire from '../../../protos/gen/kv.ts';
 import type { Value } from '../../../api/model/index.ts';
 import { decodeEntry } from '../codec/kv-codec.ts';
@@ -9,12 +10,14 @@ import { requireFresh, failureAt, resumableStream } from './resumable-stream.ts'
 import type { ResumableCall, ResumableDeps } from './resumable-stream.ts';
 import type { SeenCommits } from './seen-commits.ts';
 
-const { ChangeKind, ChangesRequest, ChangesResponse, ResyncReason } = wire;
-
 const reasonByNumber: Readonly<Record<number, 'neverReached' | 'rangeDeleted' | 'replaced'>> = {
-  [ResyncReason.RESYNC_REASON_NEVER_REACHED]: 'neverReached',
-  [ResyncReason.RESYNC_REASON_RANGE_DELETED]: 'rangeDeleted',
-  [ResyncReason.RESYNC_REASON_REPLACED]: 'replaced',
+  [wire.ResyncReason.RESYNC_REASON_NEVER_REACHED]: 'neverReached',
+  [wire.ResyncReason.RESYNC_REASON_RANGE_DELETED]: 'rangeDeleted',
+  [wire.ResyncReason.RESYNC_REASON_REPLACED]: 'replaced',
+};
+const kindByNumber: Readonly<Record<number, Change['kind']>> = {
+  [wire.ChangeKind.CHANGE_KIND_SET]: 'set',
+  [wire.ChangeKind.CHANGE_KIND_EXPIRED]: 'expired',
 };
 
 /** Encoded keys: `prefix`, or `start` (inclusive) and `end` (exclusive), or `prefix` with one of them. */
@@ -68,23 +71,19 @@ export type ChangesOptions = Pick<ResumableCall<unknown>, 'timeoutMs' | 'signal'
   readonly seen?: SeenCommits;
 };
 
-/** See `KvorumClient.changes`. */
+/** See `CoreClient.changes`. */
 export function followChanges(
   { range, since, rangeDeletes, timeoutMs, signal, seen }: ChangesOptions,
   deps: ResumableDeps,
 ): AsyncGenerator<ChangesEvent, void, undefined> {
+  const fixed = { ...range, ...(rangeDeletes === true && { rangeDeletes }) };
   let position = since;
   let hasDiverged = false;
   let miss: Error | undefined;
   return resumableStream<ChangesEvent>(
     {
-      path: '/kvorum.kv.v1.KV/Changes',
-      request: () =>
-        ChangesRequest.encode({
-          ...range,
-          ...(position && { since: position }),
-          ...(rangeDeletes === true && { rangeDeletes }),
-        }).finish(),
+      path: kvMethods.Changes.path,
+      request: () => wire.ChangesRequest.encode({ ...fixed, since: position }).finish(),
       timeoutMs,
       signal,
       read: (message, node) => {
@@ -117,37 +116,32 @@ function decodeChangesResponse(bytes: Uint8Array): {
   readonly event: ChangesEvent;
   readonly stalenessMs?: number | undefined;
 } {
-  const { commits, progress, resync } = ChangesResponse.decode(bytes);
+  const { commits, progress, resync } = wire.ChangesResponse.decode(bytes);
   if (resync) {
-    const reason = reasonByNumber[resync.reason ?? 0] ?? 'windowPassed';
+    const reason = reasonByNumber[resync.reason] ?? 'windowPassed';
     return { event: { kind: 'resync', reason, versionstamp: nonEmpty(resync.readVersionstamp) } };
   }
   if (commits) {
     const versionstamp = nonEmpty(commits.readVersionstamp);
-    const decoded = (commits.commits ?? []).map(decodeCommit);
+    const decoded = commits.commits.map(decodeCommit);
     return { event: { kind: 'commits', commits: decoded, versionstamp } };
   }
   return {
     event: { kind: 'progress', versionstamp: nonEmpty(progress?.readVersionstamp) },
-    stalenessMs: progress?.stalenessMs ?? undefined,
+    stalenessMs: progress?.stalenessMs,
   };
 }
 
-function decodeCommit({ versionstamp, changes, deletedRanges }: wire.ICommit): Commit {
-  const ranges = (deletedRanges ?? []).map(({ start, end }) => ({
-    start: Uint8Array.from(start ?? []),
-    end: Uint8Array.from(end ?? []),
+function decodeCommit({ versionstamp, changes, deletedRanges }: wire.Commit): Commit {
+  const ranges = deletedRanges.map(({ start, end }) => ({
+    start: Uint8Array.from(start),
+    end: Uint8Array.from(end),
   }));
   return {
-    versionstamp: versionstamp ?? new Uint8Array(0),
-    changes: (changes ?? []).map(({ key, kind, value, expireAtMs }) => ({
-      key: key ?? new Uint8Array(0),
-      kind:
-        kind === ChangeKind.CHANGE_KIND_SET
-          ? 'set'
-          : kind === ChangeKind.CHANGE_KIND_EXPIRED
-            ? 'expired'
-            : 'deleted',
+    versionstamp,
+    changes: changes.map(({ key, kind, value, expireAtMs }) => ({
+      key,
+      kind: kindByNumber[kind] ?? 'deleted',
       value: decodeEntry({ value }).value,
       expireAtMs: expireAtMs === 0 ? undefined : expireAtMs,
     })),

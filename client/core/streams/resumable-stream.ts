@@ -1,12 +1,10 @@
 /** Failover for watches and change feeds: if a node fails, goes silent or is partitioned, the next one takes over. */
-import { asMonotonicMs } from '../../../base/brand.ts';
+import { watchKeepAliveMs } from '../../../api/limits.ts';
 import { pause } from '../../../base/clock.ts';
 import type { Clock } from '../../../base/clock.ts';
-import { watchKeepAliveMs } from '../../../api/index.ts';
-import { grpcCodes } from '../../../base/error-codes.ts';
-import { attemptCall, backoffMsMax, firstBackoffMs } from '../attempt.ts';
+import { backoffMsMax, firstBackoffMs, requireConnection } from '../attempt.ts';
 import { isNonGrpcServer } from '../call-failures.ts';
-import { KvorumCallError } from '../errors.ts';
+import { KvorumCallError, notApplied } from '../errors.ts';
 import type { ClientChannel, StreamReadOptions } from '../transport.ts';
 
 /** A node responds immediately, so one that takes longer, connecting included, is paused or partitioned. */
@@ -137,25 +135,12 @@ async function* messagesOf(
   const onAbort = (): void => end.abort();
   signal?.addEventListener('abort', onAbort);
   try {
-    const deadline = asMonotonicMs(clock.monotonic() + firstMessageMs);
-    const opened = await attemptCall(
-      channel,
-      { deadline, signal },
-      {
-        clock,
-        call: async () => {
-          const messages = channel.stream(path, request(), {
-            deadline: Infinity,
-            signal: end.signal,
-            isNewest,
-          });
-          const leftMs = Math.max(0, deadline - clock.monotonic());
-          return { messages, first: await withIdleTimeout(messages.next(), leftMs, source) };
-        },
-      },
-    );
-    if (opened instanceof KvorumCallError) throw opened;
-    const { messages, first } = opened.response;
+    const deadline = clock.monotonic() + firstMessageMs;
+    if (channel.isConnected !== true) await requireConnection(channel, firstMessageMs, clock);
+    const timing = { deadline: Infinity, signal: end.signal, isNewest };
+    const messages = channel.stream(path, request(), timing);
+    const leftMs = Math.max(0, deadline - clock.monotonic());
+    const first = await withIdleTimeout(messages.next(), leftMs, source);
     for (let next = first; next.done !== true;) {
       yield next.value;
       next = await withIdleTimeout(messages.next(), silenceMsMax, source);
@@ -182,13 +167,7 @@ export async function withIdleTimeout<T>(
 
 /** Returns a retryable error that makes the caller fail over. */
 export function failureAt({ endpoint }: ClientChannel, what: string): KvorumCallError {
-  return new KvorumCallError(`${endpoint} ${what}`, {
-    code: 'UNREACHABLE',
-    retryable: true,
-    outcome: 'not-applied',
-    grpcCode: grpcCodes.UNAVAILABLE,
-    endpoint,
-  });
+  return notApplied('UNREACHABLE', `${endpoint} ${what}`, endpoint);
 }
 
 /**

@@ -1,4 +1,7 @@
 /** A watch with failover. Each state is compared with the last one emitted, so none is repeated and none is older. */
+import { compareBytes, hexOf } from '../../../base/byte-arrays.ts';
+import { noBytes } from '../../../protos/codec.ts';
+import { kvMethods } from '../../../api/methods.ts';
 import {
   decodeWatchResponse,
   encodeWatchRequest,
@@ -14,7 +17,7 @@ export type WatchOptions = Pick<ResumableCall<unknown>, 'timeoutMs' | 'signal'> 
   readonly seen?: SeenCommits;
 };
 
-/** See `KvorumClient.watch`. */
+/** See `CoreClient.watch`. */
 export function watchKeys(
   { keys, timeoutMs, signal, seen }: WatchOptions,
   deps: ResumableDeps,
@@ -23,7 +26,7 @@ export function watchKeys(
   const tracker = new StateTracker();
   return resumableStream(
     {
-      path: '/kvorum.kv.v1.KV/Watch',
+      path: kvMethods.Watch.path,
       request: () => request,
       timeoutMs,
       signal,
@@ -68,7 +71,7 @@ class StateTracker {
   /** Returns the state with its `changed` flags, or undefined if it is older or unchanged. */
   compare({ entries, versionstamp }: WatchState): WatchState | undefined {
     const before = this.#versions;
-    const versions = entries.map((entry) => hexOf(entry.versionstamp));
+    const versions = entries.map((entry) => hexOf(entry.versionstamp ?? noBytes));
     const compared = entries.map((entry, position) => ({
       ...entry,
       changed: versions[position] !== before?.[position],
@@ -84,10 +87,6 @@ class StateTracker {
 }
 
 /** An undefined versionstamp sorts first. */
-function isBefore(versionstamp: Uint8Array | undefined, other: Uint8Array | undefined): boolean {
-  return hexOf(versionstamp) < hexOf(other);
-}
-
-function hexOf(versionstamp: Uint8Array | undefined): string {
-  return versionstamp === undefined ? '' : Buffer.from(versionstamp).toString('hex');
+function isBefore(versionstamp: Uint8Array = noBytes, other: Uint8Array = noBytes): boolean {
+  return compareBytes(versionstamp, other) < 0;
 }

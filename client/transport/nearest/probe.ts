@@ -1,4 +1,5 @@
 /** Asks one node how well it can serve reads, and times the call. */
+import { kvMethods } from '../../../api/methods.ts';
 import type { Clock } from '../../../base/clock.ts';
 import * as wire from '../../../protos/gen/kv.ts';
 import { grpcCodes } from '../../../base/error-codes.ts';
@@ -48,7 +49,7 @@ export async function probe(
     const request = ProbeRequest.encode({ membershipIndex }).finish();
     const timing = { deadline: clock.wall() + responseMsMax };
     const sentAt = clock.monotonic();
-    const response = await channel.unary('/kvorum.kv.v1.KV/Probe', request, timing);
+    const response = await channel.unary(kvMethods.Probe.path, request, timing);
     const roundTripMs = clock.monotonic() - sentAt;
     return { kind: 'report', report: decodeReport(response), sentAt, roundTripMs };
   } catch (error) {

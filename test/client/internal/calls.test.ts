@@ -1,12 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { Calls } from '../../../client/internal/calls.ts';
-import type { Transport } from '../../../client/internal/calls.ts';
 import { OutcomeUnknownError } from '../../../client/errors.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import type { AtomicOutcome, ClientEntry } from '../../../client/core/codec/kv-codec.ts';
 import { ClientSession } from '../../../client/core/session.ts';
 import type { CallOptions } from '../../../client/core/router.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
+import { nativeRuntime } from '../../../client/native/runtime.ts';
+import type { CoreClient } from '../../../client/core/client.ts';
 
 const never = new Promise<never>(() => undefined);
 
@@ -17,13 +18,13 @@ function failure(code: string, outcome: 'not-applied' | 'unknown'): KvorumCallEr
 
 function callsOn(
   responses: {
-    readonly get?: Transport['get'];
-    readonly list?: Transport['list'];
+    readonly get?: CoreClient['get'];
+    readonly list?: CoreClient['list'];
     readonly atomic?: () => Promise<AtomicOutcome>;
   },
   clock = new ManualClock(),
 ): Calls {
-  const transport = {
+  const client = {
     get: responses.get ?? (async () => await never),
     list: responses.list,
     close: () => undefined,
@@ -37,8 +38,8 @@ function callsOn(
         },
         {},
       ),
-  } as unknown as Transport;
-  return new Calls({ timeoutMs: 1000 }, { transport, clock });
+  } as unknown as CoreClient;
+  return new Calls({ timeoutMs: 1000 }, { ...nativeRuntime, client, clock });
 }
 
 function absent(key: Uint8Array): ClientEntry {
@@ -101,7 +102,7 @@ describe('a read', () => {
 
   test('whose response would be too large is split', async () => {
     const sizes: number[] = [];
-    const get: Transport['get'] = async (keys) => {
+    const get: CoreClient['get'] = async (keys) => {
       sizes.push(keys.length);
       if (keys.length > 300) throw failure('ANSWER_TOO_LARGE', 'not-applied');
       return await Promise.resolve(keys.map(absent));
@@ -115,7 +116,7 @@ describe('a read', () => {
   test('that needs several requests has one deadline for all of them', async () => {
     const clock = new ManualClock();
     const left: (number | undefined)[] = [];
-    const get: Transport['get'] = async (keys, options) => {
+    const get: CoreClient['get'] = async (keys, options) => {
       left.push(options?.timeoutMs);
       await clock.advance(400);
       return keys.map(absent);
@@ -127,7 +128,7 @@ describe('a read', () => {
 
   test('accepts an infinite timeout and rejects an invalid one', async () => {
     const left: (number | undefined)[] = [];
-    const get: Transport['get'] = async (keys, options) => {
+    const get: CoreClient['get'] = async (keys, options) => {
       left.push(options?.timeoutMs);
       return await Promise.resolve(keys.map(absent));
     };
@@ -151,7 +152,7 @@ test('a list whose node fails midway restarts with backoff until its deadline', 
     if (begun.length <= lossesMax) throw lost;
     yield { entries: [absent(Uint8Array.of(2))] };
   };
-  const calls = callsOn({ list: list as unknown as Transport['list'] }, clock);
+  const calls = callsOn({ list: list as unknown as CoreClient['list'] }, clock);
   const range = { start: Uint8Array.of(0), end: Uint8Array.of(9), reverse: false, keysOnly: false };
   let entries: ClientEntry[] = [];
   const read = async (): Promise<void> =>

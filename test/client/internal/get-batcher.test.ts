@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { GetBatcher } from '../../../client/internal/get-batcher.ts';
+import { nativeRuntime } from '../../../client/native/runtime.ts';
 
 function open(failure?: Error) {
   const reads: number[][] = [];
@@ -9,7 +10,7 @@ function open(failure?: Error) {
     return await Promise.resolve(
       keys.map((key) => ({ key, value: undefined, versionstamp: undefined })),
     );
-  });
+  }, nativeRuntime.defer);
   const get = async (number: number): Promise<number | undefined> => {
     const { entries, position } = gets.add(Uint8Array.of(number));
     return (await entries)[position]?.key[0];
@@ -31,7 +32,7 @@ test('a get never joins a read that has started, which could be stale for it', a
     late ??= gets.add(Uint8Array.of(2));
     lengths.push(keys.length);
     return await Promise.resolve([]);
-  });
+  }, nativeRuntime.defer);
   await gets.add(Uint8Array.of(1)).entries;
   await late?.entries;
   expect(lengths).toEqual([1, 1]);

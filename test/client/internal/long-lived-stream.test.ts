@@ -1,20 +1,21 @@
 import { expect, test } from 'vitest';
 import type { ProcessHold } from '../../../base/system.ts';
 import { Calls } from '../../../client/internal/calls.ts';
-import type { Transport } from '../../../client/internal/calls.ts';
 import { longLivedStream } from '../../../client/internal/long-lived-stream.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
+import { nativeRuntime } from '../../../client/native/runtime.ts';
+import type { CoreClient } from '../../../client/core/client.ts';
 
 const ignore = (): void => undefined;
 
 function openCalls(hold?: Pick<ProcessHold, 'until'>): Calls {
-  const transport = { close: () => undefined } as unknown as Transport;
+  const client = { close: () => undefined } as unknown as CoreClient;
   const deps = {
-    transport,
+    client,
     clock: new ManualClock(),
     ...(hold && { hold: { ...hold, take: ignore, release: ignore } }),
   };
-  return new Calls({ timeoutMs: 1000 }, deps);
+  return new Calls({ timeoutMs: 1000 }, { ...nativeRuntime, ...deps });
 }
 
 /** Returns a source that yields `values` and then waits for its abort, with progress counters. */

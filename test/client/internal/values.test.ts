@@ -3,9 +3,10 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { deserializeValue, serializeValue } from '../../../client/internal/values.ts';
 import { thrownBy } from '../../support/thrown-by.ts';
+import { nativeRuntime } from '../../../client/native/runtime.ts';
 
 function stored(hex: string): unknown {
-  return deserializeValue({ bytes: Buffer.from(hex, 'hex'), encoding: 'v8' });
+  return deserializeValue(nativeRuntime.codec, { bytes: Buffer.from(hex, 'hex'), encoding: 'v8' });
 }
 
 /** Bytes written by Deno 2.9.6, in format version 16. */
@@ -49,9 +50,9 @@ describe('a value written by Node', () => {
       list: [Buffer.from('d')],
       map: new Map([[1, secret]]),
     };
-    const { bytes } = serializeValue(value);
+    const { bytes } = serializeValue(nativeRuntime.codec, value);
     expect(bytes.length).toBeLessThan(120);
-    expect(deserializeValue({ bytes, encoding: 'v8' })).toEqual({
+    expect(deserializeValue(nativeRuntime.codec, { bytes, encoding: 'v8' })).toEqual({
       digest: new Uint8Array([97, 98, 99]),
       list: [new Uint8Array([100])],
       map: new Map([[1, new Uint8Array(secret)]]),
@@ -59,12 +60,14 @@ describe('a value written by Node', () => {
   });
 
   test("encodes views in V8's form, which Deno reads", () => {
-    const { bytes } = serializeValue({ n: new Uint8Array([1, 2]) });
+    const { bytes } = serializeValue(nativeRuntime.codec, { n: new Uint8Array([1, 2]) });
     expect(Buffer.from(bytes).toString('hex')).toBe('ff0f6f22016e4202010256420002007b01');
   });
 
   test('is rejected if it is not serializable', () => {
-    const error = thrownBy(() => serializeValue({ port: new MessageChannel().port1 }));
+    const error = thrownBy(() =>
+      serializeValue(nativeRuntime.codec, { port: new MessageChannel().port1 }),
+    );
     expect(error).toBeInstanceOf(TypeError);
   });
 });
@@ -78,7 +81,10 @@ describe('a value written by @deno/kv', () => {
     );
     const values = fc.tuple(fc.anything({ withTypedArray: true, withMap: true }), view);
     const isRead = fc.property(values, (value) => {
-      const read = deserializeValue({ bytes: serialize(value), encoding: 'v8' });
+      const read = deserializeValue(nativeRuntime.codec, {
+        bytes: serialize(value),
+        encoding: 'v8',
+      });
       expect(read).toEqual(value);
     });
     fc.assert(isRead, { seed: 1 });
@@ -86,7 +92,9 @@ describe('a value written by @deno/kv', () => {
 
   test('gives each view a buffer of its own', () => {
     const bytes = serialize({ salt: Buffer.from('abc'), secret: 'beside it' });
-    const { salt } = deserializeValue({ bytes, encoding: 'v8' }) as { salt: Buffer };
+    const { salt } = deserializeValue(nativeRuntime.codec, { bytes, encoding: 'v8' }) as {
+      salt: Buffer;
+    };
     expect(salt.buffer.byteLength).toBe(3);
   });
 
@@ -115,7 +123,7 @@ describe('an object that would lose its contents', () => {
     [new Headers({ a: 'b' }), 'Headers objects cannot be stored'],
   ])('is refused wherever it is: %s', (item, message) => {
     for (const place of places) {
-      const error = thrownBy(() => serializeValue(place(item)));
+      const error = thrownBy(() => serializeValue(nativeRuntime.codec, place(item)));
       expect(error).toBeInstanceOf(TypeError);
       expect(String(error)).toContain(message);
     }
@@ -129,6 +137,8 @@ describe('an object that would lose its contents', () => {
       boxed: Object(1n) as object,
     };
     const value = Object.assign(empty, { self: empty });
-    expect(deserializeValue(serializeValue(value))).toEqual(value);
+    expect(
+      deserializeValue(nativeRuntime.codec, serializeValue(nativeRuntime.codec, value)),
+    ).toEqual(value);
   });
 });

@@ -1,6 +1,6 @@
+import { fingerprintOf } from '../../../base/byte-arrays.ts';
 import { expect, test } from 'vitest';
 import { asLogIndex, asWallMs } from '../../../base/brand.ts';
-import { fingerprintOf } from '../../../base/bytes.ts';
 import { AtomicRequest, GetRequest } from '../../../protos/gen/kv.ts';
 import {
   decodeAtomicResponse,
