@@ -104,9 +104,13 @@ test('a stopped listener releases the message of a handler that outlasts the gra
 
 test('a concurrency above 1000 is rejected', async () => {
   const params = { handler: () => undefined, options: { concurrency: 1001 }, signal };
-  const listening = listenToQueue({ listen: async () => await Promise.resolve() }, params, () => {
-    throw new Error('not expected');
-  });
+  const listening = listenToQueue(
+    callsOf({ listen: async () => await Promise.resolve() }),
+    params,
+    () => {
+      throw new Error('not expected');
+    },
+  );
   await expect(listening).rejects.toThrow('concurrency must be 1 to 1000');
 });
 
