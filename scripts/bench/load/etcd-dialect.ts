@@ -1,5 +1,5 @@
 /** The load's requests for etcd. */
-import protobuf from 'protobufjs/minimal.js';
+import protobuf from 'protobufjs';
 
 import {
   encodeBenchKey,
