@@ -56,6 +56,18 @@ const table: readonly {
     reason: 'raft may not import storage',
   },
   {
+    name: 'the portable client imports only the contract',
+    rule: rules.unportableClient,
+    bad: sample({ 'client/kv.ts': importing('./a.ts'), 'client/a.ts': importing('node:v8') }),
+    reason: 'must be portable',
+  },
+  {
+    name: 'the portable client uses no global of Node.js',
+    rule: rules.unportableClient,
+    bad: sample({ 'client/kv.ts': 'Buffer.of(1);' }),
+    reason: 'a global of Node.js',
+  },
+  {
     name: 'imported files exist',
     rule: rules.forbiddenImports,
     bad: sample({ 'raft/node.ts': importing('./nothing.ts') }),

@@ -4,7 +4,7 @@
  */
 import type { CallEnd } from '../../base/call-end.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
-import { decodeFailureDetail } from '../../api/wire/index.ts';
+import { decodeFailureDetail } from '../../api/wire/status.ts';
 import { KvorumCallError } from './errors.ts';
 
 /** Codes that gRPC returns before a handler runs. Not RESOURCE_EXHAUSTED: a proxy may return that after forwarding. */

@@ -52,8 +52,10 @@ const folderImports: Readonly<Record<string, Allowed>> = {
     'storage/backup/continuous',
   ],
   'node/metrics': ['rpc', 'api', 'storage', 'raft', 'base'],
-  'client/core': ['rpc', 'net', 'api', 'base', 'protos/gen', 'api/model'],
-  client: ['client/core', 'node', 'net', 'api/values', 'base', 'api/model'],
+  // `unportableClient` is stricter for the files that `Kv` reaches.
+  'client/core': ['client/transport', 'net', 'api', 'base', 'protos', 'protos/gen', 'api/model'],
+  'client/transport': ['client/core', 'net', 'api', 'base', 'protos/gen', 'api/model'],
+  client: ['client/core', 'client/transport', 'node', 'net', 'api/values', 'base', 'api/model'],
   'verify/sim': [
     'client/core',
     'node',
@@ -224,7 +226,8 @@ const builtins: Readonly<Record<string, Allowed>> = {
   'verify/chaos': anything,
   'tools/console/server': anything,
   cmd: anything,
-  'client/core': ['crypto', 'http2', 'net'],
+  'client/core': ['crypto'],
+  'client/transport': ['http2', 'net'],
   client: ['buffer', 'events', 'v8'],
   bin: ['fs', 'module', 'path'],
   deploy: ['http', 'https'],
@@ -334,12 +337,14 @@ function componentOf(path: string): string {
   return nested.exec(path)?.[0] ?? path.split('/')[0] ?? '';
 }
 
-/** Across components, only an index.ts, base, or generated code may be imported. */
+/** Across components, only an index.ts, base, protos, or what a small client needs of api may be imported. */
 export function indexBypasses(tree: Tree): readonly string[] {
   return allImports(tree).flatMap(({ file, folder, kind, target }) => {
     if (kind !== 'relative' || folder === 'test' || folder === 'scripts') return [];
     const isInside = componentOf(file) === componentOf(target);
-    const isPublic = /^base\/|^protos\/|\/index\.ts$/.test(target);
+    const isPublic = /^base\/|^protos\/|^api\/(?:limits|methods|wire\/status)\.|\/index\.ts$/.test(
+      target,
+    );
     const isOwnIndex = isInside && target === `${componentOf(target)}/index.ts`;
     if (isOwnIndex) return [`${file} imports its own folder's index`];
     return isInside || isPublic ? [] : [`${file} imports ${target}, bypassing its index.ts`];
@@ -367,6 +372,26 @@ export function eagerServerImports(tree: Tree): readonly string[] {
     }
     return problems;
   });
+}
+
+const portableEntries = ['client/kv.ts', 'client/core/client.ts'];
+const portableFile = /^(?:base|protos|api|client(?!\/(?:transport|native|core\/admin)\/))\//;
+const nodeGlobal = /\b(?:Buffer|process|NodeJS)\.\w|: Buffer\b|\bsetImmediate\(/;
+
+/** `Kv` and the core run in any runtime: they reach only the contract, also through types. */
+export function unportableClient(tree: Tree): readonly string[] {
+  const reached = new Set(portableEntries);
+  const problems: string[] = [];
+  for (const file of reached) {
+    const text = tree.get(file) ?? '';
+    if (nodeGlobal.test(stripComments(text))) problems.push(`${file} uses a global of Node.js`);
+    for (const specifier of importsOf(text)) {
+      const target = resolveImport(file, specifier);
+      if (specifier.startsWith('.') && portableFile.test(target)) reached.add(target);
+      else problems.push(`${file} must be portable, but imports ${specifier}`);
+    }
+  }
+  return problems;
 }
 
 export function forbiddenPackages(tree: Tree): readonly string[] {
