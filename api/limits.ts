@@ -41,7 +41,7 @@ export const sessionTtlMsMax = 86_400_000;
 
 /** Bytes of one request message: the largest atomic write with its framing fits twice. */
 export const requestBytesMax = 2 * 1024 * 1024;
-/** Longer requests have their fields counted before decoding, so that malformed input is cheap to reject. */
+/** Longer requests have their fields counted while decoding, so that malformed input is cheap to reject. */
 export const countedRequestBytesMin = 16 * 1024;
 /** Protobuf fields in one request, nested ones included: enough for the largest atomic write, with a margin. */
 export const fieldsMax = 40_000;

@@ -25,6 +25,10 @@ type Policy = {
   readonly metric: string | undefined;
   /** The action in the audit log. */
   readonly audit?: string;
+  /** Authorized again if it had to wait: the awaited entries may have revoked the token or dropped the database. */
+  readonly isRechecked?: true;
+  /** A stream of responses that has no end of its own, and so no default deadline. */
+  readonly isLongLived?: true;
 };
 
 export type Method<Request = never, Response = unknown> = Policy & {
@@ -47,14 +51,14 @@ function withPolicies(service: Record<string, object>, policies: Record<string, 
 }
 
 export const kvMethods = /* @__PURE__ */ withPolicies(KV, {
-  Get: { access: 'read', retry: 'read', metric: 'get' },
-  List: { access: 'read', retry: 'read', metric: 'list' },
-  Watch: { access: 'read', retry: 'read', metric: 'watch' },
-  Changes: { access: 'read', retry: 'read', metric: 'changes' },
+  Get: { access: 'read', retry: 'read', metric: 'get', isRechecked: true },
+  List: { access: 'read', retry: 'read', metric: 'list', isRechecked: true },
+  Watch: { access: 'read', retry: 'read', metric: 'watch', isLongLived: true },
+  Changes: { access: 'read', retry: 'read', metric: 'changes', isLongLived: true },
   Atomic: { access: 'write', retry: 'write', metric: 'atomic' },
   OpenSession: { access: 'write', retry: 'idempotent', metric: 'session' },
   CloseSession: { access: 'write', retry: 'idempotent', metric: 'session' },
-  // Each request in it is authorized and counted as a Get or an Atomic.
+  // Each request in it is authorized and counted as a call of its own.
   Pipeline: { access: 'none', retry: 'write', metric: undefined },
   Identify: { access: 'none', retry: 'read', metric: undefined },
   Probe: { access: 'read', retry: 'read', metric: 'status' },

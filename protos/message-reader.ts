@@ -99,7 +99,7 @@ export class MessageReader {
   packed(tag: number, read: () => void): void {
     if ((tag & 7) !== 2) return read();
     const outerEnd = this.enter();
-    while (this.hasMore()) read();
+    while (this.#at < this.#end) read();
     return this.leave(outerEnd, undefined);
   }
 
@@ -135,6 +135,74 @@ export class MessageReader {
       if (byte < 0x80) return low;
     }
     throw new RangeError('invalid varint encoding');
+  }
+}
+
+/**
+ * For long input from clients, of which 2 MiB of empty fields would become a million objects. Bounds the fields, nested
+ * ones included, and checks their wire types, which the generated decoders ignore.
+ */
+export class BoundedReader extends MessageReader {
+  #fieldsLeft: number;
+  #tag = 0;
+  #next: 'tag' | 'value' | 'rest' = 'tag';
+
+  constructor(bytes: Uint8Array, fieldsMax: number) {
+    super(bytes);
+    this.#fieldsLeft = fieldsMax;
+  }
+
+  get isExceeded(): boolean {
+    return this.#fieldsLeft < 0;
+  }
+
+  override hasMore(): boolean {
+    if (!super.hasMore()) return false;
+    if (--this.#fieldsLeft < 0) throw new RangeError('it has too many fields');
+    this.#next = 'tag';
+    return true;
+  }
+
+  override uint32(): number {
+    if (this.#next !== 'tag') {
+      this.#expect(0);
+      return super.uint32();
+    }
+    this.#next = 'value';
+    this.#tag = super.uint64();
+    if (this.#tag >= half) throw new RangeError('a field has no valid number');
+    return this.#tag;
+  }
+
+  override uint64(): number {
+    this.#expect(0);
+    return super.uint64();
+  }
+
+  override int64(): number {
+    this.#expect(0);
+    return super.int64();
+  }
+
+  override bytes(): Uint8Array {
+    this.#expect(2);
+    return super.bytes();
+  }
+
+  override enter(): number {
+    this.#expect(2);
+    return super.enter();
+  }
+
+  override skip(tag: number): void {
+    this.#expect(tag & 7);
+    super.skip(tag);
+  }
+
+  #expect(wireType: number): void {
+    if (this.#next === 'value' && (this.#tag & 7) !== wireType)
+      throw new RangeError(`field ${this.#tag >>> 3} has the wire type ${this.#tag & 7}`);
+    this.#next = 'rest';
   }
 }
 

@@ -1,14 +1,17 @@
 /**
  * The node's network front ends. They decode requests, call service/ or raft/, and encode the responses.
  *
- * - codec/      protobuf messages to validated values and back; errors to gRPC statuses
- * - grpc/       the gRPC services for clients, as functions of bytes, so that the transport can be replaced
+ * - codec/      protobuf messages to validated values and back
+ * - grpc/       the gRPC services for clients, which serve api/methods.ts on any transport
  * - kvconnect/  KV Connect, the protocol of Deno and `@deno/kv`
  * - http/       the HTTP port: HTTP/1.1 and HTTP/2 on one socket
  * - peer/       the protocol between nodes
  *
  * An error says `not-applied` only when that is proven. No input from a client or a peer may crash the node.
  */
+export { decodeRequest, encodeResponse } from './codec/messages.ts';
+export { invoke, routesOf } from './grpc/routes.ts';
+export type { Route } from './grpc/routes.ts';
 export { BlobService } from './grpc/blob-service.ts';
 export { CallAudit } from './grpc/admin/call-audit.ts';
 export { CatalogService } from './grpc/admin/catalog-service.ts';

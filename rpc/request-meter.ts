@@ -76,21 +76,22 @@ export class OperationMeter {
 
 type Operation = keyof ReturnType<typeof makeMeters>;
 
+/** By the `metric` of a method. */
 function makeMeters(meter: (name: string, kind: OperationKind) => OperationMeter) {
   return {
     get: meter('get', 'read'),
     list: meter('list', 'read'),
-    snapshotRead: meter('snapshot_read', 'read'),
-    blobRead: meter('blob_read', 'read'),
-    queueRead: meter('queue_read', 'read'),
+    snapshot_read: meter('snapshot_read', 'read'),
+    blob_read: meter('blob_read', 'read'),
+    queue_read: meter('queue_read', 'read'),
     atomic: meter('atomic', 'write'),
-    atomicWrite: meter('atomic_write', 'write'),
-    blobWrite: meter('blob_write', 'write'),
-    queueWrite: meter('queue_write', 'write'),
+    atomic_write: meter('atomic_write', 'write'),
+    blob_write: meter('blob_write', 'write'),
+    queue_write: meter('queue_write', 'write'),
     watch: meter('watch', 'stream'),
     changes: meter('changes', 'stream'),
-    queueListen: meter('queue_listen', 'stream'),
-    queuePoll: meter('queue_poll', 'stream'),
+    queue_listen: meter('queue_listen', 'stream'),
+    queue_poll: meter('queue_poll', 'stream'),
     backup: meter('backup', 'stream'),
     session: meter('session', 'other'),
     metadata: meter('metadata', 'other'),

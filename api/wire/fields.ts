@@ -4,7 +4,7 @@
  */
 import { isCount } from '../../base/brand.ts';
 import { InvalidRequestError, LimitExceededError } from '../errors.ts';
-import { countedRequestBytesMin, fieldsMax } from '../limits.ts';
+import { fieldsMax } from '../limits.ts';
 import { reasonOf } from '../../base/errors.ts';
 
 // Wire types.
@@ -13,11 +13,7 @@ const fixed64 = 1;
 export const lengthDelimited = 2;
 const fixed32 = 5;
 
-const varint32BytesMax = 5;
 const varint64BytesMax = 10;
-
-/** Field types by number: 32-bit varint, 64-bit varint, length-delimited, or a nested message. */
-export type MessageShape = { readonly [field: number]: 'number' | 'long' | 'bytes' | MessageShape };
 
 /** Throws `InvalidRequestError`. Pass a function if the message is costly to build. */
 export function requireValid(holds: boolean, message: string | (() => string)): asserts holds {
@@ -45,18 +41,6 @@ export function decodeMessage<T>(bytes: Uint8Array, decode: (bytes: Uint8Array) 
   }
 }
 
-/**
- * Throws `LimitExceededError` if a long request has more than `fieldsMax` fields, nested ones
- * included. Without this, a generated decoder turns 2 MiB of empty fields into a million objects.
- */
-export function countFields(
-  bytes: Uint8Array,
-  limit: { readonly shape: MessageShape; readonly fieldsMax: number; readonly message: string },
-): void {
-  if (bytes.length < countedRequestBytesMin) return;
-  new FieldReader(bytes, { left: limit.fieldsMax }).count(limit.shape, limit.message);
-}
-
 /** Walks the fields of a message without copying. Skipped fields allocate nothing. */
 export class FieldReader {
   readonly #bytes: Uint8Array;
@@ -66,10 +50,9 @@ export class FieldReader {
   #end: number;
   #field = 0;
   #wireType = 0;
-  // The last varint: its two 32-bit halves and its encoded size.
+  // The last varint: its two 32-bit halves.
   #low = 0;
   #high = 0;
-  #size = 0;
 
   constructor(bytes: Uint8Array, budget: { left: number } = { left: fieldsMax }) {
     this.#bytes = bytes;
@@ -137,31 +120,6 @@ export class FieldReader {
     } else throw invalid(`the wire type ${type} is not used`);
   }
 
-  /**
-   * Implements `countFields`. It also rejects what a generated decoder would parse differently,
-   * which could hide fields from the count: that decoder ignores the wire type of known fields,
-   * and consumes ten bytes for any 32-bit varint longer than five.
-   */
-  count(shape: MessageShape, tooMany: string): void {
-    for (const end = this.#end; this.#at < end; this.#budget.left -= 1) {
-      if (this.#budget.left <= 0) throw new LimitExceededError(tooMany);
-      const type = shape[this.#readTag()];
-      if (this.#size > varint32BytesMax) throw invalid('a number is too long');
-      const isVarint = type === 'number' || type === 'long';
-      if (type !== undefined) this.#requireWireType(isVarint ? varint : lengthDelimited);
-      const start = this.#at;
-      this.skip();
-      const isMisread =
-        this.#wireType === lengthDelimited || (type === 'number' && this.#size < varint64BytesMax);
-      if (isMisread && this.#size > varint32BytesMax) throw invalid('a number is too long');
-      if (typeof type !== 'object') continue;
-      this.#end = this.#at;
-      this.#at = start + this.#size;
-      this.count(type, tooMany);
-      this.#end = end;
-    }
-  }
-
   #requireWireType(wireType: number): void {
     if (this.#wireType !== wireType) {
       throw invalid(`field ${this.#field} has the wire type ${this.#wireType}`);
@@ -198,7 +156,6 @@ export class FieldReader {
         if (count === 9 && byte > 1) break;
         this.#low = low;
         this.#high = high;
-        this.#size = count + 1;
         return;
       }
     }

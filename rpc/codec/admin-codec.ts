@@ -1,72 +1,35 @@
-/** Decodes and validates Admin requests, and encodes the responses. Decoders throw `InvalidRequestError`. */
+/** Validates the Admin requests about members. Throws `InvalidRequestError`. */
 import { asLogIndex, isCount } from '../../base/brand.ts';
-import type { LogIndex, NodeId } from '../../base/brand.ts';
-import * as wire from '../../protos/gen/admin.ts';
+import type * as wire from '../../protos/gen/admin.ts';
 import {
-  adminRequestBytesMax,
   InvalidRequestError,
   LimitExceededError,
   memberNameCharactersMax,
 } from '../../api/index.ts';
-import type { AdminChange, ChangeRequest, ChangeResult, PlacementChange } from '../../api/index.ts';
-import { parseRegionName, regionNameRule, regionsMax, type Placement } from '../../base/region.ts';
-import { decodeMessage, requireValid } from '../../api/wire/index.ts';
+import type { AdminChange, ChangeRequest, PlacementChange } from '../../api/index.ts';
+import { parseRegionName, regionNameRule, regionsMax } from '../../base/region.ts';
+import { requireValid } from '../../api/wire/index.ts';
 import { addressPattern } from '../../service/index.ts';
-
-type WireChange = wire.IChangeMembershipRequest;
 
 const portMax = 65_535;
 
-export function decodeMembersRequest(bytes: Uint8Array): void {
-  decodeAdminMessage(bytes, (source) => wire.MembersRequest.decode(source));
-}
-
-export function decodeChangeRequest(bytes: Uint8Array): ChangeRequest {
-  const request = decodeAdminMessage(bytes, (source) =>
-    wire.ChangeMembershipRequest.decode(source),
-  );
+export function decodeChangeRequest(request: wire.ChangeMembershipRequest): ChangeRequest {
   const { basedOn, force } = request;
   requireValid(isCount(basedOn), `based_on is out of range: ${basedOn}.`);
   return { change: decodeChange(request), basedOn: asLogIndex(basedOn), force };
 }
 
-export function encodeChangeResponse({ waitsFor, ...same }: ChangeResult): Uint8Array {
-  return wire.ChangeMembershipResponse.encode({ ...same, waitsFor: waitsFor ?? '' }).finish();
-}
-
-/** Returns the target's name or id, if one is given. */
-export function decodeTransferRequest(bytes: Uint8Array): string | undefined {
-  const { target } = decodeAdminMessage(bytes, (source) =>
-    wire.TransferLeadershipRequest.decode(source),
-  );
-  return optionalName(target);
-}
-
-export function encodeTransferResponse(leaderId: NodeId): Uint8Array {
-  return wire.TransferLeadershipResponse.encode({ leaderId }).finish();
-}
-
-export function decodePlacementRequest(bytes: Uint8Array): ChangeRequest<PlacementChange> {
-  const { leaderRegions, readLeaseRegions, basedOn, force } = decodeAdminMessage(bytes, (source) =>
-    wire.SetPlacementRequest.decode(source),
-  );
+export function decodePlacementRequest(
+  request: wire.SetPlacementRequest,
+): ChangeRequest<PlacementChange> {
+  const { leaderRegions, readLeaseRegions, basedOn, force } = request;
   requireValid(isCount(basedOn), `based_on is out of range: ${basedOn}.`);
   const change: PlacementChange = {
     kind: 'setPlacement',
-    ...(leaderRegions && { leaderRegions: requireRegions(leaderRegions.names ?? []) }),
-    ...(readLeaseRegions && { readLeaseRegions: requireRegions(readLeaseRegions.names ?? []) }),
+    ...(leaderRegions && { leaderRegions: requireRegions(leaderRegions.names) }),
+    ...(readLeaseRegions && { readLeaseRegions: requireRegions(readLeaseRegions.names) }),
   };
   return { change, basedOn: asLogIndex(basedOn), force };
-}
-
-export function encodePlacementResponse(
-  membershipIndex: LogIndex,
-  placement: Placement | undefined,
-): Uint8Array {
-  return wire.SetPlacementResponse.encode({
-    membershipIndex,
-    placement,
-  }).finish();
 }
 
 function requireRegions(texts: readonly string[]): readonly string[] {
@@ -83,13 +46,13 @@ function requireRegions(texts: readonly string[]): readonly string[] {
   });
 }
 
-function decodeChange(request: WireChange): AdminChange {
+function decodeChange(request: wire.ChangeMembershipRequest): AdminChange {
   const { add, remove, promote, demote, replace, updateAddresses } = request;
   if (add) {
     return {
       kind: 'add',
       peerAddress: requireAddress(add.peerAddress),
-      staysLearner: add.staysLearner ?? false,
+      staysLearner: add.staysLearner,
       replaces: optionalName(add.replaces),
     };
   }
@@ -98,7 +61,7 @@ function decodeChange(request: WireChange): AdminChange {
   if (typeof demote === 'string') return { kind: 'demote', member: requireName(demote) };
   if (replace) {
     const { dead, replacement } = replace;
-    const isAddress = replacement?.includes(':') ?? false;
+    const isAddress = replacement.includes(':');
     return {
       kind: 'replace',
       dead: requireName(dead),
@@ -117,12 +80,12 @@ function decodeChange(request: WireChange): AdminChange {
   throw new InvalidRequestError('The request names no change.');
 }
 
-function optionalName(text: string | undefined): string | undefined {
-  return text === '' || text === undefined ? undefined : requireName(text);
+export function optionalName(text: string): string | undefined {
+  return text === '' ? undefined : requireName(text);
 }
 
-function requireName(text: string | undefined): string {
-  requireValid(text !== '' && text !== undefined, 'The name of a member is missing.');
+function requireName(text: string): string {
+  requireValid(text !== '', 'The name of a member is missing.');
   if (text.length > memberNameCharactersMax) {
     throw new LimitExceededError(
       `The name of a member has ${text.length} characters; ${memberNameCharactersMax} are allowed.`,
@@ -131,25 +94,11 @@ function requireName(text: string | undefined): string {
   return text;
 }
 
-function requireAddress(text: string | undefined): string {
-  const address = text ?? '';
+function requireAddress(address: string): string {
   const port = Number(address.slice(address.lastIndexOf(':') + 1));
   requireValid(
     addressPattern.test(address) && port >= 1 && port <= portMax,
     `An address is not host:port: "${address.slice(0, 300)}".`,
   );
   return address;
-}
-
-/** Admin requests are short, so a size limit replaces `countFields`. */
-export function decodeAdminMessage<Message>(
-  bytes: Uint8Array,
-  decode: (bytes: Uint8Array) => Message,
-): Message {
-  if (bytes.length > adminRequestBytesMax) {
-    throw new LimitExceededError(
-      `The request has ${bytes.length} bytes; ${adminRequestBytesMax} are allowed.`,
-    );
-  }
-  return decodeMessage(bytes, decode);
 }

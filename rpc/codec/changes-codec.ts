@@ -9,13 +9,11 @@ import {
   versionstampWithin,
 } from '../../api/model/index.ts';
 import type { ChangeStreamEvent, ResyncReason } from '../../service/index.ts';
-import { countFields, decodeMessage } from '../../api/wire/index.ts';
-import type { MessageShape } from '../../api/wire/index.ts';
 import { InvalidRequestError, versionstampBytes } from '../../api/index.ts';
 import { encodeReadAt, numberByEncoding } from './kv-codec.ts';
 import { decodeRange } from './list-codec.ts';
 
-const { ChangeKind, ChangesRequest, ChangesResponse, ResyncReason: reasons } = wire;
+const { ChangeKind, ChangesResponse, ResyncReason: reasons } = wire;
 
 export type ChangesCall = {
   /** Inclusive. */
@@ -34,17 +32,6 @@ export type Since = {
   readonly versionstamp: Uint8Array;
 };
 
-/** Mirrors protos/kv.proto; a test compares them. */
-export const changesShape: MessageShape = {
-  1: 'bytes',
-  2: 'bytes',
-  3: 'bytes',
-  4: 'bytes',
-  5: 'number',
-};
-/** Allows for fields that later versions may add. */
-const fieldsMax = 64;
-
 const numberByReason = {
   windowPassed: reasons.RESYNC_REASON_WINDOW_PASSED,
   neverReached: reasons.RESYNC_REASON_NEVER_REACHED,
@@ -59,13 +46,7 @@ const encodedFrom = new WeakMap<
 >();
 
 /** Throws `InvalidRequestError`. */
-export function decodeChangesRequest(bytes: Uint8Array): ChangesCall {
-  countFields(bytes, {
-    shape: changesShape,
-    fieldsMax,
-    message: 'The request for changes has too many fields.',
-  });
-  const request = decodeMessage(bytes, (source) => ChangesRequest.decode(source));
+export function decodeChangesRequest(request: wire.ChangesRequest): ChangesCall {
   const { start, end } = decodeRange(request, { reverse: false, cursor: '' });
   return { start, end, since: decodeSince(request.since), rangeDeletes: request.rangeDeletes };
 }

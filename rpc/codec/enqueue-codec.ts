@@ -4,38 +4,12 @@ import type { WallMs } from '../../base/brand.ts';
 import type * as kvWire from '../../protos/gen/kv.ts';
 import type { Enqueue } from '../../api/model/index.ts';
 import { decodeDelivery, isTopic } from '../../storage/index.ts';
-import type { MessageShape } from '../../api/wire/index.ts';
 import { InvalidRequestError, LimitExceededError, queueLimits } from '../../api/index.ts';
+import { requireKey, requireValueSize } from './mutation-codec.ts';
 
-/** Mirrors protos/kv.proto; a test compares them. */
-export const enqueueShape: MessageShape = {
-  1: 'bytes',
-  2: 'long',
-  3: 'long',
-  4: 'bytes',
-  5: { 1: 'bytes' },
-  6: 'bytes',
-  7: 'bytes',
-  8: 'long',
-};
-
-const emptyBytes = new Uint8Array(0);
-
-/** The validators shared with mutations. Both throw `InvalidRequestError`. */
-export type EnqueueChecks = {
-  readonly requireKey: (key: Uint8Array) => void;
-  readonly requireValueSize: (bytes: Uint8Array) => void;
-  /** Bounds the deadlines. */
-  readonly now: WallMs;
-};
-
-/** Throws `InvalidRequestError`. */
-export function decodeEnqueue(
-  wire: kvWire.IEnqueue,
-  { requireKey, requireValueSize, now }: EnqueueChecks,
-): Enqueue {
-  const payload = wire.payload ?? emptyBytes;
-  const keysIfUndelivered = wire.keysIfUndelivered ?? [];
+/** `now` bounds the deadline. Throws `InvalidRequestError`. */
+export function decodeEnqueue(wire: kvWire.Enqueue, now: WallMs): Enqueue {
+  const { payload, keysIfUndelivered } = wire;
   const topic = requireTopic(wire.topic);
   limit(
     keysIfUndelivered.length,
@@ -56,8 +30,7 @@ export function decodeEnqueue(
 }
 
 /** Returns the queue name, or throws `InvalidRequestError`. */
-export function requireTopic(text: string | undefined): string {
-  const topic = text ?? '';
+export function requireTopic(topic: string): string {
   if (isTopic(topic)) return topic;
   throw new InvalidRequestError(
     'The name of a queue must be at most 128 ASCII letters, digits and "._:/-".',
@@ -81,10 +54,9 @@ export function requireDeliveries(
 }
 
 function decodeTime(
-  { delayMs, deadlineMs }: kvWire.IEnqueue,
+  { delayMs: delay, deadlineMs }: kvWire.Enqueue,
   now: WallMs,
 ): Pick<Enqueue, 'delayMs' | 'deadlineMs'> {
-  const delay = delayMs ?? 0;
   if (!isCount(delay) || delay > queueLimits.delayMsMax) {
     throw new LimitExceededError(
       `Delay cannot be greater than 30 days: received ${delay} ms, ${queueLimits.delayMsMax} are allowed.`,
@@ -105,9 +77,9 @@ function decodeTime(
   return { delayMs: 0, deadlineMs };
 }
 
-function decodeBackoff(schedule: kvWire.IBackoffSchedule | undefined): readonly number[] {
+function decodeBackoff(schedule: kvWire.BackoffSchedule | undefined): readonly number[] {
   if (schedule === undefined) return queueLimits.defaultBackoffMs;
-  const intervals = schedule.intervalsMs ?? [];
+  const intervals = schedule.intervalsMs;
   limit(intervals.length, queueLimits.backoffIntervalsMax, 'backoff intervals of one message');
   for (const intervalMs of intervals) {
     if (intervalMs <= queueLimits.backoffIntervalMsMax) continue;
@@ -119,10 +91,9 @@ function decodeBackoff(schedule: kvWire.IBackoffSchedule | undefined): readonly 
 }
 
 function decodeDeduplication({
-  deduplicationKey,
+  deduplicationKey: key,
   deduplicationMs,
-}: kvWire.IEnqueue): Enqueue['deduplication'] {
-  const key = deduplicationKey ?? emptyBytes;
+}: kvWire.Enqueue): Enqueue['deduplication'] {
   if (key.length === 0) return undefined;
   limit(key.length, queueLimits.deduplicationKeyBytesMax, 'bytes of a deduplication key');
   const windowMs = deduplicationMs ?? queueLimits.deduplicationMsDefault;

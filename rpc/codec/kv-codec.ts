@@ -16,21 +16,11 @@ import type {
   ValueEncoding,
 } from '../../api/model/index.ts';
 import { textOfBytes, type AtomicCommand, type StoredEntry } from '../../storage/index.ts';
-import { InvalidRequestError, backoffIntervalBytes, settledMax, limits } from '../../api/index.ts';
-import { decodeEnqueue, enqueueShape, requireDeliveries } from './enqueue-codec.ts';
+import { InvalidRequestError, backoffIntervalBytes, limits } from '../../api/index.ts';
+import { decodeEnqueue, requireDeliveries } from './enqueue-codec.ts';
 import { encodeGetMessage } from './entries-message.ts';
+import { decodeMutation, requireKeySize, requireWrittenKey } from './mutation-codec.ts';
 import {
-  decodeMutation,
-  mutationShape,
-  requireKey,
-  requireKeySize,
-  requireValueSize,
-  requireWrittenKey,
-} from './mutation-codec.ts';
-import type { MessageShape } from '../../api/wire/index.ts';
-import {
-  countFields,
-  decodeMessage,
   fieldBytes,
   requireValid,
   requireWithin,
@@ -38,10 +28,11 @@ import {
   writeTagged,
 } from '../../api/wire/index.ts';
 import { decodeReadOptions } from './read-options.ts';
-import { decodeSessionRequest, sessionShape } from './session-codec.ts';
+import { decodeSessionRequest } from './session-codec.ts';
 import type { ReadConsistency } from '../../service/index.ts';
+import { tooManyKeys } from './messages.ts';
 
-const { AtomicRequest, AtomicResponse, GetRequest, GetResponse } = wire;
+const { AtomicResponse, GetResponse } = wire;
 const wireEncodings = wire.ValueEncoding;
 /** Field 1, length-delimited. */
 const firstFieldTag = 0x0a;
@@ -51,40 +42,6 @@ export const numberByEncoding = {
   le64: wireEncodings.VALUE_ENCODING_LE64,
   bytes: wireEncodings.VALUE_ENCODING_BYTES,
 } as const satisfies Record<ValueEncoding, number>;
-const emptyBytes = new Uint8Array(0);
-/** The shapes mirror protos/kv.proto; a test compares them. */
-export const getShape: MessageShape = {
-  1: 'bytes',
-  2: 'number',
-  20: 'number',
-  21: 'bytes',
-  22: 'number',
-};
-/** Allows for the fields besides the keys, including future ones. */
-const getOtherFieldsMax = 16;
-const tooManyKeys = `Too many keys in one get: ${limits.getKeysMax} are allowed.`;
-const getFields = {
-  shape: getShape,
-  fieldsMax: limits.getKeysMax + getOtherFieldsMax,
-  message: tooManyKeys,
-};
-const checkShape: MessageShape = { 1: 'bytes', 2: 'bytes' };
-export const atomicShape: MessageShape = {
-  1: checkShape,
-  2: mutationShape,
-  3: enqueueShape,
-  4: sessionShape,
-  30: 'bytes',
-  80: 'number',
-  81: 'number',
-};
-/** 16 fields per check or mutation cover its own, its value's, and future ones. */
-const atomicFieldsMax = (limits.checksMax + limits.mutationsMax) * 16 + settledMax;
-const atomicFields = {
-  fieldsMax: atomicFieldsMax,
-  shape: atomicShape,
-  message: `Too many checks, mutations or fields of them included in atomic write: ${limits.checksMax} checks and ${limits.mutationsMax} mutations are allowed.`,
-};
 
 export type GetCall = {
   readonly keys: readonly Uint8Array[];
@@ -99,11 +56,9 @@ export type ReadAt = {
 };
 
 /** Throws `InvalidRequestError`. */
-export function decodeGetRequest(bytes: Uint8Array): GetCall {
-  countFields(bytes, getFields);
-  const request = decodeMessage(bytes, (source) => GetRequest.decode(source));
+export function decodeGetRequest(request: wire.GetRequest): GetCall {
   const { keys } = request;
-  requireWithin(keys.length <= limits.getKeysMax, tooManyKeys);
+  requireWithin(keys.length <= limits.getKeysMax, () => tooManyKeys('get', limits.getKeysMax));
   decodeEach('keys', keys, (key) => {
     requireKeySize(key, limits.keyBytesMax);
   });
@@ -164,11 +119,9 @@ export function encodeEntryWithExpiry(
  * deadlines of enqueues.
  */
 export function decodeAtomicRequest(
-  bytes: Uint8Array,
+  message: wire.AtomicRequest,
   { database, now }: { readonly database: number; readonly now: WallMs },
 ): AtomicCommand {
-  countFields(bytes, atomicFields);
-  const message = decodeMessage(bytes, (source) => AtomicRequest.decode(source));
   const { checks: wireChecks, mutations: wireMutations } = message;
   limitCount('checks', wireChecks.length, limits.checksMax);
   const { enqueues: wireEnqueues } = message;
@@ -179,9 +132,7 @@ export function decodeAtomicRequest(
   );
   const checks = decodeEach('checks', wireChecks, decodeCheck);
   const mutations = decodeEach('mutations', wireMutations, decodeMutation);
-  const enqueues = decodeEach('enqueues', wireEnqueues, (enqueue) =>
-    decodeEnqueue(enqueue, { requireKey, requireValueSize, now }),
-  );
+  const enqueues = decodeEach('enqueues', wireEnqueues, (enqueue) => decodeEnqueue(enqueue, now));
   const acknowledgements = requireDeliveries('acknowledge', message.acknowledge);
   requireTotalSize(checks, mutations, enqueues);
   if (message.separate) requireSeparable(message, mutations);
@@ -288,9 +239,7 @@ export function decodeEach<Wire, T>(
   }
 }
 
-function decodeCheck(check: wire.ICheck): Check {
-  const key = check.key ?? emptyBytes;
-  const versionstamp = check.versionstamp ?? emptyBytes;
+function decodeCheck({ key, versionstamp }: wire.Check): Check {
   requireWrittenKey(key, limits.boundaryBytesMax);
   requireValid(
     versionstamp.length === 0 || versionstamp.length === limits.versionstampBytes,

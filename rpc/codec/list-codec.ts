@@ -1,10 +1,8 @@
 /** The messages of `KV.List`. */
 import { invariant } from '../../base/invariant.ts';
-import { ListRequest, ListResponse } from '../../protos/gen/kv.ts';
+import { type ListRequest, ListResponse } from '../../protos/gen/kv.ts';
 import { decodeRecord, type EncodedList, type ListedEntry } from '../../storage/index.ts';
 import { encodeCursor, resolveSelector, type SelectorOutcome } from '../../api/model/index.ts';
-import { countFields, decodeMessage } from '../../api/wire/index.ts';
-import type { MessageShape } from '../../api/wire/index.ts';
 import { InvalidRequestError, limits } from '../../api/index.ts';
 import { encodeEntryWithExpiry, encodeReadAt } from './kv-codec.ts';
 import { requireKeySize } from './mutation-codec.ts';
@@ -28,31 +26,8 @@ export type ListCall = {
   readonly readOptions: ReadConsistency;
 };
 
-/** Mirrors protos/kv.proto; a test compares them. */
-export const listShape: MessageShape = {
-  1: 'bytes',
-  2: 'bytes',
-  3: 'bytes',
-  4: 'number',
-  5: 'number',
-  6: 'bytes',
-  7: 'number',
-  8: 'number',
-  20: 'number',
-  21: 'bytes',
-  22: 'number',
-};
-/** Allows for fields that later versions may add. */
-const fieldsMax = 64;
-
 /** Throws `InvalidRequestError`. */
-export function decodeListRequest(bytes: Uint8Array): ListCall {
-  countFields(bytes, {
-    shape: listShape,
-    fieldsMax,
-    message: 'The list request has too many fields.',
-  });
-  const request = decodeMessage(bytes, (source) => ListRequest.decode(source));
+export function decodeListRequest(request: ListRequest): ListCall {
   const { cursor, reverse, limit, keysOnly, withExpiry } = request;
   const readOptions = decodeReadOptions(request);
   const range = decodeRange(request, { reverse, cursor });
@@ -70,16 +45,9 @@ export function decodeListRequest(bytes: Uint8Array): ListCall {
 
 /** Resolves a selector to a key range. Throws `InvalidRequestError`. */
 export function decodeRange(
-  request: {
-    readonly prefix?: Uint8Array | undefined;
-    readonly start?: Uint8Array | undefined;
-    readonly end?: Uint8Array | undefined;
-  },
+  { prefix, start, end }: Pick<ListRequest, 'prefix' | 'start' | 'end'>,
   from: { readonly reverse: boolean; readonly cursor: string },
 ): Extract<SelectorOutcome, { kind: 'range' }> {
-  const prefix = request.prefix ?? undefined;
-  const start = request.start ?? undefined;
-  const end = request.end ?? undefined;
   if (prefix !== undefined) requireKeySize(prefix, limits.keyBytesMax);
   if (start !== undefined) requireKeySize(start, limits.boundaryBytesMax);
   if (end !== undefined) requireKeySize(end, limits.boundaryBytesMax);

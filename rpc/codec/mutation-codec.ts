@@ -4,7 +4,6 @@ import * as kvWire from '../../protos/gen/kv.ts';
 import { validateKey } from '../../api/model/index.ts';
 import type { Expiry, Mutation, Value, ValueEncoding } from '../../api/model/index.ts';
 import { InvalidRequestError, limits } from '../../api/index.ts';
-import type { MessageShape } from '../../api/wire/index.ts';
 import { requireCount, requireValid, requireWithin } from '../../api/wire/index.ts';
 
 const { MutationKind, ValueEncoding: wireEncodings } = kvWire;
@@ -27,26 +26,9 @@ const encodingByNumber: Readonly<Record<number, ValueEncoding>> = {
   [wireEncodings.VALUE_ENCODING_LE64]: 'le64',
   [wireEncodings.VALUE_ENCODING_BYTES]: 'bytes',
 };
-const emptyBytes = new Uint8Array(0);
-const valueShape: MessageShape = { 1: 'bytes', 2: 'number' };
-/** Mirrors protos/kv.proto; a test compares them. */
-export const mutationShape: MessageShape = {
-  1: 'bytes',
-  2: 'number',
-  3: valueShape,
-  4: 'bytes',
-  5: 'bytes',
-  6: 'number',
-  7: 'long',
-  8: 'long',
-  9: 'bytes',
-  10: 'long',
-  11: 'long',
-};
 
-export function decodeMutation(wire: kvWire.IMutation): Mutation {
-  const key = wire.key ?? emptyBytes;
-  const kind = wire.kind ?? MutationKind.MUTATION_KIND_UNSPECIFIED;
+export function decodeMutation(wire: kvWire.Mutation): Mutation {
+  const { key, kind } = wire;
   if (kind === MutationKind.MUTATION_KIND_DELETE) {
     requireWrittenKey(key, limits.keyBytesMax);
     return { kind: 'delete', key };
@@ -61,27 +43,26 @@ export function decodeMutation(wire: kvWire.IMutation): Mutation {
     return expiry === undefined ? { kind: known, key, value } : { kind: known, key, value, expiry };
   }
   if (known !== 'sum') return { kind: known, key, value };
-  const min = wire.sumMin ?? emptyBytes;
-  const max = wire.sumMax ?? emptyBytes;
+  const { sumMin: min, sumMax: max } = wire;
   requireValueSize(min);
   requireValueSize(max);
-  return { kind: 'sum', key, value, min, max, clamp: wire.sumClamp ?? false };
+  return { kind: 'sum', key, value, min, max, clamp: wire.sumClamp };
 }
 
 /** A value is rejected rather than ignored: its sender expects it to be stored. */
-function decodeValueless(key: Uint8Array, wire: kvWire.IMutation): Mutation {
-  const kind = valuelessKinds[wire.kind ?? 0];
+function decodeValueless(key: Uint8Array, wire: kvWire.Mutation): Mutation {
+  const kind = valuelessKinds[wire.kind];
   requireValid(
     kind !== undefined,
-    () => `Invalid mutation kind or arguments: the kind ${wire.kind ?? 0} is unknown.`,
+    () => `Invalid mutation kind or arguments: the kind ${wire.kind} is unknown.`,
   );
   requireValid(!wire.value, () => `Invalid mutation kind or arguments: ${kind} takes no value.`);
-  if (kind === 'deleteRange') return decodeDeleteRange(key, wire.end ?? emptyBytes);
+  if (kind === 'deleteRange') return decodeDeleteRange(key, wire.end);
   requireKey(key);
   const expiry = decodeExpiry(wire);
   if (kind === 'setExpiry') return { kind, key, ...(expiry && { expiry }) };
   const blob = requireCount('blob', wire.blob);
-  const bytes = wire.blobBytes ?? 0;
+  const bytes = wire.blobBytes;
   requireWithin(
     bytes <= limits.blobBytesMax,
     () => `The blob is too large: it has ${bytes} bytes, ${limits.blobBytesMax} are allowed.`,
@@ -97,8 +78,7 @@ function decodeDeleteRange(key: Uint8Array, end: Uint8Array): Mutation {
 }
 
 /** 0 and -1 mean no expiry, as in Deno's clients. */
-function decodeExpiry({ expireAtMs, expireInMs }: kvWire.IMutation): Expiry | undefined {
-  const at = expireAtMs ?? 0;
+function decodeExpiry({ expireAtMs: at, expireInMs }: kvWire.Mutation): Expiry | undefined {
   requireValid(
     Number.isSafeInteger(at) && at >= -1,
     () => `Invalid mutation expire at. ${at} is neither a time in milliseconds nor 0 or -1.`,
@@ -117,9 +97,7 @@ function decodeExpiry({ expireAtMs, expireInMs }: kvWire.IMutation): Expiry | un
   return { kind: 'in', ms: expireInMs };
 }
 
-function decodeValue(wire: kvWire.IValue): Value {
-  const data = wire.data ?? emptyBytes;
-  const number = wire.encoding ?? wireEncodings.VALUE_ENCODING_UNSPECIFIED;
+function decodeValue({ data, encoding: number }: kvWire.Value): Value {
   const encoding = encodingByNumber[number];
   requireValid(encoding !== undefined, () => `The value encoding ${number} is unknown.`);
   requireValueSize(data);

@@ -3,7 +3,12 @@
  * individual calls, and are not decoded here.
  */
 import * as wire from '../../protos/gen/kv.ts';
-import { InvalidRequestError, getResponseBytesMax, valueBytesMax } from '../../api/index.ts';
+import {
+  InvalidRequestError,
+  getResponseBytesMax,
+  valueBytesMax,
+  kvMethods,
+} from '../../api/index.ts';
 import {
   FieldReader,
   fieldBytes,
@@ -13,9 +18,17 @@ import {
   writeTagged,
 } from '../../api/wire/index.ts';
 import type { PipelineFailure } from '../../api/wire/index.ts';
+import { encodeResponse } from './messages.ts';
 
 /** Each behaves like the call of that name, except that `list` returns one page. */
-export type PipelinedMethod = 'get' | 'atomic' | 'list' | 'openSession' | 'closeSession';
+export const pipelinedMethods = {
+  get: kvMethods.Get,
+  atomic: kvMethods.Atomic,
+  list: kvMethods.List,
+  openSession: kvMethods.OpenSession,
+  closeSession: kvMethods.CloseSession,
+};
+export type PipelinedMethod = keyof typeof pipelinedMethods;
 
 export type PipelinedRequest = {
   readonly id: number;
@@ -113,9 +126,9 @@ export type PipelinedResponse = {
 export function responseOf(
   id: number,
   method: PipelinedMethod,
-  bytes: Uint8Array,
+  response: object,
 ): PipelinedResponse {
-  return { id, field: fieldOf[method], bytes };
+  return { id, field: fieldOf[method], bytes: encodeResponse(pipelinedMethods[method], response) };
 }
 
 export function failureOf(id: number, failure: PipelineFailure): PipelinedResponse {

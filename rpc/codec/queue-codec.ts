@@ -1,41 +1,10 @@
 /** The messages of the Queue service. Decoders throw `InvalidRequestError`. */
 import { isCount } from '../../base/brand.ts';
-import * as wire from '../../protos/gen/queue.ts';
+import type * as wire from '../../protos/gen/queue.ts';
 import type { Delivery, QueuedMessage } from '../../storage/index.ts';
 import { decodeQueueKey } from '../../storage/index.ts';
-import { countFields, decodeMessage } from '../../api/wire/index.ts';
-import type { MessageShape } from '../../api/wire/index.ts';
 import { requireDeliveries, requireTopic } from './enqueue-codec.ts';
 import { InvalidRequestError, LimitExceededError, queueLimits } from '../../api/index.ts';
-
-const subscribeShape: MessageShape = {
-  1: 'bytes',
-  2: 'number',
-  3: 'number',
-  4: 'number',
-  5: 'bytes',
-};
-const settleShape: MessageShape = { 1: 'bytes', 2: 'bytes' };
-const extendShape: MessageShape = { 1: 'bytes' };
-/** Mirrors protos/queue.proto; a test compares them. */
-export const queueShapes = {
-  ListenRequest: {
-    1: subscribeShape,
-    2: settleShape,
-    3: extendShape,
-    4: { 1: 'number' },
-    5: { 1: 'bytes' },
-  },
-  PollRequest: { 1: subscribeShape, 2: { 1: 'bytes' } },
-  SettleRequest: { 1: settleShape },
-  ExtendRequest: { 1: extendShape },
-  PeekRequest: { 1: 'bytes', 2: 'number', 3: 'bytes' },
-  StatsRequest: { 1: 'bytes' },
-  ListDeadLettersRequest: { 1: 'bytes', 2: 'number', 3: 'long' },
-  ChangeDeadLettersRequest: { 1: 'bytes', 2: 'bytes' },
-} as const satisfies Record<string, MessageShape>;
-/** Allows for the largest settle request, and for fields that later versions may add. */
-const fieldsMax = 2 * queueLimits.settledMax + 64;
 
 export type Settlement = {
   readonly acknowledge: readonly Uint8Array[];
@@ -58,24 +27,13 @@ export type ListenCommand =
   | { readonly kind: 'extend'; readonly deliveries: readonly Uint8Array[] }
   | { readonly kind: 'giveBack'; readonly deliveries: readonly Uint8Array[] };
 
-function decode<Message>(
-  name: keyof typeof queueShapes,
-  bytes: Uint8Array,
-  type: { decode(bytes: Uint8Array): Message },
-): Message {
-  const message = 'The request has too many fields.';
-  countFields(bytes, { shape: queueShapes[name], fieldsMax, message });
-  return decodeMessage(bytes, (source) => type.decode(source));
-}
-
-export function decodeListenRequest(bytes: Uint8Array): ListenCommand {
-  const request = decode('ListenRequest', bytes, wire.ListenRequest);
+export function decodeListenRequest(request: wire.ListenRequest): ListenCommand {
   const { subscribe, settle, extend, want, giveBack } = request;
   if (subscribe) return toSubscription(subscribe);
   if (settle) return { kind: 'settle', ...toSettlement(settle) };
-  if (want) return { kind: 'want', count: want.count ?? 0 };
+  if (want) return { kind: 'want', count: want.count };
   if (giveBack) {
-    const deliveries = requireDeliveries('deliveries', giveBack.deliveries ?? []);
+    const deliveries = requireDeliveries('deliveries', giveBack.deliveries);
     return { kind: 'giveBack', deliveries };
   }
   if (!extend) {
@@ -83,22 +41,12 @@ export function decodeListenRequest(bytes: Uint8Array): ListenCommand {
       'The request sets neither subscribe, settle, extend, want nor give_back.',
     );
   }
-  return { kind: 'extend', deliveries: requireDeliveries('deliveries', extend.deliveries ?? []) };
-}
-
-export function decodePollRequest(bytes: Uint8Array): {
-  readonly subscription: Subscription;
-  readonly giveBack: readonly Uint8Array[];
-} {
-  const { subscribe, giveBack } = decode('PollRequest', bytes, wire.PollRequest);
-  if (!subscribe) throw new InvalidRequestError('The request does not set subscribe.');
-  const deliveries = requireDeliveries('deliveries', giveBack?.deliveries ?? []);
-  return { subscription: toSubscription(subscribe), giveBack: deliveries };
+  return { kind: 'extend', deliveries: requireDeliveries('deliveries', extend.deliveries) };
 }
 
 type Subscription = Extract<ListenCommand, { readonly kind: 'subscribe' }>;
 
-function toSubscription(subscribe: wire.ISubscribe): Subscription {
+export function toSubscription(subscribe: wire.Subscribe): Subscription {
   const { topic, maxInFlight, leaseMs, wanted, held } = subscribe;
   return {
     kind: 'subscribe',
@@ -114,20 +62,11 @@ function toSubscription(subscribe: wire.ISubscribe): Subscription {
       or: queueLimits.claimMsDefault,
     }),
     wanted: wanted ?? Infinity,
-    held: requireDeliveries('held', held ?? []),
+    held: requireDeliveries('held', held),
   };
 }
 
-export function decodeSettleRequest(bytes: Uint8Array): Settlement {
-  return toSettlement(decode('SettleRequest', bytes, wire.SettleRequest).settle ?? {});
-}
-
-export function decodeExtendRequest(bytes: Uint8Array): readonly Uint8Array[] {
-  const { extend } = decode('ExtendRequest', bytes, wire.ExtendRequest);
-  return requireDeliveries('deliveries', extend?.deliveries ?? []);
-}
-
-function toSettlement(settle: wire.ISettle): Settlement {
+export function toSettlement(settle: wire.ISettle): Settlement {
   const acknowledge = requireDeliveries('acknowledge', settle.acknowledge ?? []);
   const reject = requireDeliveries('reject', settle.reject ?? []);
   const count = acknowledge.length + reject.length;
@@ -139,40 +78,10 @@ function toSettlement(settle: wire.ISettle): Settlement {
   return { acknowledge, reject };
 }
 
-export type PeekCall = {
-  readonly topic: string;
-  readonly limit: number;
-  /** Empty: from the first message. */
-  readonly after: Uint8Array;
-};
-
-export function decodePeekRequest(bytes: Uint8Array): PeekCall {
-  const { topic, limit, after } = decode('PeekRequest', bytes, wire.PeekRequest);
-  if (after.length > 0) requireDeliveries('after', [after]);
-  return { topic: requireTopic(topic), limit: pageOf(limit), after };
-}
-
-/** Returns the queue name after which the list starts; undefined: from the first. */
-export function decodeStatsRequest(bytes: Uint8Array): string | undefined {
-  const { after } = decode('StatsRequest', bytes, wire.StatsRequest);
-  return after === undefined ? undefined : requireTopic(after);
-}
-
-export function decodeListDeadLetters(bytes: Uint8Array): {
-  readonly topic: string;
-  readonly limit: number;
-  readonly after: number;
-} {
-  const request = decode('ListDeadLettersRequest', bytes, wire.ListDeadLettersRequest);
-  const { topic, limit, after } = request;
-  return { topic: requireTopic(topic), limit: pageOf(limit), after: requireNumber(after) };
-}
-
-export function decodeChangeDeadLetters(bytes: Uint8Array): {
+export function decodeChangeDeadLetters(request: wire.ChangeDeadLettersRequest): {
   readonly topic: string;
   readonly numbers: readonly number[];
 } {
-  const request = decode('ChangeDeadLettersRequest', bytes, wire.ChangeDeadLettersRequest);
   const { topic, numbers } = request;
   if (numbers.length > queueLimits.queuePageMax) {
     throw new LimitExceededError(
@@ -182,13 +91,13 @@ export function decodeChangeDeadLetters(bytes: Uint8Array): {
   return { topic: requireTopic(topic), numbers: numbers.map(requireNumber) };
 }
 
-function requireNumber(number: number): number {
+export function requireNumber(number: number): number {
   if (!isCount(number))
     throw new InvalidRequestError(`${number} is not the number of a dead letter.`);
   return number;
 }
 
-function pageOf(limit: number): number {
+export function pageOf(limit: number): number {
   return within('limit', limit, {
     min: 1,
     max: queueLimits.queuePageMax,
@@ -199,10 +108,9 @@ function pageOf(limit: number): number {
 /** Checks a range; 0 selects the default `or`. */
 function within(
   field: string,
-  value: number | undefined,
+  number: number,
   { min, max, or }: { readonly min: number; readonly max: number; readonly or: number },
 ): number {
-  const number = value ?? 0;
   if (number === 0) return or;
   if (number >= min && number <= max) return number;
   throw new InvalidRequestError(`${field} must be ${min} to ${max}, not ${number}.`);
@@ -232,8 +140,4 @@ export function idBytes({
   readonly position: number;
 }): Uint8Array {
   return Buffer.concat([versionstamp, Buffer.of(position >>> 8, position & 0xff)]);
-}
-
-export function encodeListenResponse(response: wire.IListenResponse): Uint8Array {
-  return wire.ListenResponse.encode(response).finish();
 }

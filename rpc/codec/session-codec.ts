@@ -1,9 +1,8 @@
 /** The session messages. Checks that need the session's state are made by the state machine; see `toSessionError`. */
-import * as kvWire from '../../protos/gen/kv.ts';
+import type * as kvWire from '../../protos/gen/kv.ts';
 import type { ClientCommand, SessionRefusal } from '../../storage/index.ts';
 import type { SessionRequest } from '../../api/model/index.ts';
-import { countFields, decodeMessage, requireCount } from '../../api/wire/index.ts';
-import type { MessageShape } from '../../api/wire/index.ts';
+import { requireCount } from '../../api/wire/index.ts';
 import {
   InvalidRequestError,
   SessionExpiredError,
@@ -13,21 +12,11 @@ import {
   sessionTtlMsMin,
 } from '../../api/index.ts';
 
-const { CloseSessionRequest, CloseSessionResponse, OpenSessionRequest, OpenSessionResponse } =
-  kvWire;
-
-/** Mirrors protos/kv.proto; a test compares them. */
-export const openSessionShape: MessageShape = { 1: 'long' };
-export const closeSessionShape: MessageShape = { 1: 'long' };
-export const sessionShape: MessageShape = { 1: 'long', 2: 'long', 3: 'long' };
-/** Allows for fields that later versions may add. */
-const fieldsMax = 64;
-
 /** Throws `InvalidRequestError`. */
-export function decodeOpenSession(bytes: Uint8Array, database: number): ClientCommand {
-  const message = 'The request has too many fields.';
-  countFields(bytes, { shape: openSessionShape, fieldsMax, message });
-  const { ttlMs } = decodeMessage(bytes, (source) => OpenSessionRequest.decode(source));
+export function decodeOpenSession(
+  { ttlMs }: kvWire.OpenSessionRequest,
+  database: number,
+): ClientCommand {
   if (ttlMs < sessionTtlMsMin || ttlMs > sessionTtlMsMax) {
     throw new InvalidRequestError(
       `The ttl of a session must be ${sessionTtlMsMin} to ${sessionTtlMsMax} ms, not ${ttlMs}.`,
@@ -37,10 +26,10 @@ export function decodeOpenSession(bytes: Uint8Array, database: number): ClientCo
 }
 
 /** Throws `InvalidRequestError`. */
-export function decodeCloseSession(bytes: Uint8Array, database: number): ClientCommand {
-  const message = 'The request has too many fields.';
-  countFields(bytes, { shape: closeSessionShape, fieldsMax, message });
-  const { session } = decodeMessage(bytes, (source) => CloseSessionRequest.decode(source));
+export function decodeCloseSession(
+  { session }: kvWire.CloseSessionRequest,
+  database: number,
+): ClientCommand {
   return { kind: 'closeSession', session: requireCount('session', session), database };
 }
 
@@ -55,14 +44,6 @@ export function decodeSessionRequest(wire: kvWire.ISessionRequest): SessionReque
     );
   }
   return { id, seq, ackedUpTo };
-}
-
-export function encodeSessionOpened(session: number): Uint8Array {
-  return OpenSessionResponse.encode({ session }).finish();
-}
-
-export function encodeSessionClosed(): Uint8Array {
-  return CloseSessionResponse.encode({}).finish();
 }
 
 /** Converts the state machine's reason for rejecting a session write to the client's error. */

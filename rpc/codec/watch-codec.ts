@@ -1,18 +1,13 @@
 /** The messages of `KV.Watch`. */
 import { asLogIndex } from '../../base/brand.ts';
-import { WatchRequest, WatchResponse } from '../../protos/gen/kv.ts';
+import { type WatchRequest, WatchResponse } from '../../protos/gen/kv.ts';
 import type { StoredEntry } from '../../storage/index.ts';
-import { countFields, decodeMessage } from '../../api/wire/index.ts';
-import type { MessageShape } from '../../api/wire/index.ts';
-import { LimitExceededError, limits } from '../../api/index.ts';
+import { requireWithin } from '../../api/wire/index.ts';
+import { limits } from '../../api/index.ts';
 import { decodeEach, encodeEntry, encodeReadAt } from './kv-codec.ts';
 import { requireKeySize } from './mutation-codec.ts';
 import type { WatchedState } from '../../service/index.ts';
-
-/** Mirrors protos/kv.proto; a test compares them. */
-export const watchShape: MessageShape = { 1: 'bytes' };
-/** Allows for fields that later versions may add. */
-const otherFieldsMax = 16;
+import { tooManyKeys } from './messages.ts';
 
 /** `stalenessMs` is this node's staleness, if known. */
 export function encodeKeepAlive(stalenessMs: number | undefined): Uint8Array {
@@ -21,15 +16,8 @@ export function encodeKeepAlive(stalenessMs: number | undefined): Uint8Array {
 }
 
 /** Returns the keys as views of the request. Throws `InvalidRequestError`. */
-export function decodeWatchRequest(bytes: Uint8Array): readonly Uint8Array[] {
-  const tooManyKeys = `Too many keys in one watch: ${limits.watchKeysMax} are allowed.`;
-  countFields(bytes, {
-    shape: watchShape,
-    fieldsMax: limits.watchKeysMax + otherFieldsMax,
-    message: tooManyKeys,
-  });
-  const { keys } = decodeMessage(bytes, (source) => WatchRequest.decode(source));
-  if (keys.length > limits.watchKeysMax) throw new LimitExceededError(tooManyKeys);
+export function decodeWatchRequest({ keys }: WatchRequest): readonly Uint8Array[] {
+  requireWithin(keys.length <= limits.watchKeysMax, tooManyKeys('watch', limits.watchKeysMax));
   decodeEach('keys', keys, (key) => requireKeySize(key, limits.keyBytesMax));
   return keys;
 }

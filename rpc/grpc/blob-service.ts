@@ -13,18 +13,16 @@ import {
 import { LocalReads, openBlob, readBlobPart } from '../../service/index.ts';
 import type { BlobPosition, CallAccess, Gateway, OpenedBlob } from '../../service/index.ts';
 import {
-  decodeAbortBlob,
   decodeReadBlob,
   decodeWriteBlob,
-  encodeBlobBegun,
   encodeBlobPart,
   encodeOpenedBlob,
   type BlobCursor,
 } from '../codec/blob-codec.ts';
 import { readingAtLeast } from '../codec/read-options.ts';
-import { requireWriting } from './kv-service.ts';
-
-const emptyResponse = new Uint8Array(0);
+import { requireCount } from '../../api/wire/index.ts';
+import type * as wire from '../../protos/gen/kv.ts';
+import type { Stream } from './routes.ts';
 
 export class BlobService {
   readonly #gateway: Gateway;
@@ -37,34 +35,44 @@ export class BlobService {
     this.#reads = new LocalReads(deps);
   }
 
-  async begin(_: Uint8Array, deadline: MonotonicMs, access: CallAccess): Promise<Uint8Array> {
-    requireWriting(access);
+  async beginBlob(
+    _: wire.BeginBlobRequest,
+    deadline: MonotonicMs,
+    access: CallAccess,
+  ): Promise<wire.IBeginBlobResponse> {
     const blob = await this.#run({ kind: 'beginBlob', database: access.database }, deadline);
     if (blob === undefined) throw new DatabaseNotFoundError('the database was dropped');
-    return encodeBlobBegun(blob);
+    return { blob };
   }
 
-  async write(request: Uint8Array, deadline: MonotonicMs, access: CallAccess): Promise<Uint8Array> {
-    requireWriting(access);
+  async writeBlob(
+    request: wire.WriteBlobRequest,
+    deadline: MonotonicMs,
+    access: CallAccess,
+  ): Promise<wire.IWriteBlobResponse> {
     const blob = await this.#run(decodeWriteBlob(request, access.database), deadline);
-    if (blob !== undefined) return emptyResponse;
+    if (blob !== undefined) return {};
     throw new BlobGoneError(
       `the upload does not exist: it was aborted, already stored, or idle for ${limits.blobIdleMsMax} ms`,
     );
   }
 
-  async abort(request: Uint8Array, deadline: MonotonicMs, access: CallAccess): Promise<Uint8Array> {
-    requireWriting(access);
-    await this.#run(decodeAbortBlob(request, access.database), deadline);
-    return emptyResponse;
+  async abortBlob(
+    request: wire.AbortBlobRequest,
+    deadline: MonotonicMs,
+    access: CallAccess,
+  ): Promise<wire.IAbortBlobResponse> {
+    const blob = requireCount('blob', request.blob);
+    await this.#run({ kind: 'abortBlob', database: access.database, blob }, deadline);
+    return {};
   }
 
   /** Reads each chunk on demand and holds no view, so a stalled client costs one message. */
-  async *read(
-    request: Uint8Array,
+  async *readBlob(
+    request: wire.ReadBlobRequest,
     deadline: MonotonicMs,
     { database }: CallAccess,
-  ): AsyncGenerator<Uint8Array, void, undefined> {
+  ): Stream<wire.IReadBlobResponse> {
     const call = decodeReadBlob(request);
     if ('cursor' in call) {
       yield* this.#readFrom(call.cursor, database, deadline);
@@ -85,7 +93,7 @@ export class BlobService {
     { versionstamp, ...start }: BlobCursor,
     database: number,
     firstDeadline: MonotonicMs,
-  ): AsyncGenerator<Uint8Array, void, undefined> {
+  ): Stream<wire.IReadBlobResponse> {
     // Chunks never change, so any state that includes the blob's commit will do.
     const readOptions = readingAtLeast(versionstamp);
     let deadline = firstDeadline;

@@ -11,7 +11,8 @@ import type {
   Outlet,
   Receiver,
 } from '../../service/index.ts';
-import type { LongLivedCall } from './watch-service.ts';
+import type { LongLivedCall } from './routes.ts';
+import type { ChangesRequest } from '../../protos/gen/kv.ts';
 
 export type ChangesServiceDeps = LongLivedStreamDeps & {
   readonly changes: ChangesPort;
@@ -27,7 +28,7 @@ export class ChangesService {
 
   /** Throws `InvalidRequestError`. A resync ends the stream. */
   changes(
-    request: Uint8Array,
+    request: ChangesRequest,
     { deadline, database, ...context }: LongLivedCall,
     outlet: Outlet,
   ): LongLivedStream<ChangeStreamEvent> {

@@ -23,9 +23,9 @@ export class HealthService {
     this.#isServing = isServing;
     this.#clock = clock;
     this.handlers = new Map([
-      ['/grpc.health.v1.Health/Check', probe((call, name) => this.#check(call, name))],
-      ['/grpc.health.v1.Health/Watch', probe((call, name) => this.#watch(call, name))],
-      ['/grpc.health.v1.Health/List', probe((call) => this.#list(call))],
+      [wire.Health.Check.path, probe((call, name) => this.#check(call, name))],
+      [wire.Health.Watch.path, probe((call, name) => this.#watch(call, name))],
+      [wire.Health.List.path, probe((call) => this.#list(call))],
     ]);
   }
 

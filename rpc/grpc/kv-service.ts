@@ -1,10 +1,7 @@
-/**
- * The KV service as functions from request bytes to response bytes, independent of the transport.
- * service/kv/local-reads.ts decides when a read may be served.
- */
+/** Gets, lists, writes and sessions. service/kv/local-reads.ts decides when a read may be served. */
 import type { LogIndex, MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
-import { assertNever, invariant, InvariantError } from '../../base/invariant.ts';
+import { InvariantError } from '../../base/invariant.ts';
 import type {
   ClientCommand,
   CommandResult,
@@ -12,7 +9,7 @@ import type {
   ListedEntry,
   ReadView,
 } from '../../storage/index.ts';
-import { LocalReads, readKeys } from '../../service/index.ts';
+import { LocalReads, readKeys, endOfError } from '../../service/index.ts';
 import type {
   CallAccess,
   FoundKeys,
@@ -26,7 +23,6 @@ import {
   MutationRejectedError,
   OutcomeUnknownError,
   OverloadedError,
-  PermissionDeniedError,
   SlowReaderError,
   limits,
 } from '../../api/index.ts';
@@ -39,18 +35,11 @@ import {
 } from '../codec/kv-codec.ts';
 import { decodeListRequest, encodeListResponse, type ListCall } from '../codec/list-codec.ts';
 import { listEncoding } from '../codec/entries-message.ts';
-import {
-  decodeCloseSession,
-  decodeOpenSession,
-  encodeSessionClosed,
-  encodeSessionOpened,
-  toSessionError,
-} from '../codec/session-codec.ts';
-import type { CallAudit, Caller } from './admin/call-audit.ts';
-import { bytesOfMessage, type StreamedMessage } from './stream-writer.ts';
-
-/** Synchronous where possible, so that the fast path allocates no promise. */
-export type UnaryResponse = Uint8Array | Promise<Uint8Array>;
+import { decodeCloseSession, decodeOpenSession, toSessionError } from '../codec/session-codec.ts';
+import type { CallAudit } from './admin/call-audit.ts';
+import { type StreamedMessage } from './stream-writer.ts';
+import type { Caller, Stream, Unary } from './routes.ts';
+import type * as wire from '../../protos/gen/kv.ts';
 
 export class KvService {
   readonly #gateway: Gateway;
@@ -73,7 +62,7 @@ export class KvService {
   }
 
   /** Throws, or rejects with, a `KvorumError`. */
-  get(request: Uint8Array, deadline: MonotonicMs, access: CallAccess): UnaryResponse {
+  get(request: wire.GetRequest, deadline: MonotonicMs, access: CallAccess): Unary<Uint8Array> {
     const { keys, readOptions, withExpiry } = decodeGetRequest(request);
     const { database } = access;
     let heldBytes = 0;
@@ -100,39 +89,57 @@ export class KvService {
 
   /** Throws, or rejects with, a `KvorumError` whose outcome is "unknown" if the write may have been applied. */
   atomic(
-    request: Uint8Array,
+    request: wire.AtomicRequest,
     deadline: MonotonicMs,
     access: CallAccess,
     caller?: Caller,
   ): Promise<Uint8Array> {
     const context = { database: access.database, now: this.#clock.wall() };
-    if (access.isReadOnly && caller !== undefined)
-      this.#audit?.recordReadOnlyWrite(caller, () => decodeAtomicRequest(request, context));
-    requireWriting(access);
     const command = decodeAtomicRequest(request, context);
-    const write = this.#write(command, deadline);
-    if (caller !== undefined) this.#audit?.observeWrite(caller, command, write);
-    return write;
+    const encode = command.areSeparate ? encodeSeparate : encodeResult;
+    const record = caller && this.#audit?.beginWrite(caller, command);
+    if (record === undefined) return this.#write(command, deadline, encode);
+    return this.#write(command, deadline, (result) => {
+      const response = encode(result);
+      record(
+        result.kind === 'committed'
+          ? { outcome: 'done' }
+          : { outcome: 'failed', code: 'CHECK_FAILED' },
+      );
+      return response;
+    }).catch((error: unknown) => {
+      record(endOfError(error));
+      throw error;
+    });
   }
 
   /** Fails like `atomic`. A session whose response was lost expires on its own. */
-  openSession(request: Uint8Array, deadline: MonotonicMs, access: CallAccess): Promise<Uint8Array> {
-    requireWriting(access);
-    return this.#write(decodeOpenSession(request, access.database), deadline);
+  openSession(
+    request: wire.OpenSessionRequest,
+    deadline: MonotonicMs,
+    access: CallAccess,
+  ): Promise<wire.IOpenSessionResponse> {
+    return this.#write(decodeOpenSession(request, access.database), deadline, (result) =>
+      result.kind === 'sessionOpened' ? { session: result.session } : reject(result),
+    );
   }
 
   /** Fails like `atomic`. */
   closeSession(
-    request: Uint8Array,
+    request: wire.CloseSessionRequest,
     deadline: MonotonicMs,
     access: CallAccess,
-  ): Promise<Uint8Array> {
-    requireWriting(access);
-    return this.#write(decodeCloseSession(request, access.database), deadline);
+  ): Promise<wire.ICloseSessionResponse> {
+    return this.#write(decodeCloseSession(request, access.database), deadline, (result) =>
+      result.kind === 'sessionClosed' ? {} : reject(result),
+    );
   }
 
-  #write(command: ClientCommand, deadline: MonotonicMs): Promise<Uint8Array> {
-    const encode = command.kind === 'atomic' && command.areSeparate ? encodeSeparate : encodeResult;
+  #write<Response>(
+    command: ClientCommand,
+    deadline: MonotonicMs,
+    encode: (result: CommandResult) => Response,
+  ): Promise<Response> {
     return this.#gateway.write(command, { deadline }).then(encode, (error: unknown) => {
       throw this.#explainWriteFailure(error, deadline);
     });
@@ -143,10 +150,10 @@ export class KvService {
    * however the iteration ends.
    */
   async *list(
-    request: Uint8Array,
+    request: wire.ListRequest,
     deadline: MonotonicMs,
     { database }: CallAccess,
-  ): AsyncGenerator<StreamedMessage, void, undefined> {
+  ): Stream<StreamedMessage> {
     const call = decodeListRequest(request);
     if (this.#openLists >= limits.listStreamsMax) {
       throw new OverloadedError('too many lists are open on this node');
@@ -190,22 +197,6 @@ export class KvService {
     }
   }
 
-  /** Returns the first message of `list`, whose cursor leads to the next page. */
-  async listPage(
-    request: Uint8Array,
-    deadline: MonotonicMs,
-    access: CallAccess,
-  ): Promise<Uint8Array> {
-    const messages = this.list(request, deadline, access);
-    try {
-      const first = await messages.next();
-      invariant(first.done !== true, 'a list has at least one message');
-      return bytesOfMessage(first.value);
-    } finally {
-      await messages.return();
-    }
-  }
-
   #explainWriteFailure(error: unknown, deadline: MonotonicMs): unknown {
     return error instanceof OutcomeUnknownError && this.#clock.monotonic() >= deadline
       ? new DeadlineExceededError('unknown', { cause: error })
@@ -213,40 +204,20 @@ export class KvService {
   }
 }
 
-/** Throws `PermissionDeniedError` for a read-only token. Sessions and consuming from queues count as writes. */
-export function requireWriting({ isReadOnly }: CallAccess): void {
-  if (isReadOnly) throw new PermissionDeniedError('the token is read-only');
-}
-
 function encodeSeparate(result: CommandResult): Uint8Array {
   return result.kind === 'committed' ? encodeAtomicResponse(result, true) : encodeResult(result);
 }
 
 function encodeResult(result: CommandResult): Uint8Array {
-  switch (result.kind) {
-    case 'committed':
-    case 'conflict':
-      return encodeAtomicResponse(result);
-    case 'rejected':
-      throw new MutationRejectedError(result.message);
-    case 'sessionOpened':
-      return encodeSessionOpened(result.session);
-    case 'sessionClosed':
-      return encodeSessionClosed();
-    case 'sessionRefused':
-      throw toSessionError(result.reason);
-    case 'sessionsSwept':
-    case 'backupSet':
-    case 'entriesExpired':
-    case 'messagesSettled':
-    case 'deadLettersChanged':
-    case 'queueTimersEnded':
-    case 'blob':
-    case 'catalog':
-      throw new InvariantError('a KV command returned the result of another kind of command');
-    default:
-      return assertNever(result);
-  }
+  return result.kind === 'committed' || result.kind === 'conflict'
+    ? encodeAtomicResponse(result)
+    : reject(result);
+}
+
+function reject(result: CommandResult): never {
+  if (result.kind === 'rejected') throw new MutationRejectedError(result.message);
+  if (result.kind === 'sessionRefused') throw toSessionError(result.reason);
+  throw new InvariantError('a KV command returned the result of another kind of command');
 }
 
 type Found = FoundKeys & { readonly keys: readonly Uint8Array[] };

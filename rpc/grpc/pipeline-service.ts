@@ -1,52 +1,32 @@
 /** `KV.Pipeline`: routes each stream's requests to the KV service, and reports this node's status to the clients. */
-import type { MonotonicMs } from '../../base/brand.ts';
-import type { CallAccess, Gateway } from '../../service/index.ts';
 import type { MethodHandler, ServerCall } from '../../net/index.ts';
-import type { UnaryResponse, KvService } from './kv-service.ts';
-import type { PipelinedMethod, PipelineNode } from '../codec/pipeline-codec.ts';
-import type { RequestMeter } from '../request-meter.ts';
-import { PipelineStream, type PipelineStreamDeps } from './pipeline-stream.ts';
+import type { PipelineNode } from '../codec/pipeline-codec.ts';
+import { PipelineStream } from './pipeline-stream.ts';
+import { invariant } from '../../base/invariant.ts';
+import { pipelinedMethods } from '../codec/pipeline-codec.ts';
+import type { CallWrapper, CallWrapperDeps } from './call-wrapper.ts';
+import type { Route, RouteOf, Stream, Unary } from './routes.ts';
+import { isLast } from './stream-writer.ts';
 
-type Handle = (request: Uint8Array, deadline: MonotonicMs, access: CallAccess) => UnaryResponse;
-
-type Admit = (
-  call: Pick<ServerCall, 'head' | 'timeoutMs'>,
-  request: Uint8Array,
-  handle: Handle,
-) => UnaryResponse;
-
-export type PipelineServiceDeps = Pick<
-  PipelineStreamDeps,
-  'clock' | 'isAuthenticated' | 'toFailure' | 'toCallFailure'
-> & {
-  readonly gateway: Pick<Gateway, 'leaderAddress' | 'status'>;
-  readonly kv: KvService;
-  readonly meters: RequestMeter['operations'];
-  /** Authorizes and runs a request like a new call with these headers and this timeout. */
-  readonly admit: Admit;
-  /** The same for a get or a list. */
-  readonly admitRead: Admit;
-};
+type PipelineServiceDeps = Pick<CallWrapperDeps, 'clock' | 'gateway' | 'guard'>;
 
 export class PipelineService {
   readonly #deps: PipelineServiceDeps;
-  readonly #handles: Readonly<Record<Exclude<PipelinedMethod, 'atomic'>, Handle>>;
-  readonly #meters: PipelineStreamDeps['meters'];
+  readonly #calls: CallWrapper;
+  readonly #routes = new Map<string, RouteOf<Unary>>();
   readonly #streams = new Set<PipelineStream>();
   readonly #load = { requestCount: 0 };
   #node: PipelineNode = { isLeader: false, leader: '', term: 0, isStopping: false };
 
-  constructor(deps: PipelineServiceDeps) {
+  constructor(deps: PipelineServiceDeps, calls: CallWrapper, routes: ReadonlyMap<string, Route>) {
     this.#deps = deps;
-    const { kv } = deps;
-    const { get, atomic, list, session } = deps.meters;
-    this.#meters = { get, atomic, list, openSession: session, closeSession: session };
-    this.#handles = {
-      get: kv.get.bind(kv),
-      list: kv.listPage.bind(kv),
-      openSession: kv.openSession.bind(kv),
-      closeSession: kv.closeSession.bind(kv),
-    };
+    this.#calls = calls;
+    for (const [name, { path }] of Object.entries(pipelinedMethods)) {
+      const route = routes.get(path);
+      if (route?.streams === 'none') this.#routes.set(name, route);
+      else if (route?.streams === 'responses' && !route.isLongLived && route.audit === undefined)
+        this.#routes.set(name, { ...route, handle: (...args) => firstOf(route.handle(...args)) });
+    }
   }
 
   get handler(): MethodHandler {
@@ -60,21 +40,21 @@ export class PipelineService {
   }
 
   #open(call: ServerCall): PipelineStream {
-    const { clock, isAuthenticated, toFailure, toCallFailure, admit, admitRead, kv } = this.#deps;
-    const atomic: Handle = (request, deadline, access) =>
-      kv.atomic(request, deadline, access, call);
+    const { clock, guard } = this.#deps;
+    const calls = this.#calls;
     const stream = new PipelineStream(call, {
       clock,
-      isAuthenticated,
-      toFailure,
-      toCallFailure,
+      isAuthenticated: (head) => guard.isAuthenticated(head),
+      toFailure: (error) => calls.describeFailure(error),
+      toCallFailure: (error) => calls.toFailure(error),
       load: this.#load,
-      meters: this.#meters,
+      meters: calls.meters,
       node: () => this.#describeNode(),
-      run: ({ head }, { method, timeoutMs, bytes }) =>
-        method === 'get' || method === 'list'
-          ? admitRead({ head, timeoutMs }, bytes, this.#handles[method])
-          : admit({ head, timeoutMs }, bytes, method === 'atomic' ? atomic : this.#handles[method]),
+      run: (caller, { method, timeoutMs, bytes }) => {
+        const route = this.#routes.get(method);
+        invariant(route !== undefined, 'every pipelined method has a handler');
+        return calls.run(route, caller, timeoutMs, bytes);
+      },
       onClosed: () => this.#streams.delete(stream),
     });
     this.#streams.add(stream);
@@ -88,5 +68,16 @@ export class PipelineService {
       this.#node = { ...this.#node, leader, term, isLeader: leaderId === nodeId };
     }
     return this.#node;
+  }
+}
+
+/** Returns the first message of a list, whose cursor leads to the next page. */
+async function firstOf(messages: Stream): Promise<object> {
+  try {
+    const first = await messages.next();
+    invariant(first.done !== true, 'a list has at least one message');
+    return isLast(first.value) ? first.value.last : first.value;
+  } finally {
+    await messages.return();
   }
 }

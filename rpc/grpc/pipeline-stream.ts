@@ -23,21 +23,21 @@ import {
 } from '../../api/index.ts';
 import { anonymousBounds } from '../../net/index.ts';
 import type { CallFailure, CallHead, RequestSink, ServerCall } from '../../net/index.ts';
-import type { UnaryResponse } from './kv-service.ts';
+import type { Unary } from './routes.ts';
 import {
   responseOf,
   encodeResponses,
   failureOf,
   PipelinedRequests,
   weightOf,
-  type PipelinedMethod,
   type PipelinedResponse,
   type PipelinedRequest,
   type PipelineNode,
   type UnknownRequest,
+  pipelinedMethods,
 } from '../codec/pipeline-codec.ts';
 import type { PipelineFailure } from '../../api/wire/index.ts';
-import type { OperationMeter } from '../request-meter.ts';
+import type { RequestMeter } from '../request-meter.ts';
 
 /** Added to each request's size when a slice is measured, since even an empty request takes time. */
 const requestCostBytes = 32;
@@ -49,7 +49,7 @@ const tooManyRequests = new OverloadedError('too many pipelined requests are ope
 export type PipelineStreamDeps = {
   readonly clock: Clock;
   /** Runs one request. Throws or rejects like the handler of the equivalent call. */
-  readonly run: (call: ServerCall, request: PipelinedRequest) => UnaryResponse;
+  readonly run: (call: ServerCall, request: PipelinedRequest) => Unary;
   /** See `CallGuard.isAuthenticated`. */
   readonly isAuthenticated: (head: CallHead) => boolean;
   readonly toFailure: (error: unknown) => PipelineFailure;
@@ -59,7 +59,7 @@ export type PipelineStreamDeps = {
   readonly node: () => PipelineNode;
   /** The pending requests of all streams on this node. */
   readonly load: { requestCount: number };
-  readonly meters: Readonly<Record<PipelinedMethod, OperationMeter>>;
+  readonly meters: RequestMeter['operations'];
   /** Called once, when the stream has ended and no request is pending. */
   readonly onClosed: (stream: PipelineStream) => void;
 };
@@ -192,14 +192,14 @@ export class PipelineStream implements RequestSink {
     const { id, method, bytes } = request;
     const { load, meters } = this.#deps;
     const { head } = this.#call;
-    const meter = meters[method];
+    const meter = meters[pipelinedMethods[method].metric];
     const startedAt = meter.begin();
     if (load.requestCount >= pipelinedOnNodeMax) {
       meter.end(startedAt, head, tooManyRequests);
       this.#fail(id, tooManyRequests);
       return;
     }
-    let response: UnaryResponse;
+    let response: Unary;
     try {
       response = this.#deps.run(this.#call, request);
     } catch (error) {
@@ -207,7 +207,7 @@ export class PipelineStream implements RequestSink {
       this.#fail(id, error);
       return;
     }
-    if (response instanceof Uint8Array) {
+    if (!(response instanceof Promise)) {
       meter.end(startedAt, head);
       this.#queueResponse(responseOf(id, method, response));
       return;
@@ -226,7 +226,7 @@ export class PipelineStream implements RequestSink {
       if (message !== undefined) releaseHold(message);
     };
     response.then(
-      (resolved) => {
+      (resolved: object) => {
         leave();
         this.#queueResponse(responseOf(id, method, resolved));
       },

@@ -1,22 +1,20 @@
 /** `KV.Probe`: what a client needs in order to choose the node for its reads. */
 import { regionOf } from '../../base/region.ts';
-import { ProbeRequest, ProbeResponse } from '../../protos/gen/kv.ts';
+import type { IProbeResponse, ProbeRequest } from '../../protos/gen/kv.ts';
 import type { CallAccess, Gateway } from '../../service/index.ts';
-import { decodeMessage } from '../../api/wire/index.ts';
 
 const uint32Max = 2 ** 32 - 1;
 
-/** Throws `InvalidRequestError`. */
-export function respondToProbe(
-  request: Uint8Array,
+export function probe(
   gateway: Gateway,
+  known: ProbeRequest,
+  _deadline: unknown,
   { isReadOnly }: CallAccess,
-): Uint8Array {
-  const known = decodeMessage(request, (bytes) => ProbeRequest.decode(bytes));
+): IProbeResponse {
   const { nodeId, leaderId, role, members, membership, holdsReadLease = false } = gateway.status();
   const membershipIndex = membership?.index ?? 0;
   const listed = known.membershipIndex === membershipIndex ? [] : members;
-  return ProbeResponse.encode({
+  return {
     nodeId,
     region: regionOf(members.find(({ id }) => id === nodeId)),
     isServing: !gateway.isFenced && !gateway.lacksState,
@@ -32,7 +30,7 @@ export function respondToProbe(
       region: regionOf(member),
       isReplica: member.isReplica === true,
     })),
-  }).finish();
+  };
 }
 
 function wholeMs(ms: number | undefined): number | undefined {

@@ -18,10 +18,12 @@ import {
   StoppingError,
   settlingMax,
   limits,
+  queueMethods,
 } from '../../api/index.ts';
 import type { Gateway, QueueConsumer, QueueHub } from '../../service/index.ts';
-import { decodeListenRequest, encodeListenResponse, toWireMessage } from '../codec/queue-codec.ts';
+import { decodeListenRequest, toWireMessage } from '../codec/queue-codec.ts';
 import type { ListenCommand, Settlement } from '../codec/queue-codec.ts';
+import { decodeRequest, encodeResponse } from '../codec/messages.ts';
 
 export type ListenCall = {
   readonly database: number;
@@ -79,7 +81,7 @@ export class ListenSession {
   take(bytes: Uint8Array): Promise<void> | undefined {
     if (this.#failure !== undefined || this.#hasEnded) return undefined;
     try {
-      const pause = this.#take(decodeListenRequest(bytes));
+      const pause = this.#take(decodeListenRequest(decodeRequest(queueMethods.Listen, bytes)));
       if (pause !== undefined) return pause;
     } catch (error) {
       this.#fail(error);
@@ -113,7 +115,7 @@ export class ListenSession {
         const isQuiet = clock.monotonic() - sentAt >= limits.watchKeepAliveMs;
         const response = this.#next() ?? (isQuiet ? { keepAlive: {} } : undefined);
         if (response !== undefined) {
-          yield encodeListenResponse(response);
+          yield encodeResponse(queueMethods.Listen, response);
           sentAt = clock.monotonic();
         } else await this.#wait(sentAt + limits.watchKeepAliveMs);
       }

@@ -6,11 +6,13 @@ import { asMonotonicMs } from '../../base/brand.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Timer } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
-import * as wire from '../../protos/gen/queue.ts';
+import type * as wire from '../../protos/gen/queue.ts';
 import type { Gateway } from '../../service/index.ts';
-import { decodePollRequest } from '../codec/queue-codec.ts';
+import { toSubscription } from '../codec/queue-codec.ts';
 import { requireServing, takeMessages } from './queue-listen.ts';
 import type { ListenDeps } from './queue-listen.ts';
+import { requireValid } from '../../api/wire/index.ts';
+import { requireDeliveries } from '../codec/enqueue-codec.ts';
 
 /** Short, because a client that stops must wait for its last poll: cancelling it could lose a delivery. */
 const waitMsMax = 1000;
@@ -20,12 +22,14 @@ const extendMsMax = 2000;
 type PollDeps = Omit<ListenDeps, 'settle'> & { readonly gateway: Pick<Gateway, 'readBarrier'> };
 
 export async function poll(
-  request: Uint8Array,
+  request: wire.PollRequest,
   { database, deadline }: { readonly database: number; readonly deadline: MonotonicMs },
   deps: PollDeps,
-): Promise<Uint8Array> {
+): Promise<wire.IPollResponse> {
   const { clock, gateway, hub } = deps;
-  const { subscription, giveBack } = decodePollRequest(request);
+  requireValid(request.subscribe !== undefined, 'The request does not set subscribe.');
+  const giveBack = requireDeliveries('deliveries', request.giveBack?.deliveries ?? []);
+  const subscription = toSubscription(request.subscribe);
   const held = [...giveBack, ...subscription.held];
   // This node may not have applied the messages that another one delivered.
   if (held.length > 0) await gateway.readBarrier({ deadline });
@@ -46,7 +50,7 @@ export async function poll(
       requireServing(deps);
       messages = takeMessages(consumer, deps);
     }
-    return wire.PollResponse.encode({ messages }).finish();
+    return { messages };
   } finally {
     timer?.cancel();
     const { given } = consumer;

@@ -1,9 +1,9 @@
-/** The Queue service as functions from request bytes to response bytes. */
+/** The handlers of the Queue service. */
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { invariant } from '../../base/invariant.ts';
-import * as wire from '../../protos/gen/queue.ts';
+import type * as wire from '../../protos/gen/queue.ts';
 import type {
   Delivery,
   QueueCommand,
@@ -26,21 +26,20 @@ import {
 import { endOfBatch, LocalReads } from '../../service/index.ts';
 import type { CallAccess, Gateway, QueueHub, SizeOfRejection } from '../../service/index.ts';
 import { OutcomeUnknownError, queueLimits } from '../../api/index.ts';
-import { requireWriting } from './kv-service.ts';
 import {
   decodeChangeDeadLetters,
-  decodeExtendRequest,
-  decodeListDeadLetters,
-  decodePeekRequest,
-  decodeSettleRequest,
-  decodeStatsRequest,
   idBytes,
   toWireMessage,
+  pageOf,
+  requireNumber,
+  toSettlement,
 } from '../codec/queue-codec.ts';
 import type { Settlement } from '../codec/queue-codec.ts';
 import { ListenSession } from './queue-listen.ts';
 import type { ListenCall } from './queue-listen.ts';
 import { poll } from './queue-poll.ts';
+import { requireDeliveries, requireTopic } from '../codec/enqueue-codec.ts';
+import type { Action } from './routes.ts';
 
 export type QueueServiceDeps = {
   readonly clock: Clock;
@@ -55,7 +54,8 @@ export type QueueServiceDeps = {
   readonly sizeOfRejection: SizeOfRejection;
 };
 
-/** Every call throws, or rejects with, a `KvorumError`. */
+type DeadLettersAction = Action<Promise<wire.IChangeDeadLettersResponse>>;
+
 export class QueueService {
   readonly #deps: QueueServiceDeps;
   readonly #reads: LocalReads;
@@ -65,8 +65,7 @@ export class QueueService {
     this.#reads = new LocalReads(deps);
   }
 
-  listen(call: ListenCall, access: CallAccess): ListenSession {
-    requireWriting(access);
+  listen(call: ListenCall): ListenSession {
     const { database } = call;
     const slot = this.#deps.slots().of(database);
     const checkAccess = (): void => {
@@ -83,8 +82,11 @@ export class QueueService {
     );
   }
 
-  async poll(request: Uint8Array, deadline: MonotonicMs, access: CallAccess): Promise<Uint8Array> {
-    requireWriting(access);
+  async poll(
+    request: wire.PollRequest,
+    deadline: MonotonicMs,
+    access: CallAccess,
+  ): Promise<wire.IPollResponse> {
     const slot = this.#deps.slots().of(access.database);
     const response = await poll(request, { database: slot, deadline }, this.#deps);
     this.#requireSlot(access.database, slot);
@@ -98,37 +100,38 @@ export class QueueService {
   }
 
   async settle(
-    request: Uint8Array,
+    request: wire.SettleRequest,
     deadline: MonotonicMs,
     access: CallAccess,
-  ): Promise<Uint8Array> {
-    requireWriting(access);
-    const settlement = { ...decodeSettleRequest(request), database: access.database };
+  ): Promise<wire.ISettleResponse> {
+    const settlement = { ...toSettlement(request.settle ?? {}), database: access.database };
     const settled = await this.#settle(settlement, deadline);
-    return wire.SettleResponse.encode({ settled }).finish();
+    return { settled };
   }
 
   async extend(
-    request: Uint8Array,
+    request: wire.ExtendRequest,
     deadline: MonotonicMs,
     access: CallAccess,
-  ): Promise<Uint8Array> {
-    requireWriting(access);
-    const deliveries = decodeExtendRequest(request);
+  ): Promise<wire.IExtendResponse> {
+    const deliveries = requireDeliveries('deliveries', request.extend?.deliveries ?? []);
     const failed = await this.#deps.hub.extend(
       this.#deps.slots().of(access.database),
       deliveries,
       deadline,
     );
-    return wire.ExtendResponse.encode({ failed: [...failed] }).finish();
+    return { failed };
   }
 
   async peek(
-    request: Uint8Array,
+    request: wire.PeekRequest,
     deadline: MonotonicMs,
     { database }: CallAccess,
-  ): Promise<Uint8Array> {
-    const { topic, limit, after } = decodePeekRequest(request);
+  ): Promise<wire.IPeekResponse> {
+    const { after } = request;
+    if (after.length > 0) requireDeliveries('after', [after]);
+    const topic = requireTopic(request.topic);
+    const limit = pageOf(request.limit);
     const found = await this.#read(database, deadline, async (view, slot) => {
       const last = after.length === 0 ? undefined : decodeDelivery(slot, after);
       const page = { countMax: limit, bytesMax: queueLimits.queuePageBytesMax };
@@ -147,19 +150,19 @@ export class QueueService {
       const message = decodeQueuedMessage(record);
       const retries = {
         backoffMs: message.backoffMs.slice(message.attempts),
-        keysIfUndelivered: [...message.keysIfUndelivered],
+        keysIfUndelivered: message.keysIfUndelivered,
       };
       return Object.assign(toWireMessage({ ...delivery, bytes }, message), { retries });
     });
-    return wire.PeekResponse.encode({ messages, more: found.hasMore }).finish();
+    return { messages, more: found.hasMore };
   }
 
   async stats(
-    request: Uint8Array,
+    request: wire.StatsRequest,
     deadline: MonotonicMs,
     { database }: CallAccess,
-  ): Promise<Uint8Array> {
-    const after = decodeStatsRequest(request);
+  ): Promise<wire.IStatsResponse> {
+    const after = request.after === undefined ? undefined : requireTopic(request.after);
     const page = { countMax: queueLimits.queuePageMax, bytesMax: queueLimits.queuePageBytesMax };
     const { more, queues } = await this.#read(database, deadline, async (view, slot) => {
       const summaries = await readSummaries(view, { database: slot, after }, page);
@@ -177,15 +180,17 @@ export class QueueService {
       }
       return { more: summaries.hasMore, queues: stats };
     });
-    return wire.StatsResponse.encode({ queues, more }).finish();
+    return { queues, more };
   }
 
   async listDeadLetters(
-    request: Uint8Array,
+    request: wire.ListDeadLettersRequest,
     deadline: MonotonicMs,
     { database }: CallAccess,
-  ): Promise<Uint8Array> {
-    const { topic, limit, after } = decodeListDeadLetters(request);
+  ): Promise<wire.IListDeadLettersResponse> {
+    const topic = requireTopic(request.topic);
+    const limit = pageOf(request.limit);
+    const after = requireNumber(request.after);
     const page = { countMax: limit, bytesMax: queueLimits.queuePageBytesMax };
     const found = await this.#read(
       database,
@@ -200,37 +205,42 @@ export class QueueService {
       payload: message.payload,
       diedMs: diedAt,
     }));
-    return wire.ListDeadLettersResponse.encode({ deadLetters, more: found.hasMore }).finish();
+    return { deadLetters, more: found.hasMore };
   }
 
-  /** Retries or purges dead letters, one page per log entry. */
-  async changeDeadLetters(
-    request: Uint8Array,
-    { deadline, isRetry }: { readonly deadline: MonotonicMs; readonly isRetry: boolean },
-    access: CallAccess,
-  ): Promise<Uint8Array> {
-    requireWriting(access);
-    const { database } = access;
+  retryDeadLetters(request: wire.ChangeDeadLettersRequest): DeadLettersAction {
+    return this.#changeDeadLetters(request, true);
+  }
+
+  purgeDeadLetters(request: wire.ChangeDeadLettersRequest): DeadLettersAction {
+    return this.#changeDeadLetters(request, false);
+  }
+
+  /** Uses one log entry for each page. */
+  #changeDeadLetters(request: wire.ChangeDeadLettersRequest, isRetry: boolean): DeadLettersAction {
     const { topic, numbers: requested } = decodeChangeDeadLetters(request);
-    let left = requested.toSorted((one, other) => one - other);
-    let count = 0;
-    while (left.length > 0) {
-      const first = left[0] ?? 0;
-      const isFirst = left.length === requested.length;
-      const result = await runStep(isFirst, async () => {
-        const last = await this.#endOfDeadLetters({ database, topic }, first, deadline);
-        const numbers = left.filter((number) => number <= last);
-        left = left.filter((number) => number > last);
-        const command = { kind: 'changeDeadLetters', database, topic, numbers, isRetry } as const;
-        return await this.#write(command, deadline);
-      });
-      invariant(
-        result.kind === 'deadLettersChanged',
-        'changeDeadLetters returned another kind of result',
-      );
-      count += result.count;
-    }
-    return wire.ChangeDeadLettersResponse.encode({ count }).finish();
+    const run: DeadLettersAction['run'] = async (deadline, { database }) => {
+      let left = requested.toSorted((one, other) => one - other);
+      let count = 0;
+      while (left.length > 0) {
+        const first = left[0] ?? 0;
+        const isFirst = left.length === requested.length;
+        const result = await runStep(isFirst, async () => {
+          const last = await this.#endOfDeadLetters({ database, topic }, first, deadline);
+          const numbers = left.filter((number) => number <= last);
+          left = left.filter((number) => number > last);
+          const command = { kind: 'changeDeadLetters', database, topic, numbers, isRetry } as const;
+          return await this.#write(command, deadline);
+        });
+        invariant(
+          result.kind === 'deadLettersChanged',
+          'changeDeadLetters returned another kind of result',
+        );
+        count += result.count;
+      }
+      return { count };
+    };
+    return { describe: (database) => ({ database, topic, count: requested.length }), run };
   }
 
   /** Returns the last dead letter number of the page that starts at `first`. This bounds the work of one log entry. */

@@ -2,8 +2,8 @@
  * The gRPC server for clients: the handlers of `client-services.ts`, plus health and reflection. Sets the resource
  * limits and drains on stop. Limits are per node, because a per-connection share would only make a client open more.
  */
-import { ClientServices, kvServiceName, type ClientServicesDeps } from './client-services.ts';
-import { OverloadedError, limits } from '../../api/index.ts';
+import { ClientServices, type ClientServicesDeps } from './client-services.ts';
+import { OverloadedError, limits, kvMethods } from '../../api/index.ts';
 import type { NodeHealth } from '../../api/index.ts';
 import { HealthService } from './health-service.ts';
 import {
@@ -36,6 +36,7 @@ type KvorumServerDeps = ClientServicesDeps & {
   readonly health?: () => Pick<NodeHealth, 'unready' | 'servesEventual'>;
 };
 
+const [, kvServiceName = ''] = kvMethods.Get.path.split('/');
 /** The name under which the health service reports on eventual reads. */
 const eventualName = 'eventual';
 
@@ -96,8 +97,8 @@ export class KvorumServer {
             load: { calls: 0, requestBytes: 0, responseBytes: 0 },
           },
           isAuthenticated: (head) => deps.guard.isAuthenticated(head),
-          findRefusal: (head) => server.services.findRefusal(head),
-          awaitRefusal: async (head) => await server.services.awaitRefusal(head),
+          findRefusal: (head) => server.services.calls.findRefusal(head),
+          awaitRefusal: async (head) => await server.services.calls.awaitRefusal(head),
         },
       },
     );
@@ -161,11 +162,8 @@ export class KvorumServer {
     return new Map([
       ...this.#health.handlers,
       ...reflectionHandlers(this.#deps.clock),
-      [`/${kvServiceName}/Pipeline`, pipelines.handler],
-      [
-        `/${kvServiceName}/Identify`,
-        identifyHandler(this.#deps.gateway, this.#options.httpPort ?? 0),
-      ],
+      [kvMethods.Pipeline.path, pipelines.handler],
+      [kvMethods.Identify.path, identifyHandler(this.#deps.gateway, this.#options.httpPort ?? 0)],
       ...handlers,
     ]);
   }

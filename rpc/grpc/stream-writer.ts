@@ -10,9 +10,14 @@ import {
   unreadResponsesMessage,
 } from '../../api/index.ts';
 import type { ServerCall } from '../../net/index.ts';
+import { encodeResponse } from '../codec/messages.ts';
 
 /** A message marked `last` is sent in one write with the trailers, under the limits of a unary response. */
 export type StreamedMessage = Uint8Array | { readonly last: Uint8Array };
+
+export function isLast(message: object): message is { readonly last: Uint8Array } {
+  return 'last' in message && message.last instanceof Uint8Array;
+}
 
 export function bytesOfMessage(message: StreamedMessage): Uint8Array {
   return message instanceof Uint8Array ? message : message.last;
@@ -20,6 +25,9 @@ export function bytesOfMessage(message: StreamedMessage): Uint8Array {
 
 export type StreamWriterDeps = {
   readonly clock: Clock;
+  readonly method: Parameters<typeof encodeResponse>[0];
+  /** Called before the client can learn that a stream without a `last` message has ended. */
+  readonly onEnding?: () => void;
   /** Throws if the client is no longer authorized. */
   readonly checkAccess?: () => void;
   /** Called if the client leaves while the generator is waiting, which it may do indefinitely. */
@@ -33,7 +41,7 @@ export type StreamWriterDeps = {
  */
 export async function writeStream(
   call: ServerCall,
-  messages: AsyncGenerator<StreamedMessage, void, undefined>,
+  messages: AsyncGenerator<object, void, undefined>,
   deps: StreamWriterDeps,
 ): Promise<void> {
   call.onCancelled = deps.onGone;
@@ -42,17 +50,18 @@ export async function writeStream(
   for await (const message of messages) {
     deps.checkAccess?.();
     if (call.isCancelled) break;
-    if (!(message instanceof Uint8Array)) {
+    if (isLast(message)) {
       if (call.tryRespond(message.last)) return;
       throw new OverloadedError(unreadResponsesMessage);
     }
-    const sent = await sendMessage(call, message, deps);
+    const sent = await sendMessage(call, encodeResponse(deps.method, message), deps);
     if (sent === 'cancelled') break;
     if (sent === 'refused') throw new OverloadedError(unreadResponsesMessage);
     if (sent === 'stalled') {
       throw new SlowReaderError(`the client read nothing for ${listStallMs} ms`);
     }
   }
+  deps.onEnding?.();
   call.end();
 }
 

@@ -1,5 +1,4 @@
 /** `KV.Watch`: decodes the request and encodes the stream of states. */
-import type { MonotonicMs } from '../../base/brand.ts';
 import { LongLivedStream } from '../../service/index.ts';
 import type {
   Gateway,
@@ -7,7 +6,6 @@ import type {
   Outlet,
   Receiver,
   WatchedState,
-  WatchParams,
   WatchPort,
 } from '../../service/index.ts';
 import {
@@ -16,12 +14,8 @@ import {
   LastMessage,
   WatchMessages,
 } from '../codec/watch-codec.ts';
-
-/** The context of a long-lived call. */
-export type LongLivedCall = Omit<WatchParams, 'keys'> & {
-  /** Absent: no deadline. */
-  readonly deadline?: MonotonicMs | undefined;
-};
+import type { WatchRequest } from '../../protos/gen/kv.ts';
+import type { LongLivedCall } from './routes.ts';
 
 export type WatchServiceDeps = LongLivedStreamDeps & {
   readonly watch: WatchPort;
@@ -38,7 +32,7 @@ export class WatchService {
 
   /** Throws `InvalidRequestError`. */
   watch(
-    request: Uint8Array,
+    request: WatchRequest,
     { deadline, ...context }: LongLivedCall,
     outlet: Outlet,
   ): LongLivedStream<WatchedState> {

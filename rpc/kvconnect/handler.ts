@@ -75,7 +75,12 @@ class KvConnect {
     this.#watchDeps = { ...deps, barrier: new SharedBarrier(deps, limits.holdMs) };
     this.#tokens = new TokenCheck({ ...deps, access: deps.callers.access });
     this.#meters = (deps.requests ?? new RequestMeter(deps.clock)).operations;
-    const { metadata, snapshotRead, atomicWrite, watch } = this.#meters;
+    const {
+      metadata,
+      snapshot_read: snapshotRead,
+      atomic_write: atomicWrite,
+      watch,
+    } = this.#meters;
     this.#metadataRoute = { meter: metadata, respond: (request) => this.#metadata(request) };
     this.#routes = new Map([
       [`${dataPath}/snapshot_read`, this.#onDataPath(snapshotRead, this.#snapshotRead)],

@@ -37,6 +37,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
     'storage',
     'raft',
     'base',
+    'protos',
     'protos/gen',
     'api/model',
   ],

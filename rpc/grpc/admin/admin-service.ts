@@ -1,29 +1,16 @@
 /** The Admin service's status and membership calls. Only `status` works on a node that is not the leader. */
 import type { MonotonicMs } from '../../../base/brand.ts';
-import {
-  CompactRequest,
-  CompactResponse,
-  ScrubRequest,
-  ScrubResponse,
-  StatusRequest,
-} from '../../../protos/gen/admin.ts';
+import type * as wire from '../../../protos/gen/admin.ts';
 import {
   decodeChangeRequest,
-  decodeMembersRequest,
   decodePlacementRequest,
-  decodeTransferRequest,
-  encodeChangeResponse,
-  encodePlacementResponse,
-  encodeTransferResponse,
+  optionalName,
 } from '../../codec/admin-codec.ts';
-import type { AdminPort, CompactionPort, Gateway, ScrubPort } from '../../../service/index.ts';
+import type { AdminPort, Gateway, CallAccess } from '../../../service/index.ts';
 import { encodeMembersResponse, encodeStatus, NotLeaderError } from '../../../api/index.ts';
 import type { NodeDetails, NodeMeasurements, NodeWarning } from '../../../api/index.ts';
 import type { CallHead } from '../../../net/index.ts';
-import { countFields, decodeMessage } from '../../../api/wire/index.ts';
-
-/** Allows for fields that later versions may add. */
-const fieldsMax = 64;
+import type { Action, Caller } from '../routes.ts';
 
 export type AdminServiceDeps = {
   readonly gateway: Gateway;
@@ -43,63 +30,56 @@ export class AdminService {
     this.#deps = deps;
   }
 
-  status(request: Uint8Array, head: CallHead): Uint8Array {
-    countFields(request, {
-      shape: {},
-      fieldsMax,
-      message: 'The status request has too many fields.',
-    });
-    const { details } = decodeMessage(request, (source) => StatusRequest.decode(source));
+  status(
+    { details }: wire.StatusRequest,
+    _deadline: MonotonicMs,
+    _access: CallAccess,
+    caller?: Caller,
+  ): Uint8Array {
     const { gateway, warnings, history, measurements } = this.#deps;
     const status = { ...gateway.status(), warnings: warnings?.() ?? [] };
-    if (!details || history === undefined) return encodeStatus(status);
+    if (!details || history === undefined || caller === undefined) return encodeStatus(status);
     const measured = measurements?.() ?? { totals: undefined, certificates: [] };
-    return encodeStatus({ ...status, details: { ...history(head), ...measured } });
+    return encodeStatus({ ...status, details: { ...history(caller.head), ...measured } });
   }
 
-  members(request: Uint8Array): Uint8Array {
-    decodeMembersRequest(request);
+  members(): Uint8Array {
     return encodeMembersResponse(this.#requireAdmin().members());
   }
 
-  async changeMembership(request: Uint8Array, deadline: MonotonicMs): Promise<Uint8Array> {
-    const change = decodeChangeRequest(request);
-    return encodeChangeResponse(await this.#requireAdmin().change(change, { deadline }));
+  changeMembership(
+    request: wire.ChangeMembershipRequest,
+  ): Action<Promise<wire.IChangeMembershipResponse>> {
+    const asked = decodeChangeRequest(request);
+    return {
+      describe: () => ({ ...asked.change, force: asked.force }),
+      versionOf: ({ membershipIndex }) => membershipIndex,
+      run: (deadline) => this.#requireAdmin().change(asked, { deadline }),
+    };
   }
 
-  async transferLeadership(request: Uint8Array, deadline: MonotonicMs): Promise<Uint8Array> {
-    const target = decodeTransferRequest(request);
-    return encodeTransferResponse(await this.#requireAdmin().transfer(target, { deadline }));
+  transferLeadership(
+    request: wire.TransferLeadershipRequest,
+  ): Action<Promise<wire.ITransferLeadershipResponse>> {
+    const target = optionalName(request.target);
+    return {
+      describe: () => ({ target }),
+      run: async (deadline) => ({
+        leaderId: await this.#requireAdmin().transfer(target, { deadline }),
+      }),
+    };
   }
 
-  async setPlacement(request: Uint8Array, deadline: MonotonicMs): Promise<Uint8Array> {
-    const change = decodePlacementRequest(request);
-    const { membershipIndex } = await this.#requireAdmin().change(change, { deadline });
-    const { membership } = this.#deps.gateway.status();
-    return encodePlacementResponse(membershipIndex, membership?.placement);
-  }
-
-  compact(request: Uint8Array, compaction: CompactionPort): Uint8Array {
-    countFields(request, {
-      shape: {},
-      fieldsMax,
-      message: 'The compact request has too many fields.',
-    });
-    if (decodeMessage(request, (source) => CompactRequest.decode(source)).start)
-      compaction.request();
-    const { isRunning: running, ...result } = compaction.progress;
-    return CompactResponse.encode({ running, ...result }).finish();
-  }
-
-  scrub(request: Uint8Array, scrub: ScrubPort): Uint8Array {
-    countFields(request, {
-      shape: {},
-      fieldsMax,
-      message: 'The scrub request has too many fields.',
-    });
-    if (decodeMessage(request, (source) => ScrubRequest.decode(source)).start) scrub.request();
-    const { isRunning: running, lostKeys, ...counts } = scrub.progress;
-    return ScrubResponse.encode({ running, lostKeys: [...lostKeys], ...counts }).finish();
+  setPlacement(request: wire.SetPlacementRequest): Action<Promise<wire.ISetPlacementResponse>> {
+    const asked = decodePlacementRequest(request);
+    const { leaderRegions, readLeaseRegions } = asked.change;
+    return {
+      describe: () => ({ leaderRegions, readLeaseRegions, force: asked.force }),
+      run: async (deadline) => {
+        const { membershipIndex } = await this.#requireAdmin().change(asked, { deadline });
+        return { membershipIndex, placement: this.#deps.gateway.status().membership?.placement };
+      },
+    };
   }
 
   #requireAdmin(): AdminPort {
@@ -108,4 +88,20 @@ export class AdminService {
       throw new NotLeaderError('this node does not accept membership requests');
     return admin;
   }
+}
+
+/** Returns the handler that starts a background job of this node, or polls its progress. */
+export function jobHandler<Progress extends { readonly isRunning: boolean }>(job: {
+  request(): void;
+  readonly progress: Progress;
+}): (request: { readonly start: boolean }) => Action<Progress & { readonly running: boolean }> {
+  return ({ start }) => ({
+    describe: () => ({ start }),
+    isRoutine: !start,
+    run: () => {
+      if (start) job.request();
+      const { progress } = job;
+      return { ...progress, running: progress.isRunning };
+    },
+  });
 }

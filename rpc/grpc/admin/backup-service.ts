@@ -5,9 +5,8 @@ import { BackupError } from '../../../storage/backup/index.ts';
 import type { FullBackup } from '../../../storage/backup/index.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
 import type { Clock, Timer } from '../../../base/clock.ts';
-import type { ServerCall } from '../../../net/index.ts';
-import { SaveRequest, SaveResponse } from '../../../protos/gen/backup.ts';
-import { writeStream } from '../stream-writer.ts';
+import type { ISaveResponse, SaveRequest } from '../../../protos/gen/backup.ts';
+import type { Action, Stream } from '../routes.ts';
 
 /** Each pins memtables, and takes time from other requests. */
 const savesMax = 2;
@@ -33,16 +32,18 @@ export class BackupService {
     this.#reads = new LocalReads(deps);
   }
 
-  /**
-   * Rejects as `writeStream` does. `deadline` is for the read barrier. `checkAccess` runs after it and before each
-   * message, so a revoked token gets nothing more.
-   */
-  async save(
-    call: ServerCall,
-    request: Uint8Array,
-    { deadline, checkAccess }: { readonly deadline: MonotonicMs; readonly checkAccess: () => void },
-  ): Promise<void> {
-    const database = decodeDatabase(request);
+  save({ database }: SaveRequest): Action<Stream<ISaveResponse>> {
+    const gone = new AbortController();
+    return {
+      describe: () => ({ database: database.slice(0, 64) || undefined }),
+      run: (deadline) => this.#save(database, deadline, gone.signal),
+      cancel: () => gone.abort(),
+    };
+  }
+
+  /** `deadline` is for the read barrier. */
+  async *#save(database: string, deadline: MonotonicMs, gone: AbortSignal): Stream<ISaveResponse> {
+    if (database.length > 64) throw new InvalidRequestError('The request is malformed.');
     if (this.#saveCount >= savesMax)
       throw new OverloadedError(`this node is already saving ${savesMax} backups`);
     this.#saveCount += 1;
@@ -53,13 +54,12 @@ export class BackupService {
       });
       if (backup === undefined)
         throw new DatabaseNotFoundError(`there is no database "${database}"`);
-      const { clock } = this.#deps;
-      const close = (): void => backup.close();
-      await writeStream(call, messagesOf(backup, clock), {
-        clock,
-        checkAccess,
-        onGone: close,
-      }).finally(close);
+      gone.addEventListener('abort', () => backup.close());
+      try {
+        if (!gone.aborted) yield* messagesOf(backup, this.#deps.clock);
+      } finally {
+        backup.close();
+      }
     } finally {
       this.#saveCount -= 1;
     }
@@ -76,20 +76,7 @@ export class BackupService {
   }
 }
 
-function decodeDatabase(request: Uint8Array): string {
-  try {
-    const { database } = SaveRequest.decode(request);
-    if (database.length <= 64) return database;
-  } catch {
-    // Reported below.
-  }
-  throw new InvalidRequestError('The request is malformed.');
-}
-
-async function* messagesOf(
-  backup: FullBackup,
-  clock: Clock,
-): AsyncGenerator<Uint8Array, void, undefined> {
+async function* messagesOf(backup: FullBackup, clock: Clock): Stream<ISaveResponse> {
   const chunks = backup.bytes[Symbol.asyncIterator]();
   for (let next = chunks.next(); ;) {
     let timer: Timer | undefined;
@@ -98,7 +85,7 @@ async function* messagesOf(
     });
     const result = await Promise.race([next, silence]).finally(() => timer?.cancel());
     if (result?.done === true) return;
-    yield SaveResponse.encode({ data: result?.value }).finish();
+    yield { data: result?.value };
     if (result !== undefined) next = chunks.next();
   }
 }

@@ -1,32 +1,24 @@
 /** Passes the administrative calls of clients to the audit log, whichever port and server they arrive by. */
 import { KvorumError } from '../../../base/errors.ts';
-import type { MethodHandler, ServerCall } from '../../../net/index.ts';
-import * as wire from '../../../protos/gen/kv.ts';
-import { endOfError, endOfFailure } from '../../../service/index.ts';
-import type {
-  ActionEnd,
-  Actor,
-  AuditedAction,
-  AuditLog,
-  CatalogAccess,
-} from '../../../service/index.ts';
+import type { ActionEnd, Actor, AuditLog, CatalogAccess } from '../../../service/index.ts';
 import { decodeKey, selectorOfRange } from '../../../api/model/index.ts';
 import type { KeyPart, Mutation } from '../../../api/model/index.ts';
 import { defaultDatabaseName } from '../../../storage/index.ts';
-import type { CatalogReads, ClientCommand } from '../../../storage/index.ts';
-import { decodeFailureDetail } from '../../../api/wire/index.ts';
-import { adminActions } from './admin-actions.ts';
-import type { AdminAction } from './admin-actions.ts';
-import { ObservedCall } from '../observed-call.ts';
-import type { CallResult } from '../observed-call.ts';
+import type { CatalogReads, AtomicCommand } from '../../../storage/index.ts';
+import { kvMethods } from '../../../api/index.ts';
+import type { WallMs } from '../../../base/brand.ts';
+import { decodeAtomicRequest } from '../../codec/kv-codec.ts';
+import { decodeRequest } from '../../codec/messages.ts';
+import type { Action, Caller } from '../routes.ts';
 
 const boundCharactersMax = 128;
 
-export type Caller = Pick<ServerCall, 'head' | 'remoteAddress'>;
+/** Records how a call ended, with its response if it has one. */
+export type Recorder = (end: ActionEnd, response?: object) => void;
 
 export type CallAuditDeps = {
   readonly log: Pick<AuditLog, 'record'>;
-  readonly access: Pick<CatalogAccess, 'tokenOf' | 'defaultId'>;
+  readonly access: Pick<CatalogAccess, 'tokenOf'>;
   readonly catalog: () => CatalogReads;
 };
 
@@ -39,74 +31,51 @@ export class CallAudit {
     this.#deps = deps;
   }
 
-  /** Returns `handler` itself, unless `adminActions` has an action for `path`. */
-  wrap(path: string, handler: MethodHandler): MethodHandler {
-    const method = adminActions[path];
-    if (method === undefined || method === 'read' || handler.kind !== 'single') return handler;
-    return {
-      kind: 'single',
-      handle: (call, request) => handler.handle(this.#observe(call, method, request), request),
-    };
-  }
-
-  /** Records the outcome of `write` if its command deletes a range. */
-  observeWrite(caller: Caller, command: ClientCommand, write: Promise<Uint8Array>): void {
-    const action = this.#findRangeDeletion(caller, command);
-    if (action === undefined) return;
-    const { log } = this.#deps;
-    write.then(
-      (response) => log.record(action, endOfWrite(response)),
-      (error: unknown) => log.record(action, endOfError(error)),
-    );
-  }
-
-  /** Records that a token without the right to write was refused, if its command deletes a range. */
-  recordReadOnlyWrite(caller: Caller, decode: () => ClientCommand): void {
-    const command = unlessInvalid(decode);
-    const action = command && this.#findRangeDeletion(caller, command);
-    if (action) this.#deps.log.record(action, { outcome: 'refused', code: 'PERMISSION_DENIED' });
-  }
-
-  #findRangeDeletion(caller: Caller, command: ClientCommand): AuditedAction | undefined {
-    if (command.kind !== 'atomic' || !command.mutations.some(isRangeDeletion)) return undefined;
-    return {
-      action: 'range.delete',
-      actor: this.#actorOf(caller),
-      arguments: {
-        database: this.#nameOf(command.database),
-        ranges: command.mutations.filter(isRangeDeletion).map(describeRange),
-      },
-    };
-  }
-
-  #observe(call: ServerCall, method: AdminAction, request: Uint8Array): ServerCall {
+  /** `action` is undefined if the request is invalid. */
+  begin(name: string, caller: Caller, action: Action<unknown> | undefined): Recorder {
     // Both are read now, because the action may remove the token or the database.
-    const early = this.#actorOf(call);
-    const args = this.#argumentsOf(call, method, request);
-    return new ObservedCall(call, (result) => {
-      const end = endOf(result);
-      if (end.outcome === 'done' && args !== undefined && method.isRoutine?.(args) === true) return;
+    const early = this.#actorOf(caller);
+    const args = action?.describe(this.#databaseOf(caller));
+    return (end, response) => {
+      if (end.outcome === 'done' && action?.isRoutine === true) return;
       // A node that lags may have learned of the token only meanwhile.
       const actor =
         early.kind === 'invalidToken'
-          ? this.#actorOf({ head: call.head, remoteAddress: early.address })
+          ? this.#actorOf({ head: caller.head, remoteAddress: early.address })
           : early;
-      const action = { action: method.action, actor, arguments: args };
-      if (method.versionOf !== undefined && end.outcome !== 'refused') {
-        const response = result.kind === 'succeeded' ? result.response : undefined;
-        const poll = JSON.stringify([action, end, response && method.versionOf(response)]);
+      const entry = { action: name, actor, arguments: args };
+      if (action?.versionOf !== undefined && end.outcome !== 'refused') {
+        const poll = JSON.stringify([entry, end, response && action.versionOf(response)]);
         if (poll === this.#lastPoll && end.outcome !== 'unknown') return;
         this.#lastPoll = poll;
       }
-      this.#deps.log.record(action, end);
-    });
+      this.#deps.log.record(entry, end);
+    };
   }
 
-  #argumentsOf(
-    { head }: Caller,
-    { describe }: AdminAction,
-    request: Uint8Array,
-  ): AuditedAction['arguments'] {
+  /** Returns undefined unless the command deletes a range. */
+  beginWrite(caller: Caller, { database, mutations }: AtomicCommand): Recorder | undefined {
+    if (!mutations.some(isRangeDeletion)) return undefined;
+    const ranges = mutations.filter(isRangeDeletion).map(describeRange);
+    const args = { database: this.#nameOf(database), ranges };
+    const entry = { action: 'range.delete', actor: this.#actorOf(caller), arguments: args };
+    return (end) => this.#deps.log.record(entry, end);
+  }
+
+  /** Records that a token without the right to write was refused, if its request is valid and deletes a range. */
+  recordReadOnlyWrite(caller: Caller, bytes: Uint8Array, database: number, now: WallMs): void {
+    try {
+      const command = decodeAtomicRequest(decodeRequest(kvMethods.Atomic, bytes), {
+        database,
+        now,
+      });
+      this.beginWrite(caller, command)?.({ outcome: 'refused', code: 'PERMISSION_DENIED' });
+    } catch (error) {
+      if (!(error instanceof KvorumError)) throw error;
+    }
+  }
+
+  #databaseOf({ head }: Caller): string | undefined {
     const { access, catalog } = this.#deps;
     // The name comes from the catalog, because a header may hold anything.
     const number =
@@ -115,10 +84,7 @@ export class CallAudit {
         : catalog().findByName(head.database)?.number;
     const isKnown =
       number !== undefined || (head.database ?? defaultDatabaseName) === defaultDatabaseName;
-    const database = isKnown ? this.#nameOf(number ?? 0) : undefined;
-    return unlessInvalid(() =>
-      describe(request, { catalog: catalog(), database, defaultId: access.defaultId }),
-    );
+    return isKnown ? this.#nameOf(number ?? 0) : undefined;
   }
 
   #actorOf({ head, remoteAddress: address }: Caller): Actor {
@@ -131,28 +97,6 @@ export class CallAudit {
   #nameOf(database: number): string | undefined {
     return database === 0 ? defaultDatabaseName : this.#deps.catalog().find(database)?.name;
   }
-}
-
-function unlessInvalid<Decoded>(decode: () => Decoded): Decoded | undefined {
-  try {
-    return decode();
-  } catch (error) {
-    if (error instanceof KvorumError) return undefined;
-    throw error;
-  }
-}
-
-function endOf(result: CallResult): ActionEnd {
-  if (result.kind === 'succeeded') return { outcome: 'done' };
-  if (result.kind === 'cancelled') return { outcome: 'failed', code: 'CANCELLED' };
-  const { details } = result.failure;
-  const detail = details && decodeFailureDetail(details);
-  return endOfFailure(detail ?? { code: 'INTERNAL', outcome: 'unknown' });
-}
-
-function endOfWrite(response: Uint8Array): ActionEnd {
-  const { committed } = wire.AtomicResponse.decode(response);
-  return committed ? { outcome: 'done' } : { outcome: 'failed', code: 'CHECK_FAILED' };
 }
 
 type RangeDeletion = Extract<Mutation, { readonly kind: 'deleteRange' }>;

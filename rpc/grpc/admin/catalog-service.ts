@@ -5,31 +5,20 @@
 import { createHash } from 'node:crypto';
 import type { ClusterId, MonotonicMs } from '../../../base/brand.ts';
 import type { Clock } from '../../../base/clock.ts';
-import { assertNever, InvariantError } from '../../../base/invariant.ts';
+import { assertNever, InvariantError, invariant } from '../../../base/invariant.ts';
 import type { Random } from '../../../base/random.ts';
-import { defaultDatabaseName } from '../../../storage/index.ts';
+import { defaultDatabaseName, isUuid } from '../../../storage/index.ts';
 import type { CatalogReads, ClientCommand } from '../../../storage/index.ts';
 import { defaultDatabaseId, formatUuid } from '../../../api/model/index.ts';
 import { LocalReads, type Gateway } from '../../../service/index.ts';
 import {
-  decodeCreateDatabase,
   decodeCreateToken,
-  decodeDropDatabase,
-  decodeListDatabases,
-  decodeListTokens,
   decodeLoadDatabase,
   decodeReplaceDatabase,
-  decodeRevokeToken,
-  encodeDatabaseCreated,
-  encodeDatabaseDropped,
-  encodeDatabaseReplaced,
-  encodeDatabases,
-  encodeStepLoaded,
-  encodeTokenCreated,
-  encodeTokenRevoked,
-  encodeTokens,
+  requireDatabaseName,
+  requireTokenId,
+  requireUuid,
 } from '../../codec/catalog-codec.ts';
-import type { ListedDatabase, Page } from '../../codec/catalog-codec.ts';
 import {
   AlreadyExistsError,
   CatalogFullError,
@@ -37,8 +26,12 @@ import {
   DatabaseNotFoundError,
   InvalidRequestError,
   TokenNotFoundError,
+  numberByTokenKind,
 } from '../../../api/index.ts';
 import type { TokenRequest } from '../../../api/index.ts';
+import { requireValid } from '../../../api/wire/index.ts';
+import type * as wire from '../../../protos/gen/admin.ts';
+import type { Action } from '../routes.ts';
 
 export type CatalogServiceDeps = {
   readonly gateway: Gateway;
@@ -60,104 +53,121 @@ export class CatalogService {
     this.#defaultId = defaultDatabaseId(deps.clusterId, createHash);
   }
 
-  async createDatabase(request: Uint8Array, deadline: MonotonicMs): Promise<Uint8Array> {
-    const { name, id = randomUuid(this.#deps.random) } = decodeCreateDatabase(request);
-    if (id === this.#defaultId) throw new AlreadyExistsError('the id belongs to another database');
-    const { outcome, ...stored } = await this.#write(
-      { kind: 'createDatabase', id, name },
-      deadline,
-    );
-    switch (outcome) {
-      case 'done':
-        return encodeDatabaseCreated(id);
-      case 'exists':
+  createDatabase({
+    name,
+    databaseId,
+  }: wire.CreateDatabaseRequest): Action<Promise<wire.ICreateDatabaseResponse>> {
+    requireDatabaseName(name);
+    const given = databaseId === '' ? undefined : requireUuid(databaseId);
+    return {
+      describe: () => ({ name, id: given }),
+      run: async (deadline) => {
+        const id = given ?? randomUuid(this.#deps.random);
+        this.#requireNotDefault(id);
+        const stored = await this.#write({ kind: 'createDatabase', id, name }, deadline);
+        if (stored.outcome === 'done') return { databaseId: id };
+        if (stored.outcome === 'limit') throw tooManyDatabases();
+        invariant(stored.outcome === 'exists', 'createDatabase returned notFound');
         throw new AlreadyExistsError(
           stored.id === id
             ? 'the id belongs to another database, or to a dropped one'
             : `the database "${name}" already exists`,
         );
-      case 'limit':
-        throw new CatalogFullError('the maximum number of databases is reached; drop some first');
-      case 'notFound':
-        throw new InvariantError('createDatabase returned notFound');
-      default:
-        return assertNever(outcome);
-    }
+      },
+    };
   }
 
-  async dropDatabase(request: Uint8Array, deadline: MonotonicMs): Promise<Uint8Array> {
-    const id = decodeDropDatabase(request);
-    if (id === this.#defaultId) {
-      throw new InvalidRequestError('The default database cannot be dropped.');
-    }
-    const { outcome } = await this.#write({ kind: 'dropDatabase', id }, deadline);
-    if (outcome === 'done') return encodeDatabaseDropped();
-    throw new DatabaseNotFoundError(`there is no database with the id ${id}`);
+  dropDatabase(request: wire.DropDatabaseRequest): Action<Promise<wire.IDropDatabaseResponse>> {
+    const id = requireUuid(request.databaseId);
+    return {
+      describe: () => ({ name: this.#nameOf(id), id }),
+      run: async (deadline) => {
+        requireValid(id !== this.#defaultId, 'The default database cannot be dropped.');
+        const { outcome } = await this.#write({ kind: 'dropDatabase', id }, deadline);
+        if (outcome === 'done') return {};
+        throw new DatabaseNotFoundError(`there is no database with the id ${id}`);
+      },
+    };
   }
 
-  async replaceDatabase(request: Uint8Array, deadline: MonotonicMs): Promise<Uint8Array> {
+  replaceDatabase(
+    request: wire.ReplaceDatabaseRequest,
+  ): Action<Promise<wire.IReplaceDatabaseResponse>> {
     const replacement = decodeReplaceDatabase(request);
     const { copyId, keptId, keptName } = replacement;
-    if (copyId === this.#defaultId)
-      throw new InvalidRequestError('The default database cannot be the copy, which is dropped.');
-    if (keptId === this.#defaultId)
-      throw new AlreadyExistsError('the id belongs to another database');
     const id = replacement.id === this.#defaultId ? '' : replacement.id;
-    const result = await this.#write({ kind: 'replaceDatabase', ...replacement, id }, deadline);
-    switch (result.outcome) {
-      case 'done':
-        return encodeDatabaseReplaced();
-      case 'exists':
+    const name = id === '' ? defaultDatabaseName : this.#nameOf(id);
+    return {
+      describe: () => ({ name, copyName: this.#nameOf(copyId), ...replacement }),
+      run: async (deadline) => {
+        if (copyId === this.#defaultId)
+          throw new InvalidRequestError(
+            'The default database cannot be the copy, which is dropped.',
+          );
+        this.#requireNotDefault(keptId);
+        const stored = await this.#write({ kind: 'replaceDatabase', ...replacement, id }, deadline);
+        if (stored.outcome === 'done') return {};
+        if (stored.outcome === 'limit') throw tooManyDatabases();
+        if (stored.outcome === 'notFound')
+          throw new DatabaseNotFoundError(`there is no database with the id ${stored.id}`);
         throw new AlreadyExistsError(
           `a database with the name "${keptName}" or the id ${keptId} already exists`,
         );
-      case 'notFound':
-        throw new DatabaseNotFoundError(`there is no database with the id ${result.id}`);
-      case 'limit':
-        throw new CatalogFullError('the maximum number of databases is reached; drop some first');
-      default:
-        return assertNever(result.outcome);
-    }
+      },
+    };
   }
 
-  async loadDatabase(request: Uint8Array, deadline: MonotonicMs): Promise<Uint8Array> {
-    const command = decodeLoadDatabase(request);
-    const { id, step, action } = command;
-    if (id === this.#defaultId) throw new AlreadyExistsError('the id belongs to another database');
-    const { outcome } = await this.#write(command, deadline);
-    switch (outcome) {
-      case 'done':
-        return encodeStepLoaded();
-      case 'exists':
-        throw new AlreadyExistsError('a database with this name or id already exists');
-      case 'notFound':
-        throw new DatabaseNotFoundError(
-          `no load of ${id} expects step ${step}; a load is dropped after a minute without a step`,
-        );
-      case 'limit':
-        throw action.kind === 'begin'
-          ? new CatalogFullError('the maximum number of databases is reached; drop some first')
-          : new InvalidRequestError('The chunks of a blob must be loaded in order.');
-      default:
-        return assertNever(outcome);
-    }
+  loadDatabase(request: wire.LoadDatabaseRequest): Action<Promise<wire.ILoadDatabaseResponse>> {
+    const { databaseId: id, step, begin, publish } = request;
+    // The records of a data step are validated only for an authorized caller.
+    const early = begin || publish ? decodeLoadDatabase(request) : undefined;
+    return {
+      describe: () => ({
+        step: early?.action.kind ?? 'data',
+        id: isUuid(id) ? id : undefined,
+        name: early?.action.kind === 'begin' ? early.action.name : undefined,
+      }),
+      isRoutine: early === undefined,
+      run: async (deadline) => {
+        const command = early ?? decodeLoadDatabase(request);
+        this.#requireNotDefault(id);
+        const { outcome } = await this.#write(command, deadline);
+        if (outcome === 'done') return {};
+        if (outcome === 'exists')
+          throw new AlreadyExistsError('a database with this name or id already exists');
+        if (outcome === 'notFound') {
+          throw new DatabaseNotFoundError(
+            `no load of ${id} expects step ${step}; a load is dropped after a minute without a step`,
+          );
+        }
+        if (command.action.kind === 'begin') throw tooManyDatabases();
+        throw new InvalidRequestError('The chunks of a blob must be loaded in order.');
+      },
+    };
   }
 
-  async listDatabases(request: Uint8Array, deadline: MonotonicMs): Promise<Uint8Array> {
-    const after = decodeListDatabases(request);
+  async listDatabases(
+    { after }: wire.ListDatabasesRequest,
+    deadline: MonotonicMs,
+  ): Promise<wire.IListDatabasesResponse> {
     return await this.#read(deadline, (catalog) => {
-      const found: ListedDatabase[] = catalog
+      const found = catalog
         .databasesAfter(after, catalogPageMax + 1)
-        .map(({ name, id, createdAt }) => ({ name, id, createdMs: createdAt }));
-      if (defaultDatabaseName > after) {
-        found.push({ name: defaultDatabaseName, id: this.#defaultId, createdMs: 0 });
-      }
-      return encodeDatabases(pageOf(found.toSorted(byName)));
+        .map(({ name, id, createdAt }) => ({ name, databaseId: id, createdMs: createdAt }));
+      const own = { name: defaultDatabaseName, databaseId: this.#defaultId, createdMs: 0 };
+      const all = own.name > after ? [...found, own] : found;
+      all.sort((left, right) => (left.name < right.name ? -1 : 1));
+      return { databases: all.slice(0, catalogPageMax), more: all.length > catalogPageMax };
     });
   }
 
-  async createToken(request: Uint8Array, deadline: MonotonicMs): Promise<Uint8Array> {
-    return encodeTokenCreated(await this.ensureToken(decodeCreateToken(request), deadline));
+  createToken(request: wire.CreateTokenRequest): Action<Promise<wire.ICreateTokenResponse>> {
+    const token = decodeCreateToken(request);
+    const { id, tokenKind: kind, database = defaultDatabaseName, label } = token;
+    return {
+      describe: () => ({ id, kind, database: kind === 'admin' ? undefined : database, label }),
+      run: async (deadline) => ({ tokenId: await this.ensureToken(token, deadline) }),
+    };
   }
 
   /**
@@ -191,11 +201,18 @@ export class CatalogService {
     }
   }
 
-  async revokeToken(request: Uint8Array, deadline: MonotonicMs): Promise<Uint8Array> {
-    const id = decodeRevokeToken(request);
-    const { outcome } = await this.#write({ kind: 'revokeToken', id }, deadline);
-    if (outcome === 'done') return encodeTokenRevoked();
-    throw new TokenNotFoundError(`there is no token with the id ${id}; it may have been revoked`);
+  revokeToken(request: wire.RevokeTokenRequest): Action<Promise<wire.IRevokeTokenResponse>> {
+    const id = requireTokenId(request.tokenId);
+    return {
+      describe: () => ({ id }),
+      run: async (deadline) => {
+        const { outcome } = await this.#write({ kind: 'revokeToken', id }, deadline);
+        if (outcome === 'done') return {};
+        throw new TokenNotFoundError(
+          `there is no token with the id ${id}; it may have been revoked`,
+        );
+      },
+    };
   }
 
   /** Revokes the token unless it is already gone. */
@@ -208,13 +225,32 @@ export class CatalogService {
     return tokens.filter(({ tokenKind }) => tokenKind === 'admin').map(({ id }) => id);
   }
 
-  async listTokens(request: Uint8Array, deadline: MonotonicMs): Promise<Uint8Array> {
-    const after = decodeListTokens(request);
+  /** Never includes a token's hash. */
+  async listTokens(
+    { after }: wire.ListTokensRequest,
+    deadline: MonotonicMs,
+  ): Promise<wire.IListTokensResponse> {
     return await this.#read(deadline, (catalog) => {
       const nameOf = (database: number): string =>
         database === 0 ? defaultDatabaseName : (catalog.find(database)?.name ?? '');
-      return encodeTokens(pageOf(catalog.tokensAfter(after, catalogPageMax + 1)), nameOf);
+      const found = catalog.tokensAfter(after, catalogPageMax + 1);
+      const tokens = found.slice(0, catalogPageMax).map((token) => ({
+        tokenId: token.id,
+        kind: numberByTokenKind[token.tokenKind],
+        database: token.tokenKind === 'admin' ? '' : nameOf(token.database),
+        label: token.label,
+        createdMs: token.createdAt,
+      }));
+      return { tokens, more: found.length > catalogPageMax };
     });
+  }
+
+  #requireNotDefault(id: string): void {
+    if (id === this.#defaultId) throw new AlreadyExistsError('the id belongs to another database');
+  }
+
+  #nameOf(id: string): string | undefined {
+    return this.#deps.catalog().findById(id)?.name;
   }
 
   async #numberOf(name: string | undefined, deadline: MonotonicMs): Promise<number> {
@@ -246,13 +282,8 @@ function noDatabase(name: string): DatabaseNotFoundError {
   return new DatabaseNotFoundError(`there is no database "${name.slice(0, 64)}"`);
 }
 
-function byName(left: ListedDatabase, right: ListedDatabase): number {
-  return left.name < right.name ? -1 : 1;
-}
-
-/** The caller fetches one item more than a page, to detect further pages. */
-function pageOf<Item>(following: readonly Item[]): Page<Item> {
-  return { items: following.slice(0, catalogPageMax), hasMore: following.length > catalogPageMax };
+function tooManyDatabases(): CatalogFullError {
+  return new CatalogFullError('the maximum number of databases is reached; drop some first');
 }
 
 /** Generates a version 4 UUID. It is not a secret, so it need not be unpredictable. */

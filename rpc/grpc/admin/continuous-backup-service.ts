@@ -1,54 +1,50 @@
 /** The Admin service's calls for continuous backup. Any node serves them. */
-import { backupLimits, type BackupProbe } from '../../../api/index.ts';
+import { backupLimits } from '../../../api/index.ts';
 import type { ContinuousBackupPort } from '../../../service/index.ts';
 import { isCount } from '../../../base/brand.ts';
-import type { MonotonicMs } from '../../../base/brand.ts';
-import type { MethodHandler } from '../../../net/index.ts';
-import * as wire from '../../../protos/gen/admin.ts';
+import type * as wire from '../../../protos/gen/admin.ts';
 import type { BackupSetting } from '../../../api/model/index.ts';
-import { decodeAdminMessage } from '../../codec/admin-codec.ts';
 import { requireValid } from '../../../api/wire/index.ts';
+import type { Action } from '../routes.ts';
 
-type Handler = (request: Uint8Array, deadline: MonotonicMs) => Promise<Uint8Array>;
+export class ContinuousBackupService {
+  readonly #backup: ContinuousBackupPort;
 
-export function continuousBackupMethods(
-  backup: ContinuousBackupPort | undefined,
-  authorized: (handle: Handler) => MethodHandler,
-): Readonly<Record<string, MethodHandler>> {
-  if (backup === undefined) return {};
-  return {
-    ProbeBackupTarget: authorized(async (request, deadline) => {
-      const { nodeIds, report } = await backup.probe(decodeProbe(request), deadline);
-      return wire.ProbeBackupTargetResponse.encode({
-        nodeIds: [...nodeIds],
-        report: report ? { ...report, warnings: [...report.warnings] } : undefined,
-      }).finish();
-    }),
-    StartBackup: authorized(async (request, deadline) => {
-      await backup.start(decodeSetting(request), deadline);
-      return wire.StartBackupResponse.encode({}).finish();
-    }),
-    StopBackup: authorized(async (request, deadline) => {
-      decodeAdminMessage(request, (source) => wire.StopBackupRequest.decode(source));
-      await backup.stop(deadline);
-      return wire.StopBackupResponse.encode({}).finish();
-    }),
-  };
-}
+  constructor(backup: ContinuousBackupPort) {
+    this.#backup = backup;
+  }
 
-export function decodeProbe(request: Uint8Array): BackupProbe {
-  const { target, probeId, remove } = decodeAdminMessage(request, (source) =>
-    wire.ProbeBackupTargetRequest.decode(source),
-  );
-  requireValid(/^[\da-f]{16}$/.test(probeId), 'probe_id must be 16 hex digits.');
-  return { target: requireTarget(target), id: probeId, removes: remove };
+  probeBackupTarget(
+    request: wire.ProbeBackupTargetRequest,
+  ): Action<Promise<wire.IProbeBackupTargetResponse>> {
+    const { probeId: id, remove: removes } = request;
+    requireValid(/^[\da-f]{16}$/.test(id), 'probe_id must be 16 hex digits.');
+    const target = requireTarget(request.target);
+    return {
+      describe: () => ({ target, removes }),
+      run: (deadline) => this.#backup.probe({ target, id, removes }, deadline),
+    };
+  }
+
+  startBackup(request: wire.StartBackupRequest): Action<Promise<wire.IStartBackupResponse>> {
+    const setting = decodeSetting(request);
+    return {
+      describe: () => setting,
+      run: (deadline) => this.#backup.start(setting, deadline).then(() => ({})),
+    };
+  }
+
+  stopBackup(): Action<Promise<wire.IStopBackupResponse>> {
+    return {
+      describe: () => ({}),
+      run: (deadline) => this.#backup.stop(deadline).then(() => ({})),
+    };
+  }
 }
 
 /** Errors do not repeat a target or recipient, which may hold a secret by mistake. */
-export function decodeSetting(request: Uint8Array): BackupSetting {
-  const { target, everyMs, keepMs, recipients } = decodeAdminMessage(request, (source) =>
-    wire.StartBackupRequest.decode(source),
-  );
+function decodeSetting(request: wire.StartBackupRequest): BackupSetting {
+  const { target, everyMs, keepMs, recipients } = request;
   const { periodMsMin, recipientsMax } = backupLimits;
   requireValid(
     [everyMs, keepMs].every((ms) => isCount(ms) && ms >= periodMsMin),

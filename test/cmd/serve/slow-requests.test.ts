@@ -45,7 +45,7 @@ test('a request is logged from the threshold on, unless it is a stream', () => {
   const { requests, take, logged } = open();
   take(499);
   take(500, anonymous, new NoLeaderError());
-  take(60_000, anonymous, undefined, requests.operations.queuePoll);
+  take(60_000, anonymous, undefined, requests.operations.queue_poll);
   expect(logged()).toMatchObject([
     { level: 'warn', msg: 'slow request', operation: 'get', durationMs: 500, code: 'NO_LEADER' },
   ]);

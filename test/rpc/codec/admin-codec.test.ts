@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
 import * as wire from '../../../protos/gen/admin.ts';
-import { decodeChangeRequest, decodeTransferRequest } from '../../../rpc/codec/admin-codec.ts';
 import {
   encodeChangeRequest,
   encodeTransferRequest,
@@ -9,8 +8,15 @@ import {
 import { InvalidRequestError } from '../../../api/errors.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
 import { sampleStatus } from '../grpc/fake-gateway.ts';
-import { encodeStatus, decodeStatusResponse } from '../../../api/index.ts';
+import { encodeStatus, decodeStatusResponse, adminMethods } from '../../../api/index.ts';
 import type { NodeStatus } from '../../../api/index.ts';
+import * as codec from '../../../rpc/codec/admin-codec.ts';
+import { fromBytes } from '../../support/rpc/over-bytes.ts';
+
+const decodeTransferRequest = fromBytes(adminMethods.TransferLeadership, ({ target }) =>
+  codec.optionalName(target),
+);
+const decodeChangeRequest = fromBytes(adminMethods.ChangeMembership, codec.decodeChangeRequest);
 
 const encode = (request: wire.IChangeMembershipRequest): Uint8Array =>
   wire.ChangeMembershipRequest.encode(request).finish();

@@ -7,9 +7,13 @@ import {
   decodePlacementResponse,
   encodePlacementRequest,
 } from '../../../client/core/codec/admin-codec.ts';
-import { decodePlacementRequest, encodePlacementResponse } from '../../../rpc/codec/admin-codec.ts';
 import { sampleStatus } from '../grpc/fake-gateway.ts';
-import { decodeStatusResponse, encodeStatus } from '../../../api/index.ts';
+import { decodeStatusResponse, encodeStatus, adminMethods } from '../../../api/index.ts';
+import * as codec from '../../../rpc/codec/admin-codec.ts';
+import { fromBytes } from '../../support/rpc/over-bytes.ts';
+import { encodeResponse } from '../../../rpc/codec/messages.ts';
+
+const decodePlacementRequest = fromBytes(adminMethods.SetPlacement, codec.decodePlacementRequest);
 
 const send = (request: PlacementRequest) => decodePlacementRequest(encodePlacementRequest(request));
 const placement = { leaderRegions: ['us', 'eu'], readLeaseRegions: ['asia'] };
@@ -47,7 +51,9 @@ test.each(['', 'us,eu', 'us east', 'münchen', 'a'.repeat(64)])('%j is no region
 
 test('a response without a placement has two empty lists', () => {
   const receive = (sent?: typeof placement) =>
-    decodePlacementResponse(encodePlacementResponse(index, sent));
+    decodePlacementResponse(
+      encodeResponse(adminMethods.SetPlacement, { membershipIndex: index, placement: sent }),
+    );
   expect(receive(placement)).toEqual({ membershipIndex: index, placement });
   expect(receive().placement).toEqual({ leaderRegions: [], readLeaseRegions: [] });
 });

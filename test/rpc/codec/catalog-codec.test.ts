@@ -1,16 +1,42 @@
 import { describe, expect, test } from 'vitest';
 import * as wire from '../../../protos/gen/admin.ts';
-import {
-  decodeCreateDatabase,
-  decodeCreateToken,
-  decodeDropDatabase,
-  decodeReplaceDatabase,
-  decodeListDatabases,
-  decodeListTokens,
-  decodeRevokeToken,
-} from '../../../rpc/codec/catalog-codec.ts';
 import { InvalidRequestError, LimitExceededError } from '../../../api/errors.ts';
-import { hashOf, tokenIdOf, uuidOf } from '../../support/rpc/catalog-fixture.ts';
+import {
+  hashOf,
+  tokenIdOf,
+  uuidOf,
+  CATALOG_CLUSTER,
+  CatalogFixture,
+} from '../../support/rpc/catalog-fixture.ts';
+import * as codec from '../../../rpc/codec/catalog-codec.ts';
+import { fromBytes } from '../../support/rpc/over-bytes.ts';
+import { adminMethods } from '../../../api/index.ts';
+import { CatalogService } from '../../../rpc/index.ts';
+import { FakeGateway } from '../grpc/fake-gateway.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
+
+const service = new CatalogService({
+  gateway: new FakeGateway(),
+  clock: new ManualClock(),
+  random: { next: () => 0 },
+  clusterId: CATALOG_CLUSTER,
+  catalog: () => new CatalogFixture().catalog,
+});
+const decodeCreateDatabase = fromBytes(adminMethods.CreateDatabase, (request) =>
+  service.createDatabase(request).describe(undefined),
+);
+const decodeDropDatabase = fromBytes(
+  adminMethods.DropDatabase,
+  (request) => service.dropDatabase(request).describe(undefined)['id'],
+);
+const decodeRevokeToken = fromBytes(
+  adminMethods.RevokeToken,
+  (request) => service.revokeToken(request).describe(undefined)['id'],
+);
+const decodeListDatabases = fromBytes(adminMethods.ListDatabases, ({ after }) => after);
+const decodeListTokens = fromBytes(adminMethods.ListTokens, ({ after }) => after);
+const decodeCreateToken = fromBytes(adminMethods.CreateToken, codec.decodeCreateToken);
+const decodeReplaceDatabase = fromBytes(adminMethods.ReplaceDatabase, codec.decodeReplaceDatabase);
 
 const sha256 = Buffer.from(hashOf('a'), 'hex');
 const createDatabase = (request: wire.ICreateDatabaseRequest): unknown =>

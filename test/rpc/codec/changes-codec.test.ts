@@ -1,15 +1,16 @@
 import { expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
 import { ChangeKind, ChangesRequest, ChangesResponse } from '../../../protos/gen/kv.ts';
-import {
-  decodeChangesRequest,
-  encodeChanges,
-  encodeProgress,
-} from '../../../rpc/codec/changes-codec.ts';
+import { encodeChanges, encodeProgress } from '../../../rpc/codec/changes-codec.ts';
 import { InvalidRequestError } from '../../../api/errors.ts';
 import { encodeRecord } from '../../../storage/kv/model/record.ts';
 import { versionstampWithin } from '../../../api/model/index.ts';
 import { stamp } from '../grpc/fake-gateway.ts';
+import * as codec from '../../../rpc/codec/changes-codec.ts';
+import { fromBytes } from '../../support/rpc/over-bytes.ts';
+import { kvMethods } from '../../../api/index.ts';
+
+const decodeChangesRequest = fromBytes(kvMethods.Changes, codec.decodeChangesRequest);
 
 const prefix = Buffer.from('p');
 

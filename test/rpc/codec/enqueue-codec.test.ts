@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { asWallMs } from '../../../base/brand.ts';
-import type * as wire from '../../../protos/gen/kv.ts';
+import * as wire from '../../../protos/gen/kv.ts';
 import { decodeEnqueue } from '../../../rpc/codec/enqueue-codec.ts';
 import { InvalidRequestError } from '../../../api/errors.ts';
 
@@ -8,7 +8,7 @@ const now = asWallMs(1_700_000_000_000);
 const monthMs = 30 * 86_400_000;
 const payload = Buffer.from('x');
 const decode = (enqueue: wire.IEnqueue) =>
-  decodeEnqueue(enqueue, { requireKey: () => undefined, requireValueSize: () => undefined, now });
+  decodeEnqueue(wire.Enqueue.decode(Buffer.from(wire.Enqueue.encode(enqueue).finish())), now);
 
 test("a message without options is due at once and has Deno's backoff schedule", () => {
   expect(decode({ payload })).toEqual({

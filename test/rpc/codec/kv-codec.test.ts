@@ -9,16 +9,17 @@ import {
   encodeGetRequest,
 } from '../../../client/core/codec/kv-codec.ts';
 import { InvalidRequestError, LimitExceededError } from '../../../api/errors.ts';
-import {
-  decodeAtomicRequest as decodeAtomicRequestAt,
-  decodeGetRequest,
-  encodeAtomicResponse,
-  encodeGetResponse,
-} from '../../../rpc/codec/kv-codec.ts';
+import { encodeAtomicResponse, encodeGetResponse } from '../../../rpc/codec/kv-codec.ts';
 import type { AtomicCommand } from '../../../storage/index.ts';
 import type { Mutation } from '../../../api/model/index.ts';
 import { bytesValue, keyOf, stamp } from '../grpc/fake-gateway.ts';
 import { thrownBy } from '../../support/thrown-by.ts';
+import * as codec from '../../../rpc/codec/kv-codec.ts';
+import { fromBytes } from '../../support/rpc/over-bytes.ts';
+import { kvMethods } from '../../../api/index.ts';
+
+const decodeGetRequest = fromBytes(kvMethods.Get, codec.decodeGetRequest);
+const decodeAtomicRequestAt = fromBytes(kvMethods.Atomic, codec.decodeAtomicRequest);
 
 const now = asWallMs(1_700_000_000_000);
 function decodeAtomicRequest(bytes: Uint8Array, database = 0): AtomicCommand {

@@ -3,8 +3,13 @@ import { asLogIndex } from '../../../base/brand.ts';
 import { ListRequest } from '../../../protos/gen/kv.ts';
 import { decodeListResponse, encodeListRequest } from '../../../client/core/codec/kv-codec.ts';
 import { InvalidRequestError, LimitExceededError } from '../../../api/errors.ts';
-import { decodeListRequest, encodeListResponse } from '../../../rpc/codec/list-codec.ts';
+import { encodeListResponse } from '../../../rpc/codec/list-codec.ts';
 import { bytesValue, keyOf, listedEntry, stamp } from '../grpc/fake-gateway.ts';
+import * as codec from '../../../rpc/codec/list-codec.ts';
+import { fromBytes } from '../../support/rpc/over-bytes.ts';
+import { kvMethods } from '../../../api/index.ts';
+
+const decodeListRequest = fromBytes(kvMethods.List, codec.decodeListRequest);
 
 const prefix = keyOf('a');
 const readAt = { appliedIndex: asLogIndex(7), stalenessMs: 3 };
@@ -98,7 +103,7 @@ test('garbage is an invalid request', () => {
 
 test('a long list request with many fields is refused without being decoded', () => {
   expect(() => decodeListRequest(Buffer.alloc(1_000_000, Buffer.from([0x32, 0x00])))).toThrow(
-    'The list request has too many fields.',
+    'The request has too many fields.',
   );
 });
 

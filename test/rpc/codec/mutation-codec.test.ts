@@ -3,9 +3,13 @@ import { expect, test } from 'vitest';
 import { asWallMs } from '../../../base/brand.ts';
 import { encodeAtomicRequest } from '../../../client/core/codec/kv-codec.ts';
 import * as wire from '../../../protos/gen/kv.ts';
-import { decodeAtomicRequest } from '../../../rpc/codec/kv-codec.ts';
 import type { Mutation } from '../../../api/model/index.ts';
 import { keyOf } from '../grpc/fake-gateway.ts';
+import * as codec from '../../../rpc/codec/kv-codec.ts';
+import { fromBytes } from '../../support/rpc/over-bytes.ts';
+import { kvMethods } from '../../../api/index.ts';
+
+const decodeAtomicRequest = fromBytes(kvMethods.Atomic, codec.decodeAtomicRequest);
 
 const decode = (bytes: Uint8Array) => decodeAtomicRequest(bytes, { database: 0, now: asWallMs(1) });
 const key = keyOf('a');

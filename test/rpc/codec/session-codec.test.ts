@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import * as wire from '../../../protos/gen/kv.ts';
 import { InvalidRequestError } from '../../../api/errors.ts';
-import {
-  decodeCloseSession,
-  decodeOpenSession,
-  decodeSessionRequest,
-  encodeSessionClosed,
-  encodeSessionOpened,
-  toSessionError,
-} from '../../../rpc/codec/session-codec.ts';
+import { decodeSessionRequest, toSessionError } from '../../../rpc/codec/session-codec.ts';
+import * as codec from '../../../rpc/codec/session-codec.ts';
+import { fromBytes } from '../../support/rpc/over-bytes.ts';
+import { kvMethods } from '../../../api/index.ts';
+import { encodeResponse } from '../../../rpc/codec/messages.ts';
+
+const decodeOpenSession = fromBytes(kvMethods.OpenSession, codec.decodeOpenSession);
+const decodeCloseSession = fromBytes(kvMethods.CloseSession, codec.decodeCloseSession);
 
 const openWith = (ttlMs: number): Uint8Array => wire.OpenSessionRequest.encode({ ttlMs }).finish();
 
@@ -56,8 +56,11 @@ describe('the session of a write', () => {
 });
 
 test('the generated decoder reads the responses', () => {
-  expect(wire.OpenSessionResponse.decode(encodeSessionOpened(2 ** 40)).session).toBe(2 ** 40);
-  expect(encodeSessionClosed()).toHaveLength(0);
+  expect(
+    wire.OpenSessionResponse.decode(encodeResponse(kvMethods.OpenSession, { session: 2 ** 40 }))
+      .session,
+  ).toBe(2 ** 40);
+  expect(encodeResponse(kvMethods.CloseSession, {})).toHaveLength(0);
 });
 
 test.each([

@@ -3,13 +3,13 @@ import { asLogIndex } from '../../../base/brand.ts';
 import { WatchRequest, WatchResponse } from '../../../protos/gen/kv.ts';
 import { InvalidRequestError, LimitExceededError } from '../../../api/errors.ts';
 import { keyBytesMax, watchKeysMax } from '../../../api/limits.ts';
-import {
-  decodeWatchRequest,
-  encodeKeepAlive,
-  WatchMessages,
-  LastMessage,
-} from '../../../rpc/codec/watch-codec.ts';
+import { encodeKeepAlive, WatchMessages, LastMessage } from '../../../rpc/codec/watch-codec.ts';
 import { bytesValue, keyOf, stamp } from '../grpc/fake-gateway.ts';
+import * as codec from '../../../rpc/codec/watch-codec.ts';
+import { fromBytes } from '../../support/rpc/over-bytes.ts';
+import { kvMethods } from '../../../api/index.ts';
+
+const decodeWatchRequest = fromBytes(kvMethods.Watch, codec.decodeWatchRequest);
 
 const [a, b] = [keyOf('a'), keyOf('b')];
 const entry = (index: number) => ({ value: bytesValue(`${index}`), versionstamp: stamp(index) });

@@ -8,6 +8,7 @@ import { defaultAccess } from '../../../service/index.ts';
 import { encodeCommand } from '../../../storage/index.ts';
 import { encodeKey, uploadedBlob, type Mutation } from '../../../api/model/index.ts';
 import { raiseVersion, startKvNode } from '../../support/rpc/kv-node.ts';
+import { overBytes } from '../../support/rpc/over-bytes.ts';
 
 const { AbortBlobRequest, BeginBlobResponse, ReadBlobRequest, ReadBlobResponse, WriteBlobRequest } =
   wire;
@@ -17,7 +18,7 @@ async function setUp() {
   const node = await startKvNode();
   await raiseVersion(node);
   const { clock, gateway, machine, raft, run } = node;
-  const service = new BlobService({ gateway, clock });
+  const service = overBytes(new BlobService({ gateway, clock }));
   const deadline = () => asMonotonicMs(clock.monotonic() + 1000);
   const commit = async (...mutations: Mutation[]) =>
     await run(
@@ -27,16 +28,17 @@ async function setUp() {
       ),
     );
   const begin = async (access = defaultAccess) =>
-    BeginBlobResponse.decode(await run(service.begin(new Uint8Array(), deadline(), access))).blob;
+    BeginBlobResponse.decode(await run(service.beginBlob(new Uint8Array(), deadline(), access)))
+      .blob;
   const write = async (blob: number, chunk: number, text: string, access = defaultAccess) => {
     const request = WriteBlobRequest.encode({ blob, chunk, data: Buffer.from(text) }).finish();
-    await run(service.write(request, deadline(), access));
+    await run(service.writeBlob(request, deadline(), access));
   };
   const abort = async (blob: number, access = defaultAccess) => {
-    await run(service.abort(AbortBlobRequest.encode({ blob }).finish(), deadline(), access));
+    await run(service.abortBlob(AbortBlobRequest.encode({ blob }).finish(), deadline(), access));
   };
   const read = async (request: wire.IReadBlobRequest, access = defaultAccess) => {
-    const messages = service.read(ReadBlobRequest.encode(request).finish(), deadline(), access);
+    const messages = service.readBlob(ReadBlobRequest.encode(request).finish(), deadline(), access);
     const all = [];
     for await (const message of messages) all.push(ReadBlobResponse.decode(message));
     return all;

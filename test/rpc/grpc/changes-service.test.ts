@@ -6,6 +6,8 @@ import { ChangesService } from '../../../rpc/grpc/changes-service.ts';
 import { pullMessages } from '../../../service/watch/pulled-messages.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { FakeGateway, stamp } from './fake-gateway.ts';
+import { decodeRequest } from '../../../rpc/codec/messages.ts';
+import { kvMethods } from '../../../api/index.ts';
 
 test('an idle stream reports progress, and a resync ends the call', async () => {
   const clock = new ManualClock();
@@ -30,7 +32,7 @@ test('an idle stream reports progress, and a resync ends the call', async () => 
   const request = ChangesRequest.encode({ prefix: Buffer.from('p'), since: stamp(3) }).finish();
   const { signal } = new AbortController();
   const messages = pullMessages(
-    (outlet) => service.changes(request, { database: 5 }, outlet),
+    (outlet) => service.changes(decodeRequest(kvMethods.Changes, request), { database: 5 }, outlet),
     signal,
   );
   const next = async () => {

@@ -59,8 +59,11 @@ beforeEach(async () => {
   });
   const fixture = new CatalogFixture();
   const onWrite = gateway.onWrite;
-  gateway.onWrite = async (command) =>
-    isOfCatalog(command) ? fixture.apply(command) : await onWrite(command);
+  gateway.onWrite = async (command) => {
+    if (command.kind === 'openSession') return { kind: 'sessionOpened', session: 7 };
+    if (command.kind === 'closeSession') return { kind: 'sessionClosed' };
+    return isOfCatalog(command) ? fixture.apply(command) : await onWrite(command);
+  };
   const catalog = new CatalogService({
     gateway,
     clock: systemClock,

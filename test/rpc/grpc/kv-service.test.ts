@@ -23,6 +23,7 @@ import { defaultAccess } from '../../../service/admin/access.ts';
 import { KvService } from '../../../rpc/grpc/kv-service.ts';
 import { bytesOfMessage } from '../../../rpc/grpc/stream-writer.ts';
 import { bytesValue, FakeGateway, keyOf, stamp } from './fake-gateway.ts';
+import { overBytes } from '../../support/rpc/over-bytes.ts';
 
 let now = 0;
 const clock: Clock = {
@@ -35,13 +36,13 @@ const deadline = asMonotonicMs(1000);
 const strongGet = encodeGetRequest([keyOf('a')], {});
 const write = encodeAtomicRequest({ checks: [], mutations: [{ kind: 'delete', key: keyOf('a') }] });
 let gateway = new FakeGateway();
-let service = new KvService({ gateway, clock });
+let service = overBytes(new KvService({ gateway, clock }));
 
 beforeEach(() => {
   now = 0;
   gateway = new FakeGateway();
   gateway.put(keyOf('a'), bytesValue('1'));
-  service = new KvService({ gateway, clock });
+  service = overBytes(new KvService({ gateway, clock }));
 });
 
 function text(response: Uint8Array): string | undefined {

@@ -8,7 +8,7 @@ import {
   pipelineSliceResponseBytes,
   pipelineUnsentBytesMax,
 } from '../../../api/limits.ts';
-import type { UnaryResponse } from '../../../rpc/grpc/kv-service.ts';
+import type { Unary } from '../../../rpc/grpc/routes.ts';
 import { PipelineStream } from '../../../rpc/grpc/pipeline-stream.ts';
 import { describeFailure, encodeFailure } from '../../../api/wire/index.ts';
 import * as wire from '../../../protos/gen/kv.ts';
@@ -47,7 +47,7 @@ class HeldCall implements ServerCall {
 }
 
 function open(
-  response: UnaryResponse = new Uint8Array(pipelineUnsentBytesMax / 4),
+  response: Unary = new Uint8Array(pipelineUnsentBytesMax / 4),
   load = { requestCount: 0 },
   isAuthenticated = true,
 ) {

@@ -5,6 +5,7 @@ import * as wire from '../../../protos/gen/queue.ts';
 import { defaultAccess } from '../../../service/admin/access.ts';
 import { PermissionDeniedError } from '../../../api/errors.ts';
 import { QueueNode } from '../../support/rpc/queue-node.ts';
+import { overBytes } from '../../support/rpc/over-bytes.ts';
 
 let node: QueueNode;
 beforeEach(async () => {
@@ -17,28 +18,32 @@ const textOf = ({ payload }: { readonly payload?: Uint8Array | null }): string =
 
 async function peek(request: wire.IPeekRequest): Promise<wire.PeekResponse> {
   const bytes = wire.PeekRequest.encode(request).finish();
-  const response = await node.kv.run(node.service.peek(bytes, deadline(), defaultAccess));
+  const response = await node.kv.run(
+    overBytes(node.service).peek(bytes, deadline(), defaultAccess),
+  );
   return wire.PeekResponse.decode(response);
 }
 
 async function stats(): Promise<readonly wire.IQueueStats[]> {
   const bytes = wire.StatsRequest.encode({}).finish();
-  const response = await node.kv.run(node.service.stats(bytes, deadline(), defaultAccess));
+  const response = await node.kv.run(
+    overBytes(node.service).stats(bytes, deadline(), defaultAccess),
+  );
   return wire.StatsResponse.decode(response).queues;
 }
 
 async function deadLetters(after = 0): Promise<wire.ListDeadLettersResponse> {
   const bytes = wire.ListDeadLettersRequest.encode({ after, limit: 2 }).finish();
   const response = await node.kv.run(
-    node.service.listDeadLetters(bytes, deadline(), defaultAccess),
+    overBytes(node.service).listDeadLetters(bytes, deadline(), defaultAccess),
   );
   return wire.ListDeadLettersResponse.decode(response);
 }
 
 async function change(numbers: number[], isRetry: boolean): Promise<number> {
   const bytes = wire.ChangeDeadLettersRequest.encode({ numbers }).finish();
-  const options = { deadline: deadline(), isRetry };
-  const response = node.service.changeDeadLetters(bytes, options, defaultAccess);
+  const name = isRetry ? 'retryDeadLetters' : 'purgeDeadLetters';
+  const response = overBytes(node.service)[name](bytes, deadline(), defaultAccess);
   return wire.ChangeDeadLettersResponse.decode(await node.kv.run(response)).count;
 }
 
@@ -58,7 +63,9 @@ test('any client that has a delivery can settle it', async () => {
   const settle = async (): Promise<unknown> => {
     const settling = { acknowledge: [a ?? Buffer.of()], reject: [b ?? Buffer.of()] };
     const bytes = wire.SettleRequest.encode({ settle: settling }).finish();
-    const response = await node.kv.run(node.service.settle(bytes, deadline(), defaultAccess));
+    const response = await node.kv.run(
+      overBytes(node.service).settle(bytes, deadline(), defaultAccess),
+    );
     return wire.SettleResponse.decode(response).settled;
   };
   expect(await settle()).toMatchObject({ failedAcknowledge: [], failedReject: [] });
@@ -86,8 +93,10 @@ test('dead letters are listed, retried and purged', async () => {
 test('a read-only token can inspect queues but not change them', async () => {
   const access = { database: 0, isReadOnly: true };
   const none = new Uint8Array();
-  await expect(node.service.settle(none, deadline(), access)).rejects.toThrow(
+  expect(() => overBytes(node.service).settle(none, deadline(), access)).toThrow(
     PermissionDeniedError,
   );
-  await expect(node.kv.run(node.service.peek(none, deadline(), access))).resolves.toBeDefined();
+  await expect(
+    node.kv.run(overBytes(node.service).peek(none, deadline(), access)),
+  ).resolves.toBeDefined();
 });

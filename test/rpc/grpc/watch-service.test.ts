@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
-import { WatchRequest, WatchResponse } from '../../../protos/gen/kv.ts';
+import { WatchResponse } from '../../../protos/gen/kv.ts';
 import { LimitExceededError } from '../../../api/errors.ts';
 import { sourceOf } from '../../../service/watch/generator-source.ts';
 import { pullMessages } from '../../../service/watch/pulled-messages.ts';
@@ -34,8 +34,7 @@ function setUp(...indexes: readonly number[]) {
   const service = new WatchService({ watch: port, clock, gateway });
   const watch = (keys: readonly Uint8Array[]) =>
     pullMessages(
-      (outlet) =>
-        service.watch(WatchRequest.encode({ keys: [...keys] }).finish(), { database: 5 }, outlet),
+      (outlet) => service.watch({ keys }, { database: 5 }, outlet),
       new AbortController().signal,
     );
   return { clock, received, watch };

@@ -15,6 +15,7 @@ import { openGuard } from '../../support/rpc/open-guard.ts';
 import { systemClock } from '../../support/rpc/peer-nodes.ts';
 import { bytesValue, FakeGateway, keyOf, stamp } from './fake-gateway.ts';
 import { framed, RawClient, readResponse } from '../../support/rpc/raw-client.ts';
+import { backupMethods } from '../../../api/index.ts';
 
 const watchPath = '/kvorum.kv.v1.KV/Watch';
 const a = keyOf('a');
@@ -231,14 +232,16 @@ describe('a watch that loses access fails as a new call would:', () => {
   });
 });
 
-test('a node that serves no watches says so', async () => {
+test('a node that serves no backups says so', async () => {
   const server = await KvorumServer.open(
     { address: '127.0.0.1:0', drainMs: 0 },
     { gateway: new FakeGateway(), guard: openGuard, clock: systemClock, onBug: () => undefined },
   );
   open.push(server);
   using client = new RawClient(server.port);
-  expect((await client.call(watchPath, watchA)).status).toBe(status.UNIMPLEMENTED);
+  expect((await client.call(backupMethods.Save.path, Buffer.of())).status).toBe(
+    status.UNIMPLEMENTED,
+  );
 });
 
 /** Spins the event loop until the condition holds; only the test's timeout bounds it. */

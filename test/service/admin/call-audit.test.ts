@@ -4,12 +4,18 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { NotLeaderError, OutcomeUnknownError } from '../../../api/index.ts';
+import {
+  NotLeaderError,
+  OutcomeUnknownError,
+  adminMethods,
+  backupMethods,
+  kvMethods,
+  queueMethods,
+} from '../../../api/index.ts';
 import { asLogIndex } from '../../../base/brand.ts';
 import { encodeAtomicRequest } from '../../../client/core/index.ts';
 import * as wire from '../../../protos/gen/admin.ts';
-import { adminActions } from '../../../rpc/grpc/admin/admin-actions.ts';
-import { CallAudit, CatalogService, ClientServices } from '../../../rpc/index.ts';
+import { CallAudit, CatalogService, ClientServices, QueueService } from '../../../rpc/index.ts';
 import { CatalogAccess } from '../../../service/index.ts';
 import { encodeKey, type Mutation } from '../../../api/model/index.ts';
 import type { CatalogCommand } from '../../../storage/kv/model/catalog-command.ts';
@@ -24,6 +30,7 @@ import {
   uuidOf,
 } from '../../support/rpc/catalog-fixture.ts';
 import { recordingCall } from '../../support/rpc/recording-call.ts';
+import type { Method } from '../../../api/index.ts';
 
 const read = (path: string) => readFileSync(join(import.meta.dirname, '../../..', path), 'utf8');
 const succeed = async () => await Promise.resolve(undefined);
@@ -79,37 +86,65 @@ function setUp() {
       request: () => undefined,
       progress: { isRunning: true, beforeBytes: 0, afterBytes: 0, lacksSpace: false },
     },
+    queues: new QueueService({ gateway, clock } as never),
     openBackup: () => expect.unreachable(),
     onBug: (error) => expect.unreachable(String(error)),
   });
   const send = async (method: string, request: { finish(): Uint8Array }, token = 'root-secret') => {
     const handler = [...handlers].find(([path]) => path.endsWith(`/${method}`))?.[1];
-    if (handler?.kind !== 'single') throw new Error(`no method ${method}`);
+    if (handler === undefined) throw new Error(`no method ${method}`);
     const head = { authorization: token ? `Bearer ${token}` : undefined, database: undefined };
-    handler.handle(
-      { ...recordingCall().call, head, remoteAddress: address },
-      Buffer.from(request.finish()),
-    );
+    let failure: string | undefined;
+    const fail = ({ message }: { message: string }) => void (failure = message);
+    const call = { ...recordingCall().call, head, remoteAddress: address, fail };
+    if (handler.kind === 'stream') handler.open(call);
+    else handler.handle(call, Buffer.from(request.finish()));
     await nextTurn();
+    return failure;
   };
   return { send, lines, gateway, admin, guard, fixture };
 }
 
 const bytes = (request: Uint8Array) => ({ finish: () => request });
-const actions = Object.entries(adminActions).flatMap(([path, method]) =>
-  method === 'read' ? [] : [[path.slice(path.lastIndexOf('/') + 1), method] as const],
+const methods = Object.entries<Method>({
+  ...kvMethods,
+  ...queueMethods,
+  ...adminMethods,
+  ...backupMethods,
+});
+const actions = methods.flatMap(([name, { audit }]) =>
+  audit === undefined ? [] : [[name, { action: audit }] as const],
 );
 
-test('every method of the Admin and Backup services is classified', () => {
-  const paths = ['admin', 'backup'].flatMap((name) => {
-    const proto = read(`protos/${name}.proto`);
-    const service = /^service (\w+)/m.exec(proto)?.[1];
-    return [...proto.matchAll(/^ *rpc (\w+)/gm)].map(
-      ([, method]) => `/kvorum.${name}.v1.${service}/${method}`,
-    );
-  });
-  const classified = Object.keys(adminActions).filter((path) => !path.includes('.Queue/'));
-  expect(classified.toSorted()).toEqual(paths.toSorted());
+test('every method of the Admin and Backup services is audited, but those that only read', () => {
+  const unaudited = Object.entries<Method>({ ...adminMethods, ...backupMethods }).filter(
+    ([, { audit }]) => audit === undefined,
+  );
+  expect(unaudited.map(([name]) => name)).toEqual([
+    'Status',
+    'Members',
+    'ListDatabases',
+    'ListTokens',
+  ]);
+});
+
+test.each([
+  'Atomic',
+  'OpenSession',
+  'CloseSession',
+  'BeginBlob',
+  'WriteBlob',
+  'AbortBlob',
+  'Listen',
+  'Poll',
+  'Settle',
+  'Extend',
+  'RetryDeadLetters',
+  'PurgeDeadLetters',
+])('a read-only token is refused %s, even with a malformed request', async (name) => {
+  const { send, lines } = setUp();
+  expect(await send(name, bytes(Buffer.of(0x0f)), 'read-secret')).toBe('the token is read-only');
+  expect(lines).toMatchObject(name.endsWith('DeadLetters') ? [{ outcome: 'refused' }] : []);
 });
 
 test('the manual lists every action', () => {
@@ -252,18 +287,13 @@ test('a range deletion is logged with every outcome, and no other write', async 
   ]);
 });
 
-test('any bytes yield arguments or an invalid request', () => {
-  const { catalog } = setUp().fixture;
+test('any bytes yield arguments or an invalid request', async () => {
+  const { send, lines } = setUp();
   const request = fc.uint8Array({ max: 40, maxLength: 12 });
-  fc.assert(
-    fc.property(fc.constantFrom(...actions), request, ([, { describe }], garbage) => {
-      let result: unknown;
-      try {
-        result = JSON.stringify(describe(garbage, { catalog, database: 'shop' }));
-      } catch (error) {
-        result = error instanceof Error && 'code' in error ? error.code : error;
-      }
-      expect(result).toMatch(/^\{|^INVALID_REQUEST$|^LIMIT_EXCEEDED$/);
+  await fc.assert(
+    fc.asyncProperty(fc.constantFrom(...actions), request, async ([name], garbage) => {
+      await send(name, bytes(garbage), '');
+      expect(lines.splice(0)).toMatchObject([{ outcome: 'refused' }]);
     }),
     { numRuns: 2000, seed: 1 },
   );

@@ -21,6 +21,7 @@ import { replacementOf, uuidOf } from '../../support/rpc/catalog-fixture.ts';
 import { term } from '../../support/storage/driven-machine.ts';
 import { atomic, bytesValue } from '../../support/storage/kv-fixture.ts';
 import { deadline, LeaseHolder } from './lease-holder.ts';
+import { overBytes } from '../../support/rpc/over-bytes.ts';
 
 const key = (name: string) => encodeKey(['k', name]);
 const prefix = encodeKey(['k']);
@@ -188,10 +189,10 @@ test('a list that is too long to probe waits for any write to its range', async 
 });
 
 test('a blob is read without waiting for other keys, and waits for its own', async () => {
-  const blobs = new BlobService(holder);
+  const blobs = overBytes(new BlobService(holder));
   const open = async () => {
     const call = wire.ReadBlobRequest.encode({ key: key('blob') }).finish();
-    await blobs.read(call, deadline, defaultAccess).next();
+    await blobs.readBlob(call, deadline, defaultAccess).next();
   };
   const blob = holder.append({ kind: 'beginBlob', database: 0 });
   await open();

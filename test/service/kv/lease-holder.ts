@@ -20,6 +20,8 @@ import type { Mutation } from '../../../api/model/index.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { DrivenMachine, term } from '../../support/storage/driven-machine.ts';
 import { atomic, entryOf } from '../../support/storage/kv-fixture.ts';
+import { overBytes } from '../../support/rpc/over-bytes.ts';
+import type { OverBytes } from '../../support/rpc/over-bytes.ts';
 
 export const deadline = asMonotonicMs(10_000);
 
@@ -28,7 +30,7 @@ export class LeaseHolder {
   readonly requests = new RequestMeter(this.clock);
   readonly machine: KvStateMachine;
   readonly gateway: RequestGateway;
-  readonly service: KvService;
+  readonly service: OverBytes<KvService>;
   /** The entries after the applied index. */
   readonly unapplied: Entry[] = [];
   /** The index of each wait under the lease. */
@@ -63,7 +65,7 @@ export class LeaseHolder {
     );
     this.gateway.attach(this.#node());
     const deps = { gateway: this.gateway, clock, requests };
-    this.service = new KvService(deps);
+    this.service = overBytes(new KvService(deps));
   }
 
   /** Appends an entry without applying it, and returns its index. */

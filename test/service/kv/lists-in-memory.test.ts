@@ -11,6 +11,7 @@ import { uuidOf } from '../../support/rpc/catalog-fixture.ts';
 import { atomic, bytesValue, setOf } from '../../support/storage/kv-fixture.ts';
 import { startKvNode } from '../../support/rpc/kv-node.ts';
 import { encodeRead } from '../../rpc/kvconnect/datapath-reference.ts';
+import { overBytes } from '../../support/rpc/over-bytes.ts';
 
 const deadline = asMonotonicMs(60_000);
 const keyOf = (at: number): Uint8Array => encodeKey(['row', at]);
@@ -23,7 +24,7 @@ async function open(count: number) {
   };
   await write(...Array.from({ length: count }, (_, at) => at));
   const views = vi.spyOn(machine, 'openView');
-  const service = new KvService({ gateway, clock });
+  const service = overBytes(new KvService({ gateway, clock }));
   const reads = new SnapshotReads({ gateway, clock, checkAccess: () => undefined });
   const list = async (selector: ListSelector): Promise<string> => {
     const messages: string[] = [];

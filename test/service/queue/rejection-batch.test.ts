@@ -6,6 +6,7 @@ import { defaultAccess } from '../../../service/admin/access.ts';
 import { NoLeaderError, OutcomeUnknownError } from '../../../api/errors.ts';
 import { atomicBytesMax, valueBytesMax } from '../../../api/limits.ts';
 import { QueueNode } from '../../support/rpc/queue-node.ts';
+import { overBytes } from '../../support/rpc/over-bytes.ts';
 
 const all = { database: 0, start: Buffer.of(0), end: Buffer.of(255) };
 const letterKeys = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j'];
@@ -86,12 +87,14 @@ test('dead letters are retried one page at a time', async () => {
   const numbers = Array.from({ length: 30 }, (_, at) => 30 - at);
   const request = wire.ChangeDeadLettersRequest.encode({ numbers }).finish();
   const response = await node.kv.run(
-    node.service.changeDeadLetters(request, { deadline, isRetry: true }, defaultAccess),
+    overBytes(node.service).retryDeadLetters(request, deadline, defaultAccess),
   );
   expect(wire.ChangeDeadLettersResponse.decode(response).count).toBe(20);
   const peek = async (after: Uint8Array): Promise<readonly wire.IMessage[]> => {
     const peekRequest = wire.PeekRequest.encode({ after }).finish();
-    const peeked = await node.kv.run(node.service.peek(peekRequest, deadline, defaultAccess));
+    const peeked = await node.kv.run(
+      overBytes(node.service).peek(peekRequest, deadline, defaultAccess),
+    );
     return wire.PeekResponse.decode(peeked).messages;
   };
   const first = await peek(new Uint8Array());
@@ -104,14 +107,14 @@ test('a partly applied settle request fails with an unknown outcome', async () =
   await enqueueLarge();
   const deadline = asMonotonicMs(node.kv.clock.monotonic() + 1000);
   const peeked = await node.kv.run(
-    node.service.peek(wire.PeekRequest.encode({}).finish(), deadline, defaultAccess),
+    overBytes(node.service).peek(wire.PeekRequest.encode({}).finish(), deadline, defaultAccess),
   );
   const reject = wire.PeekResponse.decode(peeked).messages.flatMap(
     ({ delivery }) => delivery ?? [],
   );
   const settle = async (): Promise<unknown> => {
     const request = wire.SettleRequest.encode({ settle: { reject } }).finish();
-    return await node.service
+    return await overBytes(node.service)
       .settle(request, deadline, defaultAccess)
       .catch((error: unknown) => error);
   };

@@ -1,7 +1,6 @@
 /** An in-process single-node cluster that serves queues, with test consumers and a manual clock. */
 import { asMonotonicMs } from '../../../base/brand.ts';
 import * as wire from '../../../protos/gen/queue.ts';
-import { defaultAccess } from '../../../service/admin/access.ts';
 import { QueueClient } from '../../../client/core/queue/queue-client.ts';
 import { StoppingError } from '../../../api/errors.ts';
 import { Dispatcher } from '../../../service/queue/dispatcher.ts';
@@ -182,7 +181,7 @@ export function openChannel(endpoint: string, { service }: QueueServer): ClientC
     stream: unexpected,
     openBidi: (_path, signal): BidiStream => {
       const call = { database: 0, deadline: undefined, signal, checkAccess: () => undefined };
-      const session = service.listen(call, defaultAccess);
+      const session = service.listen(call);
       return {
         messages: messagesOf(session),
         send: (message) => void session.take(message),
@@ -221,7 +220,7 @@ export class TestConsumer {
     const { signal } = this.#gone;
     const deadline =
       deadlineMs === undefined ? undefined : asMonotonicMs(kv.clock.monotonic() + deadlineMs);
-    this.#session = service.listen({ database: 0, deadline, signal, checkAccess }, defaultAccess);
+    this.#session = service.listen({ database: 0, deadline, signal, checkAccess });
     void this.#read();
   }
 

@@ -1,6 +1,6 @@
 /** A node on a simulated host: `startNode` with simulated ports and small limits, and the gRPC services that clients call. */
 import type { AdminChange, NodeHealth, PlacementChange } from '../../../api/index.ts';
-import type { NodeId } from '../../../base/brand.ts';
+import type { NodeId, MonotonicMs } from '../../../base/brand.ts';
 import { asLogIndex, asMonotonicMs } from '../../../base/brand.ts';
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
@@ -13,7 +13,7 @@ import type {
   CoreStatus,
   MembershipChange,
 } from '../../../raft/index.ts';
-import type { QueueService, WatchServiceDeps } from '../../../rpc/index.ts';
+import type { QueueService, WatchServiceDeps, Route } from '../../../rpc/index.ts';
 import {
   BlobService,
   CatalogService,
@@ -21,6 +21,9 @@ import {
   KvService,
   PeerTransport,
   WatchService,
+  encodeResponse,
+  invoke,
+  routesOf,
 } from '../../../rpc/index.ts';
 import type { BackupLimits, RequestGateway } from '../../../service/index.ts';
 import type { KvStateMachine, PeerStarts } from '../../../storage/index.ts';
@@ -118,7 +121,7 @@ export class NodeProcess {
   readonly watches: WatchService;
   readonly changes: ChangesService;
   readonly queues: QueueService;
-  readonly catalog: CatalogService;
+  readonly #routes: ReadonlyMap<string, Route>;
   readonly backup: NodeParts['backup'];
   readonly stateMachine: KvStateMachine;
   readonly readPauser: ReadPauser;
@@ -228,7 +231,24 @@ export class NodeProcess {
     });
     this.changes = new ChangesService({ changes: streams.changes, gateway, clock });
     this.queues = streams.queues;
-    this.catalog = new CatalogService({ gateway, clock, random, clusterId, catalog });
+    this.#routes = routesOf([
+      this.service,
+      this.blobs,
+      new CatalogService({ gateway, clock, random, clusterId, catalog }),
+    ]);
+  }
+
+  /** Serves a unary call, without authorizing it. */
+  async serve(
+    path: string,
+    request: Uint8Array,
+    deadline: MonotonicMs,
+    database = 0,
+  ): Promise<Uint8Array> {
+    const route = this.#routes.get(path);
+    if (route?.streams !== 'none') throw new Error(`the simulator does not serve ${path}`);
+    const access = { database, isReadOnly: false };
+    return encodeResponse(route, await invoke(route, request, deadline, access));
   }
 
   /** Damages one record that has a checksum, and starts a scrub. Returns false if there is none. */

@@ -17,6 +17,7 @@ import type { RangeScript } from './range-script.ts';
 import { callOnce, ignoreCallError } from './single-call.ts';
 import type { NodeCall } from './single-call.ts';
 import { nodesInTurn } from './watch-channel.ts';
+import { kvMethods } from '../../../api/index.ts';
 
 /** The longest pause between two uploads. */
 const pauseMsMax = 1000;
@@ -117,23 +118,17 @@ export class BlobWriter {
       return;
     }
     const request = encodeAtomicRequest({ checks: [], mutations });
-    const access = { database, isReadOnly: false };
-    await this.#call(
-      async ({ service }, deadline) => await service.atomic(request, deadline, access),
+    await this.#call((node, deadline) =>
+      node.serve(kvMethods.Atomic.path, request, deadline, database),
     );
   }
 
   #blobClient(database: number): BlobClient {
     const { cluster, random } = this.#deps;
-    const access = { database, isReadOnly: false };
     const clock = clientClock(cluster.scheduler);
     return new BlobClient({
       call: async (path, request) =>
-        await this.#call(async ({ blobs }, deadline) => {
-          if (path.endsWith('/BeginBlob')) return await blobs.begin(request, deadline, access);
-          if (path.endsWith('/WriteBlob')) return await blobs.write(request, deadline, access);
-          return await blobs.abort(request, deadline, access);
-        }),
+        await this.#call((node, deadline) => node.serve(path, request, deadline, database)),
       streamDeps: () => ({ clock, endpoints: nodesInTurn({ cluster, random }) }),
       clock,
       timeoutMs: Infinity,

@@ -7,14 +7,13 @@ import type { Clock } from '../../../base/clock.ts';
 import { KvorumError } from '../../../base/errors.ts';
 import type { WriteOutcome } from '../../../base/errors.ts';
 import type { Random } from '../../../base/random.ts';
-import { defaultAccess } from '../../../service/index.ts';
 import { KvorumCallError } from '../../../client/core/index.ts';
 import type { ClientChannel } from '../../../client/core/index.ts';
-import type { KvService } from '../../../rpc/index.ts';
 import type { Cluster } from '../cluster.ts';
 import { between, chance, pick } from '../seeded-random.ts';
 import type { Host } from '../world/host.ts';
 import type { Scheduler } from '../world/scheduler.ts';
+import { kvMethods } from '../../../api/index.ts';
 
 export type ChannelDeps = {
   readonly cluster: Cluster;
@@ -30,14 +29,6 @@ export type ChannelDeps = {
 const repeatedWithinMs = 8000;
 /** Deadline of a write that is sent again. */
 const repeatedTimeoutMs = 1500;
-
-type Methods = Pick<KvService, 'atomic' | 'openSession' | 'closeSession'>;
-
-const methods: ReadonlyMap<string, keyof Methods> = new Map([
-  ['/kvorum.kv.v1.KV/Atomic', 'atomic'],
-  ['/kvorum.kv.v1.KV/OpenSession', 'openSession'],
-  ['/kvorum.kv.v1.KV/CloseSession', 'closeSession'],
-]);
 
 /** A client's clock shows true virtual time. */
 export function clientClock(scheduler: Scheduler): Clock {
@@ -62,16 +53,14 @@ export function clientChannel(host: Host, deps: ChannelDeps): ClientChannel {
   const repeatLater = (request: Uint8Array): void => {
     if (!chance(random, repeatShare)) return;
     scheduler.after(between(random, 0, repeatedWithinMs), () => {
-      const method = 'atomic';
+      const { path } = kvMethods.Atomic;
       const other = pick(random, cluster.hosts);
-      deliver({ cluster, host: other, timeoutMs: repeatedTimeoutMs, method, request }).catch(
+      deliver({ cluster, host: other, timeoutMs: repeatedTimeoutMs, path, request }).catch(
         ignoreCallError,
       );
     });
   };
   const unary: ClientChannel['unary'] = async (path, request, { deadline }) => {
-    const method = methods.get(path);
-    if (method === undefined) throw new Error(`the workload does not call ${path}`);
     onSent(request);
     const timeoutMs = deadline - clock.wall();
     const lossShare = network.rates.dropShare / 4;
@@ -81,14 +70,14 @@ export function clientChannel(host: Host, deps: ChannelDeps): ClientChannel {
         reject(failure(host, 'DEADLINE_EXCEEDED', { retryable: false, outcome: 'unknown' })),
       );
       if (isRequestLost) return;
-      const response = deliver({ cluster, host, timeoutMs, method, request });
+      const response = deliver({ cluster, host, timeoutMs, path, request });
       if (isResponseLost) {
         response.catch(ignoreCallError);
         return;
       }
       response.finally(() => timer.cancel()).then(resolve, reject);
     });
-    if (method !== 'atomic') return await attempt;
+    if (path !== kvMethods.Atomic.path) return await attempt;
     try {
       const response = await attempt;
       repeatLater(request);
@@ -122,10 +111,10 @@ async function deliver(call: {
   readonly cluster: Cluster;
   readonly host: Host;
   readonly timeoutMs: number;
-  readonly method: keyof Methods;
+  readonly path: string;
   readonly request: Uint8Array;
 }): Promise<Uint8Array> {
-  const { cluster, host, timeoutMs, method, request } = call;
+  const { cluster, host, timeoutMs, path, request } = call;
   const { scheduler, network } = cluster;
   const lost = (): KvorumCallError =>
     failure(host, 'GRPC', { retryable: true, outcome: 'unknown' });
@@ -148,7 +137,7 @@ async function deliver(call: {
           return;
         }
         const deadline = asMonotonicMs(host.clock.monotonic() + timeoutMs);
-        callService(process.service, method, request, deadline).then(
+        process.serve(path, request, deadline).then(
           (response) => {
             unwatch();
             later(() => resolve(response));
@@ -161,16 +150,6 @@ async function deliver(call: {
       });
     });
   });
-}
-
-/** Turns a synchronous throw into a rejection. */
-async function callService(
-  service: Methods,
-  method: keyof Methods,
-  request: Uint8Array,
-  deadline: ReturnType<typeof asMonotonicMs>,
-): Promise<Uint8Array> {
-  return await service[method](request, deadline, defaultAccess);
 }
 
 /** Returns the error that a client sees when a call fails on `host`. */

@@ -6,7 +6,7 @@
 import { asMonotonicMs } from '../../../base/brand.ts';
 import { KvorumError } from '../../../base/errors.ts';
 import type { Random } from '../../../base/random.ts';
-import { bytesOfMessage } from '../../../rpc/index.ts';
+import { bytesOfMessage, decodeRequest } from '../../../rpc/index.ts';
 import {
   decodeAtomicResponse,
   decodeGetResponse,
@@ -34,6 +34,7 @@ import { between, chance, exponential, pick } from '../seeded-random.ts';
 import type { Host } from '../world/host.ts';
 import type { OperationResult, Call, Found, Operation, Read } from './operation.ts';
 import type { SessionWriter } from './session-writer.ts';
+import { kvMethods } from '../../../api/index.ts';
 
 /** Chooses a client's next operation. It sees the responses, so that writes can carry checks of what was read. */
 export interface Script {
@@ -190,7 +191,10 @@ async function callService(
       case 'get': {
         const { database } = splitModelKey(operation.keys[0] ?? '');
         const keys = operation.keys.map((key) => bytesOf(splitModelKey(key).key));
-        const request = encodeGetRequest(keys, readOptionsOf(operation));
+        const request = decodeRequest(
+          kvMethods.Get,
+          encodeGetRequest(keys, readOptionsOf(operation)),
+        );
         const { entries, readAt } = decodeGetResponse(
           await service.get(request, deadline, { database, isReadOnly: true }),
         );
@@ -202,7 +206,8 @@ async function callService(
         const selector = { prefix: bytesOf(prefix), reverse, limit, ...readOptionsOf(operation) };
         const entries: Found[] = [];
         let readAt: number | undefined;
-        for await (const message of service.list(encodeListRequest(selector), deadline, {
+        const request = decodeRequest(kvMethods.List, encodeListRequest(selector));
+        for await (const message of service.list(request, deadline, {
           database,
           isReadOnly: true,
         })) {
@@ -213,7 +218,7 @@ async function callService(
         return { kind: 'read', entries, readAt };
       }
       case 'atomic': {
-        const request = encodeAtomicRequest(operation.write);
+        const request = decodeRequest(kvMethods.Atomic, encodeAtomicRequest(operation.write));
         const outcome = decodeAtomicResponse(
           await service.atomic(request, deadline, defaultAccess),
         );

@@ -11,6 +11,7 @@ import { between, chance, pick, streamOf, isWorkloadEnabled } from '../seeded-ra
 import { ignoreDropped, loadDatabase } from './database-loader.ts';
 import { callOnce, ignoreCallError } from './single-call.ts';
 import type { NodeCall } from './single-call.ts';
+import { kvMethods } from '../../../api/index.ts';
 
 /** The longest pause between two steps, and between two databases. */
 const restMsMax = 400;
@@ -46,14 +47,7 @@ export class DatabaseOwner {
     this.#random = streamOf(seed, 'database owner');
     this.#client = new CatalogClient({
       call: async (path, request) =>
-        await this.#call(async ({ catalog }, deadline) => {
-          if (path.endsWith('/LoadDatabase')) return await catalog.loadDatabase(request, deadline);
-          if (path.endsWith('/ReplaceDatabase'))
-            return await catalog.replaceDatabase(request, deadline);
-          return path.endsWith('/CreateDatabase')
-            ? await catalog.createDatabase(request, deadline)
-            : await catalog.dropDatabase(request, deadline);
-        }),
+        await this.#call((node, deadline) => node.serve(path, request, deadline)),
     });
   }
 
@@ -193,9 +187,8 @@ export class DatabaseOwner {
     const count = pick(this.#random, [1, 2, 5]);
     const mutations = Array.from({ length: count }, () => this.#mutation());
     const request = encodeAtomicRequest({ checks: [], mutations });
-    await this.#call(
-      async ({ service }, deadline) =>
-        await service.atomic(request, deadline, { database, isReadOnly: false }),
+    await this.#call((node, deadline) =>
+      node.serve(kvMethods.Atomic.path, request, deadline, database),
     );
   }
 

@@ -1,5 +1,4 @@
 /** The client channel of queue consumers, on `ClientStream`. */
-import { defaultAccess } from '../../../service/index.ts';
 import type { ClientChannel } from '../../../client/core/index.ts';
 import type { Host } from '../world/host.ts';
 import { messagesOf, ClientStream, connectTo } from './client-stream.ts';
@@ -24,7 +23,7 @@ export function queueChannel(host: Host, lost: AbortSignal, deps: ClientStreamDe
           signal: gone,
           checkAccess: () => undefined,
         };
-        const session = queues.listen(call, defaultAccess);
+        const session = queues.listen(call);
         return { messages: session.messages(), take: (message) => session.take(message) };
       });
       return {

@@ -27,6 +27,7 @@ import { clientClock } from './client-channel.ts';
 import { increment } from './mutations.ts';
 import { queueChannel } from './queue-channel.ts';
 import { callOnce, ignoreCallError } from './single-call.ts';
+import { kvMethods } from '../../../api/index.ts';
 
 const topics = ['', 'mail'];
 /** Mean time between a producer's writes, and mean duration of a consumer's call. */
@@ -237,11 +238,8 @@ export class QueueUsers {
     const { cluster } = this.#deps;
     const host = pick(random, this.#isStopped ? cluster.healthyMembers : cluster.hosts);
     const request = encodeAtomicRequest(write);
-    const response = await callOnce(
-      host,
-      cluster,
-      async ({ service }, deadline) =>
-        await service.atomic(request, deadline, { database: 0, isReadOnly: false }),
+    const response = await callOnce(host, cluster, (node, deadline) =>
+      node.serve(kvMethods.Atomic.path, request, deadline),
     );
     return decodeAtomicResponse(response);
   }

@@ -28,10 +28,8 @@ export class TokenAdmin {
     this.#random = streamOf(seed, 'token admin');
     this.#client = new CatalogClient({
       call: async (path, request) =>
-        await callOnce(pick(this.#random, cluster.hosts), cluster, async ({ catalog }, deadline) =>
-          path.endsWith('/CreateToken')
-            ? await catalog.createToken(request, deadline)
-            : await catalog.revokeToken(request, deadline),
+        await callOnce(pick(this.#random, cluster.hosts), cluster, (node, deadline) =>
+          node.serve(path, request, deadline),
         ),
     });
   }

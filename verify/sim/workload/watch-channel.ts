@@ -5,6 +5,8 @@ import type { ClientChannel } from '../../../client/core/index.ts';
 import type { Host } from '../world/host.ts';
 import { messagesOf, ClientStream, connectTo } from './client-stream.ts';
 import type { ClientStreamDeps } from './client-stream.ts';
+import { kvMethods } from '../../../api/index.ts';
+import { decodeRequest, encodeResponse } from '../../../rpc/index.ts';
 
 /** How long a node may take to find a blob. */
 const blobDeadlineMs = 1500;
@@ -40,16 +42,19 @@ function watchChannel(host: Host, deps: ClientStreamDeps): ClientChannel {
     stream: (path, request, { signal }) =>
       messagesOf(
         new ClientStream(host, deps, (process, gone) => {
-          if (path.endsWith('/ReadBlob')) {
+          if (path === kvMethods.ReadBlob.path) {
             const deadline = asMonotonicMs(host.clock.monotonic() + blobDeadlineMs);
-            return { messages: process.blobs.read(request, deadline, defaultAccess) };
+            const asked = decodeRequest(kvMethods.ReadBlob, request);
+            return {
+              messages: encodeParts(process.blobs.readBlob(asked, deadline, defaultAccess)),
+            };
           }
           const call = { database: 0 };
           const messages = pullMessages(
             (outlet) =>
-              path.endsWith('/Changes')
-                ? process.changes.changes(request, call, outlet)
-                : process.watches.watch(request, call, outlet),
+              path === kvMethods.Changes.path
+                ? process.changes.changes(decodeRequest(kvMethods.Changes, request), call, outlet)
+                : process.watches.watch(decodeRequest(kvMethods.Watch, request), call, outlet),
             gone,
           );
           return { messages };
@@ -58,4 +63,8 @@ function watchChannel(host: Host, deps: ClientStreamDeps): ClientChannel {
       ),
     close: () => undefined,
   };
+}
+
+async function* encodeParts(parts: AsyncIterable<object>): AsyncGenerator<Uint8Array, void> {
+  for await (const part of parts) yield encodeResponse(kvMethods.ReadBlob, part);
 }

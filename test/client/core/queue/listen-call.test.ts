@@ -11,6 +11,7 @@ import type { MonotonicMs } from '../../../../base/brand.ts';
 import { ListDeadLettersResponse, ListenResponse } from '../../../../protos/gen/queue.ts';
 import { defaultAccess } from '../../../../service/admin/access.ts';
 import { openChannel, QueueNode } from '../../../support/rpc/queue-node.ts';
+import { overBytes } from '../../../support/rpc/over-bytes.ts';
 
 let node: QueueNode;
 beforeEach(async () => {
@@ -150,7 +151,7 @@ test('a consumer whose node stops keeps its messages and settles them on the nex
   expect(consumer.isFinished).toBe(true);
   expect(await remaining()).toEqual([]);
   const request = new Uint8Array();
-  const letters = await node.service.listDeadLetters(request, later(), defaultAccess);
+  const letters = await overBytes(node.service).listDeadLetters(request, later(), defaultAccess);
   expect(ListDeadLettersResponse.decode(letters).deadLetters).toEqual([]);
 });
 

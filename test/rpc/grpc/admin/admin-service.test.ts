@@ -16,20 +16,20 @@ import {
   decodeStatusResponse,
   encodeStatusRequest,
 } from '../../../../api/index.ts';
+import { overBytes } from '../../../support/rpc/over-bytes.ts';
 
 const deadline = asMonotonicMs(1);
-const head = { authorization: undefined, database: undefined };
 const garbage = Buffer.of(0x0f);
 
 function setUp() {
   const gateway = new FakeGateway();
   const admin = new FakeAdmin();
-  return { gateway, admin, service: new AdminService({ gateway, admin }) };
+  return { gateway, admin, service: overBytes(new AdminService({ gateway, admin })) };
 }
 
 test('the status of a node reaches the caller unchanged', () => {
   const { service } = setUp();
-  expect(decodeStatusResponse(service.status(encodeStatusRequest(), head))).toEqual(sampleStatus);
+  expect(decodeStatusResponse(service.status(encodeStatusRequest()))).toEqual(sampleStatus);
 });
 
 test('the status carries the membership and the log position', () => {
@@ -41,7 +41,7 @@ test('the status carries the membership and the log position', () => {
     logBaseIndex: asLogIndex(0),
   };
   gateway.status = () => status;
-  expect(decodeStatusResponse(service.status(encodeStatusRequest(), head))).toEqual(status);
+  expect(decodeStatusResponse(service.status(encodeStatusRequest()))).toEqual(status);
 });
 
 test('details reach the caller unchanged, and only on request', () => {
@@ -61,31 +61,33 @@ test('details reach the caller unchanged, and only on request', () => {
     },
     certificates: [{ setting: 'tls-cert', expiresAtMs: 4 }],
   };
-  const service = new AdminService({
-    gateway: new FakeGateway(),
-    history: () => history,
-    measurements: () => measurements,
-  });
+  const service = overBytes(
+    new AdminService({
+      gateway: new FakeGateway(),
+      history: () => history,
+      measurements: () => measurements,
+    }),
+  );
   const ask = (details: boolean) =>
-    decodeStatusResponse(service.status(encodeStatusRequest({ details }), head));
+    decodeStatusResponse(service.status(encodeStatusRequest({ details })));
   expect(ask(true)).toEqual({ ...sampleStatus, details: { ...history, ...measurements } });
   expect(ask(false)).toEqual(sampleStatus);
 });
 
-test('garbage is an invalid request', async () => {
+test('garbage is an invalid request', () => {
   const { service, admin } = setUp();
-  expect(() => service.status(garbage, head)).toThrow(InvalidRequestError);
+  expect(() => service.status(garbage)).toThrow(InvalidRequestError);
   expect(() => service.members(garbage)).toThrow(InvalidRequestError);
-  await expect(service.changeMembership(garbage, deadline)).rejects.toThrow(InvalidRequestError);
-  await expect(service.transferLeadership(garbage, deadline)).rejects.toThrow(InvalidRequestError);
+  expect(() => service.changeMembership(garbage, deadline)).toThrow(InvalidRequestError);
+  expect(() => service.transferLeadership(garbage, deadline)).toThrow(InvalidRequestError);
   expect(admin.changes).toEqual([]);
   expect(admin.transfers).toEqual([]);
 });
 
 test('a long status request with many fields is refused without being decoded', () => {
   const { service } = setUp();
-  expect(() => service.status(Buffer.alloc(1_000_000, Buffer.from([0x32, 0x00])), head)).toThrow(
-    'The status request has too many fields.',
+  expect(() => service.status(Buffer.alloc(1_000_000, Buffer.from([0x32, 0x00])))).toThrow(
+    'The request has too many fields.',
   );
 });
 
@@ -114,7 +116,7 @@ test('a leadership transfer returns the new leader', async () => {
 });
 
 test('a node without an admin port rejects membership requests', async () => {
-  const service = new AdminService({ gateway: new FakeGateway() });
+  const service = overBytes(new AdminService({ gateway: new FakeGateway() }));
   expect(() => service.members(encodeMembersRequest())).toThrow(
     'does not accept membership requests',
   );

@@ -6,6 +6,10 @@ import { BackupService } from '../../../../rpc/grpc/admin/backup-service.ts';
 import { fullHeader } from '../../../storage/backup/samples.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 import { recordingCall } from '../../../support/rpc/recording-call.ts';
+import { decodeRequest } from '../../../../rpc/codec/messages.ts';
+import { backupMethods } from '../../../../api/index.ts';
+import { defaultAccess } from '../../../../service/index.ts';
+import { writeStream } from '../../../../rpc/grpc/stream-writer.ts';
 
 /** A node that is behind until `catchUp`, and whose backups have one byte, which arrives after 15 s. */
 function setUp() {
@@ -42,9 +46,13 @@ function setUp() {
       onSent();
       return true;
     });
-    const done = service
-      .save(call, request, { deadline: asMonotonicMs(1e9), checkAccess })
-      .catch((error: unknown) => error);
+    const stream = async () => {
+      const action = service.save(decodeRequest(backupMethods.Save, request));
+      const messages = action.run(asMonotonicMs(1e9), defaultAccess);
+      const onGone = () => action.cancel?.();
+      await writeStream(call, messages, { clock, method: backupMethods.Save, checkAccess, onGone });
+    };
+    const done = stream().catch((error: unknown) => error);
     return { call, sent, done };
   };
   return { clock, events, catchUp, save };

@@ -24,6 +24,7 @@ import {
 import { ManualClock } from '../../../support/manual-clock.ts';
 import { seededRandom } from '../../../support/seeded-random.ts';
 import { FakeGateway } from '../fake-gateway.ts';
+import { overBytes } from '../../../support/rpc/over-bytes.ts';
 
 const deadline = asMonotonicMs(1000);
 let fixture = new CatalogFixture();
@@ -47,17 +48,23 @@ beforeEach(() => {
 
 async function create(name: string, databaseId = ''): Promise<string> {
   const request = wire.CreateDatabaseRequest.encode({ name, databaseId }).finish();
-  return wire.CreateDatabaseResponse.decode(await service.createDatabase(request, deadline))
-    .databaseId;
+  return wire.CreateDatabaseResponse.decode(
+    await overBytes(service).createDatabase(request, deadline),
+  ).databaseId;
 }
 
 async function drop(databaseId: string): Promise<void> {
-  await service.dropDatabase(wire.DropDatabaseRequest.encode({ databaseId }).finish(), deadline);
+  await overBytes(service).dropDatabase(
+    wire.DropDatabaseRequest.encode({ databaseId }).finish(),
+    deadline,
+  );
 }
 
 async function list(after = ''): Promise<wire.ListDatabasesResponse> {
   const request = wire.ListDatabasesRequest.encode({ after }).finish();
-  return wire.ListDatabasesResponse.decode(await service.listDatabases(request, deadline));
+  return wire.ListDatabasesResponse.decode(
+    await overBytes(service).listDatabases(request, deadline),
+  );
 }
 
 async function makeToken(
@@ -66,7 +73,7 @@ async function makeToken(
 ): Promise<string> {
   const sha256 = Buffer.from(hashOf(String(n)), 'hex');
   const request = { tokenId: tokenIdOf(n), sha256, kind: 2, label: `label ${n}`, ...parts };
-  const bytes = await service.createToken(
+  const bytes = await overBytes(service).createToken(
     wire.CreateTokenRequest.encode(request).finish(),
     deadline,
   );
@@ -75,12 +82,12 @@ async function makeToken(
 
 async function revoke(n: number): Promise<void> {
   const request = wire.RevokeTokenRequest.encode({ tokenId: tokenIdOf(n) }).finish();
-  await service.revokeToken(request, deadline);
+  await overBytes(service).revokeToken(request, deadline);
 }
 
 async function tokens(after = ''): Promise<wire.ListTokensResponse> {
   const request = wire.ListTokensRequest.encode({ after }).finish();
-  return wire.ListTokensResponse.decode(await service.listTokens(request, deadline));
+  return wire.ListTokensResponse.decode(await overBytes(service).listTokens(request, deadline));
 }
 
 test('databases are created, listed with the default one, and dropped', async () => {
