@@ -93,7 +93,7 @@ export const queueMethods = /* @__PURE__ */ withPolicies(Queue, {
 const cluster = { access: 'admin', retry: 'write', metric: 'admin' } as const;
 const catalog = { access: 'currentAdmin', retry: 'idempotent', metric: 'admin' } as const;
 
-export const adminMethods = /* @__PURE__ */ withPolicies(Admin, {
+const adminPolicies = {
   Status: { access: 'status', retry: 'read', metric: 'status' },
   Members: { ...cluster, retry: 'read' },
   ChangeMembership: { ...cluster, audit: 'member.change' },
@@ -112,7 +112,10 @@ export const adminMethods = /* @__PURE__ */ withPolicies(Admin, {
   CreateToken: { ...catalog, audit: 'token.create' },
   RevokeToken: { ...catalog, audit: 'token.revoke' },
   ListTokens: catalog,
-});
+} as const;
+
+// A spread in this statement would keep the admin codecs in every bundle.
+export const adminMethods = /* @__PURE__ */ withPolicies(Admin, adminPolicies);
 
 export const backupMethods = /* @__PURE__ */ withPolicies(Backup, {
   Save: { access: 'admin', retry: 'read', metric: 'backup', audit: 'backup.save' },

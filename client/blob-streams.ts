@@ -1,5 +1,6 @@
 /** Blobs of any size: uploaded in chunks that lie outside the user's keys, then committed in one mutation. */
-import { formatVersionstamp, uploadedBlob } from '../api/model/index.ts';
+import { blobBytesMax } from '../api/limits.ts';
+import { formatVersionstamp } from '../api/model/index.ts';
 import { BadResource } from './errors.ts';
 import type { Calls } from './internal/calls.ts';
 import { decodeStoredKey, describe, encodeReadKey } from './internal/keys.ts';
@@ -12,8 +13,6 @@ import type {
 } from './types.ts';
 import { KvorumCallError } from './core/errors.ts';
 import type { BlobPart } from './core/blob-client.ts';
-
-const blobBytesMax = uploadedBlob.chunksMax * uploadedBlob.chunkBytesMax;
 
 type Uploaded = { readonly blob: number; readonly bytes: number };
 

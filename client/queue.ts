@@ -4,7 +4,7 @@ import { BadResource } from './errors.ts';
 import { concurrencyOf } from './queue-listener.ts';
 import type { BeginCommit, KvMessage } from './queue-listener.ts';
 import type { KvCallOptions, KvListenOptions } from './types.ts';
-import { notApplied, KvorumCallError } from './core/errors.ts';
+import { notApplied } from './core/errors.ts';
 import type { MessageOutcome } from './core/queue/queue-handlers.ts';
 import type { QueueMessage } from './core/queue/listen-call.ts';
 
@@ -130,7 +130,9 @@ export class KvQueue<T = unknown> {
       this.#calls.share(signal);
       signal?.addEventListener('abort', onAbort);
       if (timeoutMs < Infinity) {
-        timer = this.#calls.clock.after(timeoutMs, () => cancel(noMessageError(timeoutMs)));
+        timer = this.#calls.clock.after(timeoutMs, () =>
+          cancel(notApplied('DEADLINE_EXCEEDED', `no message arrived within ${timeoutMs} ms`)),
+        );
       }
       this.#waiting.add(waiting);
       if (this.#listening === undefined) this.#listen();
@@ -229,8 +231,4 @@ export class KvQueue<T = unknown> {
     const isClosed = this.#closing.signal.aborted || this.#calls.closing.aborted;
     return isClosed ? new BadResource() : this.#end.reason;
   }
-}
-
-function noMessageError(timeoutMs: number): KvorumCallError {
-  return notApplied('DEADLINE_EXCEEDED', `no message arrived within ${timeoutMs} ms`);
 }

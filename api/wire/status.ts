@@ -76,7 +76,7 @@ export function describeFailure(error: unknown, leader: string | undefined): Pip
 export function decodeFailureDetail(trailer: Uint8Array): FailureDetail | undefined {
   try {
     for (const any of StatusDetails.decode(trailer).details) {
-      if (any.typeUrl !== errorDetailType || !any.value) continue;
+      if (any.typeUrl !== errorDetailType) continue;
       return readDetail(ErrorDetail.decode(any.value));
     }
   } catch {

@@ -1,7 +1,7 @@
 /** One upload: cuts a source into chunks and sends a few at a time, so that memory does not grow with the blob. */
 import { blobBytesMax, blobChunkBytesMax, blobIdleMsMax } from '../../api/limits.ts';
 import type { Clock } from '../../base/clock.ts';
-import { KvorumCallError, notApplied } from './errors.ts';
+import { notApplied } from './errors.ts';
 
 const chunksInFlightMax = 4;
 const keepAliveMs = blobIdleMsMax / 3;
@@ -86,7 +86,8 @@ async function sendChunks(
   let bytes = 0;
   for await (const data of chunksOf(source, end.signal)) {
     bytes += data.length;
-    if (bytes > blobBytesMax) throw tooLarge();
+    if (bytes > blobBytesMax)
+      throw notApplied('TOO_LARGE', `Blob too large (max ${blobBytesMax} bytes)`);
     inFlight.push(write(count++, data).catch((error: unknown) => end.abort(error)));
     if (inFlight.length === chunksInFlightMax) await inFlight.shift();
   }
@@ -116,8 +117,4 @@ async function* chunksOf(
     signal.throwIfAborted();
   }
   if (filled > 0) yield chunk.subarray(0, filled);
-}
-
-function tooLarge(): KvorumCallError {
-  return notApplied('TOO_LARGE', `Blob too large (max ${blobBytesMax} bytes)`);
 }

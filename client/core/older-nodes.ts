@@ -1,6 +1,6 @@
 /** Recognizes the responses of a node of release 0.1.0 to requests that it does not know. */
 import type { ClientEntry } from './codec/kv-codec.ts';
-import { KvorumCallError, notApplied } from './errors.ts';
+import { type KvorumCallError, notApplied } from './errors.ts';
 
 /** Its whole response to a newer mutation. This client sends no other unknown kind. */
 const unknownKind = /^Invalid mutation kind or arguments: the kind \d+ is unknown\./;

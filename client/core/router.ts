@@ -13,7 +13,7 @@ import {
   leaderlessAttemptMsMin,
   retry,
 } from './attempt.ts';
-import { KvorumCallError } from './errors.ts';
+import type { KvorumCallError } from './errors.ts';
 import { explainUnknownMutation } from './older-nodes.ts';
 import type { ResumableDeps } from './streams/resumable-stream.ts';
 import { StreamRoute } from './streams/stream-route.ts';

@@ -7,7 +7,7 @@
  */
 import type { SessionRequest } from '../../api/model/index.ts';
 import type { AtomicOutcome, AtomicWrite } from './codec/kv-codec.ts';
-import { KvorumCallError, notApplied } from './errors.ts';
+import { type KvorumCallError, notApplied } from './errors.ts';
 
 /** The window size, counted from the oldest pending write. The cluster retains this many results per session. */
 const outstandingMax = 64;
@@ -59,7 +59,11 @@ export class ClientSession<Options> {
    * Rejects with `KvorumCallError`, whose outcome covers all attempts; with OVERLOADED, unsent, if the window is full.
    */
   async atomic(write: AtomicWrite, options: Options): Promise<AtomicOutcome> {
-    if (!this.hasCapacity) throw windowFullError();
+    if (!this.hasCapacity)
+      throw notApplied(
+        'OVERLOADED',
+        'too many concurrent writes in one session; wait for the oldest',
+      );
     const seq = this.#lastSeq + 1;
     const ackedUpTo = this.#ackedUpTo;
     this.#lastSeq = seq;
@@ -80,10 +84,6 @@ export class ClientSession<Options> {
     else this.#finished.add(seq);
     while (this.#finished.delete(this.#ackedUpTo + 1)) this.#ackedUpTo += 1;
   }
-}
-
-function windowFullError(): KvorumCallError {
-  return notApplied('OVERLOADED', 'too many concurrent writes in one session; wait for the oldest');
 }
 
 const sessionErrorCodes: ReadonlySet<string> = new Set([

@@ -1,4 +1,5 @@
 /** Validates an atomic operation and encodes it. The checks run in the same order as in Deno's runtime. */
+import { atomicBytesMax, checksMax, mutationsMax, rangeDeletesMax } from '../../api/limits.ts';
 import { allocate } from '../../base/byte-arrays.ts';
 import type { Expiry, KeyPart, Mutation, Value } from '../../api/model/index.ts';
 import {
@@ -15,11 +16,7 @@ import type { AtomicCheck, KvKey } from '../types.ts';
 import { checkValueSize } from './values.ts';
 import type { AtomicWrite } from '../core/codec/kv-codec.ts';
 
-const checksMax = 100;
-const mutationsMax = 1000;
-const rangeDeletesMax = 100;
-/** Deno's limits on a commit's total size, and on the size of the keys that it writes values to. */
-const totalBytesMax = 819_200;
+/** Deno's limit on the size of the keys that a commit writes values to. */
 const valuedKeyBytesMax = 81_920;
 /** The largest date in Deno, less the years since 1970. */
 const expireInMsMax = 8.2e15;
@@ -189,8 +186,8 @@ function checkSizes({ checks, mutations, enqueues = [] }: AtomicWrite): void {
     totalBytes += mutation.key.length + mutation.value.bytes.length;
   }
   for (const { payload } of enqueues) checkPayloadSize(payload);
-  if (totalBytes > totalBytesMax) {
-    throw new TypeError(`Total mutation size too large (max ${totalBytesMax} bytes)`);
+  if (totalBytes > atomicBytesMax) {
+    throw new TypeError(`Total mutation size too large (max ${atomicBytesMax} bytes)`);
   }
   if (valuedKeyBytes > valuedKeyBytesMax) {
     throw new TypeError(`Total key size too large (max ${valuedKeyBytesMax} bytes)`);

@@ -1,4 +1,5 @@
 /** Validates and encodes queue messages, with the errors of Deno's runtime. */
+import { valueBytesMax } from '../../api/limits.ts';
 import { encodeUtf8 } from '../../base/byte-arrays.ts';
 import type { KeyPart } from '../../api/model/index.ts';
 import { describe, encodeParts, kindOf, notAnArray, partsOf } from './keys.ts';
@@ -6,7 +7,6 @@ import type { KvEnqueueOptions } from '../types.ts';
 import type { ValueCodec } from './values.ts';
 import type { EnqueueRequest } from '../core/codec/kv-codec.ts';
 
-const payloadBytesMax = 65_536;
 const delayMsMax = 30 * 24 * 60 * 60 * 1000;
 const intervalsMax = 5;
 const intervalMsMax = 60 * 60 * 1000;
@@ -80,8 +80,8 @@ export function encodeEnqueue(
 }
 
 export function checkPayloadSize(payload: Uint8Array): void {
-  if (payload.length > payloadBytesMax) {
-    throw new TypeError(`enqueue payload too large (max ${payloadBytesMax} bytes)`);
+  if (payload.length > valueBytesMax) {
+    throw new TypeError(`enqueue payload too large (max ${valueBytesMax} bytes)`);
   }
 }
 

@@ -4,7 +4,7 @@
  * that a call that has started completes within about a second.
  */
 import type { Clock, Timer } from '../../base/clock.ts';
-import { notApplied, KvorumCallError } from '../core/errors.ts';
+import { notApplied, type KvorumCallError } from '../core/errors.ts';
 
 /** The maximum is what a node reads ahead on one stream. */
 const windowBytes = { min: 256 * 1024, first: 1024 * 1024, max: 4 * 1024 * 1024 };

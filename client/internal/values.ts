@@ -1,4 +1,5 @@
 /** Serializes values in Deno KV's three encodings: a `Uint8Array` as raw bytes, a `KvU64` as 8 bytes, the rest by V8. */
+import { valueBytesMax } from '../../api/limits.ts';
 import type { Value } from '../../api/model/index.ts';
 import { sharedBytes, isShared } from './keys.ts';
 import { KvU64, toKvU64 } from '../kv-u64.ts';
@@ -8,8 +9,6 @@ export type ValueCodec = {
   readonly serialize: (value: unknown) => Uint8Array;
   readonly deserialize: (bytes: Uint8Array) => unknown;
 };
-
-const valueBytesMax = 65_536;
 
 /** The result may share bytes with `value`. Throws `TypeError` for an unserializable value, such as a function. */
 export function serializeValue(codec: ValueCodec, value: unknown): Value {

@@ -241,7 +241,13 @@ export class Writer {
   }
 
   #timeoutError(): KvorumCallError {
-    return this.#sessions.size > 0 ? tooMany() : (this.#openFailure ?? noSession());
+    return this.#sessions.size > 0
+      ? tooMany()
+      : (this.#openFailure ??
+          notApplied(
+            'DEADLINE_EXCEEDED',
+            'no session was opened before the deadline; the commit was not sent',
+          ));
   }
 }
 
@@ -256,11 +262,4 @@ function isTransient(error: unknown): error is KvorumCallError {
 
 function tooMany(): KvorumCallError {
   return notApplied('OVERLOADED', 'too many concurrent commits; this one was not sent');
-}
-
-function noSession(): KvorumCallError {
-  return notApplied(
-    'DEADLINE_EXCEEDED',
-    'no session was opened before the deadline; the commit was not sent',
-  );
 }

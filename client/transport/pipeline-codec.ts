@@ -7,7 +7,6 @@ import {
   varintBytes,
   writeBytes,
   writeTagged,
-  writeVarint,
   readDetail,
   type FailureDetail,
 } from '../../api/wire/index.ts';
@@ -46,10 +45,8 @@ export function encodeRequests(requests: readonly OutgoingRequest[]): Uint8Array
   let at = 0;
   for (const request of requests) {
     at = writeTagged(message, at, requestsTag, requestBytes(request));
-    message[at] = idTag;
-    at = writeVarint(message, at + 1, request.id);
-    message[at] = timeoutTag;
-    at = writeVarint(message, at + 1, request.timeoutMs);
+    at = writeTagged(message, at, idTag, request.id);
+    at = writeTagged(message, at, timeoutTag, request.timeoutMs);
     at = writeBytes(message, at, request.tag, request.bytes);
   }
   return message;
@@ -109,7 +106,6 @@ function decodeFailure(bytes: Uint8Array): PipelineFailure {
 }
 
 function decodeNode(bytes: Uint8Array): NodeState {
-  const { leader, ...node } = wire.PipelineNode.decode(bytes);
-  const { isLeader, term, isStopping } = node;
+  const { isLeader, leader, term, isStopping } = wire.PipelineNode.decode(bytes);
   return { isLeader, leader: leader === '' ? undefined : leader, term, isStopping };
 }

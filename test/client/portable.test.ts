@@ -28,6 +28,7 @@ test('Kv works in a browser bundle, without the globals of Node.js', async () =>
     write: false,
     globalName: 'program',
   });
+  expect(outputFiles[0]?.text.includes('kvorum.admin'), 'has the admin codecs').toBe(false);
   const code = `delete globalThis.SharedArrayBuffer; ${outputFiles[0]?.text}; program.run`;
   const runBundle = runInNewContext(code, webGlobals) as typeof run;
   const clock = new SystemClock({ isBackground: true });
