@@ -1,6 +1,7 @@
 /** The health probes `GET /livez`, `/readyz` and `/readyz/eventual`. */
 import type { NodeHealth } from '../../api/index.ts';
-import type { HttpAdmission, HttpHead, BufferedResponse } from './http-port.ts';
+import { lineResponse } from './http-port.ts';
+import type { HttpAdmission, HttpHead } from './http-port.ts';
 
 export type ProbedHealth = Pick<NodeHealth, 'unready' | 'servesEventual' | 'isLive'>;
 
@@ -21,10 +22,6 @@ export function withHealth(
     const passes = isGet ? probes.get(head.path) : undefined;
     if (passes === undefined) return admit(head);
     const found = health();
-    return passes(found) ? text(200, 'ok') : text(503, found.unready?.reason ?? '');
+    return passes(found) ? lineResponse(200, 'ok') : lineResponse(503, found.unready?.reason ?? '');
   };
-}
-
-function text(status: number, line: string): BufferedResponse {
-  return { status, contentType: 'text/plain', body: Buffer.from(`${line}\n`) };
 }

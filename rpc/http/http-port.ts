@@ -40,3 +40,11 @@ export type HttpAdmission = BufferedResponse | 'authenticated' | 'unauthenticate
 
 /** Must not reject on any client input: a rejection is a bug and ends the process. */
 export type HttpHandler = (request: HttpRequest) => HttpResponse | Promise<HttpResponse>;
+
+export function textResponse(status: number, text: string): BufferedResponse {
+  return { status, contentType: 'text/plain', body: Buffer.from(text) };
+}
+
+export function lineResponse(status: number, line: string): BufferedResponse {
+  return textResponse(status, `${line}\n`);
+}

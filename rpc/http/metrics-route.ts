@@ -1,5 +1,6 @@
 /** `GET /metrics`. A POST to the same path opens the database named `metrics`, so it passes through. */
 import { bearerOf } from '../../service/index.ts';
+import { lineResponse } from './http-port.ts';
 import type { BufferedResponse, HttpHead } from './http-port.ts';
 import type { HttpServerDeps } from './server.ts';
 
@@ -13,9 +14,9 @@ export type MetricsRouteDeps = {
 
 const needed = "the token in this node's metrics-token-file, or an admin token";
 const rejections = {
-  missing: text(401, `Send the header "Authorization: Bearer TOKEN" with ${needed}.`),
-  unknown: text(401, `This node does not know the token. Metrics need ${needed}.`),
-  denied: text(403, `The token only opens one database. Metrics need ${needed}.`),
+  missing: lineResponse(401, `Send the header "Authorization: Bearer TOKEN" with ${needed}.`),
+  unknown: lineResponse(401, `This node does not know the token. Metrics need ${needed}.`),
+  denied: lineResponse(403, `The token only opens one database. Metrics need ${needed}.`),
 };
 
 export function withMetrics({ admit, handler }: HttpRoutes, deps: MetricsRouteDeps): HttpRoutes {
@@ -36,8 +37,4 @@ export function withMetrics({ admit, handler }: HttpRoutes, deps: MetricsRouteDe
 
 function isScrape(head: HttpHead): boolean {
   return head.path === '/metrics' && (head.method === 'GET' || head.method === 'HEAD');
-}
-
-function text(status: number, line: string): BufferedResponse {
-  return { status, contentType: 'text/plain', body: Buffer.from(`${line}\n`) };
 }

@@ -3,6 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { ResponseHead, Exchange, ExchangeHead } from '../../net/index.ts';
 import { isReportable } from '../../api/wire/index.ts';
+import { textResponse } from './http-port.ts';
 import type {
   HttpAdmission,
   HttpResponse,
@@ -25,16 +26,8 @@ export const headerNames: ReadonlySet<string> = new Set([
   'x-transaction-domain-id',
 ]);
 
-const unreadResponses: HttpResponse = {
-  status: 503,
-  contentType: 'text/plain',
-  body: Buffer.from('Too many responses on this node have not been read.'),
-};
-const internalError: HttpResponse = {
-  status: 500,
-  contentType: 'text/plain',
-  body: Buffer.from('An internal server error occurred.'),
-};
+const unreadResponses = textResponse(503, 'Too many responses on this node have not been read.');
+const internalError = textResponse(500, 'An internal server error occurred.');
 const noBytes = new Uint8Array();
 
 export type ServeDeps = {
@@ -118,7 +111,8 @@ class ServedRequest implements HttpRequest {
   send(response: HttpResponse): Promise<void> | undefined {
     const { body } = response;
     if (!(body instanceof Uint8Array)) return this.#stream(response, body);
-    if (!this.#exchange.tryRespond(response, body)) this.#respondSmall(unreadResponses);
+    if (!this.#exchange.tryRespond(response, body))
+      this.#exchange.tryRespond(unreadResponses, unreadResponses.body);
     return undefined;
   }
 
@@ -142,7 +136,7 @@ class ServedRequest implements HttpRequest {
   /** Ends the exchange after a bug. */
   fail(): void {
     if (this.#hasBegun) this.#exchange.abort();
-    else this.#respondSmall(internalError);
+    else this.#exchange.tryRespond(internalError, internalError.body);
   }
 
   /** Returns whether the whole body was written. Always closes the iterator. */
@@ -166,14 +160,6 @@ class ServedRequest implements HttpRequest {
       this.#onGone = () => settle(false);
       if (!this.#exchange.tryWrite(chunk, () => settle(true))) settle(false);
     });
-  }
-
-  #respondSmall({ status, contentType, body }: HttpResponse): void {
-    invariant(
-      body instanceof Uint8Array && contentType !== undefined,
-      'the response is not streamed',
-    );
-    this.#exchange.tryRespond({ status, contentType }, body);
   }
 }
 

@@ -8,10 +8,11 @@ import {
   UnauthenticatedError,
 } from '../../api/index.ts';
 import type { DatabaseChoice } from '../../service/index.ts';
+import { textResponse } from '../http/http-port.ts';
 import type { HttpAdmission, HttpHead, BufferedResponse } from '../http/http-port.ts';
 import type { RequestMeter } from '../request-meter.ts';
 import type { Callers } from './callers.ts';
-import { toErrorResponse, errorResponse } from './failures.ts';
+import { toErrorResponse } from './failures.ts';
 import {
   databaseNameOf,
   dataPath,
@@ -76,7 +77,7 @@ export function rejectPath(head: HttpHead): BufferedResponse | undefined {
     return head.method === 'POST' ? undefined : { status: 405, body: new Uint8Array() };
   }
   const isServed = isWebCall(head) || databaseNameOf(head) !== undefined || hasIgnoredPath(head);
-  return isServed ? undefined : errorResponse(404, 'Resource not found.');
+  return isServed ? undefined : textResponse(404, 'Resource not found.');
 }
 
 /** Throws `InvalidRequestError`. */

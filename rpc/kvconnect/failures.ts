@@ -3,6 +3,7 @@ import { NoLeaderError } from '../../api/index.ts';
 import { statusesOf } from '../../base/error-codes.ts';
 import type { ErrorCode } from '../../base/error-codes.ts';
 import { KvorumError } from '../../base/errors.ts';
+import { textResponse } from '../http/http-port.ts';
 import type { BufferedResponse } from '../http/http-port.ts';
 
 export const stoppingText = 'The server is temporarially unavailable, try again later.';
@@ -36,9 +37,5 @@ export function toErrorResponse(
   const text = outcome === 'unknown' ? outcomeUnknownText : (texts[code] ?? message);
   const reason = error instanceof NoLeaderError ? error.reason : undefined;
   const body = reason === undefined ? text : `Not ready: ${reason}. Nothing was written.`;
-  return { response: errorResponse(status, body), isDelayed };
-}
-
-export function errorResponse(status: number, text: string): BufferedResponse {
-  return { status, contentType: 'text/plain', body: Buffer.from(text) };
+  return { response: textResponse(status, body), isDelayed };
 }

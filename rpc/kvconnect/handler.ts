@@ -7,6 +7,7 @@
  * or watch.
  */
 import { asMonotonicMs } from '../../base/brand.ts';
+import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import { InvariantError } from '../../base/invariant.ts';
 import type { AtomicCommand, CommandResult } from '../../storage/index.ts';
@@ -127,12 +128,9 @@ class KvConnect {
     const failure = toErrorResponse(error);
     if (failure === undefined) throw error;
     const { response, isDelayed } = failure;
-    if (!isDelayed) return response;
-    return new Promise((resolve) => {
-      this.#deps.clock.after(limits.overloadHoldMs, () => {
-        resolve(response);
-      });
-    });
+    return isDelayed
+      ? pause(this.#deps.clock, limits.overloadHoldMs).then(() => response)
+      : response;
   }
 
   /** Validates the body before the authorization, as clients expect. */
@@ -243,24 +241,8 @@ function protobuf(body: Uint8Array): HttpResponse {
 
 /** Throws `MutationRejectedError`. */
 function toWriteResponse(result: CommandResult): HttpResponse {
-  switch (result.kind) {
-    case 'committed':
-      return protobuf(encodeCommitted(result.versionstamp));
-    case 'conflict':
-      return protobuf(encodeConflict(result.failedChecks));
-    case 'rejected':
-      throw new MutationRejectedError(result.message);
-    case 'sessionOpened':
-    case 'sessionClosed':
-    case 'sessionRefused':
-    case 'sessionsSwept':
-    case 'backupSet':
-    case 'entriesExpired':
-    case 'messagesSettled':
-    case 'deadLettersChanged':
-    case 'queueTimersEnded':
-    case 'blob':
-    case 'catalog':
-      throw new InvariantError(`an atomic write without a session returned ${result.kind}`);
-  }
+  if (result.kind === 'committed') return protobuf(encodeCommitted(result.versionstamp));
+  if (result.kind === 'conflict') return protobuf(encodeConflict(result.failedChecks));
+  if (result.kind === 'rejected') throw new MutationRejectedError(result.message);
+  throw new InvariantError(`an atomic write without a session returned ${result.kind}`);
 }

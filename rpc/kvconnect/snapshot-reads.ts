@@ -29,6 +29,7 @@ import {
   streamedReadMsMax,
 } from '../../api/index.ts';
 import { LocalReads, type Gateway, type KeyReads } from '../../service/index.ts';
+import { textResponse } from '../http/http-port.ts';
 import type { HttpResponse, HttpRequest } from '../http/http-port.ts';
 import type { Caller } from './callers.ts';
 import type { WireRange } from './datapath-decoder.ts';
@@ -44,7 +45,6 @@ import {
   rangeEntriesBytes,
   snapshotReadEnds,
 } from './datapath-encoder.ts';
-import { errorResponse } from './failures.ts';
 import * as limits from './limits.ts';
 import { releasing } from './releasing.ts';
 
@@ -54,7 +54,7 @@ const consistencies = {
   eventual: { kind: 'eventual', maxStalenessMs: undefined, atLeast: undefined },
 } as const;
 /** A placeholder that is never read. */
-const clientDisconnected = errorResponse(503, 'The client has disconnected.');
+const clientDisconnected = textResponse(503, 'The client has disconnected.');
 
 /** The results of point reads, lists that were in memory, or the view to read the ranges from. */
 type Found =

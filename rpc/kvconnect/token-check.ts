@@ -3,9 +3,10 @@ import type { Clock } from '../../base/clock.ts';
 import { SharedBarrier } from '../../service/index.ts';
 import type { Access, AccessControl, DatabaseChoice, Gateway } from '../../service/index.ts';
 import { NoLeaderError, tokenWaitMsMax } from '../../api/index.ts';
+import { textResponse } from '../http/http-port.ts';
 import type { HttpHandler } from '../http/http-port.ts';
 import { bearerToken, deniedDatabase, invalidToken } from './admission.ts';
-import { toErrorResponse, errorResponse } from './failures.ts';
+import { toErrorResponse } from './failures.ts';
 import { holdMs } from './limits.ts';
 
 type TokenCheckDeps = {
@@ -62,7 +63,7 @@ export function makeDroppedBodyHandler(deps: TokenCheckDeps): HttpHandler {
   return async (request) => {
     try {
       await check.open(bearerToken(request));
-      return errorResponse(
+      return textResponse(
         503,
         'This node had not applied the token yet. Nothing was written. Try again.',
       );

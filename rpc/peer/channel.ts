@@ -259,3 +259,17 @@ async function callOnce(
     });
   });
 }
+
+const batchBytesMax = 1024 * 1024;
+
+/** Dequeues the items of one message: up to `batchBytesMax`, and at least one. */
+export function takeBatch<T>(queue: T[], sizeOf: (item: T) => number): T[] {
+  let count = 0;
+  let bytes = 0;
+  for (const item of queue) {
+    bytes += sizeOf(item);
+    if (count > 0 && bytes > batchBytesMax) break;
+    count += 1;
+  }
+  return queue.splice(0, count);
+}

@@ -14,11 +14,8 @@ import {
 import type { DispatchHandlers, DispatchLink, DispatchRequest } from '../../service/index.ts';
 import { createHandshake } from './handshake.ts';
 import type { PeerIdentity } from './handshake.ts';
-import { peerMethods } from './channel.ts';
+import { peerMethods, takeBatch } from './channel.ts';
 import type { Dial, DialPeer, PeerStream } from './channel.ts';
-
-/** Delivery bytes per message. A single request may exceed this, and still fits the peer message limit. */
-const messageBytesMax = 1024 * 1024;
 
 export type DispatchClientDeps = {
   readonly clock: Clock;
@@ -85,22 +82,8 @@ export class RemoteDispatch implements DispatchLink {
     if (this.#isEnded) return;
     const requests = this.#waiting;
     this.#waiting = [];
-    let start = 0;
-    let bytes = 0;
-    for (const [position, request] of requests.entries()) {
-      const size = sizeOf(request);
-      if (position > start && bytes + size > messageBytesMax) {
-        this.#stream.write(
-          encodeDispatchRequests(requests.slice(start, position)),
-          () => undefined,
-        );
-        start = position;
-        bytes = 0;
-      }
-      bytes += size;
-    }
-    if (start === requests.length) return;
-    this.#stream.write(encodeDispatchRequests(requests.slice(start)), () => undefined);
+    while (requests.length > 0)
+      this.#stream.write(encodeDispatchRequests(takeBatch(requests, sizeOf)), () => undefined);
   }
 
   #received(bytes: Uint8Array): void {

@@ -21,7 +21,7 @@ import type { ForwardCommand, NumberedCommand } from './codec/forward-codec.ts';
 import type { EntryId } from '../../raft/index.ts';
 import { createHandshake } from './handshake.ts';
 import type { PeerIdentity } from './handshake.ts';
-import { peerMethods } from './channel.ts';
+import { peerMethods, takeBatch } from './channel.ts';
 import type { Dial, DialPeer, PeerStream } from './channel.ts';
 import type { PeerAddresses } from './transport.ts';
 
@@ -51,7 +51,6 @@ const queuedMsMax = 1000;
 const logEndPollMs = 500;
 const logEndTimeoutMs = 300_000;
 const writesInFlightMax = 4;
-const batchBytesMax = 1024 * 1024;
 
 export class ForwardClient {
   readonly #options: PeerIdentity;
@@ -223,14 +222,7 @@ export class ForwardStream {
 
   /** Dequeues a batch, whose commands count as sent from now on. */
   #takeBatch(): readonly NumberedCommand[] {
-    let count = 0;
-    let bytes = 0;
-    for (const { command } of this.#queued) {
-      if (count > 0 && bytes + command.length > batchBytesMax) break;
-      count += 1;
-      bytes += command.length;
-    }
-    const batch = this.#queued.splice(0, count);
+    const batch = takeBatch(this.#queued, ({ command }) => command.length);
     for (const { id, command, settle } of batch) {
       this.#sent.set(id, { bytes: command.length, settle });
     }

@@ -5,14 +5,13 @@
 import type { Term } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { EntryId } from '../../raft/index.ts';
+import { takeBatch } from './channel.ts';
 import { encodeForwardAcceptance, encodeForwardOutcomes } from './codec/forward-codec.ts';
 import type { ForwardCommand, NumberedCommand, NumberedOutcome } from './codec/forward-codec.ts';
 import type { ForwardOutcome } from '../../service/index.ts';
 
 /** Limit on one peer's undecided commands. The client enforces the same limit, so a correct peer never exceeds it. */
 const undecidedMax = 20_000;
-/** Result bytes per message. Results are usually small, but only their commands bound them. */
-const responseBytesMax = 1024 * 1024;
 
 /** Proposes a command if this node leads in `term`. Must not reject: a rejection ends the process. */
 export type Propose = (term: Term, command: Uint8Array) => Promise<ForwardOutcome>;
@@ -80,21 +79,16 @@ export class ForwardSession {
     });
   }
 
-  /** Sends the outcomes of one event-loop turn, split at `responseBytesMax`. */
+  /** Sends the outcomes of one event-loop turn. */
   #flush(): void {
     const outcomes = this.#outcomes;
     this.#outcomes = [];
-    let start = 0;
-    let bytes = 0;
-    outcomes.forEach(({ outcome }, position) => {
-      const size = outcome.kind === 'result' ? outcome.bytes.length : 0;
-      if (position > start && bytes + size > responseBytesMax) {
-        this.#deps.write(encodeForwardOutcomes(outcomes.slice(start, position)));
-        start = position;
-        bytes = 0;
-      }
-      bytes += size;
-    });
-    if (start < outcomes.length) this.#deps.write(encodeForwardOutcomes(outcomes.slice(start)));
+    while (outcomes.length > 0)
+      this.#deps.write(encodeForwardOutcomes(takeBatch(outcomes, sizeOf)));
   }
+}
+
+/** Results are usually small, but only their commands bound them. */
+function sizeOf({ outcome }: NumberedOutcome): number {
+  return outcome.kind === 'result' ? outcome.bytes.length : 0;
 }

@@ -19,6 +19,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
 import type { Envelope, RaftMessage } from '../../raft/index.ts';
+import { takeBatch } from './channel.ts';
 import type { Dial, PeerStream, StreamEnd } from './channel.ts';
 import { encodeExchangeMessages } from './codec/raft-codec.ts';
 import { isMisdirected } from './handshake.ts';
@@ -54,7 +55,6 @@ const backoffMaxMs = 500;
 const refusedRetryMs = 5000;
 /** While this many writes are still buffered, further messages accumulate in the queue. */
 const writesInFlightMax = 4;
-const batchBytesMax = 1024 * 1024;
 
 type LinkState =
   | { readonly kind: 'idle' }
@@ -153,18 +153,10 @@ export class PeerLink {
     this.#queue.push(envelope);
   }
 
-  /** Dequeues messages up to `batchBytesMax`, and at least one. */
   #takeBatch(): readonly Envelope[] {
-    let count = 0;
-    let bytes = 0;
-    for (const { message } of this.#queue) {
-      const size = messageBytes(message);
-      if (count > 0 && bytes + size > batchBytesMax) break;
-      count += 1;
-      bytes += size;
-    }
-    const batch = this.#queue.splice(0, count);
-    this.#queueBytes = this.#queue.length === 0 ? 0 : this.#queueBytes - bytes;
+    const batch = takeBatch(this.#queue, ({ message }) => messageBytes(message));
+    if (this.#queue.length === 0) this.#queueBytes = 0;
+    else for (const { message } of batch) this.#queueBytes -= messageBytes(message);
     this.#reportedFull = false;
     return batch;
   }

@@ -9,7 +9,7 @@ import { textOfBytes } from '../../storage/index.ts';
 import type { RecordCopy } from '../../storage/index.ts';
 import { peerMethods, UnknownMethodError } from './channel.ts';
 import type { CallPeer } from './channel.ts';
-import { decodeWire, fromU64 } from './codec/raft-codec.ts';
+import { decodeCopy, fromU64 } from './codec/raft-codec.ts';
 import type { LocalCluster } from './ports.ts';
 
 const timeoutMs = 10_000;
@@ -39,9 +39,7 @@ export async function fetchRecord(
       { address, method: peerMethods.fetchRecord, bytes, timeoutMs },
       clock,
     );
-    const { record, index, isHealthy } = decodeWire(() =>
-      FetchRecordResponse.decode(new Uint8Array(response)),
-    );
+    const { record, index, isHealthy } = decodeCopy(FetchRecordResponse, response);
     return {
       stored: record.length === 0 ? undefined : textOfBytes(record),
       index: fromU64(index),
@@ -61,9 +59,7 @@ export function serveRecord(
   bytes: Uint8Array,
   cluster: Pick<LocalCluster, 'clusterId' | 'readRecord'>,
 ): Uint8Array {
-  const { clusterId, nodeId, key } = decodeWire(() =>
-    FetchRecordRequest.decode(new Uint8Array(bytes)),
-  );
+  const { clusterId, nodeId, key } = decodeCopy(FetchRecordRequest, bytes);
   if (clusterId !== cluster.clusterId || !isNodeId(nodeId))
     throw new PeerRefusedError('the caller is not a node of this cluster');
   const copy = cluster.readRecord?.(nodeId, textOfBytes(key));
