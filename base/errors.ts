@@ -48,3 +48,9 @@ export function briefReasonOf(error: unknown): string {
 export function codeOf(error: unknown): unknown {
   return error instanceof Error && 'code' in error ? error.code : undefined;
 }
+
+/** For `catch`: ignores an operational failure, and rethrows a bug. */
+export function ignoreFailure(error: unknown): undefined {
+  if (!(error instanceof KvorumError)) throw error;
+  return undefined;
+}

@@ -6,7 +6,7 @@ import type { NodeWarning } from '../../api/index.ts';
 import type { PeerInfo } from '../../service/index.ts';
 import type { ClusterId } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
-import { KvorumError } from '../../base/errors.ts';
+import { ignoreFailure, KvorumError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Lineage, RecoveryCalls } from '../../rpc/index.ts';
 import type { RecoveryRecord } from '../../storage/index.ts';
@@ -85,9 +85,7 @@ export class OldMembers {
 
   async #stopOldMember(address: string): Promise<void> {
     const { clock, logger, hello, calls } = this.#deps;
-    const found = await hello(address).catch((error: unknown) => {
-      if (!(error instanceof KvorumError)) throw error;
-    });
+    const found = await hello(address).catch(ignoreFailure);
     if (found?.clusterId === undefined || !this.#record.formerClusterIds.includes(found.clusterId))
       return;
     const { name } = found;

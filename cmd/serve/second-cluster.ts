@@ -9,7 +9,7 @@
  */
 import type { ClusterId } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
-import { KvorumError } from '../../base/errors.ts';
+import { ignoreFailure } from '../../base/errors.ts';
 import type { Membership } from '../../raft/index.ts';
 import { BootstrapError } from '../../api/index.ts';
 import type { NodeWarning } from '../../api/index.ts';
@@ -93,9 +93,7 @@ export class SecondClusterWatch {
   /** Dials the caller's claimed address, and rejects with `BootstrapError` if the caller is really there. */
   async #verify({ clusterId, from, peerAddress }: Caller): Promise<void> {
     const { dataDirectory, hello } = this.#deps;
-    const found = await hello(peerAddress).catch((error: unknown) => {
-      if (!(error instanceof KvorumError)) throw error;
-    });
+    const found = await hello(peerAddress).catch(ignoreFailure);
     if (found?.clusterId !== clusterId || found.nodeId !== from || !this.#isProvisional) return;
     const { directory, disk } = dataDirectory;
     const note = `node ${from} of cluster ${clusterId} at ${peerAddress}`;

@@ -1,4 +1,5 @@
 /** Runs the sample load and shows its statistics: in a live line on a terminal, in periodic lines elsewhere. */
+import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Printer } from './printer.ts';
 import { SampleLoad } from './sample-load.ts';
@@ -65,9 +66,7 @@ export class LoadDisplay {
     const { clock, findLeader } = this.#deps;
     while (!this.#isStopped) {
       this.#leader = await findLeader();
-      await new Promise<void>((settle) => {
-        clock.after(leaderPollMs, settle);
-      });
+      await pause(clock, leaderPollMs);
     }
   }
 }

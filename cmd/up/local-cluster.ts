@@ -99,7 +99,7 @@ export class LocalCluster {
       spawner: this.#links,
       report: (event) => {
         const text = describeEvent(event, readLogTail(event.node.logPath));
-        if (text !== undefined) this.#warn(text);
+        if (text !== undefined) this.#printer.warn(text);
         if (event.kind === 'gaveUp') this.#onGiveUp(toExitCode(event.exit.code));
       },
     });
@@ -133,7 +133,7 @@ export class LocalCluster {
     } finally {
       this.#isStopping = true;
       endKeys?.();
-      this.#print('stopping');
+      this.#printer.print('stopping');
       await (await this.#console)?.close();
       await this.#controls.close();
       await this.#supervisor.stop();
@@ -141,7 +141,7 @@ export class LocalCluster {
       endLogs();
       this.#client.close();
       endSignals();
-      this.#print('stopped; the data stay where they are');
+      this.#printer.print('stopped; the data stay where they are');
     }
   }
 
@@ -165,7 +165,9 @@ export class LocalCluster {
       const view = await this.#view(able.length);
       if (view?.refusal !== undefined) {
         const consoleLine = await this.#announceConsole();
-        this.#print(['the nodes are up', this.#refusal, consoleLine ?? []].flat().join('\n'));
+        this.#printer.print(
+          ['the nodes are up', this.#refusal, consoleLine ?? []].flat().join('\n'),
+        );
         return undefined;
       }
       if (view?.leader !== undefined) {
@@ -173,7 +175,7 @@ export class LocalCluster {
         return undefined;
       }
       if (clock.monotonic() - startedAt > readyTimeoutMs) {
-        this.#warn(
+        this.#printer.warn(
           `no leader after ${readyTimeoutMs / 1000} s; see the logs: ` +
             this.#plans.map(({ logPath }) => logPath).join(' '),
         );
@@ -193,7 +195,7 @@ export class LocalCluster {
     if (hasRegions && this.#isStopping) return;
     const view = placed.leader === undefined ? first : placed;
     const consoleLine = await this.#announceConsole();
-    this.#print(
+    this.#printer.print(
       welcome({
         plans,
         upCount: this.#countResponding(view),
@@ -219,7 +221,9 @@ export class LocalCluster {
       isStopping: () => this.#isStopping,
     });
     if (failure !== undefined && !this.#isStopping) {
-      this.#warn(`warning: the leader regions and read leases are not set: ${failure.message}`);
+      this.#printer.warn(
+        `warning: the leader regions and read leases are not set: ${failure.message}`,
+      );
     }
     return await this.#viewNow();
   }
@@ -277,7 +281,7 @@ export class LocalCluster {
       plans: this.#plans,
       clock: this.#deps.clock,
       view: this.#viewNow,
-      print: (text) => this.#print(text),
+      print: (text) => this.#printer.print(text),
       isStopping: () => this.#isStopping,
       refusal: this.#refusal,
       color: this.#options.color,
@@ -294,14 +298,6 @@ export class LocalCluster {
       isTerminal: io.stdoutIsTerminal,
       findLeader: async () => (await this.#viewNow()).leader?.name,
     });
-  }
-
-  #warn(text: string): void {
-    this.#printer.warn(text);
-  }
-
-  #print(text: string): void {
-    this.#printer.print(text);
   }
 
   get #refusal(): string {

@@ -1,9 +1,9 @@
 /** The shape of the cluster that `up` starts. Its directory records it, because the node count, the ports and the regions cannot change once there is data. */
 import { join } from 'node:path';
-import { parseRegionName, regionNameRule, type Placement } from '../../base/region.ts';
+import { type Placement } from '../../base/region.ts';
 import { portsOf } from '../../tools/launcher/index.ts';
 import type { ClusterShape } from '../../tools/launcher/index.ts';
-import { initialMembersMax } from '../config/cluster-settings.ts';
+import { initialMembersMax, parseRegion } from '../config/cluster-settings.ts';
 import { parseInteger } from '../input/number.ts';
 import { parseList } from '../input/parsed.ts';
 import type { Parsed } from '../input/parsed.ts';
@@ -83,10 +83,7 @@ function decideRegions(
 }
 
 function parseRegions(text: string): Parsed<readonly string[]> {
-  const parsed = parseList(text, (item): Parsed<string> => {
-    const value = parseRegionName(item);
-    return value === undefined ? { problem: `"${item}" is not ${regionNameRule}` } : { value };
-  });
+  const parsed = parseList(text, parseRegion);
   if ('problem' in parsed) return parsed;
   const twice = parsed.value.find((region, at) => parsed.value.indexOf(region) < at);
   if (twice !== undefined) {

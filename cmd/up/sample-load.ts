@@ -2,6 +2,7 @@
  * A small load that shows how faults affect clients. Writers use sessions, so a write whose response is lost is retried
  * and applied once. The entries have a TTL in case the load cannot delete them.
  */
+import { pause } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { AtomicWrite } from '../../client/core/index.ts';
@@ -89,14 +90,8 @@ export class SampleLoad {
       const end = this.stats.begin(kind);
       const succeeded = await succeeds(call(options));
       end(succeeded);
-      await this.#pause(succeeded ? callPauseMs : failurePauseMs);
+      await pause(this.#clock, succeeded ? callPauseMs : failurePauseMs);
     }
-  }
-
-  async #pause(delayMs: number): Promise<void> {
-    await new Promise<void>((settle) => {
-      this.#clock.after(delayMs, settle);
-    });
   }
 }
 

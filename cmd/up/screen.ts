@@ -1,4 +1,5 @@
 /** The texts that `up` prints. Pure. */
+import { shellWord } from '../../base/format.ts';
 import { assertNever } from '../../base/invariant.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { defaultEndpoints } from '../common/global-options.ts';
@@ -81,8 +82,7 @@ export function describeConsole(
 
 /** Quotes a path as one POSIX shell word that cannot be taken for an option. */
 function quoteForShell(path: string): string {
-  const plain = path.startsWith('-') ? `./${path}` : path;
-  return /^[\w./+-]+$/.test(plain) ? plain : `'${plain.replaceAll("'", String.raw`'\''`)}'`;
+  return shellWord(path.startsWith('-') ? `./${path}` : path);
 }
 
 export type LeaderFault = 'kill' | 'pause' | 'cut off';

@@ -1,6 +1,6 @@
 /** Turns an operator's request into the next membership change that it still needs. */
 import type { NodeId } from '../../base/brand.ts';
-import { KvorumError } from '../../base/errors.ts';
+import { ignoreFailure } from '../../base/errors.ts';
 import { assertNever } from '../../base/invariant.ts';
 import type { Membership, MembershipChange } from '../../raft/index.ts';
 import {
@@ -162,9 +162,7 @@ export class ChangePlanner {
     peerAddress: string,
     { members }: Membership,
   ): Promise<Step | undefined> {
-    const found = await this.#deps.hello(peerAddress).catch((error: unknown) => {
-      if (!(error instanceof KvorumError)) throw error;
-    });
+    const found = await this.#deps.hello(peerAddress).catch(ignoreFailure);
     if (found?.nodeId !== node || found.grpcAddress === members.get(node)?.grpcAddress)
       return undefined;
     const { grpcAddress } = found;

@@ -2,11 +2,11 @@
 import { randomBytes } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { lchown, mkdir, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
+import type { FileHandle } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { reasonOf } from '../../../base/errors.ts';
 import { BackupError } from '../errors.ts';
 import type { Bytes } from '../format/byte-reader.ts';
-import { inheritOwner } from './owner.ts';
 import type { ListOptions, Store, StoredObject } from './store.ts';
 
 /** Only a killed process leaves such a file behind. */
@@ -131,4 +131,15 @@ export function explain(error: unknown, what: string): unknown {
   if (code === 'ENOENT') return new BackupError('NOT_FOUND', message, error);
   const isFull = code === 'ENOSPC' || code === 'EDQUOT';
   return new BackupError(isFull ? 'DISK_FULL' : 'IO', message, error);
+}
+
+/**
+ * If the process runs as root, gives what it has just created to the owner of `directory`. Backups are private to their
+ * owner, so the nodes would otherwise be locked out.
+ */
+async function inheritOwner(created: Pick<FileHandle, 'chown'>, directory: string): Promise<void> {
+  if (process.geteuid?.() !== 0) return;
+  const { uid, gid } = await stat(directory);
+  // A network file system may refuse, and the backup is still good.
+  if (uid !== 0) await created.chown(uid, gid).catch(() => undefined);
 }

@@ -6,10 +6,13 @@
  *     dead letter   diedAt id message    id: 24 hex digits; message: see queued-message.ts
  *     reservation   until isWaiting      isWaiting: 1 while the message is queued, else 0
  */
-import { isCount } from '../../../base/brand.ts';
-import { CorruptionError } from '../../errors.ts';
 import type { QueuedMessage } from './queued-message.ts';
-import { decodeQueuedMessage, encodeQueuedMessage } from './queued-message.ts';
+import {
+  decodeNumber,
+  decodeQueuedMessage,
+  encodeQueuedMessage,
+  malformed,
+} from './queued-message.ts';
 import type { MessageId } from './queue-keys.ts';
 import { idText } from './queue-keys.ts';
 import type { RecordText } from '../model/record.ts';
@@ -91,14 +94,4 @@ export function decodeReservation(record: RecordText): Reservation {
   const [until = '', isWaiting, ...rest] = record.split(' ');
   if ((isWaiting !== '0' && isWaiting !== '1') || rest.length > 0) throw malformed();
   return { until: decodeNumber(until), isWaiting: isWaiting === '1' };
-}
-
-function decodeNumber(text: string): number {
-  const number = Number(text);
-  if (text === '' || !isCount(number)) throw malformed();
-  return number;
-}
-
-function malformed(): CorruptionError {
-  return new CorruptionError('a stored queue record is malformed');
 }

@@ -75,12 +75,12 @@ function decodeBytes(text: string): Uint8Array {
   return bytes;
 }
 
-function decodeNumber(text: string): number {
+export function decodeNumber(text: string): number {
   const number = Number(text);
   if (text === '' || !isCount(number)) throw malformed();
   return number;
 }
 
-function malformed(): CorruptionError {
-  return new CorruptionError('a stored queue message is malformed');
+export function malformed(): CorruptionError {
+  return new CorruptionError('a stored queue record is malformed');
 }

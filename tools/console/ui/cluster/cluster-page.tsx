@@ -3,6 +3,8 @@ import './regions.css';
 import { useState } from 'react';
 import type { ReactNode } from 'react';
 import type { ClusterHealth, ClusterSnapshot, Sample } from '../../server/cluster/types.ts';
+import { useEventStream } from '../api/index.ts';
+import type { ApiError } from '../api/index.ts';
 import {
   Badge,
   Card,
@@ -23,7 +25,6 @@ import { Findings, FindingsLink } from './findings.tsx';
 import { NodeTable } from './node-table.tsx';
 import { RegionMap } from './region-map.tsx';
 import { Topology } from './topology.tsx';
-import { useCluster } from './use-cluster.ts';
 
 const healths: Readonly<Record<ClusterHealth, { label: string; tone: Tone }>> = {
   connecting: { label: 'Connecting', tone: 'neutral' },
@@ -166,4 +167,26 @@ function NoNodes({ snapshot }: { snapshot: ClusterSnapshot | undefined }): React
       )}
     </div>
   );
+}
+
+/** Five minutes. */
+const samplesMax = 300;
+
+type LiveCluster = {
+  snapshot: ClusterSnapshot | undefined;
+  /** Oldest first. */
+  samples: readonly Sample[];
+  /** Why the snapshot is missing or no longer updated. */
+  error: ApiError | undefined;
+};
+
+function useCluster(): LiveCluster {
+  const [snapshot, setSnapshot] = useState<ClusterSnapshot>();
+  const [samples, setSamples] = useState<readonly Sample[]>([]);
+  const { error } = useEventStream<ClusterSnapshot | Sample | Sample[]>('/cluster/live', (data) => {
+    if (Array.isArray(data)) setSamples(data.slice(-samplesMax));
+    else if ('health' in data) setSnapshot(data);
+    else setSamples((earlier) => [...earlier, data].slice(-samplesMax));
+  });
+  return { snapshot, samples, error };
 }
