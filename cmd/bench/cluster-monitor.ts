@@ -72,10 +72,8 @@ export class ClusterMonitor {
       }
       await settleAll(rest.map(add));
       const advertised = first.status.members
-        .filter(({ id, grpcAddress }) => grpcAddress && !members.has(id ?? ''))
-        .map(({ grpcAddress }) =>
-          locateMember(grpcAddress ?? '', { namedBy: first.endpoint, endpoints }),
-        )
+        .filter(({ id, grpcAddress }) => grpcAddress && !members.has(id))
+        .map(({ grpcAddress }) => locateMember(grpcAddress, { namedBy: first.endpoint, endpoints }))
         .filter((endpoint) => !endpoints.includes(endpoint));
       await settleAll(advertised.map(add));
     } catch (error) {

@@ -10,6 +10,8 @@ import type { NodeHost } from './hosts.ts';
 /** Where a node's directory is installed on its host. */
 const configDirectory = '/etc/kvorum';
 
+const peerOf = ({ host }: NodeHost): string => formatAddress({ host, port: ports.peer });
+
 export function nodeConfig(
   node: NodeHost,
   cluster: {
@@ -23,7 +25,6 @@ export function nodeConfig(
   const usesIPv6 = [node.host, ...extraNames].some((host) => isIPv6(host));
   const listen = (port: number): string =>
     formatAddress({ host: usesIPv6 ? '::' : '0.0.0.0', port });
-  const peerOf = ({ host }: NodeHost): string => formatAddress({ host, port: ports.peer });
   const settings = {
     name: node.name,
     data: '/var/lib/kvorum',

@@ -7,7 +7,6 @@
  * or watch.
  */
 import { asMonotonicMs } from '../../base/brand.ts';
-import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import { InvariantError } from '../../base/invariant.ts';
 import type { AtomicCommand, CommandResult } from '../../storage/index.ts';
@@ -128,9 +127,10 @@ class KvConnect {
     const failure = toErrorResponse(error);
     if (failure === undefined) throw error;
     const { response, isDelayed } = failure;
-    return isDelayed
-      ? pause(this.#deps.clock, limits.overloadHoldMs).then(() => response)
-      : response;
+    if (!isDelayed) return response;
+    return new Promise((resolve) => {
+      this.#deps.clock.after(limits.overloadHoldMs, () => resolve(response));
+    });
   }
 
   /** Validates the body before the authorization, as clients expect. */

@@ -5,9 +5,9 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { PermissionDeniedError, WrongClusterError } from '../../../api/index.ts';
 import { asLogIndex } from '../../../base/brand.ts';
+import { shellWord } from '../../../base/format.ts';
 import { findOpenPorts } from '../../../cmd/serve/node-warnings.ts';
 import { findOutdatedAddresses } from '../../../cmd/serve/address-warning.ts';
-import { shell } from '../../../tools/doctor/format.ts';
 import { diagnose, lagOf, viewCluster } from '../../../tools/doctor/index.ts';
 import { idOf, sampleStatus } from '../../cmd/node-status.ts';
 import { backup, dayMs, hourMs, nowMs, point, SampleCluster } from './sample-cluster.ts';
@@ -401,6 +401,6 @@ test('the jump of the indexes at a restore is not lag', async () => {
 test('a word in a command reaches the program unchanged', () => {
   const word = fc.string({ unit: fc.constantFrom(...`a '"$\`\\;*~#\n`.split('')) });
   const words = fc.sample(word, { numRuns: 200, seed: 1 });
-  const printed = execFileSync('sh', ['-c', `printf '%s\\0' ${words.map(shell).join(' ')}`]);
+  const printed = execFileSync('sh', ['-c', `printf '%s\\0' ${words.map(shellWord).join(' ')}`]);
   expect(printed.toString().split('\0').slice(0, -1)).toEqual(words);
 });
