@@ -4,7 +4,8 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
+import type { TestContext } from 'vitest';
 import { openKv } from '../../../client/index.ts';
 import { RecordedLoad } from '../../support/cluster/cluster-load.ts';
 import { TestCluster, waitFor } from '../../support/cluster/cluster-process.ts';
@@ -29,8 +30,9 @@ type Settings = Readonly<Record<string, string | boolean>>;
 class Site {
   readonly cluster: TestCluster;
   readonly #directory: string;
+  readonly #context: TestContext;
 
-  static async prepare(): Promise<Site> {
+  static async prepare(context: TestContext): Promise<Site> {
     const directory = mkdtempSync(join(tmpdir(), 'kvorum-credentials-'));
     // A long election timeout avoids elections on a busy machine.
     const nodeOptions = [
@@ -42,15 +44,16 @@ class Site {
       '100',
     ];
     const cluster = await TestCluster.prepare(3, { nodeOptions });
-    onTestFinished(async ({ task }) => {
+    context.onTestFinished(async ({ task }) => {
       if (task.result?.state === 'fail') process.stderr.write(cluster.logs());
       await cluster.close();
       rmSync(directory, { recursive: true });
     });
-    return new Site(cluster, directory);
+    return new Site(cluster, directory, context);
   }
 
-  private constructor(cluster: TestCluster, directory: string) {
+  private constructor(cluster: TestCluster, directory: string, context: TestContext) {
+    this.#context = context;
     this.cluster = cluster;
     this.#directory = directory;
   }
@@ -80,7 +83,7 @@ class Site {
 
   startLoad(): RecordedLoad {
     const load = new RecordedLoad({ nodes: this.cluster.nodes, clients: 3, space: 's', seed: 1 });
-    onTestFinished(async () => await load.stop());
+    this.#context.onTestFinished(async () => await load.stop());
     return load;
   }
 
@@ -171,8 +174,8 @@ async function withoutDowntime(
   expect(outcomes.filter((kind) => !['committed', 'read', 'conflict'].includes(kind))).toEqual([]);
 }
 
-test('a cluster of the released build migrates to a secret, then admits only nodes that have it', async () => {
-  const site = await Site.prepare();
+test('a cluster of the released build migrates to a secret, then admits only nodes that have it', async (context) => {
+  const site = await Site.prepare(context);
   const { cluster } = site;
   site.configure({});
   for (const node of cluster.nodes) node.start([], { program: releasedProgram });
@@ -198,8 +201,8 @@ test('a cluster of the released build migrates to a secret, then admits only nod
   await logged(late, 'snapshot');
 }, 400_000);
 
-test('a secret is replaced under load, and the old one admits no node', async () => {
-  const site = await Site.prepare();
+test.concurrent('a secret is replaced under load, and the old one admits no node', async (context) => {
+  const site = await Site.prepare(context);
   await site.start((node) => site.write(node, { 'cluster-secret-file': oldSecret }));
   await withoutDowntime(site, async (load) => {
     await site.rotate(load, () => ({ 'cluster-secret-file': `${newSecret}\n${oldSecret}\n` }));
@@ -220,11 +223,11 @@ const filesOf = async (ca: Authority) => {
   return { 'peer-tls-cert': cert, 'peer-tls-key': key };
 };
 
-test('a CA is replaced under load, and the old one admits no node', async () => {
+test.concurrent('a CA is replaced under load, and the old one admits no node', async (context) => {
   const [oldCa, newCa] = [await Authority.create('old'), await Authority.create('new')];
   const [oldFiles, newFiles] = [await filesOf(oldCa), await filesOf(newCa)];
   const bothCas = { 'peer-tls-ca': oldCa.pem + newCa.pem };
-  const site = await Site.prepare();
+  const site = await Site.prepare(context);
   await site.start((node) => site.write(node, { ...oldFiles, 'peer-tls-ca': oldCa.pem }));
   await withoutDowntime(site, async (load) => {
     await site.rotate(load, () => bothCas);
@@ -248,8 +251,8 @@ async function stopAndStart(node: TestNode): Promise<void> {
   await logged(node, 'leader changed');
 }
 
-test('clients move to TLS through the first node that has it', async () => {
-  const site = await Site.prepare();
+test('clients move to TLS through the first node that has it', async (context) => {
+  const site = await Site.prepare(context);
   const { cluster } = site;
   site.configure({});
   for (const node of cluster.nodes) node.start();

@@ -129,7 +129,7 @@ export class TestClient {
     this.#admin.close();
   }
 
-  async status(timeoutMs = 1000): Promise<NodeStatus> {
+  async status(timeoutMs = 5000): Promise<NodeStatus> {
     return (await call(this.#admin, 'Status', {}, timeoutMs)) as NodeStatus;
   }
 

@@ -334,7 +334,10 @@ export class TestCluster {
 
   async #findLeader(): Promise<TestNode | undefined> {
     const running = this.nodes.filter((node) => node.isRunning);
-    const responses = await Promise.allSettled(running.map(async (node) => await node.status()));
+    // A short deadline, because a node may be paused.
+    const responses = await Promise.allSettled(
+      running.map(async (node) => await node.client.status(1000)),
+    );
     const statuses = responses.flatMap((response) =>
       response.status === 'fulfilled' ? [response.value] : [],
     );
