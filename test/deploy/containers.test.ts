@@ -18,6 +18,7 @@ import {
   vi,
 } from 'vitest';
 import { isMissing } from '../interop/tools.ts';
+import { waitFor } from '../support/wait-for.ts';
 import { containerOf, lacksCompose, readServices } from './compose.ts';
 import { Container, outputOf, run } from './container.ts';
 import type { Outcome } from './container.ts';
@@ -159,7 +160,6 @@ const nameOf = (ordinal: number): string => `kvorum-${ordinal}.kvorum-nodes.shop
 const program = `
 import { createInterface } from 'node:readline';
 import { openKv } from 'kvorum';
-import { waitFor } from '../support/wait-for.ts';
 const { endpoints, token, ca } = JSON.parse(process.argv[1]);
 const kv = await openKv({ endpoints, token, tls: { ca }, timeoutMs: 120_000 });
 for await (const _ of createInterface(process.stdin)) {
