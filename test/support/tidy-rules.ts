@@ -229,6 +229,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   cmd: anything,
   'client/transport': ['crypto', 'http2', 'net'],
   client: ['buffer', 'events', 'v8'],
+  '.': ['fs'],
   bin: ['fs', 'module', 'path'],
   deploy: ['http', 'https'],
   examples: [],
