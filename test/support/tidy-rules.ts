@@ -229,14 +229,13 @@ const builtins: Readonly<Record<string, Allowed>> = {
   cmd: anything,
   'client/transport': ['crypto', 'http2', 'net'],
   client: ['buffer', 'events', 'v8'],
-  '.': ['fs'],
   bin: ['fs', 'module', 'path'],
   deploy: ['http', 'https'],
   examples: [],
   'examples/client': ['fs'],
   scripts: anything,
   test: anything,
-  '.': [],
+  '.': ['fs'],
 };
 
 function isCode(path: string): boolean {
