@@ -1,4 +1,5 @@
 /** Values, the parts of an atomic operation, and its result. */
+import { type IMutation, MutationKind } from '../../protos/gen/kv.ts';
 
 /** Deno KV's value encodings: 1 V8, 2 LE64, 3 raw bytes. */
 export type ValueEncoding = 'v8' | 'le64' | 'bytes';
@@ -56,6 +57,58 @@ export type Mutation =
       readonly bytes: number;
       readonly expiry?: Expiry;
     };
+
+const valued = {
+  set: MutationKind.MUTATION_KIND_SET,
+  setVersionstampedKey: MutationKind.MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY,
+  sum: MutationKind.MUTATION_KIND_SUM,
+  min: MutationKind.MUTATION_KIND_MIN,
+  max: MutationKind.MUTATION_KIND_MAX,
+};
+const valueless = {
+  deleteRange: MutationKind.MUTATION_KIND_DELETE_RANGE,
+  setExpiry: MutationKind.MUTATION_KIND_SET_EXPIRY,
+  setBlob: MutationKind.MUTATION_KIND_SET_BLOB,
+};
+/** `delete` is in neither group: a value that comes with it is ignored. */
+const numberByKind = { ...valued, ...valueless, delete: MutationKind.MUTATION_KIND_DELETE };
+
+/** The kinds that need a value, and those that must have none, by their number in a request. */
+export const valuedKinds = /* @__PURE__ */ byNumber(valued);
+export const valuelessKinds = /* @__PURE__ */ byNumber(valueless);
+
+function byNumber<Kind extends string>(
+  numbers: Record<Kind, number>,
+): Readonly<Record<number, Kind>> {
+  const kinds: Record<number, Kind> = {};
+  for (const kind in numbers) if (Object.hasOwn(numbers, kind)) kinds[numbers[kind]] = kind;
+  return kinds;
+}
+
+export function encodeMutation(mutation: Mutation): IMutation {
+  const { key } = mutation;
+  const kind = numberByKind[mutation.kind];
+  if (mutation.kind === 'delete') return { key, kind };
+  if (mutation.kind === 'deleteRange') return { key, kind, end: mutation.end };
+  if (mutation.kind === 'setExpiry') return addExpiry({ key, kind }, mutation.expiry);
+  if (mutation.kind === 'setBlob') {
+    const { blob, bytes: blobBytes, expiry } = mutation;
+    return addExpiry({ key, kind, blob, blobBytes }, expiry);
+  }
+  const { bytes: data, encoding } = mutation.value;
+  const value = { data, encoding: encodingNumber(encoding) };
+  if (mutation.kind === 'set' || mutation.kind === 'setVersionstampedKey') {
+    return addExpiry({ key, kind, value }, mutation.expiry);
+  }
+  if (mutation.kind !== 'sum') return { key, kind, value };
+  const { min: sumMin, max: sumMax, clamp: sumClamp } = mutation;
+  return { key, kind, value, sumMin, sumMax, sumClamp };
+}
+
+function addExpiry(wire: IMutation, expiry: Expiry | undefined): IMutation {
+  if (expiry !== undefined) wire[expiry.kind === 'at' ? 'expireAtMs' : 'expireInMs'] = expiry.ms;
+  return wire;
+}
 
 /** A queue message, stored by the commit that carries it. */
 export type Enqueue = {

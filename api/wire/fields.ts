@@ -173,27 +173,39 @@ function invalid(detail: string, options?: { readonly cause: unknown }): Invalid
 /** Up to this length a loop copies faster than `Buffer.write`. */
 const loopedCharactersMax = 32;
 
+type TextTarget = Uint8Array & { write(text: string, at: number, encoding: 'latin1'): number };
+
 /** Writes a field of latin1 text, one byte per character. */
-export function writeText(message: Buffer, start: number, tag: number, text: string): number {
+export function writeText(message: TextTarget, start: number, tag: number, text: string): number {
   const at = writeTagged(message, start, tag, text.length);
   if (text.length > loopedCharactersMax) return at + message.write(text, at, 'latin1');
   for (let index = 0; index < text.length; index += 1) message[at + index] = text.charCodeAt(index);
   return at + text.length;
 }
 
-export function writeBytes(message: Buffer, start: number, tag: number, bytes: Uint8Array): number {
+export function writeBytes(
+  message: Uint8Array,
+  start: number,
+  tag: number,
+  bytes: Uint8Array,
+): number {
   const at = writeTagged(message, start, tag, bytes.length);
   message.set(bytes, at);
   return at + bytes.length;
 }
 
 /** Writes a tag and a varint: a whole varint field, or the header of a length-delimited one. */
-export function writeTagged(message: Buffer, start: number, tag: number, number: number): number {
+export function writeTagged(
+  message: Uint8Array,
+  start: number,
+  tag: number,
+  number: number,
+): number {
   message[start] = tag;
   return writeVarint(message, start + 1, number);
 }
 
-export function writeVarint(message: Buffer, start: number, number: number): number {
+export function writeVarint(message: Uint8Array, start: number, number: number): number {
   let at = start;
   let rest = number;
   for (; rest > 0x7f; rest >>>= 7) message[at++] = (rest & 0x7f) | 0x80;

@@ -6,8 +6,6 @@ import { grpcCodes, statusesOf } from '../../base/error-codes.ts';
 import { KvorumError, type WriteOutcome } from '../../base/errors.ts';
 import * as wire from '../../protos/gen/kv.ts';
 
-const { ErrorDetail, StatusDetails } = wire;
-
 const errorDetailType = 'type.googleapis.com/kvorum.kv.v1.ErrorDetail';
 
 /** Returns false for a bug or a failure of this node, as opposed to an error meant for the client. */
@@ -44,8 +42,8 @@ export type FailureDetail = {
  */
 export function encodeFailure(error: unknown, leader: string | undefined): GrpcFailure {
   const { code, message, detail } = describeFailure(error, leader);
-  const value = ErrorDetail.encode(detail).finish();
-  const details = StatusDetails.encode({
+  const value = wire.ErrorDetail.encode(detail).finish();
+  const details = wire.StatusDetails.encode({
     code,
     message,
     details: [{ typeUrl: errorDetailType, value }],
@@ -75,9 +73,9 @@ export function describeFailure(error: unknown, leader: string | undefined): Pip
 /** Returns undefined if the trailer is not Kvorum's. Never throws. */
 export function decodeFailureDetail(trailer: Uint8Array): FailureDetail | undefined {
   try {
-    for (const any of StatusDetails.decode(trailer).details) {
+    for (const any of wire.StatusDetails.decode(trailer).details) {
       if (any.typeUrl !== errorDetailType) continue;
-      return readDetail(ErrorDetail.decode(any.value));
+      return readDetail(wire.ErrorDetail.decode(any.value));
     }
   } catch {
     // Not a google.rpc.Status: another program sent the response.

@@ -1,16 +1,17 @@
 /** The messages of `KV.Changes`. */
-import type { LogIndex } from '../../base/brand.ts';
-import * as wire from '../../protos/gen/kv.ts';
-import { decodeRecord, recordExpiresAt, type CommittedChanges } from '../../storage/index.ts';
 import {
+  encodingNumber,
   logIndexOfVersionstamp,
   orderOfVersionstamp,
   versionstampAt,
   versionstampWithin,
 } from '../../api/model/index.ts';
+import type { LogIndex } from '../../base/brand.ts';
+import * as wire from '../../protos/gen/kv.ts';
+import { decodeRecord, recordExpiresAt, type CommittedChanges } from '../../storage/index.ts';
 import type { ChangeStreamEvent, ResyncReason } from '../../service/index.ts';
 import { InvalidRequestError, versionstampBytes } from '../../api/index.ts';
-import { encodeReadAt, numberByEncoding } from './kv-codec.ts';
+import { encodeReadAt } from './kv-codec.ts';
 import { decodeRange } from './list-codec.ts';
 
 const { ChangeKind, ChangesResponse, ResyncReason: reasons } = wire;
@@ -130,7 +131,7 @@ function encodeCommit(commit: CommittedChanges): wire.ICommit {
       return {
         key,
         kind: ChangeKind.CHANGE_KIND_SET,
-        value: { data: value.bytes, encoding: numberByEncoding[value.encoding] },
+        value: { data: value.bytes, encoding: encodingNumber(value.encoding) },
         expireAtMs: recordExpiresAt(record) ?? 0,
       };
     }),

@@ -3,18 +3,11 @@
  * `InvalidRequestError` starts with Deno KV's text, then gives the actual and the allowed value. Decoded values are
  * views of the request's bytes.
  */
+import { encodingNumber, versionstampAt } from '../../api/model/index.ts';
+import type { AtomicResult, Check, Enqueue, Mutation, Value } from '../../api/model/index.ts';
 import { fingerprintOf } from '../../base/byte-arrays.ts';
 import type { LogIndex, WallMs } from '../../base/brand.ts';
 import * as wire from '../../protos/gen/kv.ts';
-import { versionstampAt } from '../../api/model/index.ts';
-import type {
-  AtomicResult,
-  Check,
-  Enqueue,
-  Mutation,
-  Value,
-  ValueEncoding,
-} from '../../api/model/index.ts';
 import { textOfBytes, type AtomicCommand, type StoredEntry } from '../../storage/index.ts';
 import { InvalidRequestError, backoffIntervalBytes, limits } from '../../api/index.ts';
 import { decodeEnqueue, requireDeliveries } from './enqueue-codec.ts';
@@ -33,15 +26,8 @@ import type { ReadConsistency } from '../../service/index.ts';
 import { tooManyKeys } from './messages.ts';
 
 const { AtomicResponse, GetResponse } = wire;
-const wireEncodings = wire.ValueEncoding;
 /** Field 1, length-delimited. */
 const firstFieldTag = 0x0a;
-
-export const numberByEncoding = {
-  v8: wireEncodings.VALUE_ENCODING_V8,
-  le64: wireEncodings.VALUE_ENCODING_LE64,
-  bytes: wireEncodings.VALUE_ENCODING_BYTES,
-} as const satisfies Record<ValueEncoding, number>;
 
 export type GetCall = {
   readonly keys: readonly Uint8Array[];
@@ -100,7 +86,7 @@ export function encodeEntry(key: Uint8Array, entry: StoredEntry | undefined): wi
   const { value, versionstamp } = entry;
   return {
     key,
-    value: { data: value.bytes, encoding: numberByEncoding[value.encoding] },
+    value: { data: value.bytes, encoding: encodingNumber(value.encoding) },
     versionstamp,
   };
 }
@@ -216,9 +202,7 @@ function encodeCommitted(versionstamp: Uint8Array): Uint8Array {
 
 /** An omitted value has neither data nor encoding. */
 function encodeCombined(value: Value | undefined): wire.IValue {
-  return value === undefined
-    ? {}
-    : { data: value.bytes, encoding: numberByEncoding[value.encoding] };
+  return value === undefined ? {} : { data: value.bytes, encoding: encodingNumber(value.encoding) };
 }
 
 /** Maps `decode` over the items, and adds the item's position to a validation error if there are several. */

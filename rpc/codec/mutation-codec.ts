@@ -1,31 +1,12 @@
 /** Decodes and validates the mutations of `KV.Atomic`, with their keys and values. Throws `InvalidRequestError`. */
+import { encodingOf, validateKey, valuedKinds, valuelessKinds } from '../../api/model/index.ts';
+import type { Expiry, Mutation, Value } from '../../api/model/index.ts';
 import { isCount } from '../../base/brand.ts';
 import * as kvWire from '../../protos/gen/kv.ts';
-import { validateKey } from '../../api/model/index.ts';
-import type { Expiry, Mutation, Value, ValueEncoding } from '../../api/model/index.ts';
 import { InvalidRequestError, limits } from '../../api/index.ts';
 import { requireCount, requireValid, requireWithin } from '../../api/wire/index.ts';
 
-const { MutationKind, ValueEncoding: wireEncodings } = kvWire;
-
-// Enum numbers that are missing from these tables are rejected.
-const valuedKinds: Readonly<Record<number, Extract<Mutation, { value: Value }>['kind']>> = {
-  [MutationKind.MUTATION_KIND_SET]: 'set',
-  [MutationKind.MUTATION_KIND_SUM]: 'sum',
-  [MutationKind.MUTATION_KIND_MAX]: 'max',
-  [MutationKind.MUTATION_KIND_MIN]: 'min',
-  [MutationKind.MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY]: 'setVersionstampedKey',
-};
-const valuelessKinds: Readonly<Record<number, 'deleteRange' | 'setExpiry' | 'setBlob'>> = {
-  [MutationKind.MUTATION_KIND_DELETE_RANGE]: 'deleteRange',
-  [MutationKind.MUTATION_KIND_SET_EXPIRY]: 'setExpiry',
-  [MutationKind.MUTATION_KIND_SET_BLOB]: 'setBlob',
-};
-const encodingByNumber: Readonly<Record<number, ValueEncoding>> = {
-  [wireEncodings.VALUE_ENCODING_V8]: 'v8',
-  [wireEncodings.VALUE_ENCODING_LE64]: 'le64',
-  [wireEncodings.VALUE_ENCODING_BYTES]: 'bytes',
-};
+const { MutationKind } = kvWire;
 
 export function decodeMutation(wire: kvWire.Mutation): Mutation {
   const { key, kind } = wire;
@@ -60,7 +41,7 @@ function decodeValueless(key: Uint8Array, wire: kvWire.Mutation): Mutation {
   if (kind === 'deleteRange') return decodeDeleteRange(key, wire.end);
   requireKey(key);
   const expiry = decodeExpiry(wire);
-  if (kind === 'setExpiry') return { kind, key, ...(expiry && { expiry }) };
+  if (kind !== 'setBlob') return { kind, key, ...(expiry && { expiry }) };
   const blob = requireCount('blob', wire.blob);
   const bytes = wire.blobBytes;
   requireWithin(
@@ -98,7 +79,7 @@ function decodeExpiry({ expireAtMs: at, expireInMs }: kvWire.Mutation): Expiry |
 }
 
 function decodeValue({ data, encoding: number }: kvWire.Value): Value {
-  const encoding = encodingByNumber[number];
+  const encoding = encodingOf(number);
   requireValid(encoding !== undefined, () => `The value encoding ${number} is unknown.`);
   requireValueSize(data);
   requireValid(

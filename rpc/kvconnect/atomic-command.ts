@@ -2,10 +2,10 @@
  * Converts a KV Connect atomic write to a log command, or throws `InvalidRequestError`. The error texts match the
  * protocol's exactly, and the order of validation is Deno's: checks, mutations, enqueues, total size.
  */
+import { encodingOf, validateKey } from '../../api/model/index.ts';
+import type { Check, Enqueue, Mutation, Value } from '../../api/model/index.ts';
 import type { WallMs } from '../../base/brand.ts';
 import type { AtomicCommand } from '../../storage/index.ts';
-import { validateKey } from '../../api/model/index.ts';
-import type { Check, Enqueue, Mutation, Value, ValueEncoding } from '../../api/model/index.ts';
 import {
   InvalidRequestError,
   LimitExceededError,
@@ -21,7 +21,7 @@ import { requireValid } from '../../api/wire/index.ts';
 import { decodeAtomicWrite, requireSize } from './datapath-decoder.ts';
 import * as limits from './limits.ts';
 
-// Enum numbers that are missing from these tables are rejected.
+// Enum numbers that are missing from this table are rejected.
 const kindByType: Readonly<
   Record<number, 'delete' | Extract<Mutation, { value: unknown }>['kind']>
 > = {
@@ -31,11 +31,6 @@ const kindByType: Readonly<
   4: 'max',
   5: 'min',
   9: 'setVersionstampedKey',
-};
-const encodingByNumber: Readonly<Record<number, ValueEncoding>> = {
-  1: 'v8',
-  2: 'le64',
-  3: 'bytes',
 };
 
 /** `now` bounds the deadlines of enqueues. */
@@ -102,7 +97,7 @@ function toSet(
 }
 
 function toValue(bytes: Uint8Array, number: number): Value {
-  const encoding = encodingByNumber[number];
+  const encoding = encodingOf(number);
   requireValid(encoding !== undefined, `The value encoding ${number} is unknown.`);
   requireValueSize(bytes);
   const isWhole = encoding !== 'le64' || bytes.length === le64Bytes;

@@ -1,37 +1,8 @@
 /** Encodes KV requests and decodes their responses. */
+import { encodeMutation, encodingOf } from '../../../api/model/index.ts';
+import type { AtomicResult, Mutation, SessionRequest, Value } from '../../../api/model/index.ts';
 import * as kvWire from '../../../protos/gen/kv.ts';
-import type {
-  AtomicResult,
-  Expiry,
-  Mutation,
-  SessionRequest,
-  Value,
-  ValueEncoding,
-} from '../../../api/model/index.ts';
 
-const wireEncodings = kvWire.ValueEncoding;
-
-const numberByKind = {
-  set: kvWire.MutationKind.MUTATION_KIND_SET,
-  setVersionstampedKey: kvWire.MutationKind.MUTATION_KIND_SET_SUFFIX_VERSIONSTAMPED_KEY,
-  sum: kvWire.MutationKind.MUTATION_KIND_SUM,
-  min: kvWire.MutationKind.MUTATION_KIND_MIN,
-  max: kvWire.MutationKind.MUTATION_KIND_MAX,
-  delete: kvWire.MutationKind.MUTATION_KIND_DELETE,
-  deleteRange: kvWire.MutationKind.MUTATION_KIND_DELETE_RANGE,
-  setExpiry: kvWire.MutationKind.MUTATION_KIND_SET_EXPIRY,
-  setBlob: kvWire.MutationKind.MUTATION_KIND_SET_BLOB,
-} as const satisfies Record<Mutation['kind'], number>;
-const numberByEncoding = {
-  v8: wireEncodings.VALUE_ENCODING_V8,
-  le64: wireEncodings.VALUE_ENCODING_LE64,
-  bytes: wireEncodings.VALUE_ENCODING_BYTES,
-} as const satisfies Record<ValueEncoding, number>;
-const encodingByNumber: Readonly<Record<number, ValueEncoding>> = {
-  [wireEncodings.VALUE_ENCODING_V8]: 'v8',
-  [wireEncodings.VALUE_ENCODING_LE64]: 'le64',
-  [wireEncodings.VALUE_ENCODING_BYTES]: 'bytes',
-};
 const emptyBytes = new Uint8Array(0);
 
 /** `value` and `versionstamp` are undefined for an absent key; `value` also in a keys-only list. */
@@ -235,31 +206,6 @@ function encodeEnqueue({ backoffMs, ...enqueue }: EnqueueRequest): kvWire.IEnque
   return { backoffSchedule: backoffMs && { intervalsMs: backoffMs }, ...enqueue };
 }
 
-function encodeMutation(mutation: Mutation): kvWire.IMutation {
-  const { key } = mutation;
-  const kind = numberByKind[mutation.kind];
-  if (mutation.kind === 'delete') return { key, kind };
-  if (mutation.kind === 'deleteRange') return { key, kind, end: mutation.end };
-  if (mutation.kind === 'setExpiry') return addExpiry({ key, kind }, mutation.expiry);
-  if (mutation.kind === 'setBlob') {
-    const { blob, bytes: blobBytes, expiry } = mutation;
-    return addExpiry({ key, kind, blob, blobBytes }, expiry);
-  }
-  const { bytes: data, encoding } = mutation.value;
-  const value = { data, encoding: numberByEncoding[encoding] };
-  if (mutation.kind === 'set' || mutation.kind === 'setVersionstampedKey') {
-    return addExpiry({ key, kind, value }, mutation.expiry);
-  }
-  if (mutation.kind !== 'sum') return { key, kind, value };
-  const { min: sumMin, max: sumMax, clamp: sumClamp } = mutation;
-  return { key, kind, value, sumMin, sumMax, sumClamp };
-}
-
-function addExpiry(wire: kvWire.IMutation, expiry: Expiry | undefined): kvWire.IMutation {
-  if (expiry !== undefined) wire[expiry.kind === 'at' ? 'expireAtMs' : 'expireInMs'] = expiry.ms;
-  return wire;
-}
-
 export function encodeConsistency(
   options: ReadConsistency,
   atLeastVersionstamp = options.atLeastVersionstamp,
@@ -297,7 +243,7 @@ export function decodeEntry(wire: kvWire.IEntry): ClientEntry {
 }
 
 function decodeValue(wire: kvWire.IValue): Value {
-  const encoding = encodingByNumber[wire.encoding ?? 0];
+  const encoding = encodingOf(wire.encoding ?? 0);
   if (encoding === undefined) throw new Error(`the value encoding ${wire.encoding} is unknown`);
   return { bytes: wire.data ?? emptyBytes, encoding };
 }
