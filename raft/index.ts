@@ -24,7 +24,6 @@ export type { ReadLeaseOrder } from './core/reads/read-lease.ts';
 export type { CoreStatus } from './core/status.ts';
 export type { Envelope, RaftMessage } from './core/message.ts';
 export type { CoreEvent, LogWrite, ReadTicket } from './core/ready.ts';
-export type { Role } from '../base/node-state.ts';
 export { votersMax } from './core/membership/membership-change.ts';
 export type { MembershipChange } from './core/membership/membership-change.ts';
 export type { MembershipRequest } from './core/membership/reconfiguration.ts';

@@ -1,6 +1,5 @@
 /** api/ bundles for a browser, and gives the same results there as with Node's `Buffer`. */
 import { isUtf8 } from 'node:buffer';
-import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { buildSync } from 'esbuild';
 import { expect, test } from 'vitest';
@@ -8,7 +7,7 @@ import { validateKey } from '../../api/model/index.ts';
 
 function bundle(contents: string): string {
   const { outputFiles } = buildSync({
-    stdin: { contents, resolveDir: join(import.meta.dirname, '../../api') },
+    stdin: { contents, resolveDir: import.meta.dirname },
     bundle: true,
     platform: 'browser',
     globalName: 'contract',
@@ -19,12 +18,12 @@ function bundle(contents: string): string {
 }
 
 const everything = bundle(`
-  export * as api from './index.ts';
-  export * as model from './model/index.ts';
-  export * as json from './tagged-json/index.ts';
-  export * as values from './values/index.ts';
-  export * as wire from './wire/index.ts';
-  export * as bytes from '../base/byte-arrays.ts';
+  export * as api from '../../api/index.ts';
+  export * as model from '../../api/model/index.ts';
+  export * as json from '../../api/tagged-json/index.ts';
+  export * as values from '../../api/values/index.ts';
+  export * as wire from '../../api/wire/index.ts';
+  export * as bytes from '../../base/byte-arrays.ts';
 `);
 const web = { TextEncoder, TextDecoder, DOMException, atob, btoa };
 
@@ -71,9 +70,9 @@ test('no code needs Buffer', () => {
 
 test('a bundle leaves out the modules that it does not use', () => {
   const text = bundle(`
-    export { silentMsMax } from './index.ts';
-    export { latestClusterVersion } from './model/index.ts';
-    export { formatNumber } from './tagged-json/index.ts';
+    export { silentMsMax } from '../../api/index.ts';
+    export { latestClusterVersion } from '../../api/model/index.ts';
+    export { formatNumber } from '../../api/tagged-json/index.ts';
   `);
   expect(text.length).toBeLessThan(2000);
 });
