@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import type { OpenClient } from './common/client-port.ts';
-import { ClusterClient } from './cluster/cluster-client.ts';
+import { ClusterClient } from '../client/core/admin/cluster-client.ts';
 import type { NodeConfig } from './config/config.ts';
 import { ProcessIo } from './process-io.ts';
 import { runProgram } from './program.ts';

@@ -37,7 +37,7 @@ export type {
   ListPage,
 } from './codec/kv-codec.ts';
 export { KvorumCallError } from './errors.ts';
-export { QueueClient } from './queue/queue-client.ts';
+export { QueueClient } from './admin/queue-client.ts';
 export type { MessageOutcome } from './queue/queue-handlers.ts';
 export type { QueueMessage } from './queue/listen-call.ts';
 export type { ReadOptions } from './reads.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { SystemClock } from '../../base/system.ts';
-import { ClusterClient } from '../../cmd/cluster/cluster-client.ts';
+import { ClusterClient } from '../../client/core/admin/cluster-client.ts';
 import { signIn } from '../tools/console/server/sign-in.ts';
 import { TestClient } from '../support/cluster/cluster-client.ts';
 import { TestProcess, waitFor } from '../support/cluster/cluster-process.ts';

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { callOnce } from '../../../cmd/bench/index.ts';
 import { pace } from '../../../cmd/bench/pace.ts';
-import { ClusterClient } from '../../../cmd/cluster/cluster-client.ts';
+import { ClusterClient } from '../../../client/core/admin/cluster-client.ts';
 import { buildRoot, waitFor } from '../../../tools/launcher/index.ts';
 import { BenchCluster } from '../cluster.ts';
 import type { BenchClusterOptions, ClusterName } from '../cluster.ts';

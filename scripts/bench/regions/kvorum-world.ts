@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { invariant } from '../../../base/invariant.ts';
-import { ClusterClient } from '../../../cmd/cluster/cluster-client.ts';
+import { ClusterClient } from '../../../client/core/admin/cluster-client.ts';
 import { isSettled, settlePlacement } from '../../../cmd/up/placement.ts';
 import { viewCluster } from '../../../tools/doctor/index.ts';
 import type { ClusterView } from '../../../tools/doctor/index.ts';

@@ -1,7 +1,7 @@
 /** Cluster pinning against real servers, which record the tokens and writes that they receive. */
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { asClusterId } from '../../../base/brand.ts';
-import { ClusterClient } from '../../../cmd/cluster/cluster-client.ts';
+import { ClusterClient } from '../../../client/core/admin/cluster-client.ts';
 import { viewCluster } from '../../../tools/doctor/index.ts';
 import * as wire from '../../../protos/gen/admin.ts';
 import { defaultAccess } from '../../../service/admin/access.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ClusterClient } from '../../../cmd/cluster/cluster-client.ts';
+import { ClusterClient } from '../../../client/core/admin/cluster-client.ts';
 import { SystemClock } from '../../../base/system.ts';
 import { encodeKey } from '../../../api/model/index.ts';
 import { SingleNode } from '../single-node.ts';

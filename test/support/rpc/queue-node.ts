@@ -1,7 +1,7 @@
 /** An in-process single-node cluster that serves queues, with test consumers and a manual clock. */
 import { asMonotonicMs } from '../../../base/brand.ts';
 import * as wire from '../../../protos/gen/queue.ts';
-import { QueueClient } from '../../../client/core/queue/queue-client.ts';
+import { QueueClient } from '../../../client/core/admin/queue-client.ts';
 import { StoppingError } from '../../../api/errors.ts';
 import { Dispatcher } from '../../../service/queue/dispatcher.ts';
 import { QueueHub } from '../../../service/queue/hub.ts';

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import * as wire from '../../../../protos/gen/queue.ts';
 import { toCallError } from '../../../../client/core/call-failures.ts';
-import { QueueClient } from '../../../../client/core/queue/queue-client.ts';
+import { QueueClient } from '../../../../client/core/admin/queue-client.ts';
 import type {
   ListenOptions,
   MessageOutcome,

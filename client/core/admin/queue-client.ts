@@ -3,13 +3,13 @@ import { hexOf } from '../../../base/byte-arrays.ts';
 import type { Clock } from '../../../base/clock.ts';
 import * as kvWire from '../../../protos/gen/kv.ts';
 import * as wire from '../../../protos/gen/queue.ts';
-import type { AdminClient } from '../admin/admin-client.ts';
+import type { AdminClient } from './admin-client.ts';
 import { Channel } from '../../transport/channel.ts';
 import { ClusterPin } from '../../transport/cluster-pin.ts';
-import type { ListenOptions } from './queue-handlers.ts';
-import { toMessage } from './listen-call.ts';
-import type { Delivered, QueueMessage } from './listen-call.ts';
-import { listenToQueue } from './listen.ts';
+import type { ListenOptions } from '../queue/queue-handlers.ts';
+import { toMessage } from '../queue/listen-call.ts';
+import type { Delivered, QueueMessage } from '../queue/listen-call.ts';
+import { listenToQueue } from '../queue/listen.ts';
 import type { ClientChannel } from '../transport.ts';
 import type { KvorumClientOptions } from '../../transport/client.ts';
 

@@ -1,5 +1,5 @@
 /** The CLI's gRPC client. Data calls fail over, membership calls follow the leader, and status goes to one node. */
-import type { Clock } from '../../base/clock.ts';
+import type { Clock } from '../../../base/clock.ts';
 import {
   AdminClient,
   CatalogClient,
@@ -9,16 +9,21 @@ import {
   KvorumClient,
   QueueClient,
   streamBackup,
-} from '../../client/core/index.ts';
-import type { DatabaseEntry } from '../../client/core/index.ts';
-import type { ChangeRequest, NodeStatus, PlacementRequest, TokenRequest } from '../../api/index.ts';
+} from '../index.ts';
+import type { DatabaseEntry } from '../index.ts';
+import type {
+  ChangeRequest,
+  NodeStatus,
+  PlacementRequest,
+  TokenRequest,
+} from '../../../api/index.ts';
 import type {
   AdminCalls,
   CatalogCalls,
   ClientOptions,
   KvClient,
   ListRequest,
-} from '../common/client-port.ts';
+} from '../../../cmd/common/client-port.ts';
 
 /** A node that does not return its status within this time counts as unreachable. */
 const statusTimeoutMsMax = 2_000;
