@@ -7,6 +7,7 @@ import type { LogIndex, NodeId } from '../base/brand.ts';
 import { nameOf } from '../base/enum.ts';
 import { noBytes } from '../protos/codec.ts';
 import * as wire from '../protos/gen/admin.ts';
+import type { MessageReader } from '../protos/message-reader.ts';
 import { diskStates, impairments, unreadyCauses } from './health.ts';
 import type { BackupPoint } from './model/index.ts';
 import type * as api from './status.ts';
@@ -98,7 +99,7 @@ export function encodeMembersResponse(cluster: api.ClusterMembers): Uint8Array {
   }).finish();
 }
 
-export function decodeMembersResponse(bytes: Uint8Array): api.ClusterMembers {
+export function decodeMembersResponse(bytes: Uint8Array | MessageReader): api.ClusterMembers {
   const { clusterId, ...cluster } = wire.MembersResponse.decode(bytes);
   if (!isClusterId(clusterId)) throw new Error(`not a cluster id: ${clusterId}`);
   return {

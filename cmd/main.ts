@@ -2,13 +2,12 @@
 /** Entry point of the `kvorum` command: runs the CLI with its real dependencies and exits with its exit code. */
 import { randomBytes } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
-import type { OpenClient } from './common/client-port.ts';
-import { ClusterClient } from '../client/core/admin/cluster-client.ts';
+import type { OpenClient } from './common/context.ts';
 import type { NodeConfig } from './config/config.ts';
 import { ProcessIo } from './process-io.ts';
 import { runProgram } from './program.ts';
 import { SystemClock, SystemRandom } from '../base/system.ts';
-import { KvorumClient } from '../client/core/index.ts';
+import { ClusterClient, KvorumClient } from '../client/core/index.ts';
 import { ProcessSpawner } from './up/node-spawner.ts';
 import { onTerminalKey } from './up/terminal-keys.ts';
 import { readVersion } from './version.ts';

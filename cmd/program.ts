@@ -4,21 +4,19 @@
  */
 import { Command, CommanderError, Option } from 'commander';
 import type { Clock } from '../base/clock.ts';
-import { decodeKey, encodeKey, type KeyPart } from '../api/model/index.ts';
+import { decodeKey, type KeyPart } from '../api/model/index.ts';
 import type { RandomBytes } from './access-token.ts';
 import { declareBench } from './bench/bench-options.ts';
 import type { RawBenchOptions } from './bench/bench-options.ts';
 import { databaseCommand, tokenCommand } from './catalog/catalog-commands.ts';
-import type { RunWithCatalog } from './catalog/catalog-commands.ts';
 import { choiceOption } from './common/choice-option.ts';
-import type { OpenClient } from './common/client-port.ts';
 import { findClientToken } from './common/client-token.ts';
 import { clusterCommand, membersCommand } from './cluster/cluster-commands.ts';
-import type { RunWithCluster } from './cluster/cluster-changes.ts';
 import type { CommandIo } from './common/command-io.ts';
 import { compactCommand } from './cluster/compact.ts';
 import { scrubCommand } from './cluster/scrub.ts';
 import { doctorCommand } from './cluster/doctor.ts';
+import type { Context, OpenClient, Run } from './common/context.ts';
 import { BrokenPipeError, describeFailure, InterruptedError, UsageError } from './common/errors.ts';
 import type { Change } from './common/errors.ts';
 import {
@@ -29,10 +27,8 @@ import {
 } from './common/global-options.ts';
 import type { GlobalOptions, RawGlobalOptions } from './common/global-options.ts';
 import { kvCommand } from './kv/kv-commands.ts';
-import type { KvContext, RunWithKv } from './kv/kv-context.ts';
 import { Output } from './common/output.ts';
 import { queueCommand } from './queue/queue-commands.ts';
-import type { RunWithQueues } from './queue/queue-commands.ts';
 import { backupCommand } from './backup/commands.ts';
 import { declareChaos } from './verify/chaos-options.ts';
 import type { RawChaosOptions } from './verify/chaos-options.ts';
@@ -51,7 +47,6 @@ import { setupCommands } from './init/commands.ts';
 import { hasGarbledArgument } from './input/arguments.ts';
 import { expandHome } from './input/path.ts';
 import { recoverCommand, resetAdminCommand } from './recover/commands.ts';
-import type { OfflineContext } from './recover/context.ts';
 import { startCommand } from './serve/start-command.ts';
 import { start } from './serve/start.ts';
 import { readTlsTrust } from './config/tls-files.ts';
@@ -160,12 +155,16 @@ class ProgramRun {
       ...setupCommands(this.#deps),
       startNode,
       this.#statusCommand(),
-      this.#doctorCommand(),
+      doctorCommand(this.#run),
       consoleCommand(this.#deps),
-      ...this.#clusterCommands(),
-      ...this.#catalogCommands(),
-      this.#kvCommand(),
-      this.#queueCommand(),
+      membersCommand(this.#run),
+      clusterCommand(this.#run).addCommand(recoverCommand(this.#offlineContext)),
+      compactCommand(this.#run),
+      scrubCommand(this.#run),
+      databaseCommand(this.#run),
+      tokenCommand(this.#run).addCommand(resetAdminCommand(this.#offlineContext)),
+      kvCommand(this.#run, this.#deps),
+      queueCommand(this.#run),
       ...transferCommands(this.#deps),
       this.#backupCommand(),
       this.#benchCommand(),
@@ -251,87 +250,18 @@ class ProgramRun {
     return new Command('status')
       .description('show the status of the cluster and each member')
       .addHelpText('after', statusHelp)
-      .action(async (_: unknown, command: Command) => {
-        await this.#withClient(
-          command,
-          async ({ client, output }, options) => await showStatus({ client, output, options }),
-        );
-      });
+      .action((_: unknown, command: Command) => this.#run(command, showStatus));
   }
 
-  #doctorCommand(): Command {
-    return doctorCommand(async (command, action) => {
-      await this.#withClient(
-        command,
-        async (context, options) => await action({ ...context, options }),
-      );
-    });
-  }
-
-  #onSending(change: Change): () => void {
-    return () => {
-      this.writes = true;
-      this.change = change;
-    };
-  }
-
-  readonly #offlineContext = (command: Command): OfflineContext => {
+  readonly #offlineContext = (
+    command: Command,
+  ): Omit<Context, 'client' | 'exactlyOnce' | 'onSending'> => {
     const { io, clock, randomBytes } = this.#deps;
     const options = readGlobalOptions(command.optsWithGlobals<RawGlobalOptions>(), io);
     return { io, clock, randomBytes, options, output: new Output(io, options, decodeStoredKey) };
   };
 
-  #clusterCommands(): readonly Command[] {
-    const { io, clock } = this.#deps;
-    const onSending = this.#onSending('cluster');
-    const runWithCluster: RunWithCluster = async (command, action) => {
-      await this.#withClient(
-        command,
-        async (context, options) => await action({ ...context, io, clock, onSending }, options),
-      );
-    };
-    return [
-      membersCommand(runWithCluster),
-      clusterCommand(runWithCluster).addCommand(recoverCommand(this.#offlineContext)),
-      compactCommand(runWithCluster),
-      scrubCommand(runWithCluster),
-    ];
-  }
-
-  #catalogCommands(): readonly Command[] {
-    const { io, randomBytes } = this.#deps;
-    const onSending = this.#onSending('catalog');
-    const runWithCatalog: RunWithCatalog = async (command, action, how) => {
-      await this.#withClient(
-        command,
-        async (context, options) =>
-          await action({ ...context, options, io, randomBytes, onSending }),
-        how,
-      );
-    };
-    return [
-      databaseCommand(runWithCatalog),
-      tokenCommand(runWithCatalog).addCommand(resetAdminCommand(this.#offlineContext)),
-    ];
-  }
-
-  #queueCommand(): Command {
-    const { io } = this.#deps;
-    const onSending = this.#onSending('queues');
-    const runWithQueues: RunWithQueues = async (command, action, how) => {
-      await this.#withClient(
-        command,
-        async ({ client, output }, options) =>
-          await action({ client: client.queues, output, options, io, onSending }),
-        how,
-      );
-    };
-    return queueCommand(runWithQueues);
-  }
-
   #backupCommand(): Command {
-    const { io, clock } = this.#deps;
-    const onSending = (change: Change): void => this.#onSending(change)();
     return backupCommand(async (command, action) => {
       const interrupt = new AbortController();
       const { signal } = interrupt;
@@ -340,12 +270,7 @@ class ProgramRun {
         interrupt.abort(new InterruptedError());
         return undefined;
       };
-      await this.#withClient(
-        command,
-        async ({ client, output }, options) =>
-          await action({ client, output, options, io, clock, signal, onSending }),
-        { onInterrupt },
-      );
+      await this.#run(command, (context) => action({ ...context, signal }), { onInterrupt });
     });
   }
 
@@ -379,36 +304,15 @@ class ProgramRun {
       });
   }
 
-  #kvCommand(): Command {
-    const runWithKv: RunWithKv = async (command, action, how) => {
-      await this.#withClient(command, action, how);
-    };
-    return kvCommand(runWithKv, this.#deps);
-  }
-
-  /**
-   * Opens a client, runs `action` and closes the client. Ctrl-C fails the command, unless `onInterrupt` is set: the
-   * command then exits with the code that it returns, or keeps running if it returns undefined.
-   */
-  async #withClient(
-    command: Command,
-    action: (
-      context: KvContext & { readonly client: ReturnType<OpenClient> },
-      options: GlobalOptions,
-    ) => Promise<number>,
-    {
-      onInterrupt,
-      makesToken = false,
-    }: { readonly onInterrupt?: () => number | undefined; readonly makesToken?: boolean } = {},
-  ): Promise<void> {
+  readonly #run: Run = async (command, action, { onInterrupt, makesToken = false } = {}) => {
+    const offline = this.#offlineContext(command);
+    const { options } = offline;
     const { io, clock, openClient } = this.#deps;
-    const options = readGlobalOptions(command.optsWithGlobals<RawGlobalOptions>(), io);
     const { endpoints, timeoutMs, database, tokenFile, caFile } = options;
     this.makesToken = makesToken;
     const token = await findClientToken(makesToken ? undefined : tokenFile, io);
     const tls = await readTlsTrust(caFile, io);
     const client = openClient({ endpoints, timeoutMs, database, token, tls });
-    const output = new Output(io, options, decodeStoredKey);
     const startedAt = clock.monotonic();
     let endInterrupts: (() => void) | undefined;
     const interrupted = new Promise<number>((resolve, reject) => {
@@ -423,9 +327,12 @@ class ProgramRun {
     });
     try {
       const { exactlyOnce = false } = command.opts<{ readonly exactlyOnce?: boolean }>();
-      const onSending = this.#onSending('entries');
-      const context = { client, output, io, encodeKey, exactlyOnce, onSending };
-      this.exitCode = await Promise.race([action(context, options), interrupted]);
+      const onSending = (change: Change): void => {
+        this.writes = true;
+        this.change = change;
+      };
+      const context = { ...offline, client, exactlyOnce, onSending };
+      this.exitCode = await Promise.race([action(context), interrupted]);
     } finally {
       endInterrupts?.();
       client.close();
@@ -434,7 +341,7 @@ class ProgramRun {
         io.writeError(`took ${tookMs} ms with ${endpoints.join(',')}\n`);
       }
     }
-  }
+  };
 }
 
 /** Copies the program's error handling and output settings to `command` and its subcommands. */

@@ -20,7 +20,7 @@ export const leaderlessAttemptMsMin = 500;
 type Attempts<Value> = {
   readonly attempt: (backoffMs: number) => Promise<Value>;
   /** Throws to give up. Otherwise returns the pause before the next attempt: usually `backoffMs`, or 0 for none. */
-  readonly onFailure: (error: KvorumCallError, backoffMs: number) => number;
+  readonly onFailure: (error: KvorumCallError, backoffMs: number) => number | Promise<number>;
   /** Saves a hot path the promise of a `then`. */
   readonly onSuccess?: () => void;
 };
@@ -34,7 +34,8 @@ export async function retry<Value>(clock: Clock, attempts: Attempts<Value>): Pro
       return value;
     } catch (error) {
       if (!(error instanceof KvorumCallError)) throw error;
-      const pauseMs = attempts.onFailure(error, backoffMs);
+      const decided = attempts.onFailure(error, backoffMs);
+      const pauseMs = typeof decided === 'number' ? decided : await decided;
       if (pauseMs === 0) continue;
       await pause(clock, pauseMs);
       backoffMs = Math.min(2 * pauseMs, backoffMsMax);
@@ -59,20 +60,6 @@ type AttemptDeps<Value> = {
   readonly clock: Clock;
   readonly call: (channel: ClientChannel, timing: CallTiming) => Promise<Value>;
 };
-
-/** Like `connectAndCall`, but returns a `KvorumCallError` instead of throwing it. */
-export async function attemptCall<Value>(
-  channel: ClientChannel,
-  limits: Limits,
-  deps: AttemptDeps<Value>,
-): Promise<{ readonly response: Value } | KvorumCallError> {
-  try {
-    return { response: await connectAndCall(channel, limits, deps) };
-  } catch (error) {
-    if (error instanceof KvorumCallError) return error;
-    throw error;
-  }
-}
 
 /** Connects if necessary, then calls. On a connected channel it adds no promise of its own. */
 export function connectAndCall<Value>(

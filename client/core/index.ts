@@ -15,11 +15,13 @@ export { isNonGrpcServer } from './call-failures.ts';
 export { CatalogClient } from './admin/catalog-client.ts';
 export type { DatabaseEntry, TokenEntry } from './admin/catalog-client.ts';
 export { followChanges } from './streams/changes.ts';
-export type { ChangesEvent } from './streams/changes.ts';
+export type { ChangesEvent, KeyRange } from './streams/changes.ts';
 export { Channel } from '../transport/channel.ts';
 export type { ChannelOptions } from '../transport/channel.ts';
 export type { ClientChannel } from './transport.ts';
 export { KvorumClient } from '../transport/client.ts';
+export type { KvorumClientOptions } from '../transport/client.ts';
+export { ClusterClient } from './admin/cluster-client.ts';
 export { ClusterPin } from '../transport/cluster-pin.ts';
 export {
   decodeAtomicResponse,
@@ -35,8 +37,12 @@ export type {
   ClientEntry,
   EnqueueRequest,
   ListPage,
+  ListSelector,
+  ReadAt,
+  WatchState,
 } from './codec/kv-codec.ts';
 export { KvorumCallError } from './errors.ts';
+export { QueueCalls } from './queue/queue-calls.ts';
 export { QueueClient } from './admin/queue-client.ts';
 export type { MessageOutcome } from './queue/queue-handlers.ts';
 export type { QueueMessage } from './queue/listen-call.ts';

@@ -1,6 +1,7 @@
 /** Recognizes the responses of a node of release 0.1.0 to requests that it does not know. */
+import { grpcCodes } from '../../base/error-codes.ts';
 import type { ClientEntry } from './codec/kv-codec.ts';
-import { type KvorumCallError, notApplied } from './errors.ts';
+import { KvorumCallError, notApplied } from './errors.ts';
 
 /** Its whole response to a newer mutation. This client sends no other unknown kind. */
 const unknownKind = /^Invalid mutation kind or arguments: the kind \d+ is unknown\./;
@@ -16,6 +17,15 @@ export function explainOlderNode(
     endpoint,
     cause,
   );
+}
+
+export function isUnknownMethod(error: unknown): error is KvorumCallError {
+  return error instanceof KvorumCallError && error.grpcCode === grpcCodes.UNIMPLEMENTED;
+}
+
+/** Returns any other error unchanged. */
+export function explainUnknownMethod(error: unknown, what: string): unknown {
+  return isUnknownMethod(error) ? explainOlderNode(error, what) : error;
 }
 
 /** Returns any other error unchanged. */

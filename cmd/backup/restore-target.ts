@@ -49,7 +49,7 @@ export async function findTarget(
   if (keepAs !== undefined) throw new UsageError('--keep-as needs --replace');
   if (name !== undefined) {
     const advice = ', and a restore overwrites nothing; choose a new name, or use --replace';
-    requireFreeName(await context.client.databases(), name, advice);
+    requireFreeName(await context.client.catalog.databases(), name, advice);
     return { name };
   }
   if (data === undefined || data === '') throw new UsageError('--data: must not be empty');
@@ -69,7 +69,7 @@ async function planReplacement(
   name: string,
   keepAs: string | undefined,
 ): Promise<DatabaseTarget> {
-  const databases = await context.client.databases();
+  const databases = await context.client.catalog.databases();
   const { id } = requireDatabase(databases, name);
   const keptName = chooseKeptName(databases, name, keepAs);
   const { clusterVersion = 1 } = await findStatus(context);

@@ -132,7 +132,7 @@ async function intoDatabase(
   const { client, clock, options, signal, onSending } = context;
   const progress = new Progress('sent', context);
   const onPublishing = (): void => onSending('catalog');
-  const deps = { client, clock, signal, onSent: progress.add, onPublishing };
+  const deps = { client: client.catalog, clock, signal, onSent: progress.add, onPublishing };
   const load = async (state: RestoredState): Promise<Outcome> => {
     const { machine, header } = state;
     const from = options.database ?? replaces?.name ?? header.database?.name ?? defaultDatabaseName;
@@ -177,7 +177,7 @@ async function replaceWith(
   const keptId = randomUUID();
   try {
     signal.throwIfAborted();
-    await client.replaceDatabase({ id, copyId: copy.id, keptId, keptName });
+    await client.catalog.replaceDatabase({ id, copyId: copy.id, keptId, keptName });
     return keptId;
   } catch (error) {
     io.writeError(

@@ -1,5 +1,6 @@
 /** Declares the `db` and `token` commands. Their actions are in `catalog.ts`. */
 import { Command } from 'commander';
+import type { Run } from '../common/context.ts';
 import {
   databaseHelp,
   databaseReplaceHelp,
@@ -16,17 +17,9 @@ import {
   replaceDatabase,
   revokeToken,
 } from './catalog.ts';
-import type { CatalogContext, ReplaceOptions } from './catalog.ts';
+import type { ReplaceOptions } from './catalog.ts';
 
-/** Opens a client and runs `action`, whose result becomes the exit code. */
-export type RunWithCatalog = (
-  command: Command,
-  action: (context: CatalogContext) => Promise<number>,
-  /** If `makesToken`, `--token-file` holds the token to create, not the caller's. */
-  options?: { readonly makesToken: boolean },
-) => Promise<void>;
-
-export function databaseCommand(runWithCatalog: RunWithCatalog): Command {
+export function databaseCommand(run: Run): Command {
   const database = new Command('db')
     .description('create, list, replace and drop databases')
     .addHelpText('after', databaseHelp);
@@ -34,16 +27,14 @@ export function databaseCommand(runWithCatalog: RunWithCatalog): Command {
     new Command('create')
       .description('create a database')
       .argument('<name>', '1 to 64 characters of a-z, 0-9, ".", "_" and "-"')
-      .action(async (name: string, _: unknown, command: Command) => {
-        await runWithCatalog(command, async (context) => await createDatabase(context, name));
-      }),
+      .action((name: string, _: unknown, command: Command) =>
+        run(command, (context) => createDatabase(context, name)),
+      ),
   );
   database.addCommand(
     new Command('list')
       .description('list the databases')
-      .action(async (_: unknown, command: Command) => {
-        await runWithCatalog(command, listDatabases);
-      }),
+      .action((_: unknown, command: Command) => run(command, listDatabases)),
   );
   database.addCommand(
     new Command('replace')
@@ -54,9 +45,9 @@ export function databaseCommand(runWithCatalog: RunWithCatalog): Command {
       .option('--dry-run', 'show what would happen without doing it')
       .option('--yes', 'skip the confirmation prompt for a copy that has tokens')
       .addHelpText('after', databaseReplaceHelp)
-      .action(async (name: string, raw: ReplaceOptions, command: Command) => {
-        await runWithCatalog(command, async (context) => await replaceDatabase(context, name, raw));
-      }),
+      .action((name: string, raw: ReplaceOptions, command: Command) =>
+        run(command, (context) => replaceDatabase(context, name, raw)),
+      ),
   );
   database.addCommand(
     new Command('drop')
@@ -65,12 +56,12 @@ export function databaseCommand(runWithCatalog: RunWithCatalog): Command {
       .option('--dry-run', 'show what would happen without doing it')
       .option('--yes', 'skip the confirmation prompt')
       .addHelpText('after', dropHelp)
-      .action(withConfirmation(runWithCatalog, dropDatabase)),
+      .action(withConfirmation(run, dropDatabase)),
   );
   return database;
 }
 
-export function tokenCommand(runWithCatalog: RunWithCatalog): Command {
+export function tokenCommand(run: Run): Command {
   const token = new Command('token')
     .description('create, list and revoke access tokens')
     .addHelpText('after', tokenHelp);
@@ -93,7 +84,7 @@ export function tokenCommand(runWithCatalog: RunWithCatalog): Command {
           command: Command,
         ) => {
           const { readOnly: isReadOnly = false, admin: isAdmin = false, label, fromFile } = raw;
-          await runWithCatalog(
+          await run(
             command,
             async (context) => {
               const { database, tokenFile } = context.options;
@@ -113,9 +104,7 @@ export function tokenCommand(runWithCatalog: RunWithCatalog): Command {
   token.addCommand(
     new Command('list')
       .description('list the tokens (ids and labels, never the secrets)')
-      .action(async (_: unknown, command: Command) => {
-        await runWithCatalog(command, listTokens);
-      }),
+      .action((_: unknown, command: Command) => run(command, listTokens)),
   );
   token.addCommand(
     new Command('revoke')
@@ -123,19 +112,19 @@ export function tokenCommand(runWithCatalog: RunWithCatalog): Command {
       .argument('<id>', 'token id, as shown by kvorum token list')
       .option('--dry-run', 'show what would happen without doing it')
       .option('--yes', 'skip the confirmation prompt for the last admin token')
-      .action(withConfirmation(runWithCatalog, revokeToken)),
+      .action(withConfirmation(run, revokeToken)),
   );
   return token;
 }
 
 /** Builds the action of a command that takes one argument, `--dry-run` and `--yes`. */
-function withConfirmation(runWithCatalog: RunWithCatalog, act: typeof dropDatabase) {
+function withConfirmation(run: Run, act: typeof dropDatabase) {
   return async (
     subject: string,
     raw: { readonly dryRun?: boolean; readonly yes?: boolean },
     command: Command,
   ): Promise<void> => {
     const { dryRun = false, yes = false } = raw;
-    await runWithCatalog(command, async (context) => await act(context, subject, { dryRun, yes }));
+    await run(command, (context) => act(context, subject, { dryRun, yes }));
   };
 }

@@ -1,10 +1,8 @@
 /** Actions of the `db` and `token` commands. A token is printed only once, when it is created. */
+import type { Context } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { generateToken, findTokenProblem, hashToken, readTokenFile } from '../access-token.ts';
-import type { RandomBytes } from '../access-token.ts';
-import type { CatalogCalls } from '../common/client-port.ts';
-import type { CommandIo } from '../common/command-io.ts';
 import { requireConfirmation } from '../common/confirm.ts';
 import {
   adviceAfterReplacement,
@@ -12,35 +10,19 @@ import {
   requireDatabase,
 } from '../common/database-names.ts';
 import { CommandError, UsageError } from '../common/errors.ts';
-import type { GlobalOptions } from '../common/global-options.ts';
-import type { Output } from '../common/output.ts';
 import { formatTable } from '../common/output.ts';
 
-export type CatalogContext = {
-  readonly client: CatalogCalls;
-  readonly output: Output;
-  readonly options: GlobalOptions;
-  readonly io: Pick<CommandIo, 'ask' | 'stdinIsTerminal' | 'readFile'>;
-  readonly randomBytes: RandomBytes;
-  /** Called before a request that changes the catalog is sent. */
-  readonly onSending: () => void;
-};
-
-export async function createDatabase(context: CatalogContext, name: string): Promise<ExitCode> {
+export async function createDatabase(context: Context, name: string): Promise<ExitCode> {
   const { client, output, randomBytes, onSending } = context;
   const id = uuidFrom(randomBytes(16));
-  onSending();
-  await client.createDatabase({ name, id });
+  onSending('catalog');
+  await client.catalog.createDatabase({ name, id });
   await output.printResult(`created ${name} (${id})`, { ok: true, name, id });
   return exitCodes.done;
 }
 
-export async function listDatabases({
-  client,
-  output,
-  options,
-}: CatalogContext): Promise<ExitCode> {
-  const databases = await client.databases();
+export async function listDatabases({ client, output, options }: Context): Promise<ExitCode> {
+  const databases = await client.catalog.databases();
   if (options.format === 'raw') {
     for (const { name } of databases) await output.printResult(name, name);
     return exitCodes.done;
@@ -54,13 +36,13 @@ export async function listDatabases({
 }
 
 export async function dropDatabase(
-  context: CatalogContext,
+  context: Context,
   name: string,
   { yes, dryRun }: { readonly yes: boolean; readonly dryRun: boolean },
 ): Promise<ExitCode> {
   const { client, output, io, onSending } = context;
-  const database = requireDatabase(await client.databases(), name);
-  const tokens = await client.tokens();
+  const database = requireDatabase(await client.catalog.databases(), name);
+  const tokens = await client.catalog.tokens();
   const tokenCount = tokens.filter((token) => token.database === name).length;
   const preview = `permanently drop database ${name} (${database.id}) with all its data and ${tokenCount} ${tokenCount === 1 ? 'token' : 'tokens'}`;
   if (dryRun) {
@@ -68,8 +50,8 @@ export async function dropDatabase(
     return exitCodes.done;
   }
   if (!yes) await requireConfirmation(io, { preview, effect: 'permanently deletes data' });
-  onSending();
-  await client.dropDatabase(database.id);
+  onSending('catalog');
+  await client.catalog.dropDatabase(database.id);
   await output.printResult(`dropped ${name}; its data is being removed`, {
     ok: true,
     name,
@@ -87,7 +69,7 @@ export type ReplaceOptions = {
 
 /** Asks for confirmation only if the copy has tokens: all else can be undone. */
 export async function replaceDatabase(
-  context: CatalogContext,
+  context: Context,
   name: string,
   raw: ReplaceOptions,
 ): Promise<ExitCode> {
@@ -95,11 +77,11 @@ export async function replaceDatabase(
   if (raw.with === name) throw new UsageError('--with: a database cannot replace itself');
   if (raw.with === 'default')
     throw new UsageError('--with: the copy is dropped, and the default database cannot be');
-  const databases = await client.databases();
+  const databases = await client.catalog.databases();
   const { id } = requireDatabase(databases, name);
   const copy = requireDatabase(databases, raw.with);
   const keptName = chooseKeptName(databases, name, raw.keepAs);
-  const hasTokens = (await client.tokens()).some(({ database }) => database === copy.name);
+  const hasTokens = (await client.catalog.tokens()).some(({ database }) => database === copy.name);
   const preview = `move the data of ${name} to ${keptName}, move that of ${copy.name} to ${name}, and drop ${copy.name}${hasTokens ? ' with its tokens' : ''}`;
   if (raw.dryRun === true) {
     await output.printResult(`would ${preview}`, { dryRun: true, preview });
@@ -108,8 +90,8 @@ export async function replaceDatabase(
   if (hasTokens && raw.yes !== true)
     await requireConfirmation(io, { preview, effect: `revokes the tokens of ${copy.name}` });
   const keptId = uuidFrom(randomBytes(16));
-  onSending();
-  await client.replaceDatabase({ id, copyId: copy.id, keptId, keptName });
+  onSending('catalog');
+  await client.catalog.replaceDatabase({ id, copyId: copy.id, keptId, keptName });
   await output.printResult(`replaced ${name} with ${copy.name}; its old data is in ${keptName}`, {
     ok: true,
     name,
@@ -131,7 +113,7 @@ export type CreateTokenOptions = {
 };
 
 export async function createToken(
-  context: CatalogContext,
+  context: Context,
   request: CreateTokenOptions,
 ): Promise<ExitCode> {
   const { client, output, io, randomBytes, options, onSending } = context;
@@ -147,8 +129,8 @@ export async function createToken(
   const token = given ?? generateToken(randomBytes);
   const newId = Buffer.from(randomBytes(8)).toString('hex');
   const tokenKind = isAdmin ? 'admin' : isReadOnly ? 'readOnly' : 'full';
-  onSending();
-  const id = await client.createToken({
+  onSending('catalog');
+  const id = await client.catalog.createToken({
     id: newId,
     hash: hashToken(token),
     tokenKind,
@@ -176,8 +158,8 @@ export async function createToken(
   return exitCodes.done;
 }
 
-export async function listTokens({ client, output, options }: CatalogContext): Promise<ExitCode> {
-  const tokens = await client.tokens();
+export async function listTokens({ client, output, options }: Context): Promise<ExitCode> {
+  const tokens = await client.catalog.tokens();
   if (options.format === 'raw') {
     for (const { id } of tokens) await output.printResult(id, id);
     return exitCodes.done;
@@ -202,7 +184,7 @@ export async function listTokens({ client, output, options }: CatalogContext): P
 
 /** Asks for confirmation before revoking the last admin token, because the gRPC port is then open. */
 export async function revokeToken(
-  { client, output, io, onSending }: CatalogContext,
+  { client, output, io, onSending }: Context,
   id: string,
   { yes, dryRun }: { readonly yes: boolean; readonly dryRun: boolean },
 ): Promise<ExitCode> {
@@ -210,7 +192,7 @@ export async function revokeToken(
     // The argument may be the token itself, so the error must not quote it.
     throw new UsageError('a token id is 16 hex digits; see kvorum token list');
   }
-  const tokens = await client.tokens();
+  const tokens = await client.catalog.tokens();
   const token = tokens.find((candidate) => candidate.id === id);
   if (token === undefined) {
     throw new CommandError(`no token has the id ${id}; see kvorum token list`, {
@@ -230,8 +212,8 @@ export async function revokeToken(
   if (isLast && !yes) {
     await requireConfirmation(io, { preview, effect: 'turns off authentication on the gRPC port' });
   }
-  onSending();
-  await client.revokeToken(id);
+  onSending('catalog');
+  await client.catalog.revokeToken(id);
   await output.printResult(`revoked ${id}`, { ok: true, id });
   return exitCodes.done;
 }

@@ -2,41 +2,22 @@
  * Actions of the `cluster` commands: preview a change, confirm a removal or demotion, apply the change and wait for it
  * to complete. Every command is safe to repeat, because it resumes from the current membership.
  */
-import type { Command } from 'commander';
 import { asLogIndex } from '../../base/brand.ts';
 import type { LogIndex, NodeId } from '../../base/brand.ts';
 import { pause } from '../../base/clock.ts';
-import type { Clock } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import type { AdminChange, ChangeResult, ChangeRequest, ClusterMembers } from '../../api/index.ts';
+import type { ClusterClient } from '../../client/core/index.ts';
+import type { Context } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { parseAddress } from '../input/address.ts';
 import { previewChange, previewTransfer } from './change-preview.ts';
-import type { AdminCalls, KvClient } from '../common/client-port.ts';
-import type { CommandIo } from '../common/command-io.ts';
 import { requireConfirmation } from '../common/confirm.ts';
 import { CommandError } from '../common/errors.ts';
-import type { GlobalOptions } from '../common/global-options.ts';
-import type { Output } from '../common/output.ts';
 
 /** Interval between checks of a learner's progress. */
 const pollMs = 500;
-
-export type ClusterContext = {
-  readonly client: AdminCalls & Pick<KvClient, 'status'>;
-  readonly output: Output;
-  readonly io: Pick<CommandIo, 'ask' | 'stdinIsTerminal' | 'canConnect'>;
-  readonly clock: Clock;
-  /** Called before a request that may change the cluster is sent. */
-  readonly onSending: () => void;
-};
-
-/** Opens a client and runs `action`, whose result becomes the exit code. */
-export type RunWithCluster = (
-  command: Command,
-  action: (context: ClusterContext, options: GlobalOptions) => Promise<number>,
-) => Promise<void>;
 
 export type ChangeOptions = {
   readonly dryRun: boolean;
@@ -49,19 +30,19 @@ export type ChangeOptions = {
 };
 
 export async function changeCluster(
-  context: ClusterContext,
+  context: Context,
   change: AdminChange,
   options: ChangeOptions,
 ): Promise<ExitCode> {
   const { client, output } = context;
   const { dryRun, force } = options;
   if (dryRun) {
-    const preview = await previewChecked(context, change, await client.members());
+    const preview = await previewChecked(context, change, await client.admin.members());
     await output.printResult(`would ${preview}`, { dryRun: true, preview });
     return exitCodes.done;
   }
   const basedOn = isDestructive(change) ? await confirmChange(context, change, options) : anyIndex;
-  context.onSending();
+  context.onSending('cluster');
   const result = await applyAndWait(context, { change, basedOn, force }, options.waitMs);
   const isGone = change.kind === 'remove';
   const name = isGone ? change.member : await findName(client, result.nodeId);
@@ -76,17 +57,17 @@ export async function changeCluster(
 }
 
 export async function transferLeader(
-  { client, output, onSending }: ClusterContext,
+  { client, output, onSending }: Context,
   target: string | undefined,
   { dryRun }: Pick<ChangeOptions, 'dryRun'>,
 ): Promise<ExitCode> {
   if (dryRun) {
-    const preview = previewTransfer(target, await client.members());
+    const preview = previewTransfer(target, await client.admin.members());
     await output.printResult(`would ${preview}`, { dryRun: true, preview });
     return exitCodes.done;
   }
-  onSending();
-  const nodeId = await client.transferLeadership(target);
+  onSending('cluster');
+  const nodeId = await client.admin.transferLeadership(target);
   const leader = await findName(client, nodeId);
   await output.printResult(`${leader} is the leader`, { ok: true, leader, nodeId });
   return exitCodes.done;
@@ -101,12 +82,12 @@ function isDestructive({ kind }: AdminChange): boolean {
 
 /** Asks for confirmation. Returns the index of the membership shown, so that the change applies only to it (M-7). */
 async function confirmChange(
-  context: ClusterContext,
+  context: Context,
   change: AdminChange,
   { yes }: ChangeOptions,
 ): Promise<LogIndex> {
   if (yes) return anyIndex;
-  const view = await context.client.members();
+  const view = await context.client.admin.members();
   const preview = await previewChecked(context, change, view);
   await requireConfirmation(context.io, { preview, effect: 'removes or demotes a member' });
   return view.membership.index;
@@ -114,7 +95,7 @@ async function confirmChange(
 
 /** Warns of a mistyped address. It is no error, because the leader may reach hosts that this machine cannot. */
 async function previewChecked(
-  { io }: ClusterContext,
+  { io }: Context,
   change: AdminChange,
   view: ClusterMembers,
 ): Promise<string> {
@@ -128,7 +109,7 @@ async function previewChecked(
 
 /** Repeats the request while a learner catches up, and prints its progress. */
 async function applyAndWait(
-  context: ClusterContext,
+  context: Context,
   request: ChangeRequest,
   waitMs: number | undefined,
 ): Promise<ChangeResult> {
@@ -155,7 +136,7 @@ async function applyAndWait(
   }
 }
 
-async function describeProgress({ client }: ClusterContext, attempt: Attempt): Promise<string> {
+async function describeProgress({ client }: Context, attempt: Attempt): Promise<string> {
   if (attempt.kind === 'behind') return attempt.reason;
   const { nodeId, waitsFor = '' } = attempt.result;
   return `${await findName(client, nodeId)} ${waitsFor}`;
@@ -166,12 +147,12 @@ type Attempt =
   | { readonly kind: 'behind'; readonly reason: string };
 
 async function tryChange(
-  { client }: ClusterContext,
+  { client }: Context,
   request: ChangeRequest,
   mayWait: boolean,
 ): Promise<Attempt> {
   try {
-    return { kind: 'made', result: await client.changeMembership(request) };
+    return { kind: 'made', result: await client.admin.changeMembership(request) };
   } catch (error) {
     const isBehind = error instanceof KvorumError && error.code === 'LEARNER_BEHIND';
     if (!isBehind || !mayWait) throw error;
@@ -180,9 +161,9 @@ async function tryChange(
 }
 
 /** Falls back to the id if the node is no longer a member or the lookup fails: the change has succeeded anyway. */
-async function findName(client: AdminCalls, nodeId: NodeId): Promise<string> {
+async function findName(client: ClusterClient, nodeId: NodeId): Promise<string> {
   try {
-    const { members } = await client.members();
+    const { members } = await client.admin.members();
     return members.find(({ id }) => id === nodeId)?.name ?? nodeId;
   } catch (error) {
     if (error instanceof KvorumError) return nodeId;

@@ -1,6 +1,7 @@
 /** Declares the `members` and `cluster` commands. Their actions are in `members.ts` and `cluster-changes.ts`. */
 import { Command } from 'commander';
 import type { AdminChange } from '../../api/index.ts';
+import type { Run } from '../common/context.ts';
 import { parsePeer } from '../config/cluster-settings.ts';
 import {
   addHelp,
@@ -16,7 +17,7 @@ import { formatAddress } from '../input/address.ts';
 import { dayMs, parseDuration } from '../input/duration.ts';
 import { valueOf } from '../input/parsed.ts';
 import { changeCluster, transferLeader } from './cluster-changes.ts';
-import type { ChangeOptions, RunWithCluster } from './cluster-changes.ts';
+import type { ChangeOptions } from './cluster-changes.ts';
 import { UsageError } from '../common/errors.ts';
 import { showMembers } from './members.ts';
 import { regionCommands } from './region-commands.ts';
@@ -32,40 +33,35 @@ type RawChangeOptions = {
 
 const defaultWait = '10m';
 
-export function membersCommand(runWithCluster: RunWithCluster): Command {
+export function membersCommand(run: Run): Command {
   return new Command('members')
     .description('list the members as the leader sees them')
     .addHelpText('after', membersHelp)
-    .action(async (_: unknown, command: Command) => {
-      await runWithCluster(
-        command,
-        async (context, options) => await showMembers({ ...context, options }),
-      );
-    });
+    .action((_: unknown, command: Command) => run(command, showMembers));
 }
 
-export function clusterCommand(runWithCluster: RunWithCluster): Command {
+export function clusterCommand(run: Run): Command {
   const cluster = new Command('cluster')
     .description(
       'change members, transfer leadership, manage regions, and recover from a lost majority',
     )
     .addHelpText('after', clusterHelp);
   for (const command of [
-    addCommand(runWithCluster),
-    removeCommand(runWithCluster),
-    replaceCommand(runWithCluster),
-    promoteCommand(runWithCluster),
-    demoteCommand(runWithCluster),
-    transferCommand(runWithCluster),
-    safeToStopCommand(runWithCluster),
-    ...regionCommands(runWithCluster),
+    addCommand(run),
+    removeCommand(run),
+    replaceCommand(run),
+    promoteCommand(run),
+    demoteCommand(run),
+    transferCommand(run),
+    safeToStopCommand(run),
+    ...regionCommands(run),
   ]) {
     cluster.addCommand(command);
   }
   return cluster;
 }
 
-function addCommand(runWithCluster: RunWithCluster): Command {
+function addCommand(run: Run): Command {
   return withWaitOptions(new Command('add'))
     .description('add a running node that is waiting to join')
     .argument('<address>', "the node's peer address, host:port")
@@ -86,27 +82,22 @@ function addCommand(runWithCluster: RunWithCluster): Command {
           throw new UsageError('--learner and --replaces cannot be used together');
         }
         const peerAddress = parsePeerAddress(address);
-        await run(
-          { kind: 'add', peerAddress, staysLearner, replaces },
-          raw,
-          runWithCluster,
-          command,
-        );
+        await runChange({ kind: 'add', peerAddress, staysLearner, replaces }, raw, run, command);
       },
     );
 }
 
-function removeCommand(runWithCluster: RunWithCluster): Command {
+function removeCommand(run: Run): Command {
   return withChangeOptions(new Command('remove'))
     .description('permanently remove a member; its id cannot rejoin')
     .argument('<member>', 'name or id')
     .addHelpText('after', removeHelp)
     .action(async (member: string, raw: RawChangeOptions, command: Command) => {
-      await run({ kind: 'remove', member }, raw, runWithCluster, command);
+      await runChange({ kind: 'remove', member }, raw, run, command);
     });
 }
 
-function replaceCommand(runWithCluster: RunWithCluster): Command {
+function replaceCommand(run: Run): Command {
   return withWaitOptions(new Command('replace'))
     .description('replace a dead voter with another node')
     .argument('<dead>', 'name or id of the voter to remove')
@@ -118,31 +109,31 @@ function replaceCommand(runWithCluster: RunWithCluster): Command {
     .action(async (dead: string, target: string, raw: RawChangeOptions, command: Command) => {
       // A name or id has neither a point nor a colon.
       const replacement = /[.:]/.test(target) ? parsePeerAddress(target) : target;
-      await run({ kind: 'replace', dead, replacement }, raw, runWithCluster, command);
+      await runChange({ kind: 'replace', dead, replacement }, raw, run, command);
     });
 }
 
-function promoteCommand(runWithCluster: RunWithCluster): Command {
+function promoteCommand(run: Run): Command {
   return withWaitOptions(new Command('promote'))
     .description('promote a learner to voter')
     .argument('<member>', 'name or id')
     .addHelpText('after', promoteHelp)
     .action(async (member: string, raw: RawChangeOptions, command: Command) => {
-      await run({ kind: 'promote', member }, raw, runWithCluster, command);
+      await runChange({ kind: 'promote', member }, raw, run, command);
     });
 }
 
-function demoteCommand(runWithCluster: RunWithCluster): Command {
+function demoteCommand(run: Run): Command {
   return withChangeOptions(new Command('demote'))
     .description('demote a voter to a permanent learner')
     .argument('<member>', 'name or id')
     .addHelpText('after', demoteHelp)
     .action(async (member: string, raw: RawChangeOptions, command: Command) => {
-      await run({ kind: 'demote', member }, raw, runWithCluster, command);
+      await runChange({ kind: 'demote', member }, raw, run, command);
     });
 }
 
-function transferCommand(runWithCluster: RunWithCluster): Command {
+function transferCommand(run: Run): Command {
   return new Command('transfer-leader')
     .description('transfer leadership to another voter')
     .argument('[member]', 'name or id (default: the most up-to-date voter)')
@@ -151,10 +142,7 @@ function transferCommand(runWithCluster: RunWithCluster): Command {
     .addHelpText('after', transferHelp)
     .action(async (member: string | undefined, raw: RawChangeOptions, command: Command) => {
       const { dryRun = false } = raw;
-      await runWithCluster(
-        command,
-        async (context) => await transferLeader(context, member, { dryRun }),
-      );
+      await run(command, (context) => transferLeader(context, member, { dryRun }));
     });
 }
 
@@ -171,14 +159,14 @@ function withWaitOptions(command: Command): Command {
     .option('--no-wait', 'exit as soon as the change has started');
 }
 
-async function run(
+async function runChange(
   change: AdminChange,
   raw: RawChangeOptions,
-  runWithCluster: RunWithCluster,
+  run: Run,
   command: Command,
 ): Promise<void> {
   const options = readOptions(raw);
-  await runWithCluster(command, async (context) => await changeCluster(context, change, options));
+  await run(command, (context) => changeCluster(context, change, options));
 }
 
 function readOptions({ dryRun, yes, force, wait }: RawChangeOptions): ChangeOptions {

@@ -4,12 +4,11 @@ import { KvorumError } from '../../base/errors.ts';
 import { diagnose, viewCluster } from '../../tools/doctor/index.ts';
 import type { Diagnosis, Finding } from '../../tools/doctor/index.ts';
 import { encodeKey } from '../../api/model/index.ts';
+import type { Context, Run } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
-import type { KvClient } from '../common/client-port.ts';
 import { requireResponse } from './status.ts';
 import type { GlobalOptions } from '../common/global-options.ts';
-import type { Output } from '../common/output.ts';
 
 const runbook = 'docs/operations/runbook.md';
 const colors = { critical: 31, warning: 33, note: 36 } as const;
@@ -25,25 +24,15 @@ Examples:
   kvorum doctor
   kvorum doctor --endpoint node1.example:4513,node2.example:4513 --json`;
 
-type DoctorContext = {
-  readonly client: Pick<KvClient, 'status' | 'read'>;
-  readonly output: Output;
-  readonly options: GlobalOptions;
-};
-
-export function doctorCommand(
-  run: (command: Command, action: (context: DoctorContext) => Promise<ExitCode>) => Promise<void>,
-): Command {
+export function doctorCommand(run: Run): Command {
   return new Command('doctor')
     .description('examine the cluster, and say what is wrong and how to fix it')
     .addOption(new Option('--json', 'the same as --output json').implies({ output: 'json' }))
     .addHelpText('after', help)
-    .action(async (_: unknown, command: Command) => {
-      await run(command, examine);
-    });
+    .action((_: unknown, command: Command) => run(command, examine));
 }
 
-async function examine({ client, output, options }: DoctorContext): Promise<ExitCode> {
+async function examine({ client, output, options }: Context): Promise<ExitCode> {
   const view = await viewCluster(
     { status: async (endpoint) => await client.status(endpoint, { details: true }) },
     options.endpoints,
@@ -60,7 +49,7 @@ async function examine({ client, output, options }: DoctorContext): Promise<Exit
   return worst === 'warning' ? exitCodes.warningFinding : exitCodes.done;
 }
 
-async function tryStrongRead(client: DoctorContext['client']): Promise<boolean> {
+async function tryStrongRead(client: Context['client']): Promise<boolean> {
   try {
     await client.read([encodeKey(['kvorum doctor'])], { consistency: 'strong' });
     return true;

@@ -1,22 +1,15 @@
 /** The `members` command: lists the members as the leader sees them. */
 import { regionOf } from '../../base/region.ts';
 import type { ClusterMembers, MemberStatus } from '../../api/index.ts';
+import type { Context } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
-import type { AdminCalls } from '../common/client-port.ts';
 import { isCutOff, knownMatchIndex, locationOf } from '../../tools/doctor/index.ts';
-import type { GlobalOptions } from '../common/global-options.ts';
 import { formatTable } from '../common/output.ts';
-import type { Output } from '../common/output.ts';
 import { formatLag } from './status.ts';
 
-export async function showMembers(context: {
-  readonly client: AdminCalls;
-  readonly output: Output;
-  readonly options: GlobalOptions;
-}): Promise<ExitCode> {
-  const { client, output, options } = context;
-  const view = await client.members();
+export async function showMembers({ client, output, options }: Context): Promise<ExitCode> {
+  const view = await client.admin.members();
   await output.printResult(formatMembers(view, options), toJson(view));
   return exitCodes.done;
 }

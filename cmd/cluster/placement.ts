@@ -10,23 +10,20 @@ import {
   writeCostOf,
 } from '../../tools/doctor/index.ts';
 import type { WriteCost } from '../../tools/doctor/index.ts';
+import type { Context } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { suggest } from '../input/choice.ts';
 import { CommandError } from '../common/errors.ts';
-import type { GlobalOptions } from '../common/global-options.ts';
-import type { ClusterContext } from './cluster-changes.ts';
 
 export type PlacementOptions = { readonly dryRun: boolean; readonly force: boolean };
-
-type Context = ClusterContext & { readonly options: GlobalOptions };
 
 export async function preferLeader(
   context: Context,
   leaderRegions: readonly string[],
   options: PlacementOptions,
 ): Promise<ExitCode> {
-  const members = await context.client.members();
+  const members = await context.client.admin.members();
   if (!options.force) requireRegions(leaderRegions, await locate(context, members), 'voter');
   const outcome =
     leaderRegions.length === 0
@@ -46,7 +43,7 @@ export async function switchReadLeases(
   options: PlacementOptions,
 ): Promise<ExitCode> {
   const view = isOn ? await viewCluster(context.client, context.options.endpoints) : undefined;
-  const members = await context.client.members();
+  const members = await context.client.admin.members();
   const before = members.membership.placement?.readLeaseRegions ?? [];
   // A mistyped `off` would otherwise succeed, and leave the leases on.
   const unknown = regions.filter((region) => !before.includes(region));
@@ -120,10 +117,14 @@ async function setPlacement(
     await output.printResult(lines.join('\n'), { dryRun, ...placement, ...json });
     return exitCodes.done;
   }
-  onSending();
+  onSending('cluster');
   // The new list of lease regions builds on the old one, which another operator may have changed since (M-7).
   const basis = change.readLeaseRegions && { basedOn: membership.index };
-  const { membershipIndex, placement } = await client.setPlacement({ ...change, ...basis, force });
+  const { membershipIndex, placement } = await client.admin.setPlacement({
+    ...change,
+    ...basis,
+    force,
+  });
   await output.printResult(lines.join('\n'), { ok: true, membershipIndex, ...placement, ...json });
   return exitCodes.done;
 }

@@ -1,12 +1,12 @@
 /** Declares `cluster regions`, `cluster prefer-leader` and `cluster read-leases`. */
 import { Command, Option } from 'commander';
 import { regionsMax } from '../../base/region.ts';
+import type { Run } from '../common/context.ts';
 import { parseRegion } from '../config/cluster-settings.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { parseBoolean } from '../input/choice.ts';
 import { parseList, valueOf } from '../input/parsed.ts';
 import { UsageError } from '../common/errors.ts';
-import type { RunWithCluster } from './cluster-changes.ts';
 import { preferLeader, switchReadLeases } from './placement.ts';
 import type { PlacementOptions } from './placement.ts';
 import { formatRegions, regionsToJson } from './regions.ts';
@@ -39,28 +39,29 @@ Examples:
 
 type RawOptions = Partial<PlacementOptions>;
 
-export function regionCommands(runWithCluster: RunWithCluster): readonly Command[] {
+export function regionCommands(run: Run): readonly Command[] {
   return [regionsCommand, preferCommand, leasesCommand].map((declare) =>
-    declare(runWithCluster).addOption(
+    declare(run).addOption(
       new Option('--json', 'the same as --output json').implies({ output: 'json' }),
     ),
   );
 }
 
-function regionsCommand(runWithCluster: RunWithCluster): Command {
+function regionsCommand(run: Run): Command {
   return new Command('regions')
     .description('show the regions, the round trips between them, and whose loss is survived')
     .addHelpText('after', regionsHelp)
     .action(async (_: unknown, command: Command) => {
-      await runWithCluster(command, async ({ client, output }, options) => {
-        const view = await findCluster({ client, output, options });
+      await run(command, async (context) => {
+        const { output, options } = context;
+        const view = await findCluster(context);
         await output.printResult(formatRegions(view, options), regionsToJson(view));
         return exitCodes.done;
       });
     });
 }
 
-function preferCommand(runWithCluster: RunWithCluster): Command {
+function preferCommand(run: Run): Command {
   return new Command('prefer-leader')
     .description('choose the regions in which the leader should be')
     .argument('<regions...>', 'the best first, separated by commas or spaces; or "none"')
@@ -71,15 +72,11 @@ function preferCommand(runWithCluster: RunWithCluster): Command {
       const given = readRegions(words);
       const isNone = given.includes('none');
       if (isNone && given.length > 1) throw new UsageError('give either regions or "none"');
-      await runWithCluster(
-        command,
-        async (context, options) =>
-          await preferLeader({ ...context, options }, isNone ? [] : given, readOptions(raw)),
-      );
+      await run(command, (context) => preferLeader(context, isNone ? [] : given, readOptions(raw)));
     });
 }
 
-function leasesCommand(runWithCluster: RunWithCluster): Command {
+function leasesCommand(run: Run): Command {
   return new Command('read-leases')
     .description('serve strong reads locally in some regions, at the cost of slower writes')
     .argument('<on|off>', 'whether the nodes in the regions get read leases')
@@ -97,10 +94,8 @@ function leasesCommand(runWithCluster: RunWithCluster): Command {
         throw new UsageError('name the regions that get read leases; see kvorum cluster regions');
       }
       const regions = words.length === 0 ? [] : readRegions(words);
-      await runWithCluster(
-        command,
-        async (context, options) =>
-          await switchReadLeases({ ...context, options }, { isOn, regions }, readOptions(raw)),
+      await run(command, (context) =>
+        switchReadLeases(context, { isOn, regions }, readOptions(raw)),
       );
     });
 }

@@ -3,13 +3,12 @@ import { Command } from 'commander';
 import { pause } from '../../base/clock.ts';
 import { checkStop, viewCluster } from '../../tools/doctor/index.ts';
 import type { ClusterView, StopVerdict } from '../../tools/doctor/index.ts';
+import type { Context, Run } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { dayMs, parseDuration } from '../input/duration.ts';
 import { valueOf } from '../input/parsed.ts';
-import type { GlobalOptions } from '../common/global-options.ts';
 import { requireMember } from './change-preview.ts';
-import type { ClusterContext, RunWithCluster } from './cluster-changes.ts';
 import { requireResponse } from './status.ts';
 
 const pollMs = 250;
@@ -27,7 +26,7 @@ Examples:
   kvorum cluster safe-to-stop n2
   kvorum cluster safe-to-stop n2 --wait 10m && systemctl restart kvorum`;
 
-export function safeToStopCommand(runWithCluster: RunWithCluster): Command {
+export function safeToStopCommand(run: Run): Command {
   return new Command('safe-to-stop')
     .description('check that writes go on if a member stops')
     .argument('<member>', 'name or id')
@@ -36,17 +35,13 @@ export function safeToStopCommand(runWithCluster: RunWithCluster): Command {
     .action(async (member: string, { wait }: { readonly wait?: string }, command: Command) => {
       const waitMs =
         wait === undefined ? 0 : valueOf('--wait', parseDuration(wait, { max: dayMs }));
-      await runWithCluster(
-        command,
-        async (context, options) => await awaitSafety({ member, waitMs }, context, options),
-      );
+      await run(command, (context) => awaitSafety({ member, waitMs }, context));
     });
 }
 
 async function awaitSafety(
   { member, waitMs }: { readonly member: string; readonly waitMs: number },
-  { client, output, clock }: ClusterContext,
-  options: GlobalOptions,
+  { client, output, clock, options }: Context,
 ): Promise<ExitCode> {
   const deadline = clock.monotonic() + waitMs;
   let looksSafeSince: { readonly at: number; readonly commitIndex: number } | undefined;

@@ -15,28 +15,23 @@ import {
   warningsOf,
 } from '../../tools/doctor/index.ts';
 import type { ClusterView, MemberView } from '../../tools/doctor/index.ts';
+import type { Context } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { backupToJson, describeBackup } from '../backup/continuous-status.ts';
-import type { KvClient } from '../common/client-port.ts';
 import { CommandError } from '../common/errors.ts';
 import type { GlobalOptions } from '../common/global-options.ts';
 import { formatTable } from '../common/output.ts';
-import type { Output } from '../common/output.ts';
 import { formatRegions, regionsToJson } from './regions.ts';
-
-type StatusContext = {
-  readonly client: Pick<KvClient, 'status'>;
-  readonly output: Output;
-  readonly options: GlobalOptions;
-};
 
 /** Throws unless at least one node responds. */
 export async function findCluster({
   client,
   output,
   options,
-}: StatusContext): Promise<ClusterView> {
+}: Pick<Context, 'output' | 'options'> & {
+  readonly client: Pick<Context['client'], 'status'>;
+}): Promise<ClusterView> {
   const view = await viewCluster(client, options.endpoints);
   for (const reason of view.foreign ?? []) output.note(reason);
   requireResponse(view, options);
@@ -53,7 +48,7 @@ export function requireResponse(view: ClusterView, { endpoints }: GlobalOptions)
   );
 }
 
-export async function showStatus(context: StatusContext): Promise<ExitCode> {
+export async function showStatus(context: Context): Promise<ExitCode> {
   const { output, options } = context;
   const view = await findCluster(context);
   await output.printResult(formatView(view, options), toJson(view));

@@ -4,10 +4,10 @@
  */
 import type { KeyPart } from '../../api/model/index.ts';
 import { keyToJson, valueToJson } from '../../api/tagged-json/index.ts';
+import type { WatchState, ClientEntry, ReadAt } from '../../client/core/index.ts';
 import { formatChanges } from '../kv/change-display.ts';
 import { formatTime } from '../kv/expiry-syntax.ts';
 import { formatKey } from '../kv/key-syntax.ts';
-import type { ClientEntry, ReadAt, WatchedState } from './client-port.ts';
 import type { CommandIo } from './command-io.ts';
 import type { GlobalOptions } from './global-options.ts';
 import { valueToRaw, valueToText } from '../kv/value-display.ts';
@@ -58,7 +58,7 @@ export class Output {
   }
 
   /** Prints one snapshot of a watch. All formats except raw include missing entries. */
-  async printSnapshot({ entries, versionstamp }: WatchedState): Promise<void> {
+  async printSnapshot({ entries, versionstamp }: WatchState): Promise<void> {
     const { format } = this.#options;
     if (format === 'json' || format === 'ndjson') {
       const state = {

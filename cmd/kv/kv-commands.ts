@@ -1,15 +1,15 @@
 /** Declares the `kv` command and those of its subcommands that read. Their actions are in `kv-reads.ts`. */
 import { Command } from 'commander';
+import type { Run } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { countHelp, getHelp, keyHelp, listHelp, watchHelp } from '../help.ts';
 import { UsageError } from '../common/errors.ts';
-import type { RunWithKv } from './kv-context.ts';
 import { kvChanges, kvCount, kvGet, kvList, kvWatch } from './kv-reads.ts';
 import type { ChangesSelection, Selection } from './kv-reads.ts';
 import { withReadOptions, parseReadOptions, type RawReadOptions } from './read-options.ts';
 import { writeCommands, type KvDeps } from './write-commands.ts';
 
-export function kvCommand(run: RunWithKv, deps: KvDeps): Command {
+export function kvCommand(run: Run, deps: KvDeps): Command {
   const kv = new Command('kv').description('read and write entries').addHelpText('after', keyHelp);
   for (const command of [...readCommands(run), ...writeCommands(run, deps)]) {
     kv.addCommand(command);
@@ -17,7 +17,7 @@ export function kvCommand(run: RunWithKv, deps: KvDeps): Command {
   return kv;
 }
 
-function readCommands(run: RunWithKv): readonly Command[] {
+function readCommands(run: Run): readonly Command[] {
   const get = withReadOptions(new Command('get'))
     .description('read entries; exits with 3 if a key does not exist')
     .addHelpText('after', getHelp)
@@ -25,7 +25,7 @@ function readCommands(run: RunWithKv): readonly Command[] {
     .option('--with-expiry', 'show when each entry expires')
     .action(async (keys: string[], options: RawReadOptions, command: Command) => {
       const readOptions = parseReadOptions(options);
-      await run(command, async (context) => await kvGet(context, { keys, ...readOptions }));
+      await run(command, (context) => kvGet(context, { keys, ...readOptions }));
     });
   const list = withRangeOptions(new Command('list'))
     .description('list entries in key order')
@@ -34,14 +34,14 @@ function readCommands(run: RunWithKv): readonly Command[] {
     .option('--with-expiry', 'show when each entry expires')
     .action(async (prefix: string | undefined, options: RawSelection, command: Command) => {
       const selection = toSelection(prefix, options);
-      await run(command, async (context) => await kvList(context, selection));
+      await run(command, (context) => kvList(context, selection));
     });
   const count = withRangeOptions(new Command('count'))
     .description('count entries')
     .addHelpText('after', countHelp)
     .action(async (prefix: string | undefined, options: RawSelection, command: Command) => {
       const selection = toSelection(prefix, options);
-      await run(command, async (context) => await kvCount(context, selection));
+      await run(command, (context) => kvCount(context, selection));
     });
   const watch = new Command('watch')
     .description('watch keys, or stream every change in a range')

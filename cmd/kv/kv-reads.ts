@@ -1,24 +1,27 @@
 /** Actions of the `kv` commands that read. Each returns an exit code, or throws on failure. */
 import { keyToJson } from '../../api/tagged-json/index.ts';
+import type { ClusterClient, ListSelector, ReadAt, ReadOptions } from '../../client/core/index.ts';
+import type { Context } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { parseInteger } from '../input/number.ts';
 import { valueOf } from '../input/parsed.ts';
-import type { KvClient, ListRequest, ReadAt, ReadOptions } from '../common/client-port.ts';
 import { hexOf } from './change-display.ts';
 import { formatTime } from './expiry-syntax.ts';
 import { parseKey } from './key-syntax.ts';
 import { encode, encodeRange, notFound } from './kv-context.ts';
-import type { KvContext } from './kv-context.ts';
 import { parseRange } from './range-syntax.ts';
 import type { RawRange } from './range-syntax.ts';
 import { parseVersionstamp } from './read-options.ts';
 
+/** The timeout is per page, because output through a slow pipe may take arbitrarily long. */
+const perPage = { timeoutOf: 'page' } as const;
+
 export async function kvGet(
-  context: KvContext,
+  context: Context,
   request: ReadOptions & { readonly keys: readonly string[] },
 ): Promise<ExitCode> {
-  const keys = request.keys.map((text) => encode(context, parseKey(text)));
+  const keys = request.keys.map((text) => encode(parseKey(text)));
   const { entries, readAt } = await context.client.read(keys, request);
   await context.output.printGet(entries, readAt);
   const missing = request.keys.filter((_, at) => entries[at]?.versionstamp === undefined);
@@ -26,10 +29,10 @@ export async function kvGet(
   throw notFound(`not found: ${missing.join(' ')}`);
 }
 
-export async function kvShowExpiry(context: KvContext, text: string): Promise<ExitCode> {
+export async function kvShowExpiry(context: Context, text: string): Promise<ExitCode> {
   const key = parseKey(text);
   const options = { consistency: 'strong', withExpiry: true } as const;
-  const [entry] = (await context.client.read([encode(context, key)], options)).entries;
+  const [entry] = (await context.client.read([encode(key)], options)).entries;
   if (entry?.versionstamp === undefined) throw notFound(`not found: ${text}`);
   const expireAt = typeof entry.expireAtMs === 'number' ? formatTime(entry.expireAtMs) : null;
   const json = { key: keyToJson(key), versionstamp: hexOf(entry.versionstamp), expireAt };
@@ -39,10 +42,10 @@ export async function kvShowExpiry(context: KvContext, text: string): Promise<Ex
 
 /** Runs until it is interrupted or fails. */
 export async function kvWatch(
-  context: KvContext,
+  context: Context,
   request: { readonly keys: readonly string[]; readonly signal: AbortSignal },
 ): Promise<ExitCode> {
-  const keys = request.keys.map((text) => encode(context, parseKey(text)));
+  const keys = request.keys.map((text) => encode(parseKey(text)));
   const { signal } = request;
   for await (const state of context.client.watch(keys, { signal })) {
     await context.output.printSnapshot(state);
@@ -55,13 +58,13 @@ export type ChangesSelection = RawRange & { readonly since?: string };
 
 /** Prints every change in a range until it is interrupted or fails, then prints how to resume without a gap. */
 export async function kvChanges(
-  context: KvContext,
+  context: Context,
   { since: text, ...range }: ChangesSelection,
   signal: AbortSignal,
 ): Promise<ExitCode> {
   const { client, output } = context;
   const since = parseVersionstamp(text, '--since');
-  const request = encodeRange(context, parseRange(range));
+  const request = encodeRange(parseRange(range));
   let resumeAfter = since;
   const printResumeHint = (): void => {
     if (resumeAfter !== undefined) output.note(`to resume: --since ${hexOf(resumeAfter)}`);
@@ -90,12 +93,12 @@ export type Selection = ReadOptions &
     readonly keysOnly: boolean;
   };
 
-export async function kvList(context: KvContext, selection: Selection): Promise<ExitCode> {
+export async function kvList(context: Context, selection: Selection): Promise<ExitCode> {
   let cursor = '';
   let readAt: ReadAt | undefined;
-  const request = toListRequest(context, selection);
+  const request = toListRequest(selection);
   await context.output.beginList();
-  for await (const chunk of context.client.list(request)) {
+  for await (const chunk of context.client.list(request, perPage)) {
     await context.output.printEntries(chunk.entries);
     ({ cursor, readAt } = chunk);
   }
@@ -103,26 +106,26 @@ export async function kvList(context: KvContext, selection: Selection): Promise<
   return exitCodes.done;
 }
 
-export async function kvCount(context: KvContext, selection: Selection): Promise<ExitCode> {
-  const count = await countEntries(context.client, toListRequest(context, selection));
+export async function kvCount(context: Context, selection: Selection): Promise<ExitCode> {
+  const count = await countEntries(context.client, toListRequest(selection));
   await context.output.printResult(String(count), { count });
   return exitCodes.done;
 }
 
 export async function countEntries(
-  client: KvClient,
-  request: Omit<ListRequest, 'keysOnly'>,
+  client: ClusterClient,
+  request: Omit<ListSelector, 'keysOnly'>,
 ): Promise<number> {
   let count = 0;
-  for await (const { entries } of client.list({ ...request, keysOnly: true }))
+  for await (const { entries } of client.list({ ...request, keysOnly: true }, perPage))
     count += entries.length;
   return count;
 }
 
-function toListRequest(context: KvContext, selection: Selection): ListRequest {
+function toListRequest(selection: Selection): ListSelector {
   const { prefix, start, end, limit, cursor, ...rest } = selection;
   return {
-    ...encodeRange(context, parseRange({ prefix, start, end })),
+    ...encodeRange(parseRange({ prefix, start, end })),
     ...(limit !== undefined && {
       limit: valueOf('--limit', parseInteger(limit, { min: 1, max: 2 ** 32 - 1 })),
     }),

@@ -1,5 +1,6 @@
 /** Actions of the `kv` commands that write. Each returns an exit code, or throws on failure. */
 import { resolveSelector, type Check, type Expiry, type Mutation } from '../../api/model/index.ts';
+import type { Context } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { requireConfirmation } from '../common/confirm.ts';
@@ -8,7 +9,6 @@ import type { AtomicStep } from './atomic-syntax.ts';
 import { hexOf } from './change-display.ts';
 import { formatKey, parseKey } from './key-syntax.ts';
 import { encode, encodeRange, notFound } from './kv-context.ts';
-import type { KvContext } from './kv-context.ts';
 import { countEntries } from './kv-reads.ts';
 import { describeRange } from './range-syntax.ts';
 import type { PartsRange } from './range-syntax.ts';
@@ -21,7 +21,7 @@ const promptCountMax = 100_000;
 export type Consent = { readonly dryRun?: boolean; readonly yes?: boolean };
 
 export async function kvSet(
-  context: KvContext,
+  context: Context,
   request: {
     readonly key: string;
     readonly value: string;
@@ -35,7 +35,7 @@ export async function kvSet(
 }
 
 export async function kvDelete(
-  context: KvContext,
+  context: Context,
   texts: readonly string[],
   { dryRun = false }: Consent = {},
 ): Promise<ExitCode> {
@@ -45,7 +45,7 @@ export async function kvDelete(
       context,
       keys.map((key) => ({ kind: 'delete', key })),
     );
-  const encoded = keys.map((key) => encode(context, key));
+  const encoded = keys.map(encode);
   const { entries } = await context.client.read(encoded, { consistency: 'strong' });
   const found = entries.filter(({ versionstamp }) => versionstamp !== undefined);
   const count = new Set(found.map(({ key }) => hexOf(key))).size;
@@ -53,16 +53,16 @@ export async function kvDelete(
 }
 
 export async function kvDeleteRange(
-  context: KvContext,
+  context: Context,
   range: PartsRange,
   { dryRun = false, yes = false }: Consent,
 ): Promise<ExitCode> {
   const { client, io } = context;
   // Refuses an invalid range before the prompt.
-  toRangeDeletion(context, range);
+  toRangeDeletion(range);
   const preview = (what: string): string => `permanently delete ${what} ${describeRange(range)}`;
   const request = {
-    ...encodeRange(context, range),
+    ...encodeRange(range),
     consistency: 'strong',
     reverse: false,
   } as const;
@@ -81,7 +81,7 @@ export async function kvDeleteRange(
 }
 
 export async function kvSum(
-  context: KvContext,
+  context: Context,
   request: { readonly key: string; readonly operand: string; readonly type: OperandType },
 ): Promise<ExitCode> {
   const { operand: text, type } = request;
@@ -92,7 +92,7 @@ export async function kvSum(
 
 /** No `expiry` clears it. */
 export async function kvSetExpiry(
-  context: KvContext,
+  context: Context,
   key: string,
   expiry: Expiry | undefined,
 ): Promise<ExitCode> {
@@ -101,7 +101,7 @@ export async function kvSetExpiry(
 
 /** `expiry` applies to every set that has no expiry of its own. */
 export async function kvAtomic(
-  context: KvContext,
+  context: Context,
   written: readonly AtomicStep[],
   expiry?: Expiry,
 ): Promise<ExitCode> {
@@ -119,17 +119,17 @@ function isSet({ kind }: AtomicStep): boolean {
   return kind === 'set' || kind === 'setVersionstampedKey';
 }
 
-async function commit(context: KvContext, steps: readonly AtomicStep[]): Promise<ExitCode> {
+async function commit(context: Context, steps: readonly AtomicStep[]): Promise<ExitCode> {
   const checkSteps = steps.filter((step) => step.kind === 'check');
   const mutationSteps = steps.filter((step) => step.kind !== 'check');
   const checks: Check[] = checkSteps.map(({ key, versionstamp }) => ({
-    key: encode(context, key),
+    key: encode(key),
     versionstamp,
   }));
   const mutations: Mutation[] = [];
   for (const step of mutationSteps) mutations.push(await toMutation(context, step));
   const { client, exactlyOnce } = context;
-  context.onSending();
+  context.onSending('entries');
   const result = await client.atomic({ checks, mutations }, { exactlyOnce });
   if (result.kind === 'committed') {
     const versionstamp = hexOf(result.versionstamp);
@@ -155,11 +155,11 @@ function keysAt(steps: readonly AtomicStep[], positions: readonly number[]): str
 }
 
 async function toMutation(
-  context: KvContext,
+  context: Context,
   step: Exclude<AtomicStep, { kind: 'check' }>,
 ): Promise<Mutation> {
-  if (step.kind === 'deleteRange') return toRangeDeletion(context, step.range);
-  const key = encode(context, step.key);
+  if (step.kind === 'deleteRange') return toRangeDeletion(step.range);
+  const key = encode(step.key);
   if (step.kind === 'delete') return { kind: 'delete', key };
   if (step.kind === 'setExpiry') {
     const { kind, expiry } = step;
@@ -183,8 +183,8 @@ async function toMutation(
   return { kind: step.kind, key, value: encodeOperand(step.text, 'u64') };
 }
 
-function toRangeDeletion(context: KvContext, range: PartsRange): Mutation {
-  const bounds = resolveSelector({ ...encodeRange(context, range), reverse: false, cursor: '' });
+function toRangeDeletion(range: PartsRange): Mutation {
+  const bounds = resolveSelector({ ...encodeRange(range), reverse: false, cursor: '' });
   if (bounds.kind === 'range') return { kind: 'deleteRange', key: bounds.start, end: bounds.end };
   throw new UsageError(`the range ${describeRange(range)} is invalid: ${bounds.message}`);
 }
@@ -202,7 +202,7 @@ function entriesOf(count: number): string {
   return count === 1 ? '1 entry' : `${count} entries`;
 }
 
-async function printDryRun(context: KvContext, preview: string, count: number): Promise<ExitCode> {
+async function printDryRun(context: Context, preview: string, count: number): Promise<ExitCode> {
   await context.output.printResult(`would ${preview}`, { dryRun: true, preview, count });
   return exitCodes.done;
 }

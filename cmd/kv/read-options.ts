@@ -1,12 +1,13 @@
 /** The options that set a read's consistency level and staleness bounds. */
 import type { Command } from 'commander';
+import type { ReadOptions } from '../../client/core/index.ts';
 import { parseChoice } from '../input/choice.ts';
 import { dayMs, parseDuration } from '../input/duration.ts';
 import { valueOf } from '../input/parsed.ts';
 import { choiceOption } from '../common/choice-option.ts';
-import { consistencies } from '../common/client-port.ts';
-import type { ReadOptions } from '../common/client-port.ts';
 import { UsageError } from '../common/errors.ts';
+
+const consistencies = ['strong', 'eventual'] as const;
 
 export type RawReadOptions = {
   readonly consistency?: string;

@@ -1,6 +1,7 @@
 /** Declares the `kv` commands that write. Their actions are in `kv-writes.ts` and `blobs.ts`. */
 import { Command, Option } from 'commander';
 import type { Clock } from '../../base/clock.ts';
+import type { Run } from '../common/context.ts';
 import { atomicHelp, blobHelp, deleteHelp, expiryHelp, setHelp, sumHelp } from '../help.ts';
 import { valueOf } from '../input/parsed.ts';
 import { decodeText } from '../input/text.ts';
@@ -11,7 +12,6 @@ import { parseAtomicDocument } from './atomic-document.ts';
 import { parseStep, stepOptions, type AtomicStep } from './atomic-syntax.ts';
 import { blobDelete, blobGet, blobPut } from './blobs.ts';
 import { parseExpiry, withExpiryOptions, type RawExpiry } from './expiry-syntax.ts';
-import type { RunWithKv } from './kv-context.ts';
 import { kvShowExpiry } from './kv-reads.ts';
 import { kvAtomic, kvDelete, kvDeleteRange, kvSet, kvSetExpiry, kvSum } from './kv-writes.ts';
 import type { Consent } from './kv-writes.ts';
@@ -29,7 +29,7 @@ export type KvDeps = { readonly io: CommandIo; readonly clock: Pick<Clock, 'wall
 
 type TypeOption = { readonly type: string };
 
-export function writeCommands(run: RunWithKv, deps: KvDeps): readonly Command[] {
+export function writeCommands(run: Run, deps: KvDeps): readonly Command[] {
   const commands = [
     setCommand(run, deps),
     deleteCommand(run),
@@ -51,7 +51,7 @@ function typeOption(types: readonly string[]): Option {
   return choiceOption('--type <type>', 'type of the value', types).default(types[0]);
 }
 
-function setCommand(run: RunWithKv, { clock }: KvDeps): Command {
+function setCommand(run: Run, { clock }: KvDeps): Command {
   return withExpiryOptions(new Command('set').addOption(typeOption(valueTypes)))
     .description('write an entry; use - to read the value from standard input')
     .addHelpText('after', setHelp)
@@ -60,11 +60,11 @@ function setCommand(run: RunWithKv, { clock }: KvDeps): Command {
     .action(async (key: string, value: string, raw: RawExpiry & TypeOption, command: Command) => {
       const type = parseValueType(raw.type);
       const expiry = parseExpiry(raw, '--', clock.wall());
-      await run(command, async (context) => await kvSet(context, { key, value, type, expiry }));
+      await run(command, (context) => kvSet(context, { key, value, type, expiry }));
     });
 }
 
-function deleteCommand(run: RunWithKv): Command {
+function deleteCommand(run: Run): Command {
   type Options = RawRange & Consent & { readonly all?: boolean };
   return new Command('delete')
     .description('delete keys or a range in one commit; missing keys are ignored')
@@ -93,7 +93,7 @@ function deleteCommand(run: RunWithKv): Command {
     });
 }
 
-function sumCommand(run: RunWithKv): Command {
+function sumCommand(run: Run): Command {
   return new Command('sum')
     .description('add N to a number; a missing entry is set to N')
     .addHelpText('after', sumHelp)
@@ -102,11 +102,11 @@ function sumCommand(run: RunWithKv): Command {
     .addOption(typeOption(operandTypes))
     .action(async (key: string, operand: string, raw: TypeOption, command: Command) => {
       const type = parseOperandType(raw.type);
-      await run(command, async (context) => await kvSum(context, { key, operand, type }));
+      await run(command, (context) => kvSum(context, { key, operand, type }));
     });
 }
 
-function expiryCommand(run: RunWithKv, { clock }: KvDeps): Command {
+function expiryCommand(run: Run, { clock }: KvDeps): Command {
   return withExpiryOptions(new Command('expiry'))
     .description('show or change when an entry expires; exits with 3 if the key does not exist')
     .addHelpText('after', expiryHelp)
@@ -122,7 +122,7 @@ function expiryCommand(run: RunWithKv, { clock }: KvDeps): Command {
     });
 }
 
-function atomicCommand(run: RunWithKv, { io, clock }: KvDeps): Command {
+function atomicCommand(run: Run, { io, clock }: KvDeps): Command {
   type Options = RawExpiry & { readonly from?: string };
   const steps: AtomicStep[] = [];
   const atomic = new Command('atomic')
@@ -150,18 +150,18 @@ function atomicCommand(run: RunWithKv, { io, clock }: KvDeps): Command {
       if (sources.filter((source) => source === '-').length > 1) {
         throw new UsageError('standard input (-) can be read only once');
       }
-      await run(command, async (context) => await kvAtomic(context, steps, expiry));
+      await run(command, (context) => kvAtomic(context, steps, expiry));
     });
 }
 
-function blobCommand(run: RunWithKv, { clock }: KvDeps): Command {
+function blobCommand(run: Run, { clock }: KvDeps): Command {
   const put = withExpiryOptions(new Command('put'))
     .description('store a file as a blob, whole or not at all')
     .argument('<key>')
     .argument('<file>', 'file to read; - for standard input')
     .action(async (key: string, file: string, raw: RawExpiry, command: Command) => {
       const expiry = parseExpiry(raw, '--', clock.wall());
-      await run(command, async (context) => await blobPut(context, { key, file, expiry }));
+      await run(command, (context) => blobPut(context, { key, file, expiry }));
     });
   const get = withReadOptions(new Command('get'))
     .description('read a blob; exits with 3 if the key does not exist')
@@ -169,14 +169,14 @@ function blobCommand(run: RunWithKv, { clock }: KvDeps): Command {
     .argument('[file]', 'file to write, or - for standard output', '-')
     .action(async (key: string, file: string, raw: RawReadOptions, command: Command) => {
       const request = { key, file, ...parseReadOptions(raw) };
-      await run(command, async (context) => await blobGet(context, request));
+      await run(command, (context) => blobGet(context, request));
     });
   const remove = new Command('delete')
     .description('delete a blob; a missing key is ignored')
     .argument('<key>')
-    .action(async (key: string, _: unknown, command: Command) => {
-      await run(command, async (context) => await blobDelete(context, key));
-    });
+    .action((key: string, _: unknown, command: Command) =>
+      run(command, (context) => blobDelete(context, key)),
+    );
   return new Command('blob')
     .description('store and read byte streams of up to 256 MiB')
     .addHelpText('after', blobHelp)

@@ -1,5 +1,6 @@
 /** Declares the `queue` commands. Their actions are in `queue.ts`. */
 import { Command } from 'commander';
+import type { Run } from '../common/context.ts';
 import { deadLetterHelp, listenHelp, queueHelp, sendHelp } from '../help.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { parseChoice } from '../input/choice.ts';
@@ -15,15 +16,7 @@ import {
   sendMessage,
   showQueues,
 } from './queue.ts';
-import type { QueueContext } from './queue.ts';
 import { messageTypes } from '../kv/value-syntax.ts';
-
-/** Opens a client and runs `action`, whose result is the exit code, unless `onInterrupt` returns one on Ctrl-C. */
-export type RunWithQueues = (
-  command: Command,
-  action: (context: QueueContext) => Promise<number>,
-  options?: { readonly onInterrupt: () => number | undefined },
-) => Promise<void>;
 
 type TopicOption = { readonly topic: string };
 
@@ -33,7 +26,7 @@ function topicCommand(name: string, description: string): Command {
     .option('--topic <name>', 'queue name; omit it for the Deno KV queue', '');
 }
 
-export function queueCommand(run: RunWithQueues): Command {
+export function queueCommand(run: Run): Command {
   const queue = new Command('queue')
     .description('send, receive and inspect queue messages')
     .addHelpText('after', queueHelp);
@@ -43,15 +36,13 @@ export function queueCommand(run: RunWithQueues): Command {
   queue.addCommand(
     new Command('stats')
       .description('show message and dead letter counts per queue')
-      .action(async (_: unknown, command: Command) => {
-        await run(command, showQueues);
-      }),
+      .action((_: unknown, command: Command) => run(command, showQueues)),
   );
   queue.addCommand(deadLetterCommand(run));
   return queue;
 }
 
-function sendCommand(run: RunWithQueues): Command {
+function sendCommand(run: Run): Command {
   return topicCommand('send', 'enqueue a message; use - to read the value from standard input')
     .argument('<value>')
     .addOption(choiceOption('--type <type>', 'type of the value', messageTypes).default('json'))
@@ -71,12 +62,12 @@ function sendCommand(run: RunWithQueues): Command {
         const type = valueOf('--type', parseChoice(raw.type, messageTypes));
         const delayMs = valueOf('--delay', parseDuration(raw.delay));
         const message = { value, type, topic: raw.topic, delayMs, deduplicationKey: raw.dedup };
-        await run(command, async (context) => await sendMessage(context, message));
+        await run(command, (context) => sendMessage(context, message));
       },
     );
 }
 
-function listenCommand(run: RunWithQueues): Command {
+function listenCommand(run: Run): Command {
   return topicCommand('listen', 'print and acknowledge messages as they arrive, one per line')
     .option(
       '--exec <command>',
@@ -105,33 +96,33 @@ function listenCommand(run: RunWithQueues): Command {
           end.abort();
           return undefined;
         };
-        await run(command, async (context) => await listenToQueue(context, request), {
+        await run(command, (context) => listenToQueue(context, request), {
           onInterrupt,
         });
       },
     );
 }
 
-function peekCommand(run: RunWithQueues): Command {
+function peekCommand(run: Run): Command {
   return topicCommand('peek', 'show pending and in-flight messages without consuming them')
     .option('--limit <count>', 'maximum number of messages', '100')
     .action(
       async ({ topic, limit }: TopicOption & { readonly limit: string }, command: Command) => {
         const count = parseInteger(limit, { min: 1, max: 2 ** 32 - 1 });
         const request = { topic, limit: valueOf('--limit', count) };
-        await run(command, async (context) => await peekAtQueue(context, request));
+        await run(command, (context) => peekAtQueue(context, request));
       },
     );
 }
 
-function deadLetterCommand(run: RunWithQueues): Command {
+function deadLetterCommand(run: Run): Command {
   const deadLetters = new Command('dlq')
     .description('list, retry or purge dead letters (messages that ran out of retries)')
     .addHelpText('after', deadLetterHelp);
   deadLetters.addCommand(
     topicCommand('list', 'list dead letters, oldest first').action(
       async ({ topic }: TopicOption, command: Command) => {
-        await run(command, async (context) => await listDeadLetters(context, topic));
+        await run(command, (context) => listDeadLetters(context, topic));
       },
     ),
   );
@@ -153,7 +144,7 @@ function deadLetterCommand(run: RunWithQueues): Command {
           ) => {
             const { topic, dryRun = false, yes = false } = raw;
             const change = { kind, topic, numbers, dryRun, yes };
-            await run(command, async (context) => await changeDeadLetters(context, change));
+            await run(command, (context) => changeDeadLetters(context, change));
           },
         ),
     );

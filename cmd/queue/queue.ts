@@ -1,31 +1,19 @@
 /** Actions of the `queue` commands. Payloads are formatted like `kv` values. */
 import { valueToJson } from '../../api/tagged-json/index.ts';
+import type { Context } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { parseInteger } from '../input/number.ts';
-import type { QueueCalls } from '../common/client-port.ts';
-import type { CommandIo } from '../common/command-io.ts';
 import { requireConfirmation } from '../common/confirm.ts';
 import { CommandError, UsageError } from '../common/errors.ts';
-import type { GlobalOptions } from '../common/global-options.ts';
-import type { Output } from '../common/output.ts';
 import { formatTable } from '../common/output.ts';
 import { formatTime } from '../kv/expiry-syntax.ts';
 import { valueToRaw, valueToText } from '../kv/value-display.ts';
 import { readMessage } from '../kv/value-syntax.ts';
 import type { MessageType } from '../kv/value-syntax.ts';
 
-export type QueueContext = {
-  readonly client: QueueCalls;
-  readonly output: Output;
-  readonly options: GlobalOptions;
-  readonly io: CommandIo;
-  /** Called before a request that changes a queue is sent. */
-  readonly onSending: () => void;
-};
-
 export async function sendMessage(
-  { client, output, io, onSending }: QueueContext,
+  { client, output, io, onSending }: Context,
   message: {
     readonly value: string;
     readonly type: MessageType;
@@ -36,9 +24,9 @@ export async function sendMessage(
 ): Promise<ExitCode> {
   const { value: text, type, topic, delayMs, deduplicationKey } = message;
   const payload = await readMessage(text, type, io);
-  onSending();
+  onSending('queues');
   const sent = { payload, topic, delayMs, deduplicationKey: Buffer.from(deduplicationKey) };
-  const versionstamp = Buffer.from(await client.send(sent)).toString('hex');
+  const versionstamp = Buffer.from(await client.queues.send(sent)).toString('hex');
   await output.printResult(versionstamp, { ok: true, versionstamp });
   return exitCodes.done;
 }
@@ -48,7 +36,7 @@ export async function sendMessage(
  * aborts, stops receiving and resolves once the messages in flight are handled and reported to the cluster.
  */
 export async function listenToQueue(
-  { client, options, io }: QueueContext,
+  { client, options, io }: Context,
   request: {
     readonly topic: string;
     readonly inFlightMax: number;
@@ -65,7 +53,7 @@ export async function listenToQueue(
       `waiting for ${what}; interrupt again to terminate ${running === 1 ? 'it' : 'them'}\n`,
     );
   });
-  await client.listen({
+  await client.queues.listen({
     topic,
     inFlightMax,
     signal,
@@ -97,10 +85,10 @@ export async function listenToQueue(
 }
 
 export async function peekAtQueue(
-  { client, output, options }: QueueContext,
+  { client, output, options }: Context,
   { topic, limit }: { readonly topic: string; readonly limit: number },
 ): Promise<ExitCode> {
-  const messages = await client.peek(topic, limit);
+  const messages = await client.queues.peek(topic, limit);
   const rows = messages.map(({ id, attempt, dueMs, payload }) => [
     id,
     `${attempt}`,
@@ -117,8 +105,8 @@ export async function peekAtQueue(
   return exitCodes.done;
 }
 
-export async function showQueues({ client, output, options }: QueueContext): Promise<ExitCode> {
-  const queues = await client.stats();
+export async function showQueues({ client, output, options }: Context): Promise<ExitCode> {
+  const queues = await client.queues.stats();
   const rows = queues.map(({ topic, messages, firstDueMs, deadLetters }) => [
     topic === '' ? '(no name)' : topic,
     `${messages}`,
@@ -133,10 +121,10 @@ export async function showQueues({ client, output, options }: QueueContext): Pro
 }
 
 export async function listDeadLetters(
-  { client, output, options }: QueueContext,
+  { client, output, options }: Context,
   topic: string,
 ): Promise<ExitCode> {
-  const letters = await client.deadLetters(topic);
+  const letters = await client.queues.deadLetters(topic);
   const rows = letters.map(({ number, diedMs, attempts, payload }) => [
     `${number}`,
     formatTime(diedMs),
@@ -155,7 +143,7 @@ export async function listDeadLetters(
 
 /** Retries or purges the dead letters in `numbers`, or all of them if it is empty. */
 export async function changeDeadLetters(
-  { client, output, io, onSending }: QueueContext,
+  { client, output, io, onSending }: Context,
   change: {
     readonly kind: 'retry' | 'purge';
     readonly topic: string;
@@ -166,7 +154,7 @@ export async function changeDeadLetters(
 ): Promise<ExitCode> {
   const { kind, topic, yes, dryRun } = change;
   const wanted = new Set(change.numbers.map(parseNumber));
-  const letters = await client.deadLetters(topic);
+  const letters = await client.queues.deadLetters(topic);
   const numbers = letters
     .map(({ number }) => number)
     .filter((number) => wanted.size === 0 || wanted.has(number));
@@ -186,8 +174,8 @@ export async function changeDeadLetters(
   if (kind === 'purge' && !yes && numbers.length > 0) {
     await requireConfirmation(io, { preview, effect: 'permanently deletes messages' });
   }
-  onSending();
-  const count = await client.changeDeadLetters(kind, topic, numbers);
+  onSending('queues');
+  const count = await client.queues.changeDeadLetters(kind, topic, numbers);
   await output.printResult(`${kind === 'retry' ? 'enqueued again' : 'removed'}: ${count}`, {
     ok: true,
     count,

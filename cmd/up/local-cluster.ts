@@ -2,12 +2,13 @@
 import type { Placement } from '../../base/region.ts';
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
+import type { ClusterClient, KvorumClientOptions } from '../../client/core/index.ts';
 import { viewCluster } from '../../tools/doctor/index.ts';
 import type { ClusterView } from '../../tools/doctor/index.ts';
 import { isListening } from '../../tools/launcher/index.ts';
 import type { NodePlan } from '../../tools/launcher/index.ts';
-import type { ClientOptions, OpenClient } from '../common/client-port.ts';
 import type { CommandIo } from '../common/command-io.ts';
+import type { OpenClient } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { explainDirectoryError } from './cluster-directory.ts';
@@ -58,7 +59,7 @@ export type RunDeps = {
   readonly spawner: NodeSpawner;
   readonly openClient: OpenClient;
   /** Opens a client of the default database. */
-  readonly openLoadClient: (options: ClientOptions) => LoadClient;
+  readonly openLoadClient: (options: KvorumClientOptions) => LoadClient;
   readonly version: string;
   /** Calls `listener` with each key press. Returns a function that unsubscribes. */
   readonly onKey: (listener: (key: string) => void) => () => void;
@@ -71,7 +72,7 @@ export class LocalCluster {
   readonly #deps: RunDeps;
   readonly #links: Links;
   readonly #controls: LocalControls;
-  readonly #client: ReturnType<OpenClient>;
+  readonly #client: ClusterClient;
   readonly #supervisor: Supervisor;
   readonly #printer: Printer;
   readonly #stopped: Promise<void>;
@@ -215,7 +216,7 @@ export class LocalCluster {
   /** Returns the view once the placement is in effect. */
   async #place(): Promise<ClusterView> {
     const failure = await settlePlacement(this.#options.placement, {
-      admin: this.#client,
+      admin: this.#client.admin,
       view: this.#viewNow,
       clock: this.#deps.clock,
       isStopping: () => this.#isStopping,

@@ -3,8 +3,8 @@ import { regionOf, type Placement } from '../../base/region.ts';
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
+import type { AdminClient } from '../../client/core/index.ts';
 import type { ClusterView } from '../../tools/doctor/index.ts';
-import type { AdminCalls } from '../common/client-port.ts';
 
 const settleTimeoutMs = 20_000;
 const pollMs = 100;
@@ -12,7 +12,7 @@ const pollMs = 100;
 const finalCodes: ReadonlySet<string> = new Set(['UNAUTHENTICATED', 'PERMISSION_DENIED']);
 
 type PlacementDeps = {
-  readonly admin: Pick<AdminCalls, 'setPlacement'>;
+  readonly admin: Pick<AdminClient, 'setPlacement'>;
   readonly view: () => Promise<ClusterView>;
   readonly clock: Clock;
   readonly isStopping: () => boolean;

@@ -13,7 +13,7 @@ import { freeBasePort } from '../support/free-ports.ts';
 let directory = '';
 let endpoints: readonly string[] = [];
 let up: TestProcess;
-let admin: ClusterClient;
+let operator: ClusterClient;
 
 beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), 'kvorum-up-regions-'));
@@ -21,12 +21,12 @@ beforeAll(async () => {
   endpoints = [0, 1, 2].map((node) => `127.0.0.1:${base + 1 + 10 * node}`);
   const shape = ['--regions', 'US,', 'eu,asia', '--nodes', '3', '--base-port', String(base)];
   up = new TestProcess(['up', '--dir', directory, ...shape]);
-  admin = new ClusterClient({ endpoints, timeoutMs: 5000 }, { clock: new SystemClock() });
+  operator = new ClusterClient({ endpoints, timeoutMs: 5000 }, { clock: new SystemClock() });
   await waitFor('the first screen', () => up.output.includes('try this') || undefined, 55_000);
 });
 
 afterAll(async () => {
-  admin.close();
+  operator.close();
   if (up.isRunning) up.signal('SIGTERM');
   await up.exited;
   rmSync(directory, { recursive: true, force: true });
@@ -34,7 +34,7 @@ afterAll(async () => {
 
 async function waitUntilAsiaHolds(holds: boolean): Promise<void> {
   await waitFor(`asia's lease to be ${holds}`, async () => {
-    const { holdsReadLease = false } = await admin.status(endpoints[2] ?? '');
+    const { holdsReadLease = false } = await operator.status(endpoints[2] ?? '');
     return holdsReadLease === holds || undefined;
   });
 }
@@ -42,7 +42,7 @@ async function waitUntilAsiaHolds(holds: boolean): Promise<void> {
 test('up sets the placement, and a write from asia takes its way around the world', async () => {
   expect(up.output).toMatch(new RegExp(`^ {2}asia +n3.* ${endpoints[2]}$`, 'm'));
   const { members, membership } = await waitFor('the regions', async () => {
-    const listed = await admin.members();
+    const listed = await operator.admin.members();
     return listed.members.every(({ region }) => region !== undefined) ? listed : undefined;
   });
   const placed = members.map(({ name, region }) => `${name} ${region}`);

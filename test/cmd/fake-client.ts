@@ -1,30 +1,32 @@
 /** An in-memory client that serves fixed entries, records requests and can be made to fail. */
 import { vi } from 'vitest';
-import type { ContinuousBackupClient } from '../../client/core/index.ts';
+import type {
+  AdminClient,
+  ChangesEvent,
+  ClientEntry,
+  ClusterClient,
+  ContinuousBackupClient,
+  KeyRange,
+  ListSelector,
+  QueueClient,
+  ReadAt,
+  ReadOptions,
+  WatchState,
+} from '../../client/core/index.ts';
 import { once } from 'node:events';
 import { asLogIndex } from '../../base/brand.ts';
 import type { ChangeResult, ChangeRequest, TokenRequest } from '../../api/admin.ts';
 import type { DatabaseEntry, TokenEntry } from '../../client/core/admin/catalog-client.ts';
 import type { PlacementRequest } from '../../api/placement.ts';
 import type { AtomicResult } from '../../api/model/index.ts';
-import type {
-  AdminCalls,
-  CatalogCalls,
-  ChangesEvent,
-  ClientEntry,
-  KvClient,
-  ListRequest,
-  QueueCalls,
-  ReadAt,
-  ReadOptions,
-  WatchedState,
-} from '../../cmd/common/client-port.ts';
 import { idOf, sampleMembers } from './node-status.ts';
 import type { ClusterMembers, NodeStatus } from '../../api/index.ts';
 
-type AtomicRequest = Parameters<KvClient['atomic']>[0];
+type AtomicRequest = Parameters<ClusterClient['atomic']>[0];
 
-export class FakeClient implements KvClient, AdminCalls, CatalogCalls {
+export class FakeClient {
+  readonly admin = this;
+  readonly catalog = this;
   readonly entries = new Map<string, ClientEntry>();
   readonly writes: AtomicRequest[] = [];
   readonly continuousBackup = {
@@ -34,7 +36,7 @@ export class FakeClient implements KvClient, AdminCalls, CatalogCalls {
   };
   /** How many of `writes` were exactly-once. */
   exactlyOnceWrites = 0;
-  readonly lists: ListRequest[] = [];
+  readonly lists: ListSelector[] = [];
   readonly statuses = new Map<string, NodeStatus>();
   /** Thrown by every data call. */
   failure: Error | undefined;
@@ -80,7 +82,7 @@ export class FakeClient implements KvClient, AdminCalls, CatalogCalls {
   }
 
   /** Yields all entries, in chunks of two. */
-  async *list(request: ListRequest): ReturnType<KvClient['list']> {
+  async *list(request: ListSelector): ReturnType<ClusterClient['list']> {
     this.lists.push(request);
     await this.#hangOrFail();
     const all = [...this.entries.values()];
@@ -97,8 +99,8 @@ export class FakeClient implements KvClient, AdminCalls, CatalogCalls {
   /** Yields one snapshot, then waits for the abort. */
   async *watch(
     keys: readonly Uint8Array[],
-    { signal }: Parameters<KvClient['watch']>[1],
-  ): AsyncGenerator<WatchedState, void, undefined> {
+    { signal }: { signal: AbortSignal },
+  ): AsyncGenerator<WatchState, void, undefined> {
     const { entries, readAt } = await this.read(keys, { consistency: 'eventual' });
     const { versionstamp } = readAt;
     yield { entries: entries.map((entry) => ({ ...entry, changed: true })), versionstamp };
@@ -110,7 +112,8 @@ export class FakeClient implements KvClient, AdminCalls, CatalogCalls {
   readonly changeRequests: unknown[] = [];
 
   async *changes(
-    ...[range, { signal, since }]: Parameters<KvClient['changes']>
+    range: KeyRange,
+    { signal, since }: { signal: AbortSignal; since?: Uint8Array },
   ): AsyncGenerator<ChangesEvent, void, undefined> {
     this.changeRequests.push({ ...range, since });
     yield* this.changeEvents;
@@ -119,8 +122,8 @@ export class FakeClient implements KvClient, AdminCalls, CatalogCalls {
 
   async atomic(
     request: AtomicRequest,
-    { exactlyOnce }: Parameters<KvClient['atomic']>[1],
-  ): ReturnType<KvClient['atomic']> {
+    { exactlyOnce }: { exactlyOnce: boolean },
+  ): ReturnType<ClusterClient['atomic']> {
     this.writes.push(request);
     if (exactlyOnce) this.exactlyOnceWrites += 1;
     await this.#hangOrFail();
@@ -132,7 +135,7 @@ export class FakeClient implements KvClient, AdminCalls, CatalogCalls {
   /** What `blobs.read` yields; an error is thrown in its turn. No parts means that the key is absent. */
   blobParts: readonly (string | Error)[] = [];
 
-  readonly blobs: KvClient['blobs'] = {
+  readonly blobs: Pick<ClusterClient['blobs'], 'upload' | 'read'> = {
     upload: async (source, commit) => {
       for await (const data of source) this.uploaded += Buffer.from(data).toString();
       return await commit({ blob: 1, bytes: this.uploaded.length });
@@ -140,7 +143,7 @@ export class FakeClient implements KvClient, AdminCalls, CatalogCalls {
     read: () => this.#readBlob(),
   };
 
-  async *#readBlob(): ReturnType<KvClient['blobs']['read']> {
+  async *#readBlob(): ReturnType<ClusterClient['blobs']['read']> {
     await this.#hangOrFail();
     const versionstamp = Buffer.from('00000000000000030000', 'hex');
     const head = { versionstamp, bytes: this.blobParts.join('').length, expireAtMs: null };
@@ -150,14 +153,14 @@ export class FakeClient implements KvClient, AdminCalls, CatalogCalls {
     }
   }
 
-  readonly sent: Parameters<QueueCalls['send']>[0][] = [];
-  arriving: Parameters<Parameters<QueueCalls['listen']>[0]['handle']>[0][] = [];
+  readonly sent: Parameters<QueueClient['send']>[0][] = [];
+  arriving: Parameters<Parameters<QueueClient['listen']>[0]['handle']>[0][] = [];
   /** Whether each message was acknowledged, by message id. */
   readonly handled = new Map<string, boolean>();
-  letters: Awaited<ReturnType<QueueCalls['deadLetters']>> = [];
-  readonly letterChanges: Parameters<QueueCalls['changeDeadLetters']>[] = [];
+  letters: Awaited<ReturnType<QueueClient['deadLetters']>> = [];
+  readonly letterChanges: Parameters<QueueClient['changeDeadLetters']>[] = [];
 
-  readonly queues: QueueCalls = {
+  readonly queues: QueueClient = {
     send: async (message) => {
       this.sent.push(message);
       await this.#hangOrFail();
@@ -206,7 +209,7 @@ export class FakeClient implements KvClient, AdminCalls, CatalogCalls {
 
   readonly placements: PlacementRequest[] = [];
 
-  async setPlacement(request: PlacementRequest): ReturnType<AdminCalls['setPlacement']> {
+  async setPlacement(request: PlacementRequest): ReturnType<AdminClient['setPlacement']> {
     this.placements.push(request);
     await this.#hangOrFail();
     const { leaderRegions = [], readLeaseRegions = [] } = {
@@ -222,7 +225,7 @@ export class FakeClient implements KvClient, AdminCalls, CatalogCalls {
     return idOf(target ?? 'n2');
   }
 
-  async scrub(): ReturnType<AdminCalls['scrub']> {
+  async scrub(): ReturnType<AdminClient['scrub']> {
     await this.#hangOrFail();
     return {
       isRunning: false,
@@ -234,7 +237,7 @@ export class FakeClient implements KvClient, AdminCalls, CatalogCalls {
     };
   }
 
-  async compact(): ReturnType<AdminCalls['compact']> {
+  async compact(): ReturnType<AdminClient['compact']> {
     await this.#hangOrFail();
     return { isRunning: false, beforeBytes: 2048, afterBytes: 1024, lacksSpace: false };
   }
@@ -282,7 +285,7 @@ export class FakeClient implements KvClient, AdminCalls, CatalogCalls {
   }
 
   /** Tests of backups replace it. */
-  streamBackup: KvClient['streamBackup'] = () => {
+  streamBackup: ClusterClient['streamBackup'] = () => {
     throw new Error('the test did not expect a backup');
   };
 

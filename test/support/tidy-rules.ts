@@ -374,7 +374,11 @@ export function eagerServerImports(tree: Tree): readonly string[] {
   });
 }
 
-const portableEntries = ['client/kv.ts', 'client/core/client.ts'];
+const portableEntries = [
+  'client/kv.ts',
+  'client/core/client.ts',
+  'client/core/queue/queue-calls.ts',
+];
 const portableFile = /^(?:base|protos|api|client(?!\/(?:transport|native|core\/admin)\/))\//;
 const nodeGlobal = /\b(?:Buffer|process|NodeJS)\.\w|: Buffer\b|\bsetImmediate\(/;
 

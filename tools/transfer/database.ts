@@ -1,14 +1,14 @@
 /** A Kvorum database, and how to read all of it. */
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
-import {
-  AdminClient,
+import { ClusterClient, KvorumCallError } from '../../client/core/index.ts';
+import type {
   ClusterPin,
-  KvorumCallError,
   KvorumClient,
-  QueueClient,
+  KvorumClientOptions,
+  ListPage,
+  QueueCalls,
 } from '../../client/core/index.ts';
-import type { ChannelOptions, ListPage } from '../../client/core/index.ts';
 import { readHeader, splitBlob } from './blobs.ts';
 import { isMarkerKey } from './import/marker.ts';
 import { asBuffer, messagesLeftOut } from './item.ts';
@@ -21,7 +21,7 @@ const statusTimeoutMs = 3000;
 
 export type Database = {
   readonly kv: Pick<KvorumClient, 'read' | 'list' | 'atomic' | 'blobs'>;
-  readonly queues: Pick<QueueClient, 'stats' | 'pages'>;
+  readonly queues: Pick<QueueCalls, 'stats' | 'pages'>;
   /** Default: strong reads. */
   readonly reads?: { readonly consistency: 'eventual' };
   /** Default: every blob is read. */
@@ -35,26 +35,21 @@ export type Database = {
 };
 
 export function openDatabase(
-  options: ChannelOptions & { readonly endpoints: readonly string[]; readonly timeoutMs: number },
-  { clock, pin = new ClusterPin(options.endpoints) }: { clock: Clock; pin?: ClusterPin },
+  options: KvorumClientOptions,
+  deps: { clock: Clock; pin?: ClusterPin },
 ): Database {
-  const kv = new KvorumClient(options, { clock, pin });
-  const admin = new AdminClient(options, { clock, pin });
-  const close = (): void => {
-    kv.close();
-    admin.close();
-  };
+  const kv = new ClusterClient(options, deps);
   const [endpoint = ''] = options.endpoints;
   const salvage: Database['salvage'] = {
     isOn: async () => {
       // If the node is down, the reads try the others or report it.
       const timeoutMs = Math.min(options.timeoutMs, statusTimeoutMs);
-      const status = await kv.status(endpoint, { timeoutMs }).catch(() => undefined);
+      const status = await kv.statusNow(endpoint, { timeoutMs }).catch(() => undefined);
       return status?.warnings?.some(({ code }) => code === 'SALVAGING') === true;
     },
-    lostKeys: async () => (await admin.scrub(endpoint, { start: false })).lostKeys,
+    lostKeys: async () => (await kv.admin.scrub(endpoint, { start: false })).lostKeys,
   };
-  return { kv, salvage, queues: new QueueClient(options, { admin, clock, pin }), close };
+  return { kv, salvage, queues: kv.queues, close: () => kv.close() };
 }
 
 /** Yields the entries under `prefix`, then the messages. `notes` learns of anything that is not from one snapshot. */
@@ -205,8 +200,8 @@ async function* readMessages(
       yield page.map(({ payload, dueMs, retries }) => ({
         kind: 'message',
         topic,
-        payload: payload ?? new Uint8Array(),
-        dueMs: dueMs ?? 0,
+        payload,
+        dueMs,
         backoffMs: retries?.backoffMs ?? [],
         keysIfUndelivered: retries?.keysIfUndelivered ?? [],
       }));

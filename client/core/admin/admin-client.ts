@@ -3,13 +3,13 @@
  * and otherwise tries its endpoints in turn. It retries a change only if it is known not to be applied.
  */
 import type { MonotonicMs, NodeId } from '../../../base/brand.ts';
-import { asMonotonicMs } from '../../../base/brand.ts';
-import { pause } from '../../../base/clock.ts';
+import { asLogIndex, asMonotonicMs } from '../../../base/brand.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { invariant } from '../../../base/invariant.ts';
 import type {
-  ChangeResult,
+  AdminChange,
   ChangeRequest,
+  ChangeResult,
   ClusterMembers,
   CompactionStatus,
   PlacementRequest,
@@ -17,36 +17,27 @@ import type {
   ScrubStatus,
 } from '../../../api/index.ts';
 import { locateMember } from '../../../net/index.ts';
+import type * as wire from '../../../protos/gen/admin.ts';
 import {
-  decodeChangeResponse,
-  decodeCompactResponse,
-  decodePlacementResponse,
-  decodeScrubResponse,
-  decodeTransferResponse,
-  encodeChangeRequest,
-  encodeCompactRequest,
-  encodeMembersRequest,
-  encodePlacementRequest,
-  encodeScrubRequest,
-  encodeTransferRequest,
-} from '../codec/admin-codec.ts';
-import {
-  attemptCall,
   attemptMsMin,
-  backoffMsMax,
-  firstBackoffMs,
+  connectAndCall,
   LastFailure,
   leaderlessAttemptMsMin,
+  retry,
 } from '../attempt.ts';
 import { Channel } from '../../transport/channel.ts';
 import type { ChannelOptions } from '../../transport/channel.ts';
 import { ClusterPin } from '../../transport/cluster-pin.ts';
 import { KvorumCallError } from '../errors.ts';
-import { decodeMembersResponse } from '../../../api/index.ts';
+import {
+  adminMethods,
+  decodeMembersResponse,
+  decodeNodeId,
+  requireCount,
+} from '../../../api/index.ts';
 import type { KvorumClientDeps, KvorumClientOptions } from '../../transport/client.ts';
+import { call, type Sender } from './call.ts';
 
-/** These conditions outlast a call, so the caller decides when to retry. */
-const persistentCodes: ReadonlySet<string> = new Set(['LEARNER_BEHIND', 'NODE_UNREACHABLE']);
 /** How long a call waits to connect to an advertised address. Dialing continues, and a later retry can use it. */
 const advertisedConnectMs = 250;
 
@@ -73,59 +64,50 @@ export class AdminClient {
 
   /** Returns the leader's view of the cluster. Like all calls, rejects with `KvorumCallError`. */
   async members(): Promise<ClusterMembers> {
-    return decodeMembersResponse(
-      await this.call('/kvorum.admin.v1.Admin/Members', encodeMembersRequest(), mayRetryRead),
-    );
+    const { Members } = adminMethods;
+    const response = { ...Members.response, decode: decodeMembersResponse };
+    return await call(this, { ...Members, response }, {});
   }
 
   /** Resolves when the change is committed. */
-  async changeMembership(request: ChangeRequest): Promise<ChangeResult> {
-    const path = '/kvorum.admin.v1.Admin/ChangeMembership';
-    return decodeChangeResponse(
-      await this.call(path, encodeChangeRequest(request), mayRetryChange),
-    );
+  async changeMembership({ change, basedOn, force }: ChangeRequest): Promise<ChangeResult> {
+    const request = { basedOn, force, ...toWire(change) };
+    const response = await call(this, adminMethods.ChangeMembership, request);
+    return {
+      membershipIndex: asLogIndex(requireCount(response.membershipIndex)),
+      nodeId: decodeNodeId(response.nodeId),
+      waitsFor: response.waitsFor || undefined,
+    };
   }
 
   /** Resolves when the placement is committed. Leadership moves afterwards. */
   async setPlacement(request: PlacementRequest): Promise<PlacementResult> {
-    const path = '/kvorum.admin.v1.Admin/SetPlacement';
-    return decodePlacementResponse(
-      await this.call(path, encodePlacementRequest(request), mayRetryChange),
-    );
+    const { membershipIndex, placement } = await call(this, adminMethods.SetPlacement, {
+      ...request,
+      leaderRegions: request.leaderRegions && { names: request.leaderRegions },
+      readLeaseRegions: request.readLeaseRegions && { names: request.readLeaseRegions },
+    });
+    return {
+      membershipIndex: asLogIndex(requireCount(membershipIndex)),
+      placement: placement ?? { leaderRegions: [], readLeaseRegions: [] },
+    };
   }
 
   /** Returns the new leader. */
   async transferLeadership(target: string | undefined): Promise<NodeId> {
-    const path = '/kvorum.admin.v1.Admin/TransferLeadership';
-    return decodeTransferResponse(
-      await this.call(path, encodeTransferRequest(target), mayRetryChange),
-    );
+    return decodeNodeId((await call(this, adminMethods.TransferLeadership, { target })).leaderId);
   }
 
   /** Starts or polls the compaction of the member that advertises `address`. Makes one attempt. */
-  async compact(
-    address: string,
-    { start }: { readonly start: boolean },
-  ): Promise<CompactionStatus> {
-    const call = { path: '/kvorum.admin.v1.Admin/Compact', request: encodeCompactRequest(start) };
-    return decodeCompactResponse(await this.#callMember(address, call));
+  async compact(address: string, request: wire.CompactRequest): Promise<CompactionStatus> {
+    const { running, ...status } = await call(this.#member(address), adminMethods.Compact, request);
+    return { isRunning: running, ...status };
   }
 
   /** Like `compact`, for the scrub. */
-  async scrub(address: string, { start }: { readonly start: boolean }): Promise<ScrubStatus> {
-    const call = { path: '/kvorum.admin.v1.Admin/Scrub', request: encodeScrubRequest(start) };
-    return decodeScrubResponse(await this.#callMember(address, call));
-  }
-
-  async #callMember(
-    address: string,
-    call: { readonly path: string; readonly request: Uint8Array },
-  ): Promise<Uint8Array> {
-    const places = { namedBy: this.#leader ?? this.#endpoint(), endpoints: this.#endpoints };
-    const deadline = asMonotonicMs(this.#clock.monotonic() + this.#timeoutMs);
-    const result = await this.#attempt(locateMember(address, places), deadline, call);
-    if (result instanceof KvorumCallError) throw result;
-    return result.response;
+  async scrub(address: string, request: wire.ScrubRequest): Promise<ScrubStatus> {
+    const { running, ...status } = await call(this.#member(address), adminMethods.Scrub, request);
+    return { isRunning: running, ...status };
   }
 
   /** Makes a unary call, and retries it while `mayRetry` allows and time remains. */
@@ -134,23 +116,26 @@ export class AdminClient {
     request: Uint8Array,
     mayRetry: (error: KvorumCallError) => boolean,
   ): Promise<Uint8Array> {
-    const deadline = asMonotonicMs(this.#clock.monotonic() + this.#timeoutMs);
-    let backoffMs = firstBackoffMs;
+    const deadline = this.#deadline();
     const lastFailure = new LastFailure();
-    for (let failures = 0; ;) {
-      const target = this.#leader ?? this.#endpoint();
-      const isHint = target === this.#leader;
-      const result = await this.#attempt(target, deadline, { path, request });
-      if (!(result instanceof KvorumCallError)) return result.response;
-      if (!mayRetry(result)) throw result;
-      const advertised = result.code === 'NOT_LEADER' ? result.leader : undefined;
+    let failures = 0;
+    let target: string;
+    let isHint: boolean;
+    const attempt = (): Promise<Uint8Array> => {
+      target = this.#leader ?? this.#endpoint();
+      isHint = target === this.#leader;
+      return this.#attempt(target, deadline, path, request);
+    };
+    const onFailure = async (error: KvorumCallError, backoffMs: number): Promise<number> => {
+      if (!mayRetry(error)) throw error;
+      const advertised = error.code === 'NOT_LEADER' ? error.leader : undefined;
       const places = { namedBy: target, endpoints: this.#endpoints };
       const leader = advertised === undefined ? undefined : locateMember(advertised, places);
       const hintProblem =
         leader === undefined ? undefined : await this.#probeLeader(leader, target);
       this.#leader = hintProblem === undefined && !isHint ? leader : undefined;
       const reported = lastFailure.record(
-        hintProblem === undefined ? result : leaderUnreachableError(result, hintProblem),
+        hintProblem === undefined ? error : leaderUnreachableError(error, hintProblem),
       );
       if (!isHint) {
         failures++;
@@ -161,10 +146,9 @@ export class AdminClient {
       // With a known leader the next attempt is quick; without one, the node may wait for an election.
       const neededMs = leader === undefined ? leaderlessAttemptMsMin : attemptMsMin;
       if (this.#clock.monotonic() + pauseMs + neededMs >= deadline) throw reported;
-      if (pauseMs === 0) continue;
-      await pause(this.#clock, pauseMs);
-      backoffMs = Math.min(2 * backoffMs, backoffMsMax);
-    }
+      return pauseMs;
+    };
+    return await retry(this.#clock, { attempt, onFailure });
   }
 
   /** Closes all connections, failing calls in flight. Idempotent. */
@@ -172,18 +156,26 @@ export class AdminClient {
     for (const channel of this.#channels.values()) channel.close();
   }
 
-  async #attempt(
+  #member(address: string): Sender {
+    const places = { namedBy: this.#leader ?? this.#endpoint(), endpoints: this.#endpoints };
+    const endpoint = locateMember(address, places);
+    return { call: (path, request) => this.#attempt(endpoint, this.#deadline(), path, request) };
+  }
+
+  #deadline(): MonotonicMs {
+    return asMonotonicMs(this.#clock.monotonic() + this.#timeoutMs);
+  }
+
+  #attempt(
     endpoint: string,
     deadline: MonotonicMs,
-    { path, request }: { readonly path: string; readonly request: Uint8Array },
-  ): Promise<{ readonly response: Uint8Array } | KvorumCallError> {
-    return await attemptCall(
+    path: string,
+    request: Uint8Array,
+  ): Promise<Uint8Array> {
+    return connectAndCall(
       this.#channelTo(endpoint),
       { deadline },
-      {
-        clock: this.#clock,
-        call: async (channel, timing) => await channel.unary(path, request, timing),
-      },
+      { clock: this.#clock, call: (channel, timing) => channel.unary(path, request, timing) },
     );
   }
 
@@ -221,10 +213,23 @@ function leaderUnreachableError(failure: KvorumCallError, hintProblem: string): 
   );
 }
 
-function mayRetryRead(error: KvorumCallError): boolean {
-  return error.retryable;
-}
-
-function mayRetryChange({ retryable, outcome, code }: KvorumCallError): boolean {
-  return retryable && outcome === 'not-applied' && !persistentCodes.has(code);
+function toWire(change: AdminChange): wire.IChangeMembershipRequest {
+  switch (change.kind) {
+    case 'add': {
+      const { peerAddress, staysLearner, replaces } = change;
+      return { add: { peerAddress, staysLearner, replaces: replaces ?? '' } };
+    }
+    case 'remove':
+      return { remove: change.member };
+    case 'promote':
+      return { promote: change.member };
+    case 'demote':
+      return { demote: change.member };
+    case 'replace':
+      return { replace: { dead: change.dead, replacement: change.replacement } };
+    case 'updateAddresses': {
+      const { member, peerAddress, grpcAddress } = change;
+      return { updateAddresses: { member, peerAddress, grpcAddress } };
+    }
+  }
 }

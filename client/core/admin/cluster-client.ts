@@ -1,29 +1,16 @@
-/** The CLI's gRPC client. Data calls fail over, membership calls follow the leader, and status goes to one node. */
+/** The client of the command line, the console and transfers. Its parts connect on demand, all to the same cluster. */
+import type { NodeStatus } from '../../../api/index.ts';
 import type { Clock } from '../../../base/clock.ts';
-import {
-  AdminClient,
-  CatalogClient,
-  Channel,
-  ClusterPin,
-  ContinuousBackupClient,
-  KvorumClient,
-  QueueClient,
-  streamBackup,
-} from '../index.ts';
-import type { DatabaseEntry } from '../index.ts';
-import type {
-  ChangeRequest,
-  NodeStatus,
-  PlacementRequest,
-  TokenRequest,
-} from '../../../api/index.ts';
-import type {
-  AdminCalls,
-  CatalogCalls,
-  ClientOptions,
-  KvClient,
-  ListRequest,
-} from '../../../cmd/common/client-port.ts';
+import { Channel } from '../../transport/channel.ts';
+import { KvorumClient, type KvorumClientOptions } from '../../transport/client.ts';
+import { ClusterPin } from '../../transport/cluster-pin.ts';
+import type { AtomicOutcome, AtomicWrite } from '../codec/kv-codec.ts';
+import type { CallOptions } from '../router.ts';
+import { streamBackup, type BackupRequest } from '../streams/backup-stream.ts';
+import { AdminClient } from './admin-client.ts';
+import { CatalogClient } from './catalog-client.ts';
+import { ContinuousBackupClient } from './continuous-backup-client.ts';
+import { QueueClient } from './queue-client.ts';
 
 /** A node that does not return its status within this time counts as unreachable. */
 const statusTimeoutMsMax = 2_000;
@@ -35,76 +22,59 @@ const sessionTtlMs = 60_000;
 /** Short, because the user does not need the session to be closed. */
 const closeTimeoutMs = 1000;
 
-export class ClusterClient implements KvClient, AdminCalls, CatalogCalls {
-  readonly #options: ClientOptions;
-  readonly #clock: Clock;
-  readonly #pin: ClusterPin;
-  readonly #client: KvorumClient;
-  readonly #admin: AdminClient;
-  readonly #catalog: CatalogClient;
+type Deps = { readonly clock: Clock; readonly pin?: ClusterPin };
+type StatusOptions = Parameters<KvorumClient['status']>[1];
+
+export class ClusterClient extends KvorumClient {
+  readonly admin: AdminClient;
+  readonly catalog: CatalogClient;
   readonly continuousBackup: ContinuousBackupClient;
   readonly queues: QueueClient;
-  readonly blobs: KvClient['blobs'];
-  /** Clients for status calls to members that are not among the endpoints. */
+  readonly #options: KvorumClientOptions;
+  readonly #deps: Required<Deps>;
+  /** For the status of members that are not among the endpoints. Never pruned, because a cluster has few addresses. */
   readonly #others = new Map<string, KvorumClient>();
   #headStart: Promise<void> | undefined;
 
-  constructor(options: ClientOptions, { clock }: { readonly clock: Clock }) {
-    this.#pin = new ClusterPin(options.endpoints);
-    const deps = { clock, pin: this.#pin };
+  constructor(options: KvorumClientOptions, { clock, pin }: Deps) {
+    const deps = { clock, pin: pin ?? new ClusterPin(options.endpoints) };
+    super(options, deps);
     this.#options = options;
-    this.#clock = clock;
-    this.#client = new KvorumClient(options, deps);
-    this.blobs = this.#client.blobs;
-    this.#admin = new AdminClient(options, deps);
-    this.#catalog = new CatalogClient(this.#admin);
+    this.#deps = deps;
+    this.admin = new AdminClient(options, deps);
+    this.catalog = new CatalogClient(this.admin);
     this.continuousBackup = new ContinuousBackupClient(
       (endpoint) =>
         new AdminClient(endpoint ? { ...options, endpoints: [endpoint] } : options, deps),
     );
-    this.queues = new QueueClient(options, { ...deps, admin: this.#admin });
+    this.queues = new QueueClient(options, { ...deps, admin: this.admin });
   }
 
-  async read(...[keys, readOptions]: Parameters<KvClient['read']>): ReturnType<KvClient['read']> {
-    return await this.#client.read(keys, readOptions);
-  }
-
-  list(request: ListRequest): ReturnType<KvClient['list']> {
-    // The timeout is per page, because an export through a slow pipe may take arbitrarily long.
-    return this.#client.list(request, { timeoutOf: 'page' });
-  }
-
-  watch(...[keys, options]: Parameters<KvClient['watch']>): ReturnType<KvClient['watch']> {
-    return this.#client.watch(keys, options);
-  }
-
-  changes(...[range, options]: Parameters<KvClient['changes']>): ReturnType<KvClient['changes']> {
-    return this.#client.changes(range, options);
-  }
-
-  async atomic(
-    ...[request, { exactlyOnce }]: Parameters<KvClient['atomic']>
-  ): ReturnType<KvClient['atomic']> {
-    if (!exactlyOnce) return await this.#client.atomic(request);
-    const startedAt = this.#clock.monotonic();
-    const session = await this.#client.openSession(sessionTtlMs);
-    const spentMs = this.#clock.monotonic() - startedAt;
+  /** With `exactlyOnce`, retries in a session until the outcome is known; the write is applied at most once. */
+  override async atomic(
+    write: AtomicWrite,
+    options: CallOptions & { readonly exactlyOnce?: boolean } = {},
+  ): Promise<AtomicOutcome> {
+    if (options.exactlyOnce !== true) return await super.atomic(write, options);
+    const { clock } = this.#deps;
+    const deadline = clock.monotonic() + (options.timeoutMs ?? this.#options.timeoutMs);
+    const session = await this.openSession(sessionTtlMs, options);
     try {
-      return await session.atomic(request, { timeoutMs: this.#options.timeoutMs - spentMs });
+      return await session.atomic(write, { ...options, timeoutMs: deadline - clock.monotonic() });
     } finally {
       // A failure here does not affect the write, and the session expires after its TTL.
       await session.close({ timeoutMs: closeTimeoutMs }).catch(() => undefined);
     }
   }
 
-  async status(endpoint: string, { details } = { details: false }): Promise<NodeStatus> {
+  /** Like `statusNow`, with a short default timeout and a head start for the first call. */
+  override async status(endpoint: string, options?: StatusOptions): Promise<NodeStatus> {
     const timeoutMs = Math.min(this.#options.timeoutMs, statusTimeoutMsMax);
-    const query = async (): Promise<NodeStatus> =>
-      await this.#clientOf(endpoint).status(endpoint, { timeoutMs, details });
+    const query = (): Promise<NodeStatus> => this.statusNow(endpoint, { timeoutMs, ...options });
     if (this.#headStart !== undefined) return await this.#headStart.then(query);
     const first = query();
     this.#headStart = new Promise((resolve) => {
-      const timer = this.#clock.after(headStartMs, resolve);
+      const timer = this.#deps.clock.after(headStartMs, resolve);
       const onEnd = (): void => {
         timer.cancel();
         resolve();
@@ -114,85 +84,25 @@ export class ClusterClient implements KvClient, AdminCalls, CatalogCalls {
     return await first;
   }
 
-  streamBackup(
-    ...[endpoint, request]: Parameters<KvClient['streamBackup']>
-  ): AsyncIterable<Uint8Array> {
-    const channel = new Channel(endpoint, this.#options, { clock: this.#clock, pin: this.#pin });
-    return streamBackup(channel, request, this.#clock);
+  /** Asks the one node at `endpoint`, which need not be a configured one. */
+  async statusNow(endpoint: string, options: StatusOptions): Promise<NodeStatus> {
+    if (this.#options.endpoints.includes(endpoint)) return await super.status(endpoint, options);
+    const other =
+      this.#others.get(endpoint) ??
+      new KvorumClient({ ...this.#options, endpoints: [endpoint] }, this.#deps);
+    this.#others.set(endpoint, other);
+    return await other.status(endpoint, options);
   }
 
-  async members(): ReturnType<AdminCalls['members']> {
-    return await this.#admin.members();
+  /** Yields a full backup from the node at `endpoint`, without failover. */
+  streamBackup(endpoint: string, request: BackupRequest): AsyncIterable<Uint8Array> {
+    const channel = new Channel(endpoint, this.#options, this.#deps);
+    return streamBackup(channel, request, this.#deps.clock);
   }
 
-  async changeMembership(request: ChangeRequest): ReturnType<AdminCalls['changeMembership']> {
-    return await this.#admin.changeMembership(request);
-  }
-
-  async transferLeadership(
-    target: string | undefined,
-  ): ReturnType<AdminCalls['transferLeadership']> {
-    return await this.#admin.transferLeadership(target);
-  }
-
-  async setPlacement(request: PlacementRequest): ReturnType<AdminCalls['setPlacement']> {
-    return await this.#admin.setPlacement(request);
-  }
-
-  async scrub(...call: Parameters<AdminCalls['scrub']>): ReturnType<AdminCalls['scrub']> {
-    return await this.#admin.scrub(...call);
-  }
-
-  async compact(...call: Parameters<AdminCalls['compact']>): ReturnType<AdminCalls['compact']> {
-    return await this.#admin.compact(...call);
-  }
-
-  async createDatabase(database: Pick<DatabaseEntry, 'name' | 'id'>): Promise<void> {
-    await this.#catalog.createDatabase(database);
-  }
-
-  async loadDatabase(...step: Parameters<CatalogCalls['loadDatabase']>): Promise<void> {
-    await this.#catalog.loadDatabase(...step);
-  }
-
-  async replaceDatabase(...args: Parameters<CatalogCalls['replaceDatabase']>): Promise<void> {
-    await this.#catalog.replaceDatabase(...args);
-  }
-
-  async dropDatabase(id: string): ReturnType<CatalogCalls['dropDatabase']> {
-    await this.#catalog.dropDatabase(id);
-  }
-
-  async databases(): ReturnType<CatalogCalls['databases']> {
-    return await this.#catalog.databases();
-  }
-
-  async createToken(token: TokenRequest): Promise<string> {
-    return await this.#catalog.createToken(token);
-  }
-
-  async revokeToken(id: string): ReturnType<CatalogCalls['revokeToken']> {
-    await this.#catalog.revokeToken(id);
-  }
-
-  async tokens(): ReturnType<CatalogCalls['tokens']> {
-    return await this.#catalog.tokens();
-  }
-
-  close(): void {
-    this.#client.close();
-    this.#admin.close();
+  override close(): void {
+    super.close();
+    this.admin.close();
     for (const client of this.#others.values()) client.close();
-  }
-
-  #clientOf(endpoint: string): KvorumClient {
-    if (this.#options.endpoints.includes(endpoint)) return this.#client;
-    let other = this.#others.get(endpoint);
-    if (other === undefined) {
-      const options = { ...this.#options, endpoints: [endpoint] };
-      other = new KvorumClient(options, { clock: this.#clock, pin: this.#pin });
-      this.#others.set(endpoint, other);
-    }
-    return other;
   }
 }

@@ -29,7 +29,7 @@ export type ReadConsistency = {
 };
 
 /** The snapshot that a read used; see GetResponse. */
-type ReadAt = {
+export type ReadAt = {
   /** Absent if nothing was ever applied. */
   readonly versionstamp: Uint8Array | undefined;
   /** Absent if the node does not know. */

@@ -1,10 +1,8 @@
 import { backupMethods } from '../../../api/methods.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { SaveRequest, SaveResponse } from '../../../protos/gen/backup.ts';
-import { grpcCodes } from '../../../base/error-codes.ts';
 import { requireConnection } from '../attempt.ts';
-import { KvorumCallError } from '../errors.ts';
-import { explainOlderNode } from '../older-nodes.ts';
+import { explainUnknownMethod } from '../older-nodes.ts';
 import type { ClientChannel } from '../transport.ts';
 
 export type BackupRequest = {
@@ -31,8 +29,7 @@ export async function* streamBackup(
       if (data.length > 0) yield data;
     }
   } catch (error) {
-    const isOlder = error instanceof KvorumCallError && error.grpcCode === grpcCodes.UNIMPLEMENTED;
-    throw isOlder ? explainOlderNode(error, 'save a backup') : error;
+    throw explainUnknownMethod(error, 'save a backup');
   } finally {
     channel.close();
   }

@@ -68,7 +68,7 @@ export class GrayCluster {
   async enableReadLeases(): Promise<void> {
     const options = { endpoints: this.nodes.endpoints, timeoutMs: callTimeoutMs };
     const client = this.#options.processes.own(new ClusterClient(options, { clock }));
-    await client.setPlacement({ leaderRegions: [], readLeaseRegions: [region] });
+    await client.admin.setPlacement({ leaderRegions: [], readLeaseRegions: [region] });
     await this.find('holder');
   }
 

@@ -84,7 +84,12 @@ export class KvorumWorld {
   async place({ hasLeases }: { readonly hasLeases: boolean }): Promise<void> {
     const failure = await settlePlacement(
       { leaderRegions: regions, readLeaseRegions: hasLeases ? regions : [] },
-      { admin: this.#client, view: async () => await this.#view(), clock, isStopping: () => false },
+      {
+        admin: this.#client.admin,
+        view: async () => await this.#view(),
+        clock,
+        isStopping: () => false,
+      },
     );
     if (failure !== undefined) throw failure;
     await this.settle();

@@ -3,7 +3,6 @@ import { randomUUID } from 'node:crypto';
 import { Command } from 'commander';
 
 import { serialize } from '../../../api/values/index.ts';
-import { CatalogClient } from '../../../client/core/index.ts';
 import type { KvorumClient } from '../../../client/core/index.ts';
 import { connectToCluster, startConsole } from '../../../tools/console/index.ts';
 
@@ -101,7 +100,7 @@ async function main({ entries, rounds }: Options): Promise<void> {
     progress(`${shape}: writing the entries`);
     for (const [at, size] of sizes.entries()) {
       const name = `${shape}${at}`;
-      await new CatalogClient(backend.cluster().admin).createDatabase({ name, id: randomUUID() });
+      await backend.cluster().catalog.createDatabase({ name, id: randomUUID() });
       await fill(backend.database(name).kv, size, keyOf);
     }
     const pages: Readonly<Record<string, (size: number) => string>> = {

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from 'vitest';
 import { asMonotonicMs } from '../../../base/brand.ts';
-import { attemptCall, LastFailure } from '../../../client/core/attempt.ts';
+import { connectAndCall, LastFailure } from '../../../client/core/attempt.ts';
 import { Channel } from '../../../client/transport/channel.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import { systemClock } from '../../support/rpc/peer-nodes.ts';
@@ -12,6 +12,16 @@ afterEach(() => {
 });
 
 const limits = () => ({ deadline: asMonotonicMs(systemClock.monotonic() + 5000) });
+
+/** Returns a `KvorumCallError` instead of throwing it. */
+async function attemptCall(...args: Parameters<typeof connectAndCall>): Promise<unknown> {
+  try {
+    return { response: await connectAndCall(...args) };
+  } catch (error) {
+    if (error instanceof KvorumCallError) return error;
+    throw error;
+  }
+}
 
 async function connect(): Promise<Channel> {
   const server = await serveHttp2(() => undefined);

@@ -114,14 +114,14 @@ describe('a leader-only call', () => {
     const follower = await startNode(ours, { leader: await advertise() });
     const leader = await startNode(ours);
     const { client } = open([follower.endpoint, leader.endpoint]);
-    expect(await client.members()).toEqual(sampleMembers);
+    expect(await client.admin.members()).toEqual(sampleMembers);
     expect([...leader.tokens]).toEqual([bearer]);
   });
 
   test('reports why the leader is unreachable', async () => {
     const foreign = await startNode(theirs);
     const follower = await startNode(ours, { leader: foreign.endpoint });
-    await expect(open([follower.endpoint], 2000).client.members()).rejects.toThrow(
+    await expect(open([follower.endpoint], 2000).client.admin.members()).rejects.toThrow(
       `its advertised address cannot be used from here: ${foreign.endpoint} belongs to cluster ${theirs}`,
     );
     expect([...foreign.tokens]).toEqual([]);
@@ -137,7 +137,7 @@ describe('a configured endpoint', () => {
     const watch = client.watch([keyOf('k')], { signal: new AbortController().signal });
     const results = await Promise.allSettled([
       set(),
-      client.members(),
+      client.admin.members(),
       client.queues.stats(),
       watch[Symbol.asyncIterator]().next(),
       client.status(foreign.endpoint),

@@ -1,6 +1,6 @@
 /** Tests the `db` and `token` commands through the command line. */
 import { describe, expect, test } from 'vitest';
-import type { ClientOptions } from '../../../cmd/common/client-port.ts';
+import type { KvorumClientOptions } from '../../../client/core/index.ts';
 import { exitCodes } from '../../../cmd/exit-codes.ts';
 import { runProgram } from '../../../cmd/program.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
@@ -14,7 +14,7 @@ const unusedCommand = async (): Promise<number> => await Promise.resolve(0);
 class Run {
   readonly io = new FakeIo();
   readonly client = new FakeClient();
-  opened: ClientOptions | undefined;
+  opened: KvorumClientOptions | undefined;
 
   constructor() {
     const createdMs = 1_700_000_000_000;

@@ -1,6 +1,6 @@
 import { serialize } from 'node:v8';
 import { expect, test } from 'vitest';
-import type { ClientEntry } from '../../../cmd/common/client-port.ts';
+import type { ClientEntry } from '../../../client/core/index.ts';
 import { readGlobalOptions } from '../../../cmd/common/global-options.ts';
 import type { RawGlobalOptions } from '../../../cmd/common/global-options.ts';
 import { formatTable, Output } from '../../../cmd/common/output.ts';

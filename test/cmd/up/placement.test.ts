@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import type { NodeStatus } from '../../../api/index.ts';
 import { KvorumCallError } from '../../../client/core/index.ts';
-import type { AdminCalls } from '../../../cmd/common/client-port.ts';
+import type { AdminClient } from '../../../client/core/index.ts';
 import { isSettled, settlePlacement } from '../../../cmd/up/placement.ts';
 import { describeRegions } from '../../../cmd/up/region-screen.ts';
 import { viewCluster } from '../../../tools/doctor/index.ts';
@@ -38,7 +38,7 @@ function errorOf(code: string): KvorumCallError {
 }
 
 /** Runs `settlePlacement` on a clock that runs as fast as it can. */
-async function settle(setPlacement: AdminCalls['setPlacement']) {
+async function settle(setPlacement: AdminClient['setPlacement']) {
   const clock = new ManualClock();
   const after = clock.after.bind(clock);
   clock.after = (delayMs, callback) => {
@@ -62,14 +62,14 @@ test('a placement is in effect when the leader and the leases are where it says'
 
 test('the placement is retried until the new cluster accepts it', async () => {
   const set = vi
-    .fn<AdminCalls['setPlacement']>()
+    .fn<AdminClient['setPlacement']>()
     .mockRejectedValueOnce(errorOf('UPGRADE_REQUIRED'));
   expect(await settle(set)).toBeUndefined();
   expect(set).toHaveBeenCalledTimes(2);
 });
 
 test('a lasting error is returned in the end, and a refused token at once', async () => {
-  const set = vi.fn<AdminCalls['setPlacement']>().mockRejectedValue(errorOf('PERMISSION_DENIED'));
+  const set = vi.fn<AdminClient['setPlacement']>().mockRejectedValue(errorOf('PERMISSION_DENIED'));
   expect(await settle(set)).toMatchObject({ code: 'PERMISSION_DENIED' });
   expect(set).toHaveBeenCalledTimes(1);
   set.mockRejectedValue(errorOf('UPGRADE_REQUIRED'));

@@ -1,11 +1,8 @@
 import { expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
 import * as wire from '../../../protos/gen/admin.ts';
-import {
-  encodeChangeRequest,
-  encodeTransferRequest,
-} from '../../../client/core/codec/admin-codec.ts';
 import { InvalidRequestError } from '../../../api/errors.ts';
+import { sentBy } from '../../support/rpc/stub-admin.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
 import { sampleStatus } from '../grpc/fake-gateway.ts';
 import { encodeStatus, decodeStatusResponse, adminMethods } from '../../../api/index.ts';
@@ -32,7 +29,9 @@ test.each([
   { kind: 'updateAddresses', member: 'n1', peerAddress: 'h:1', grpcAddress: 'h:2' },
 ] as const)('%j round-trips', (change) => {
   const request = { change, basedOn: asLogIndex(7), force: true };
-  expect(decodeChangeRequest(encodeChangeRequest(request))).toEqual(request);
+  expect(decodeChangeRequest(sentBy((client) => client.changeMembership(request)))).toEqual(
+    request,
+  );
 });
 
 test.each<NodeStatus['clock']>([
@@ -61,8 +60,10 @@ test.each<[NonNullable<NodeStatus['diskRoom']>, NodeStatus['diskRoom']]>([
 });
 
 test('the transfer target is optional', () => {
-  expect(decodeTransferRequest(encodeTransferRequest('n2'))).toBe('n2');
-  expect(decodeTransferRequest(encodeTransferRequest(undefined))).toBeUndefined();
+  expect(decodeTransferRequest(sentBy((client) => client.transferLeadership('n2')))).toBe('n2');
+  expect(
+    decodeTransferRequest(sentBy((client) => client.transferLeadership(undefined))),
+  ).toBeUndefined();
 });
 
 test.each([

@@ -3,10 +3,7 @@ import { expect, test } from 'vitest';
 import { InvalidRequestError, LimitExceededError } from '../../../api/errors.ts';
 import type { NodeStatus, PlacementRequest } from '../../../api/index.ts';
 import { asLogIndex } from '../../../base/brand.ts';
-import {
-  decodePlacementResponse,
-  encodePlacementRequest,
-} from '../../../client/core/codec/admin-codec.ts';
+import { sentBy, stubAdmin } from '../../support/rpc/stub-admin.ts';
 import { sampleStatus } from '../grpc/fake-gateway.ts';
 import { decodeStatusResponse, encodeStatus, adminMethods } from '../../../api/index.ts';
 import * as codec from '../../../rpc/codec/admin-codec.ts';
@@ -15,7 +12,8 @@ import { encodeResponse } from '../../../rpc/codec/messages.ts';
 
 const decodePlacementRequest = fromBytes(adminMethods.SetPlacement, codec.decodePlacementRequest);
 
-const send = (request: PlacementRequest) => decodePlacementRequest(encodePlacementRequest(request));
+const send = (request: PlacementRequest) =>
+  decodePlacementRequest(sentBy((client) => client.setPlacement(request)));
 const placement = { leaderRegions: ['us', 'eu'], readLeaseRegions: ['asia'] };
 const index = asLogIndex(7);
 
@@ -49,13 +47,13 @@ test.each(['', 'us,eu', 'us east', 'münchen', 'a'.repeat(64)])('%j is no region
   expect(() => send({ readLeaseRegions: [name] })).toThrow(InvalidRequestError);
 });
 
-test('a response without a placement has two empty lists', () => {
+test('a response without a placement has two empty lists', async () => {
   const receive = (sent?: typeof placement) =>
-    decodePlacementResponse(
+    stubAdmin(() =>
       encodeResponse(adminMethods.SetPlacement, { membershipIndex: index, placement: sent }),
-    );
-  expect(receive(placement)).toEqual({ membershipIndex: index, placement });
-  expect(receive().placement).toEqual({ leaderRegions: [], readLeaseRegions: [] });
+    ).setPlacement({});
+  expect(await receive(placement)).toEqual({ membershipIndex: index, placement });
+  expect((await receive()).placement).toEqual({ leaderRegions: [], readLeaseRegions: [] });
 });
 
 test('the fields of regions in a status round-trip', () => {

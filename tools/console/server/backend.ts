@@ -2,13 +2,13 @@
 import type { NodeStatus } from '../../../api/index.ts';
 import type { Clock } from '../../../base/clock.ts';
 import {
-  AdminClient,
   Channel,
+  ClusterClient,
   ClusterPin,
   KvorumClient,
-  QueueClient,
+  QueueCalls,
 } from '../../../client/core/index.ts';
-import type { ChannelOptions } from '../../../client/core/index.ts';
+import type { CatalogClient, KvorumClientOptions } from '../../../client/core/index.ts';
 import type { ClientConnection } from '../../../net/index.ts';
 import { backupCommand } from './backups/backup-command.ts';
 import type { BackupCommand, BackupSettings } from './backups/backup-command.ts';
@@ -20,17 +20,12 @@ import type { Target } from './session/types.ts';
 const openDatabasesMax = 32;
 
 /** The clients of one database. They connect on demand, and belong to the backend: do not close or keep them. */
-export type Database = {
-  readonly kv: KvorumClient;
-  readonly queues: QueueClient;
-  readonly calls: Pick<AdminClient, 'call'>;
-};
+export type Database = { readonly kv: KvorumClient; readonly queues: QueueCalls };
 
 /** What only a cluster has. */
 export type Cluster = {
   readonly endpoints: readonly string[];
-  /** `new CatalogClient(admin)` gives the calls for databases and tokens. */
-  readonly admin: AdminClient;
+  readonly catalog: CatalogClient;
   /** Asks the one node at `endpoint`, which need not be among `endpoints`. */
   status(endpoint: string, timeoutMs: number): Promise<NodeStatus>;
   readonly backups: { readonly source: string | undefined; readonly run: BackupCommand };
@@ -56,37 +51,21 @@ export type Backend = {
   close(): void;
 };
 
-type ClusterOptions = ChannelOptions & {
-  readonly endpoints: readonly string[];
-  readonly timeoutMs: number;
-  readonly backups?: BackupSettings;
-};
+type ClusterOptions = KvorumClientOptions & { readonly backups?: BackupSettings };
 
 /** Connects to nothing until a route needs it, so the console starts while the cluster is unreachable. */
 export function connectToCluster(options: ClusterOptions, clock: Clock): Backend {
   const { endpoints, database: defaultDatabase } = options;
   const deps = { clock, pin: new ClusterPin(endpoints) };
-  const admin = new AdminClient(options, deps);
+  const cluster = new ClusterClient(options, deps);
   /** In order of last use. */
-  const databases = new Map<string | undefined, Database & { close(): void }>();
-  /** Never pruned, because a cluster has few addresses. */
-  const nodes = new Map<string, KvorumClient>();
-  const openDatabase = (database: string | undefined): Database & { close(): void } => {
-    const own = { ...options, database };
-    const kv = new KvorumClient(own, deps);
-    const calls = new AdminClient(own, deps);
-    const close = (): void => {
-      kv.close();
-      calls.close();
-    };
-    return { kv, calls, queues: new QueueClient(own, { ...deps, admin: calls }), close };
+  const databases = new Map<string | undefined, Database>();
+  const open = (database: string | undefined): Database => {
+    const kv = new ClusterClient({ ...options, database }, deps);
+    return { kv, queues: kv.queues };
   };
-  const status: Cluster['status'] = async (endpoint, timeoutMs) => {
-    const node =
-      nodes.get(endpoint) ?? new KvorumClient({ ...options, endpoints: [endpoint] }, deps);
-    nodes.set(endpoint, node);
-    return await node.status(endpoint, { timeoutMs, details: true });
-  };
+  const status: Cluster['status'] = (endpoint, timeoutMs) =>
+    cluster.statusNow(endpoint, { timeoutMs, details: true });
   const backups = {
     source: options.backups?.source,
     run: backupCommand(options, options.backups ?? {}),
@@ -97,19 +76,20 @@ export function connectToCluster(options: ClusterOptions, clock: Clock): Backend
     defaultDatabase,
     database: (given) => {
       const name = given === undefined ? defaultDatabase : requireDatabaseName(given);
-      const database = databases.get(name) ?? openDatabase(name);
+      const database = databases.get(name) ?? open(name);
       databases.delete(name);
       databases.set(name, database);
       for (const [oldest, clients] of databases) {
         if (databases.size <= openDatabasesMax) break;
-        clients.close();
+        clients.kv.close();
         databases.delete(oldest);
       }
       return database;
     },
-    cluster: () => ({ endpoints, admin, status, backups }),
+    cluster: () => ({ endpoints, catalog: cluster.catalog, status, backups }),
     close: () => {
-      for (const client of [admin, ...databases.values(), ...nodes.values()]) client.close();
+      cluster.close();
+      for (const { kv } of databases.values()) kv.close();
     },
   };
 }
@@ -124,29 +104,18 @@ export function connectToEmbedded(
   const dial = async (): Promise<ClientConnection> => await Promise.resolve(node.connect());
   const openChannel = (): Channel => new Channel(directory, {}, { clock, dial });
   const kv = new KvorumClient(options, { clock, openChannel });
-  const channel = openChannel();
-  const call = async (path: string, request: Uint8Array): Promise<Uint8Array> => {
-    const deadline = clock.wall() + timeoutMs;
-    await channel.connect(deadline);
-    return await channel.unary(path, request, { deadline });
-  };
-  const calls = { call };
-  const queues = new QueueClient(options, { clock, openChannel, admin: calls });
   return {
     clock,
     target: { kind: 'embedded', directory },
     defaultDatabase: undefined,
     database: (name = 'default') => {
-      if (name === 'default') return { kv, queues, calls };
+      if (name === 'default') return { kv, queues: new QueueCalls(kv) };
       throw notApplicable('an embedded directory has only the default database');
     },
     cluster: () => {
       throw notApplicable('this needs a cluster, and the console shows an embedded directory');
     },
-    close: () => {
-      kv.close();
-      channel.close();
-    },
+    close: () => kv.close(),
   };
 }
 

@@ -1,18 +1,18 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { SystemClock } from '../../../../base/system.ts';
-import { AdminClient, askIsReadOnly, CatalogClient } from '../../../../client/core/index.ts';
+import { ClusterClient, askIsReadOnly } from '../../../../client/core/index.ts';
 import { SingleNode } from '../../../cmd/single-node.ts';
 import { hashOf, tokenIdOf } from '../../../support/rpc/catalog-fixture.ts';
 
 test('a node reports whether a token is read-only', async () => {
   await using single = await SingleNode.start();
-  const connect = (token?: string): AdminClient => {
+  const connect = (token?: string): ClusterClient => {
     const options = { endpoints: [single.endpoint], timeoutMs: 30_000, token };
-    const client = new AdminClient(options, { clock: new SystemClock() });
+    const client = new ClusterClient(options, { clock: new SystemClock() });
     onTestFinished(() => client.close());
     return client;
   };
-  const catalog = new CatalogClient(connect());
+  const { catalog } = connect();
   for (const [at, tokenKind] of (['readOnly', 'full', 'admin'] as const).entries()) {
     const token = {
       id: tokenIdOf(at + 1),

@@ -1,10 +1,8 @@
 import { expect, test } from 'vitest';
+import { asLogIndex } from '../../../../base/brand.ts';
 import * as wire from '../../../../protos/gen/admin.ts';
-import {
-  decodeChangeResponse,
-  decodeTransferResponse,
-} from '../../../../client/core/codec/admin-codec.ts';
 import { decodeMembersResponse } from '../../../../api/index.ts';
+import { stubAdmin } from '../../../support/rpc/stub-admin.ts';
 
 const id = '00000000000000a1';
 const response = { clusterId: 'a'.repeat(32), leaderId: id };
@@ -35,15 +33,19 @@ test.each([
   expect(() => decodeMembersResponse(bytes)).toThrow(message);
 });
 
-test('an empty waitsFor decodes as undefined', () => {
+test('an empty waitsFor decodes as undefined', async () => {
   const bytes = wire.ChangeMembershipResponse.encode({ nodeId: id }).finish();
-  expect(decodeChangeResponse(bytes)).toEqual({
+  const change = { kind: 'remove', member: id } as const;
+  const request = { change, basedOn: asLogIndex(0), force: false };
+  expect(await stubAdmin(() => bytes).changeMembership(request)).toEqual({
     membershipIndex: 0,
     nodeId: id,
     waitsFor: undefined,
   });
 });
 
-test('a transfer response without a leader is rejected', () => {
-  expect(() => decodeTransferResponse(new Uint8Array())).toThrow('malformed node id');
+test('a transfer response without a leader is rejected', async () => {
+  await expect(stubAdmin(() => new Uint8Array()).transferLeadership(id)).rejects.toThrow(
+    'malformed node id',
+  );
 });

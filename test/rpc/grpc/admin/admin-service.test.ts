@@ -1,14 +1,8 @@
 import { expect, test } from 'vitest';
 import { asLogIndex, asMonotonicMs, asNodeId } from '../../../../base/brand.ts';
 import { AdminService } from '../../../../rpc/grpc/admin/admin-service.ts';
-import {
-  decodeChangeResponse,
-  decodeTransferResponse,
-  encodeChangeRequest,
-  encodeMembersRequest,
-  encodeTransferRequest,
-} from '../../../../client/core/codec/admin-codec.ts';
 import { InvalidRequestError } from '../../../../api/errors.ts';
+import { sentBy, stubAdmin } from '../../../support/rpc/stub-admin.ts';
 import { FakeAdmin, sampleMembers } from '../fake-admin.ts';
 import { FakeGateway, sampleStatus } from '../fake-gateway.ts';
 import {
@@ -93,7 +87,7 @@ test('a long status request with many fields is refused without being decoded', 
 
 test("the leader's view of the members reaches the caller unchanged", () => {
   const { service } = setUp();
-  expect(decodeMembersResponse(service.members(encodeMembersRequest()))).toEqual(sampleMembers);
+  expect(decodeMembersResponse(service.members(new Uint8Array()))).toEqual(sampleMembers);
 });
 
 test('a change reaches the leader, and its result reaches the caller', async () => {
@@ -103,24 +97,29 @@ test('a change reaches the leader, and its result reaches the caller', async () 
     basedOn: asLogIndex(0),
     force: false,
   } as const;
-  const response = await service.changeMembership(encodeChangeRequest(request), deadline);
-  expect(decodeChangeResponse(response)).toEqual(admin.changeResult);
+  const response = await stubAdmin((sent) =>
+    service.changeMembership(sent, deadline),
+  ).changeMembership(request);
+  expect(response).toEqual(admin.changeResult);
   expect(admin.changes).toEqual([request]);
 });
 
 test('a leadership transfer returns the new leader', async () => {
   const { service, admin } = setUp();
-  const response = await service.transferLeadership(encodeTransferRequest('n2'), deadline);
-  expect(decodeTransferResponse(response)).toBe(asNodeId('00000000000000a2'));
+  const response = await stubAdmin((sent) =>
+    service.transferLeadership(sent, deadline),
+  ).transferLeadership('n2');
+  expect(response).toBe(asNodeId('00000000000000a2'));
   expect(admin.transfers).toEqual(['n2']);
 });
 
 test('a node without an admin port rejects membership requests', async () => {
   const service = overBytes(new AdminService({ gateway: new FakeGateway() }));
-  expect(() => service.members(encodeMembersRequest())).toThrow(
-    'does not accept membership requests',
-  );
+  expect(() => service.members(new Uint8Array())).toThrow('does not accept membership requests');
   await expect(
-    service.transferLeadership(encodeTransferRequest('n2'), deadline),
+    service.transferLeadership(
+      sentBy((client) => client.transferLeadership('n2')),
+      deadline,
+    ),
   ).rejects.toMatchObject({ code: 'NOT_LEADER' });
 });

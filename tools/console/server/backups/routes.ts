@@ -2,7 +2,6 @@
 import { Hono } from 'hono';
 import * as v from 'valibot';
 import type { BackupStatus } from '../../../../api/index.ts';
-import { CatalogClient } from '../../../../client/core/index.ts';
 import type { Backend } from '../backend.ts';
 import { ApiError } from '../errors.ts';
 import { readBody } from '../input.ts';
@@ -63,7 +62,7 @@ export function backupRoutes(backend: Backend, closing: AbortSignal): Hono {
 async function findBackups(backend: Backend): Promise<Omit<Backups, 'restore'>> {
   const cluster = backend.cluster();
   // The store knows nothing of tokens, so the cluster must confirm that this one is an admin's.
-  await new CatalogClient(cluster.admin).databases();
+  await cluster.catalog.databases();
   const { backup } = await Promise.any(
     cluster.endpoints.map(async (endpoint) => await cluster.status(endpoint, statusTimeoutMs)),
   ).catch((error: unknown) => {

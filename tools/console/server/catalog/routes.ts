@@ -2,7 +2,7 @@
 import { createHash, randomBytes, randomUUID } from 'node:crypto';
 import { Hono } from 'hono';
 import * as v from 'valibot';
-import { CatalogClient } from '../../../../client/core/index.ts';
+import type { CatalogClient } from '../../../../client/core/index.ts';
 import type { Backend } from '../backend.ts';
 import { ApiError } from '../errors.ts';
 import { readBody } from '../input.ts';
@@ -18,7 +18,7 @@ const tokenBody = v.variant('kind', [
 ]);
 
 export function catalogRoutes(backend: Backend): Hono {
-  const catalog = (): CatalogClient => new CatalogClient(backend.cluster().admin);
+  const catalog = (): CatalogClient => backend.cluster().catalog;
   return new Hono()
     .use(refuseReadOnly(backend))
     .get('/', async (c) => {

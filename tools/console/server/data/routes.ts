@@ -2,7 +2,6 @@
 import { Hono } from 'hono';
 import type { Context } from 'hono';
 import * as v from 'valibot';
-import { CatalogClient } from '../../../../client/core/index.ts';
 import type { KvorumClient } from '../../../../client/core/index.ts';
 import type { Backend } from '../backend.ts';
 import { ApiError, invalidRequest } from '../errors.ts';
@@ -125,7 +124,7 @@ function positionOf(c: Context, prefix: Uint8Array): Position {
 async function listDatabases(backend: Backend): Promise<Databases> {
   if (backend.target.kind === 'embedded') return { names: [] };
   try {
-    const databases = await new CatalogClient(backend.cluster().admin).databases();
+    const databases = await backend.cluster().catalog.databases();
     return { names: databases.map(({ name }) => name) };
   } catch (error) {
     if (hasCode(error, 'PERMISSION_DENIED')) return { names: [] };

@@ -71,8 +71,8 @@ async function requireNoBlobAt(kv: KvorumClient, parts: readonly KeyPart[]): Pro
   throw invalidRequest(`this would damage the blob at ${pathOf(key)}; delete that entry first`);
 }
 
-export async function isReadOnly({ kv, calls }: Database): Promise<boolean> {
-  return (await askIsReadOnly(calls)) ?? (await refusesWrites(kv));
+export async function isReadOnly({ kv }: Database): Promise<boolean> {
+  return (await askIsReadOnly(kv)) ?? (await refusesWrites(kv));
 }
 
 /** An older node does not report rights. But it checks them before it validates a write, and an empty key is invalid. */

@@ -3,7 +3,7 @@ import { Hono } from 'hono';
 import type { Context } from 'hono';
 import * as v from 'valibot';
 import { queueLimits } from '../../../../api/index.ts';
-import type { QueueClient } from '../../../../client/core/index.ts';
+import type { QueueCalls } from '../../../../client/core/index.ts';
 import { JsonError, messageFromJson, parseJson } from '../../../../api/tagged-json/index.ts';
 import type { Backend } from '../backend.ts';
 import type { ValueNode } from '../data/types.ts';
@@ -35,7 +35,7 @@ const changeBody = v.object({
 });
 
 export function queueRoutes(backend: Backend): Hono {
-  const queuesOf = (c: Context): QueueClient => backend.database(c.req.query('db')).queues;
+  const queuesOf = (c: Context): QueueCalls => backend.database(c.req.query('db')).queues;
   return new Hono()
     .get('/', async (c) => c.json(await listQueues(queuesOf(c))))
     .get('/messages', async (c) =>
@@ -54,7 +54,7 @@ export function queueRoutes(backend: Backend): Hono {
     });
 }
 
-async function listQueues(client: QueueClient): Promise<Queues> {
+async function listQueues(client: QueueCalls): Promise<Queues> {
   const all = await client.stats(queuesMax + 1);
   const queues = all
     .slice(0, queuesMax)
@@ -62,7 +62,7 @@ async function listQueues(client: QueueClient): Promise<Queues> {
   return { queues, hasMore: all.length > queuesMax };
 }
 
-async function listMessages(client: QueueClient, name: string): Promise<Messages> {
+async function listMessages(client: QueueCalls, name: string): Promise<Messages> {
   const [waiting, dead] = await Promise.all([
     client.peek(name, messagesMax),
     client.deadLetters(name, messagesMax),

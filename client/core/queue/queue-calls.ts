@@ -1,0 +1,88 @@
+/** Sends and inspects queue messages. Any node serves these calls, which reject with `KvorumCallError`. */
+import { kvMethods, queueMethods } from '../../../api/methods.ts';
+import { hexOf } from '../../../base/byte-arrays.ts';
+import type * as wire from '../../../protos/gen/queue.ts';
+import type { CoreClient } from '../client.ts';
+import { collect, paginate } from '../pages.ts';
+import type { QueueMessage } from './listen-call.ts';
+
+const pageSize = 1000;
+
+export type SentMessage = {
+  /** A V8-serialized value. */
+  readonly payload: Uint8Array;
+  readonly topic: string;
+  readonly delayMs: number;
+  /** Empty disables deduplication. */
+  readonly deduplicationKey: Uint8Array;
+};
+
+export type DeadLetter = Omit<wire.DeadLetter, 'id'> & { readonly id: string };
+
+export class QueueCalls {
+  readonly #client: Pick<CoreClient, 'call'>;
+
+  constructor(client: Pick<CoreClient, 'call'>) {
+    this.#client = client;
+  }
+
+  /** Returns the versionstamp of the commit. */
+  async send(message: SentMessage): Promise<Uint8Array> {
+    const { committed } = await this.#client.call(kvMethods.Atomic, { enqueues: [message] });
+    return committed?.versionstamp ?? new Uint8Array();
+  }
+
+  /** Returns the first `limit` messages by due time. */
+  async peek(topic: string, limit: number): Promise<readonly QueueMessage[]> {
+    const all = await collect(this.pages(topic, limit));
+    return all.map(({ id, attempt, payload, dueMs }) => ({
+      id: hexOf(id),
+      attempt,
+      payload,
+      dueMs,
+    }));
+  }
+
+  /** Yields the messages by due time, in pages. Each page is read from a snapshot of its own. */
+  pages(topic: string, limit = Infinity): AsyncGenerator<readonly wire.Message[]> {
+    return paginate<wire.Message>(async (last, wanted) => {
+      const request = { topic, after: last?.delivery, limit: Math.min(pageSize, wanted) };
+      const { messages, more } = await this.#client.call(queueMethods.Peek, request);
+      return [messages, more];
+    }, limit);
+  }
+
+  /** Lists the queues that hold messages or have had dead letters. Stops after the page that reaches `limit`. */
+  async stats(limit = Infinity): Promise<readonly wire.QueueStats[]> {
+    const pages = paginate<wire.QueueStats>(async (last) => {
+      const { queues, more } = await this.#client.call(queueMethods.Stats, { after: last?.topic });
+      return [queues, more];
+    }, limit);
+    return await collect(pages);
+  }
+
+  /** Lists the queue's oldest `limit` dead letters. */
+  async deadLetters(topic: string, limit = Infinity): Promise<readonly DeadLetter[]> {
+    const pages = paginate<DeadLetter>(async (last, wanted) => {
+      const request = { topic, after: last?.number, limit: Math.min(pageSize, wanted) };
+      const { deadLetters, more } = await this.#client.call(queueMethods.ListDeadLetters, request);
+      return [deadLetters.map((letter) => ({ ...letter, id: hexOf(letter.id) })), more];
+    }, limit);
+    return await collect(pages);
+  }
+
+  /** Requeues or deletes dead letters, and returns how many were affected. */
+  async changeDeadLetters(
+    change: 'retry' | 'purge',
+    topic: string,
+    numbers: readonly number[],
+  ): Promise<number> {
+    const method = queueMethods[change === 'retry' ? 'RetryDeadLetters' : 'PurgeDeadLetters'];
+    let count = 0;
+    for (let start = 0; start < numbers.length; start += pageSize) {
+      const request = { topic, numbers: numbers.slice(start, start + pageSize) };
+      count += (await this.#client.call(method, request)).count;
+    }
+    return count;
+  }
+}
