@@ -56,7 +56,16 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   // `unportableClient` is stricter for the files that `Kv` reaches.
   'client/core': ['client/transport', 'net', 'api', 'base', 'protos', 'protos/gen', 'api/model'],
   'client/transport': ['client/core', 'net', 'api', 'base', 'protos/gen', 'api/model'],
-  client: ['client/core', 'client/transport', 'node', 'net', 'api/values', 'base', 'api/model'],
+  client: [
+    'client/core',
+    'client/transport',
+    'node',
+    'net',
+    'api',
+    'api/values',
+    'base',
+    'api/model',
+  ],
   'verify/sim': [
     'client/core',
     'node',
