@@ -12,7 +12,8 @@ type Pooled = {
 type Encoding = 'hex' | 'base64' | 'utf8';
 type Printable = { toString(encoding: Encoding): string; toJSON(): unknown };
 
-const { Buffer: pooled }: { Buffer?: Pooled; Object: unknown } = globalThis;
+const runtime: { Buffer?: Pooled; Object: unknown } = globalThis;
+const pooled = runtime.Buffer;
 
 /** The caller must overwrite every byte. */
 export function allocate(length: number): Uint8Array {
