@@ -12,11 +12,7 @@ import {
 import { kvorumProgram } from '../../../tools/launcher/index.ts';
 import { parseEndpoint } from '../../../net/socket/endpoint.ts';
 import { type Field } from '../../../net/http2/hpack.ts';
-import {
-  encodeRead,
-  encodeWatch,
-  encodeWrite,
-} from '../../../test/rpc/kvconnect/datapath-reference.ts';
+import * as wire from '../../../protos/gen/datapath.ts';
 import type { PlainClient } from './plain-client.ts';
 import { watchedKey, type Watches } from './watch-load.ts';
 
@@ -26,6 +22,11 @@ const setMutation = 1;
 const bytesEncoding = 3;
 /** Tag of `SnapshotReadOutput.ranges`. */
 const rangesTag = 0x0a;
+
+const encodeRead = (request: wire.ISnapshotRead): Uint8Array =>
+  wire.SnapshotRead.encode(request).finish();
+const encodeWrite = (request: wire.IAtomicWrite): Uint8Array =>
+  wire.AtomicWrite.encode(request).finish();
 
 /** Kvorum advertises only a strong endpoint, so an eventual get is a strong one. */
 export function connectDialect(valueBytes: number): Omit<Dialect, 'setAll'> {
@@ -57,12 +58,12 @@ export function connectDialect(valueBytes: number): Omit<Dialect, 'setAll'> {
 
 /** Returns a commit that enqueues one message on the default queue, due at `nowMs`. */
 export function connectEnqueue(payload: Uint8Array, nowMs: number): Operation {
-  return write(encodeWrite({ enqueues: [{ payload, deadline_ms: nowMs }] }));
+  return write(encodeWrite({ enqueues: [{ payload, deadlineMs: nowMs }] }));
 }
 
 /** Spreads watches over `clients`, and closes the clients at the end. */
 export function connectWatches(clients: readonly PlainClient[]): Watches {
-  const request = encodeWatch({ keys: [{ key: encodeBenchKey(watchedKey) }] });
+  const request = wire.Watch.encode({ keys: [{ key: encodeBenchKey(watchedKey) }] }).finish();
   return {
     begin: (place, handler) =>
       clients[Math.floor(place * clients.length)]?.call('/v2/watch', request, handler),
@@ -73,8 +74,8 @@ export function connectWatches(clients: readonly PlainClient[]): Watches {
   };
 }
 
-function set(key: Uint8Array | undefined, data: Uint8Array): object {
-  return { key, value: { data, encoding: bytesEncoding }, mutation_type: setMutation };
+function set(key: Uint8Array | undefined, data: Uint8Array): wire.IMutation {
+  return { key, value: { data, encoding: bytesEncoding }, kind: setMutation };
 }
 
 function write(message: Uint8Array): Operation {
