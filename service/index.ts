@@ -52,6 +52,6 @@ export type { SizeOfRejection } from './queue/rejection-batch.ts';
 export { ChangesHub } from './watch/changes-hub.ts';
 export { sourceOf } from './watch/generator-source.ts';
 export { LongLivedStream } from './watch/long-lived-stream.ts';
-export type { LongLivedStreamDeps, Outlet } from './watch/long-lived-stream.ts';
+export type { LongLivedStreamDeps, Sink } from './watch/long-lived-stream.ts';
 export { pullMessages } from './watch/pulled-messages.ts';
 export { WatchHub } from './watch/watch-hub.ts';

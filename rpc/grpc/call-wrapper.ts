@@ -10,7 +10,7 @@ import type {
   Gateway,
   ActionEnd,
 } from '../../service/index.ts';
-import { CallOutlet } from './call-outlet.ts';
+import { CallSink } from './call-sink.ts';
 import type { CallAudit, Recorder } from './admin/call-audit.ts';
 import {
   DatabaseNotFoundError,
@@ -308,7 +308,7 @@ export class CallWrapper {
 
   async #longLived(route: LongLivedRoute, call: ServerCall, bytes: Uint8Array): Promise<void> {
     await this.#openLongLived(route, call, (context, fail) => {
-      const stream = route.handle(decodeRequest(route, bytes), context, new CallOutlet(call, fail));
+      const stream = route.handle(decodeRequest(route, bytes), context, new CallSink(call, fail));
       const end = (): void => {
         stream.close();
         call.end();

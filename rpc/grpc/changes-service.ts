@@ -8,7 +8,7 @@ import type {
   ChangeStreamEvent,
   Gateway,
   LongLivedStreamDeps,
-  Outlet,
+  Sink,
   Receiver,
 } from '../../service/index.ts';
 import type { LongLivedCall } from './routes.ts';
@@ -30,7 +30,7 @@ export class ChangesService {
   changes(
     request: ChangesRequest,
     { deadline, database, ...context }: LongLivedCall,
-    outlet: Outlet,
+    sink: Sink,
   ): LongLivedStream<ChangeStreamEvent> {
     const { gateway, changes } = this.#deps;
     const { start, end, since, rangeDeletes } = decodeChangesRequest(request);
@@ -57,6 +57,6 @@ export class ChangesService {
       encodeKeepAlive: () =>
         encodeProgress(reader?.deliveredUpTo ?? asLogIndex(0), gateway.ageMs(), since),
     };
-    return new LongLivedStream(this.#deps, options, { outlet });
+    return new LongLivedStream(this.#deps, options, { sink });
   }
 }

@@ -13,7 +13,7 @@ import type { Method } from '../../api/index.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { ServerCall } from '../../net/index.ts';
 import type { Codec } from '../../protos/codec.ts';
-import type { CallAccess, Outlet, WatchParams } from '../../service/index.ts';
+import type { CallAccess, Sink, WatchParams } from '../../service/index.ts';
 import { decodeRequest } from '../codec/messages.ts';
 import type { ListenCall, ListenSession } from './queue-listen.ts';
 import type { StreamedMessage } from './stream-writer.ts';
@@ -55,7 +55,7 @@ type Plain<Request, Result> = (
   caller?: Caller,
 ) => Result;
 type Audited<Request, Result> = (request: Request) => Action<Result>;
-type LongLived<Request> = (request: Request, call: LongLivedCall, to: Outlet) => { close(): void };
+type LongLived<Request> = (request: Request, call: LongLivedCall, to: Sink) => { close(): void };
 type Duplex = (call: ListenCall) => ListenSession;
 
 /** A handler with a fast codec returns the bytes of its response. */

@@ -3,7 +3,7 @@ import { LongLivedStream } from '../../service/index.ts';
 import type {
   Gateway,
   LongLivedStreamDeps,
-  Outlet,
+  Sink,
   Receiver,
   WatchedState,
   WatchPort,
@@ -34,7 +34,7 @@ export class WatchService {
   watch(
     request: WatchRequest,
     { deadline, ...context }: LongLivedCall,
-    outlet: Outlet,
+    sink: Sink,
   ): LongLivedStream<WatchedState> {
     const { gateway, watch } = this.#deps;
     const keys = decodeWatchRequest(request);
@@ -44,6 +44,6 @@ export class WatchService {
       encoder: new WatchMessages(keys, this.#lastMessage),
       encodeKeepAlive: () => encodeKeepAlive(gateway.ageMs()),
     };
-    return new LongLivedStream(this.#deps, options, { outlet });
+    return new LongLivedStream(this.#deps, options, { sink });
   }
 }

@@ -51,7 +51,7 @@ export async function serveWatch(
     encodeKeepAlive: () => keepAliveFrame,
   };
   const states = pullMessages(
-    (outlet) => new LongLivedStream({ gateway, clock }, options, { outlet }),
+    (sink) => new LongLivedStream({ gateway, clock }, options, { sink }),
     signal,
   );
   const first = states.next();

@@ -49,7 +49,7 @@ export interface Encoder<State> {
 }
 
 /** The transport side of a stream. */
-export interface Outlet {
+export interface Sink {
   /** True if the stream must time out a stalled write; false if the transport does that. */
   readonly isTimed: boolean;
   /** Returns false if the send buffer is full. Calls `onSent` once the message is sent, which may be never. */
@@ -62,7 +62,7 @@ export class LongLivedStream<State> implements Receiver<State> {
   readonly #deps: LongLivedStreamDeps;
   readonly #options: LongLivedStreamOptions<State>;
   readonly #encoder: Encoder<State>;
-  readonly #outlet: Outlet;
+  readonly #sink: Sink;
   #source: Source | undefined = undefined;
   /** A state that arrived while a keepalive was being sent. */
   #held: { readonly state: State } | undefined = undefined;
@@ -84,20 +84,20 @@ export class LongLivedStream<State> implements Receiver<State> {
     else this.#advance();
   };
 
-  /** Starts immediately, and runs until `outlet.end` or `close`. */
+  /** Starts immediately, and runs until `sink.end` or `close`. */
   constructor(
     deps: LongLivedStreamDeps,
     options: LongLivedStreamOptions<State>,
-    { outlet }: { readonly outlet: Outlet },
+    { sink }: { readonly sink: Sink },
   ) {
     this.#deps = deps;
     this.#options = options;
     this.#encoder = options.encoder;
-    this.#outlet = outlet;
+    this.#sink = sink;
     void this.#open();
   }
 
-  /** Cancels the stream without notifying the outlet. Idempotent. */
+  /** Cancels the stream without notifying the sink. Idempotent. */
   close(): void {
     this.#isClosed = true;
     this.#held = undefined;
@@ -164,7 +164,7 @@ export class LongLivedStream<State> implements Receiver<State> {
   #write(message: Uint8Array): void {
     this.#isWriting = true;
     this.#sinceMs = undefined;
-    if (!this.#outlet.tryWrite(message, this.#onSent)) {
+    if (!this.#sink.tryWrite(message, this.#onSent)) {
       this.#end(new OverloadedError(unreadResponsesMessage));
     }
   }
@@ -182,7 +182,7 @@ export class LongLivedStream<State> implements Receiver<State> {
     const elapsedMs = nowMs - this.#sinceMs;
     if (gateway.isFenced) this.#end(new DivergedError());
     else if (nowMs >= deadline) this.#end(new DeadlineExceededError('not-applied'));
-    else if (this.#isWriting && this.#outlet.isTimed && elapsedMs >= listStallMs) {
+    else if (this.#isWriting && this.#sink.isTimed && elapsedMs >= listStallMs) {
       this.#end(new SlowReaderError(`the client read nothing for ${listStallMs} ms`));
     } else if (!this.#isWriting && elapsedMs >= watchKeepAliveMs) this.#write(encodeKeepAlive());
     if (this.#isClosed) return;
@@ -196,7 +196,7 @@ export class LongLivedStream<State> implements Receiver<State> {
   #end(error?: unknown): void {
     if (this.#isClosed) return;
     this.close();
-    this.#outlet.end(error);
+    this.#sink.end(error);
   }
 }
 

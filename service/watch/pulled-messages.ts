@@ -1,22 +1,22 @@
 /** Adapts a long-lived stream to an async generator. */
-import type { Outlet } from './long-lived-stream.ts';
+import type { Sink } from './long-lived-stream.ts';
 
 /**
  * Calls `open` on the first pull, and closes its stream at the end. A message counts as sent when the next is pulled.
  * Ends when `signal` is aborted or the stream ends, and throws the stream's error.
  */
 export async function* pullMessages(
-  open: (outlet: Outlet) => { close(): void },
+  open: (sink: Sink) => { close(): void },
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const outlet = new PulledOutlet();
-  const stream = open(outlet);
-  const onAbort = (): void => outlet.end();
+  const sink = new PulledSink();
+  const stream = open(sink);
+  const onAbort = (): void => sink.end();
   signal.addEventListener('abort', onAbort);
   if (signal.aborted) onAbort();
   try {
     for (;;) {
-      const message = await outlet.take();
+      const message = await sink.take();
       if (message === undefined) return;
       yield message;
     }
@@ -26,7 +26,7 @@ export async function* pullMessages(
   }
 }
 
-class PulledOutlet implements Outlet {
+class PulledSink implements Sink {
   /** The consumer applies its own timeout, if any. */
   readonly isTimed = false;
   #next: { readonly message: Uint8Array; readonly onSent: () => void } | undefined = undefined;

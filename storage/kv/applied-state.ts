@@ -14,7 +14,7 @@ import type { Entry } from '../../raft/index.ts';
 import type { DiskRoom } from '../disk-room.ts';
 import type { EngineDirectory } from '../engine/engine-directory.ts';
 import type { EngineWrite } from '../engine/engine.ts';
-import { patientEngine } from '../engine/patient-engine.ts';
+import { retryingEngine } from '../engine/retrying-engine.ts';
 import { TablesCheck } from '../engine/table-check.ts';
 import { CorruptionError, DamagedRecordError } from '../errors.ts';
 import { ApplyJournal } from './memtable/apply-journal.ts';
@@ -174,7 +174,7 @@ export class AppliedState {
     const engine = new CheckedEngine(
       room === undefined
         ? directory.engine
-        : patientEngine(directory.engine, { room, clock, endViews }),
+        : retryingEngine(directory.engine, { room, clock, endViews }),
       metaAppliedKey,
       { repairs: deps.repairs, skip: deps.salvage?.skip },
     );

@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { silentLogger } from '../../base/logger.ts';
 import { SimDisk } from '../../verify/sim/disk/sim-disk.ts';
 import { DiskRoom } from '../../storage/disk-room.ts';
-import { patientEngine } from '../../storage/engine/patient-engine.ts';
+import { retryingEngine } from '../../storage/engine/retrying-engine.ts';
 import { IoError } from '../../storage/errors.ts';
 import { KvStateMachine, stateMachineDefaults } from '../../storage/kv/state-machine.ts';
 import { immediateClock } from '../support/immediate-clock.ts';
@@ -119,7 +119,7 @@ test('LevelDB is reopened after a write without space, and serves reads througho
   });
   const { clock, room } = await setUp();
   let endings = 0;
-  const engine = patientEngine(level, { room, clock, endViews: () => (endings += 1) });
+  const engine = retryingEngine(level, { room, clock, endViews: () => (endings += 1) });
   await engine.write([{ kind: 'put', key: 'in a table', value: '1' }]);
   await level.endTable();
   await engine.write([{ kind: 'put', key: 'in the log', value: '2' }]);

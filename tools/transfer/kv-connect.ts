@@ -132,14 +132,14 @@ async function post(
 
 async function readBody(response: Response): Promise<Buffer> {
   const body: AsyncIterable<Uint8Array> | null = response.body;
-  const pieces: Uint8Array[] = [];
+  const chunks: Uint8Array[] = [];
   let bytes = 0;
-  for await (const piece of body ?? []) {
-    bytes += piece.length;
+  for await (const chunk of body ?? []) {
+    bytes += chunk.length;
     if (bytes > responseBytesMax) throw notKvConnect('its response is too large');
-    pieces.push(piece);
+    chunks.push(chunk);
   }
-  return Buffer.concat(pieces);
+  return Buffer.concat(chunks);
 }
 
 function decodeRead(response: Uint8Array): readonly Entry[] {

@@ -32,7 +32,7 @@ test('an idle stream reports progress, and a resync ends the call', async () => 
   const request = ChangesRequest.encode({ prefix: Buffer.from('p'), since: stamp(3) }).finish();
   const { signal } = new AbortController();
   const messages = pullMessages(
-    (outlet) => service.changes(decodeRequest(kvMethods.Changes, request), { database: 5 }, outlet),
+    (sink) => service.changes(decodeRequest(kvMethods.Changes, request), { database: 5 }, sink),
     signal,
   );
   const next = async () => {

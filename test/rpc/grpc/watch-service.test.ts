@@ -34,7 +34,7 @@ function setUp(...indexes: readonly number[]) {
   const service = new WatchService({ watch: port, clock, gateway });
   const watch = (keys: readonly Uint8Array[]) =>
     pullMessages(
-      (outlet) => service.watch({ keys }, { database: 5 }, outlet),
+      (sink) => service.watch({ keys }, { database: 5 }, sink),
       new AbortController().signal,
     );
   return { clock, received, watch };

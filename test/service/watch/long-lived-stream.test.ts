@@ -91,7 +91,7 @@ function setUp(
     encodeKeepAlive: () => new Uint8Array(),
   };
   const messages = pullMessages(
-    (outlet) => new LongLivedStream({ clock, gateway }, messageOptions, { outlet }),
+    (sink) => new LongLivedStream({ clock, gateway }, messageOptions, { sink }),
     gone.signal,
   );
   const received: (number | 'alive' | 'end' | Error)[] = [];
@@ -313,12 +313,12 @@ test('a write that stalls for 30 s ends the stream, regardless of the silence be
     encoder: { encode: (state: number) => Uint8Array.of(state) },
     encodeKeepAlive: () => new Uint8Array(),
   };
-  const outlet = {
+  const sink = {
     isTimed: true,
     tryWrite: (_: Uint8Array, onSent: () => void) => written.push(onSent) > 0,
     end: (error?: unknown) => void ends.push(error),
   };
-  const stream = new LongLivedStream({ clock, gateway }, options, { outlet });
+  const stream = new LongLivedStream({ clock, gateway }, options, { sink });
   watch.put(1);
   await clock.run();
   written[0]?.();

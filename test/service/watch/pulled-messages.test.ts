@@ -1,28 +1,28 @@
 import { expect, test } from 'vitest';
-import type { Outlet } from '../../../service/watch/long-lived-stream.ts';
+import type { Sink } from '../../../service/watch/long-lived-stream.ts';
 import { pullMessages } from '../../../service/watch/pulled-messages.ts';
 
 /** A stream whose messages the test writes. */
 function setUp() {
   const gone = new AbortController();
-  let outlet: Outlet | undefined;
+  let sink: Sink | undefined;
   let isClosed = false;
   const sent: number[] = [];
   const messages = pullMessages((opened) => {
-    outlet = opened;
+    sink = opened;
     return { close: () => void (isClosed = true) };
   }, gone.signal);
   const write = (number: number): void => {
-    outlet?.tryWrite(Uint8Array.of(number), () => void sent.push(number));
+    sink?.tryWrite(Uint8Array.of(number), () => void sent.push(number));
   };
   return {
     gone,
     messages,
     write,
     sent,
-    end: (error?: unknown) => outlet?.end(error),
+    end: (error?: unknown) => sink?.end(error),
     isClosed: () => isClosed,
-    isOpen: () => outlet !== undefined,
+    isOpen: () => sink !== undefined,
   };
 }
 

@@ -17,8 +17,8 @@ export async function* readLines(
   const encoding = detectEncoding(head);
   let firstNumber = 1;
   let rest: Buffer = Buffer.alloc(0);
-  for await (const piece of encoding === 'utf-8' ? bytes : toUtf8(bytes, encoding)) {
-    rest = Buffer.concat([rest, piece]);
+  for await (const chunk of encoding === 'utf-8' ? bytes : toUtf8(bytes, encoding)) {
+    rest = Buffer.concat([rest, chunk]);
     // A final CR may be half of a CRLF.
     const end = 1 + Math.max(rest.lastIndexOf(lf), rest.subarray(0, -1).lastIndexOf(cr));
     const lines = split(rest.subarray(0, end), firstNumber).slice(0, -1);
@@ -58,13 +58,13 @@ async function* toUtf8(
   encoding: string,
 ): AsyncGenerator<Uint8Array> {
   const decoder = new TextDecoder(encoding, { fatal: true });
-  const decode = (piece?: Uint8Array): Buffer => {
+  const decode = (chunk?: Uint8Array): Buffer => {
     try {
-      return Buffer.from(decoder.decode(piece, { stream: piece !== undefined }));
+      return Buffer.from(decoder.decode(chunk, { stream: chunk !== undefined }));
     } catch {
       throw invalidSource('it is not valid UTF-16; save it as UTF-8');
     }
   };
-  for await (const piece of bytes) yield decode(piece);
+  for await (const chunk of bytes) yield decode(chunk);
   yield decode();
 }

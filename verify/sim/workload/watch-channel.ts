@@ -51,10 +51,10 @@ function watchChannel(host: Host, deps: ClientStreamDeps): ClientChannel {
           }
           const call = { database: 0 };
           const messages = pullMessages(
-            (outlet) =>
+            (sink) =>
               path === kvMethods.Changes.path
-                ? process.changes.changes(decodeRequest(kvMethods.Changes, request), call, outlet)
-                : process.watches.watch(decodeRequest(kvMethods.Watch, request), call, outlet),
+                ? process.changes.changes(decodeRequest(kvMethods.Changes, request), call, sink)
+                : process.watches.watch(decodeRequest(kvMethods.Watch, request), call, sink),
             gone,
           );
           return { messages };

@@ -7,7 +7,7 @@ const nameCharactersMax = 100;
 export type FileName = { readonly stem: string; readonly extension: string };
 
 /**
- * Reads `content` as fast as the browser takes it. A failure before the first piece is thrown. A later one breaks the
+ * Reads `content` as fast as the browser takes it. A failure before the first chunk is thrown. A later one breaks the
  * connection, so that the browser does not take part of the file for all of it.
  */
 export async function download(

@@ -16,7 +16,7 @@
  *
  *   POST   /transfers                          -> { id }, for one export or import
  *   GET    /transfers/ID/export?prefix&format  the file
- *   POST   /transfers/ID/upload                { offset, base64 }: the next piece of the file to import
+ *   POST   /transfers/ID/upload                { offset, base64 }: the next chunk of the file to import
  *   POST   /transfers/ID/import                { ifExists, resumes }: starts the import
  *   GET    /transfers/ID                       -> TransferStatus
  *   DELETE /transfers/ID                       stops it

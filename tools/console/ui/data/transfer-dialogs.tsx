@@ -20,8 +20,8 @@ import { pathOf } from './view.ts';
 import type { Db } from './view.ts';
 
 const pollMs = 250;
-/** In base64, a piece fits the body of a request. */
-const pieceBytes = 2 * 1024 * 1024;
+/** In base64, a chunk fits the body of a request. */
+const chunkBytes = 2 * 1024 * 1024;
 
 const phases = { exporting: 'Exporting', checking: 'Checking', importing: 'Importing' };
 const formats = {
@@ -87,9 +87,9 @@ export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): 
       stop(transfer.current);
       transfer.current = openTransfer();
       const path = await transfer.current;
-      for (let offset = 0; offset < chosen.size; offset += pieceBytes) {
+      for (let offset = 0; offset < chosen.size; offset += chunkBytes) {
         setSentBytes(offset);
-        const base64 = await toBase64(chosen.slice(offset, offset + pieceBytes));
+        const base64 = await toBase64(chosen.slice(offset, offset + chunkBytes));
         await api.post(`${path}/upload`, { offset, base64 });
       }
       await api.post(withQuery(`${path}/import`, { db }), { ifExists, resumes });
@@ -171,7 +171,7 @@ function stop(transfer: Promise<string> | undefined): void {
   transfer?.then(async (path) => await api.delete(path)).catch(() => undefined);
 }
 
-async function toBase64(piece: Blob): Promise<string> {
+async function toBase64(chunk: Blob): Promise<string> {
   return await new Promise((resolve, reject) => {
     const reader = new FileReader();
     reader.addEventListener('loadend', () => {
@@ -179,7 +179,7 @@ async function toBase64(piece: Blob): Promise<string> {
       if (typeof result === 'string') resolve(result.slice(result.lastIndexOf(',') + 1));
       else reject(new Error('The file cannot be read. If it has changed, choose it again.'));
     });
-    reader.readAsDataURL(piece);
+    reader.readAsDataURL(chunk);
   });
 }
 

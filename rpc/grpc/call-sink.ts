@@ -1,8 +1,8 @@
 import type { ServerCall } from '../../net/index.ts';
-import type { Outlet } from '../../service/index.ts';
+import type { Sink } from '../../service/index.ts';
 
 /** Writes the messages of a long-lived stream to a gRPC call. */
-export class CallOutlet implements Outlet {
+export class CallSink implements Sink {
   readonly isTimed = true;
   readonly #call: ServerCall;
   readonly #fail: (error: unknown) => void;

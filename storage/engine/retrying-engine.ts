@@ -18,7 +18,7 @@ type Deps = {
   readonly endViews: () => void;
 };
 
-export function patientEngine(engine: Engine, { room, clock, endViews }: Deps): Engine {
+export function retryingEngine(engine: Engine, { room, clock, endViews }: Deps): Engine {
   let reopenedAt = -Infinity;
   const write = async (writes: Iterable<EngineWrite>): Promise<void> => {
     let failure: IoError | undefined;
