@@ -123,7 +123,7 @@ test('a message redelivered while its handler runs is not handled concurrently',
   expect(handlers).toHaveLength(1);
   const sent = channels[1]?.sent.map((bytes) => wire.ListenRequest.decode(bytes));
   // Both deliveries are acknowledged, because only the node knows which one is valid.
-  expect(sent?.filter(({ settle }) => settle?.acknowledge?.length === 1)).toHaveLength(2);
+  expect(sent?.filter(({ settle }) => settle?.acknowledge.length === 1)).toHaveLength(2);
   end.abort();
   await clock.advance(20_000);
   expect(await finished).toBeUndefined();

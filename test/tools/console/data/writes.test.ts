@@ -115,13 +115,13 @@ test('the rights of the token are found without a write', async () => {
 
 test('an older node reveals the rights by how it refuses an invalid write', async () => {
   const full = await open();
-  vi.spyOn(full.store.calls, 'call').mockResolvedValue(new Uint8Array());
+  vi.spyOn(full.store.kv, 'call').mockResolvedValue({});
   const atomic = vi.spyOn(full.store.kv, 'atomic');
   expect(await full.get('/access')).toEqual({ isReadOnly: false });
   expect(atomic.mock.settledResults).toMatchObject([{ value: { outcome: 'not-applied' } }]);
   const reader = await open();
   const unimplemented = Object.assign(callError('OTHER'), { grpcCode: 12 });
-  vi.spyOn(reader.store.calls, 'call').mockRejectedValue(unimplemented);
+  vi.spyOn(reader.store.kv, 'call').mockRejectedValue(unimplemented);
   vi.spyOn(reader.store.kv, 'atomic').mockRejectedValue(callError('PERMISSION_DENIED'));
   expect(await reader.get('/access')).toEqual({ isReadOnly: true });
 });
