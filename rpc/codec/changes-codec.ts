@@ -1,6 +1,5 @@
 /** The messages of `KV.Changes`. */
 import {
-  encodingNumber,
   logIndexOfVersionstamp,
   orderOfVersionstamp,
   versionstampAt,
@@ -11,7 +10,7 @@ import * as wire from '../../protos/gen/kv.ts';
 import { decodeRecord, recordExpiresAt, type CommittedChanges } from '../../storage/index.ts';
 import type { ChangeStreamEvent, ResyncReason } from '../../service/index.ts';
 import { InvalidRequestError, versionstampBytes } from '../../api/index.ts';
-import { encodeReadAt } from './kv-codec.ts';
+import { encodeReadAt, encodeValue } from './kv-codec.ts';
 import { decodeRange } from './list-codec.ts';
 
 const { ChangeKind, ChangesResponse, ResyncReason: reasons } = wire;
@@ -127,11 +126,10 @@ function encodeCommit(commit: CommittedChanges): wire.ICommit {
         const kind = isExpired ? ChangeKind.CHANGE_KIND_EXPIRED : ChangeKind.CHANGE_KIND_DELETED;
         return { key, kind };
       }
-      const { value } = decodeRecord(record);
       return {
         key,
         kind: ChangeKind.CHANGE_KIND_SET,
-        value: { data: value.bytes, encoding: encodingNumber(value.encoding) },
+        value: encodeValue(decodeRecord(record).value),
         expireAtMs: recordExpiresAt(record) ?? 0,
       };
     }),

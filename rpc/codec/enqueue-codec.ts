@@ -11,7 +11,7 @@ import { requireKey, requireValueSize } from './mutation-codec.ts';
 export function decodeEnqueue(wire: kvWire.Enqueue, now: WallMs): Enqueue {
   const { payload, keysIfUndelivered } = wire;
   const topic = requireTopic(wire.topic);
-  limit(
+  requireAtMost(
     keysIfUndelivered.length,
     queueLimits.undeliveredKeysMax,
     'dead letter keys of one message',
@@ -42,7 +42,7 @@ export function requireDeliveries(
   field: string,
   deliveries: readonly Uint8Array[],
 ): readonly Uint8Array[] {
-  limit(deliveries.length, queueLimits.settledMax, `deliveries in ${field}`);
+  requireAtMost(deliveries.length, queueLimits.settledMax, `deliveries in ${field}`);
   for (const [position, delivery] of deliveries.entries()) {
     const isValid =
       delivery.length <= queueLimits.deliveryBytesMax && decodeDelivery(0, delivery) !== undefined;
@@ -80,7 +80,11 @@ function decodeTime(
 function decodeBackoff(schedule: kvWire.BackoffSchedule | undefined): readonly number[] {
   if (schedule === undefined) return queueLimits.defaultBackoffMs;
   const intervals = schedule.intervalsMs;
-  limit(intervals.length, queueLimits.backoffIntervalsMax, 'backoff intervals of one message');
+  requireAtMost(
+    intervals.length,
+    queueLimits.backoffIntervalsMax,
+    'backoff intervals of one message',
+  );
   for (const intervalMs of intervals) {
     if (intervalMs <= queueLimits.backoffIntervalMsMax) continue;
     throw new LimitExceededError(
@@ -95,7 +99,7 @@ function decodeDeduplication({
   deduplicationMs,
 }: kvWire.Enqueue): Enqueue['deduplication'] {
   if (key.length === 0) return undefined;
-  limit(key.length, queueLimits.deduplicationKeyBytesMax, 'bytes of a deduplication key');
+  requireAtMost(key.length, queueLimits.deduplicationKeyBytesMax, 'bytes of a deduplication key');
   const windowMs = deduplicationMs ?? queueLimits.deduplicationMsDefault;
   if (!isCount(windowMs) || windowMs > queueLimits.deduplicationMsMax) {
     throw new LimitExceededError(
@@ -105,6 +109,6 @@ function decodeDeduplication({
   return { key, windowMs };
 }
 
-function limit(count: number, max: number, what: string): void {
+export function requireAtMost(count: number, max: number, what: string): void {
   if (count > max) throw new LimitExceededError(`Too many ${what}: ${count}, ${max} are allowed.`);
 }

@@ -10,7 +10,7 @@ import type { LogIndex, WallMs } from '../../base/brand.ts';
 import * as wire from '../../protos/gen/kv.ts';
 import { textOfBytes, type AtomicCommand, type StoredEntry } from '../../storage/index.ts';
 import { InvalidRequestError, backoffIntervalBytes, limits } from '../../api/index.ts';
-import { decodeEnqueue, requireDeliveries } from './enqueue-codec.ts';
+import { decodeEnqueue, requireDeliveries, requireAtMost } from './enqueue-codec.ts';
 import { encodeGetMessage } from './entries-message.ts';
 import { decodeMutation, requireKeySize, requireWrittenKey } from './mutation-codec.ts';
 import {
@@ -83,12 +83,11 @@ export function encodeReadAt({ appliedIndex, stalenessMs }: ReadAt): {
 
 export function encodeEntry(key: Uint8Array, entry: StoredEntry | undefined): wire.IEntry {
   if (entry === undefined) return { key };
-  const { value, versionstamp } = entry;
-  return {
-    key,
-    value: { data: value.bytes, encoding: encodingNumber(value.encoding) },
-    versionstamp,
-  };
+  return { key, value: encodeValue(entry.value), versionstamp: entry.versionstamp };
+}
+
+export function encodeValue({ bytes, encoding }: Value): wire.IValue {
+  return { data: bytes, encoding: encodingNumber(encoding) };
 }
 
 export function encodeEntryWithExpiry(
@@ -109,12 +108,14 @@ export function decodeAtomicRequest(
   { database, now }: { readonly database: number; readonly now: WallMs },
 ): AtomicCommand {
   const { checks: wireChecks, mutations: wireMutations } = message;
-  limitCount('checks', wireChecks.length, limits.checksMax);
+  requireAtMost(wireChecks.length, limits.checksMax, 'checks included in atomic write');
   const { enqueues: wireEnqueues } = message;
-  limitCount(
-    wireEnqueues.length === 0 ? 'mutations' : 'mutations and enqueues',
+  requireAtMost(
     wireMutations.length + wireEnqueues.length,
     limits.mutationsMax,
+    wireEnqueues.length === 0
+      ? 'mutations included in atomic write'
+      : 'mutations and enqueues included in atomic write',
   );
   const checks = decodeEach('checks', wireChecks, decodeCheck);
   const mutations = decodeEach('mutations', wireMutations, decodeMutation);
@@ -165,26 +166,17 @@ export function encodeAtomicResponse(
   result: Exclude<AtomicResult, { readonly kind: 'rejected' }>,
   areSeparate = false,
 ): Uint8Array {
-  if (result.kind === 'committed' && result.values === undefined && !areSeparate) {
-    return encodeCommitted(result.versionstamp);
+  if (result.kind === 'conflict') {
+    const { failedChecks, failedAcknowledgements: failedAcknowledge, missingEntries } = result;
+    const conflict = { failedChecks, failedAcknowledge, missingEntries };
+    return AtomicResponse.encode({ conflict }).finish();
   }
-  const outcome =
-    result.kind === 'committed'
-      ? {
-          committed: {
-            versionstamp: result.versionstamp,
-            ...(result.values !== undefined && { values: result.values.map(encodeCombined) }),
-            ...(areSeparate && { separate: true }),
-          },
-        }
-      : {
-          conflict: {
-            failedChecks: [...result.failedChecks],
-            failedAcknowledge: [...(result.failedAcknowledgements ?? [])],
-            missingEntries: [...(result.missingEntries ?? [])],
-          },
-        };
-  return AtomicResponse.encode(outcome).finish();
+  const { versionstamp } = result;
+  if (result.values === undefined && !areSeparate) return encodeCommitted(versionstamp);
+  // An omitted value has neither data nor encoding.
+  const values = result.values?.map((value) => (value === undefined ? {} : encodeValue(value)));
+  const committed = { versionstamp, values, separate: areSeparate || undefined };
+  return AtomicResponse.encode({ committed }).finish();
 }
 
 /** Fast path for the usual write response: only `committed.versionstamp`. */
@@ -198,11 +190,6 @@ function encodeCommitted(versionstamp: Uint8Array): Uint8Array {
     versionstamp,
   );
   return message;
-}
-
-/** An omitted value has neither data nor encoding. */
-function encodeCombined(value: Value | undefined): wire.IValue {
-  return value === undefined ? {} : { data: value.bytes, encoding: encodingNumber(value.encoding) };
 }
 
 /** Maps `decode` over the items, and adds the item's position to a validation error if there are several. */
@@ -250,7 +237,7 @@ function requireTotalSize(
     }
     if (mutation.kind === 'sum') total += mutation.min.length + mutation.max.length;
   }
-  limitCount('range deletions', rangeCount, limits.rangeDeletesMax);
+  requireAtMost(rangeCount, limits.rangeDeletesMax, 'range deletions included in atomic write');
   for (const { payload, keysIfUndelivered, backoffMs } of enqueues) {
     total += payload.length + backoffIntervalBytes * backoffMs.length;
     for (const key of keysIfUndelivered) total += key.length;
@@ -260,12 +247,5 @@ function requireTotalSize(
     () =>
       'The total size of the atomic write is too large: its keys and values have ' +
       `${total} bytes, ${limits.atomicBytesMax} are allowed.`,
-  );
-}
-
-function limitCount(what: string, count: number, max: number): void {
-  requireWithin(
-    count <= max,
-    () => `Too many ${what} included in atomic write: ${count}, ${max} are allowed.`,
   );
 }

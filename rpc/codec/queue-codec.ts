@@ -3,53 +3,27 @@ import { isCount } from '../../base/brand.ts';
 import type * as wire from '../../protos/gen/queue.ts';
 import type { Delivery, QueuedMessage } from '../../storage/index.ts';
 import { decodeQueueKey } from '../../storage/index.ts';
-import { requireDeliveries, requireTopic } from './enqueue-codec.ts';
-import { InvalidRequestError, LimitExceededError, queueLimits } from '../../api/index.ts';
+import { requireDeliveries, requireTopic, requireAtMost } from './enqueue-codec.ts';
+import { InvalidRequestError, queueLimits } from '../../api/index.ts';
+import { requireValid } from '../../api/wire/index.ts';
 
 export type Settlement = {
   readonly acknowledge: readonly Uint8Array[];
   readonly reject: readonly Uint8Array[];
 };
 
-export type ListenCommand =
-  | {
-      readonly kind: 'subscribe';
-      readonly topic: string;
-      readonly inFlightMax: number;
-      readonly claimMs: number;
-      /** The initial credit; Infinity if the client does not use `want`. */
-      readonly wanted: number;
-      readonly held: readonly Uint8Array[];
-    }
-  /** Grants credit for `count` more messages; 0 revokes all credit. */
-  | { readonly kind: 'want'; readonly count: number }
-  | ({ readonly kind: 'settle' } & Settlement)
-  | { readonly kind: 'extend'; readonly deliveries: readonly Uint8Array[] }
-  | { readonly kind: 'giveBack'; readonly deliveries: readonly Uint8Array[] };
-
-export function decodeListenRequest(request: wire.ListenRequest): ListenCommand {
-  const { subscribe, settle, extend, want, giveBack } = request;
-  if (subscribe) return toSubscription(subscribe);
-  if (settle) return { kind: 'settle', ...toSettlement(settle) };
-  if (want) return { kind: 'want', count: want.count };
-  if (giveBack) {
-    const deliveries = requireDeliveries('deliveries', giveBack.deliveries);
-    return { kind: 'giveBack', deliveries };
-  }
-  if (!extend) {
-    throw new InvalidRequestError(
-      'The request sets neither subscribe, settle, extend, want nor give_back.',
-    );
-  }
-  return { kind: 'extend', deliveries: requireDeliveries('deliveries', extend.deliveries) };
-}
-
-type Subscription = Extract<ListenCommand, { readonly kind: 'subscribe' }>;
+type Subscription = {
+  readonly topic: string;
+  readonly inFlightMax: number;
+  readonly claimMs: number;
+  /** The initial credit; Infinity if the client does not use `want`. */
+  readonly wanted: number;
+  readonly held: readonly Uint8Array[];
+};
 
 export function toSubscription(subscribe: wire.Subscribe): Subscription {
   const { topic, maxInFlight, leaseMs, wanted, held } = subscribe;
   return {
-    kind: 'subscribe',
     topic: requireTopic(topic),
     inFlightMax: within('max_in_flight', maxInFlight, {
       min: 1,
@@ -69,31 +43,12 @@ export function toSubscription(subscribe: wire.Subscribe): Subscription {
 export function toSettlement(settle: wire.ISettle): Settlement {
   const acknowledge = requireDeliveries('acknowledge', settle.acknowledge ?? []);
   const reject = requireDeliveries('reject', settle.reject ?? []);
-  const count = acknowledge.length + reject.length;
-  if (count > queueLimits.settledMax) {
-    throw new LimitExceededError(
-      `Too many deliveries to settle: ${count}, ${queueLimits.settledMax} are allowed.`,
-    );
-  }
+  requireAtMost(acknowledge.length + reject.length, queueLimits.settledMax, 'deliveries to settle');
   return { acknowledge, reject };
 }
 
-export function decodeChangeDeadLetters(request: wire.ChangeDeadLettersRequest): {
-  readonly topic: string;
-  readonly numbers: readonly number[];
-} {
-  const { topic, numbers } = request;
-  if (numbers.length > queueLimits.queuePageMax) {
-    throw new LimitExceededError(
-      `Too many dead letters: ${numbers.length}, ${queueLimits.queuePageMax} are allowed.`,
-    );
-  }
-  return { topic: requireTopic(topic), numbers: numbers.map(requireNumber) };
-}
-
 export function requireNumber(number: number): number {
-  if (!isCount(number))
-    throw new InvalidRequestError(`${number} is not the number of a dead letter.`);
+  requireValid(isCount(number), `${number} is not the number of a dead letter.`);
   return number;
 }
 

@@ -23,7 +23,7 @@ export function decodeReadOptions(wire: {
   if (kind === undefined) {
     throw new InvalidRequestError(`The consistency ${wire.consistency} is unknown.`);
   }
-  const maxStalenessMs = wire.maxStalenessMs ?? undefined;
+  const { maxStalenessMs } = wire;
   const atLeast = decodeAtLeast(wire.atLeastVersionstamp);
   if (kind === 'eventual') return { kind, maxStalenessMs, atLeast };
   if (maxStalenessMs !== undefined || atLeast !== undefined) {

@@ -12,7 +12,7 @@ import { BlobService } from './blob-service.ts';
 import type { CatalogService } from './admin/catalog-service.ts';
 import { ChangesService } from './changes-service.ts';
 import { ContinuousBackupService } from './admin/continuous-backup-service.ts';
-import type { CallFailure, MethodHandler } from '../../net/index.ts';
+import type { MethodHandler } from '../../net/index.ts';
 import { KvService } from './kv-service.ts';
 import { PipelineService } from './pipeline-service.ts';
 import { probe } from './probe-service.ts';
@@ -60,9 +60,5 @@ export class ClientServices {
     this.calls = new CallWrapper(deps);
     this.pipelines = new PipelineService(deps, this.calls, routes);
     for (const [path, route] of routes) this.handlers.set(path, this.calls.wrap(route));
-  }
-
-  toFailure(error: unknown): CallFailure {
-    return this.calls.toFailure(error);
   }
 }

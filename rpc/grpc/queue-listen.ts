@@ -21,9 +21,11 @@ import {
   queueMethods,
 } from '../../api/index.ts';
 import type { Gateway, QueueConsumer, QueueHub } from '../../service/index.ts';
-import { decodeListenRequest, toWireMessage } from '../codec/queue-codec.ts';
-import type { ListenCommand, Settlement } from '../codec/queue-codec.ts';
+import { toWireMessage, toSettlement, toSubscription } from '../codec/queue-codec.ts';
+import type { Settlement } from '../codec/queue-codec.ts';
 import { decodeRequest, encodeResponse } from '../codec/messages.ts';
+import { requireDeliveries } from '../codec/enqueue-codec.ts';
+import { requireValid } from '../../api/wire/index.ts';
 
 export type ListenCall = {
   readonly database: number;
@@ -81,7 +83,7 @@ export class ListenSession {
   take(bytes: Uint8Array): Promise<void> | undefined {
     if (this.#failure !== undefined || this.#hasEnded) return undefined;
     try {
-      const pause = this.#take(decodeListenRequest(decodeRequest(queueMethods.Listen, bytes)));
+      const pause = this.#take(decodeRequest(queueMethods.Listen, bytes));
       if (pause !== undefined) return pause;
     } catch (error) {
       this.#fail(error);
@@ -127,9 +129,14 @@ export class ListenSession {
     }
   }
 
-  #take(command: ListenCommand): Promise<void> | undefined {
-    if (command.kind === 'subscribe') {
-      this.#subscribe(command);
+  #take(request: wire.ListenRequest): Promise<void> | undefined {
+    const { subscribe, settle, want, giveBack, extend } = request;
+    requireValid(
+      (subscribe ?? settle ?? want ?? giveBack ?? extend) !== undefined,
+      'The request sets neither subscribe, settle, extend, want nor give_back.',
+    );
+    if (subscribe) {
+      this.#subscribe(subscribe);
       return undefined;
     }
     const consumer = this.#consumer;
@@ -139,22 +146,20 @@ export class ListenSession {
     const { database, checkAccess } = this.#call;
     // Checked here too, because `messages` is suspended while the client does not read.
     checkAccess();
-    if (command.kind === 'want') {
-      this.#deps.hub.want(consumer, command.count);
-      if (command.count === 0) this.#respond({ noMore: {} });
-      return undefined;
-    }
-    if (command.kind === 'giveBack') {
-      this.#deps.hub.giveBack(consumer, command.deliveries);
-      return undefined;
-    }
-    if (command.kind === 'extend') {
-      const { deliveries } = command;
+    if (settle) {
+      const { acknowledge, reject } = toSettlement(settle);
+      const named = [...acknowledge, ...reject];
+      consumer.onSettling(named.flatMap((bytes) => decodeDelivery(database, bytes) ?? []));
+      void this.#settle(settle);
+    } else if (want) {
+      this.#deps.hub.want(consumer, want.count);
+      if (want.count === 0) this.#respond({ noMore: {} });
+    } else if (giveBack) {
+      this.#deps.hub.giveBack(consumer, requireDeliveries('deliveries', giveBack.deliveries));
+    } else if (extend) {
+      const deliveries = requireDeliveries('deliveries', extend.deliveries);
       return this.#extend(deliveries.length > 0 ? deliveries : consumer.deliveries);
     }
-    const named = [...command.acknowledge, ...command.reject];
-    consumer.onSettling(named.flatMap((bytes) => decodeDelivery(database, bytes) ?? []));
-    void this.#settle(command);
     return undefined;
   }
 
@@ -169,11 +174,11 @@ export class ListenSession {
     }
   }
 
-  #subscribe(command: Extract<ListenCommand, { readonly kind: 'subscribe' }>): void {
+  #subscribe(subscribe: wire.Subscribe): void {
     if (this.#consumer !== undefined) {
       throw new InvalidRequestError('A Listen call has one subscribe, which is its first request.');
     }
-    const { topic, inFlightMax, claimMs, wanted, held } = command;
+    const { topic, inFlightMax, claimMs, wanted, held } = toSubscription(subscribe);
     const { database } = this.#call;
     const onEvent = (): void => this.#wake?.();
     const options = { database, topic, inFlightMax, claimMs, wanted, held, onUpdate: onEvent };

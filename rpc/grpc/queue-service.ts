@@ -27,7 +27,6 @@ import { endOfBatch, LocalReads } from '../../service/index.ts';
 import type { CallAccess, Gateway, QueueHub, SizeOfRejection } from '../../service/index.ts';
 import { OutcomeUnknownError, queueLimits } from '../../api/index.ts';
 import {
-  decodeChangeDeadLetters,
   idBytes,
   toWireMessage,
   pageOf,
@@ -38,7 +37,7 @@ import type { Settlement } from '../codec/queue-codec.ts';
 import { ListenSession } from './queue-listen.ts';
 import type { ListenCall } from './queue-listen.ts';
 import { poll } from './queue-poll.ts';
-import { requireDeliveries, requireTopic } from '../codec/enqueue-codec.ts';
+import { requireDeliveries, requireTopic, requireAtMost } from '../codec/enqueue-codec.ts';
 import type { Action } from './routes.ts';
 
 export type QueueServiceDeps = {
@@ -218,7 +217,9 @@ export class QueueService {
 
   /** Uses one log entry for each page. */
   #changeDeadLetters(request: wire.ChangeDeadLettersRequest, isRetry: boolean): DeadLettersAction {
-    const { topic, numbers: requested } = decodeChangeDeadLetters(request);
+    requireAtMost(request.numbers.length, queueLimits.queuePageMax, 'dead letters');
+    const topic = requireTopic(request.topic);
+    const requested = request.numbers.map(requireNumber);
     const run: DeadLettersAction['run'] = async (deadline, { database }) => {
       let left = requested.toSorted((one, other) => one - other);
       let count = 0;

@@ -48,7 +48,7 @@ function responseTo(request: Question): Answer {
     case 'fileByFilename':
       return fileWhere(({ name }) => name === request.fileByFilename);
     case 'fileContainingSymbol':
-      return fileWhere(({ symbols }) => symbols.includes(request.fileContainingSymbol ?? ''));
+      return fileWhere(({ symbols }) => symbols.includes(request.fileContainingSymbol));
     case 'fileContainingExtension':
     case 'allExtensionNumbersOfType':
       return {

@@ -59,19 +59,19 @@ type LongLived<Request> = (request: Request, call: LongLivedCall, to: Sink) => {
 type Duplex = (call: ListenCall) => ListenSession;
 
 /** A handler with a fast codec returns the bytes of its response. */
-type ResultOf<Row, Response> = Row extends { streams: 'none' }
+type ResultOf<M, Response> = M extends { streams: 'none' }
   ? Unary<Response | Uint8Array>
   : Stream<Response | StreamedMessage>;
 
 type HandlerOf<
-  Row extends Method,
-  Request = ReturnType<Row['request']['decode']>,
-  Result = ResultOf<Row, Parameters<Row['response']['encode']>[0]>,
-> = Row extends { streams: 'both' }
+  M extends Method,
+  Request = ReturnType<M['request']['decode']>,
+  Result = ResultOf<M, Parameters<M['response']['encode']>[0]>,
+> = M extends { streams: 'both' }
   ? Duplex
-  : Row extends { isLongLived: true }
+  : M extends { isLongLived: true }
     ? LongLived<Request>
-    : Row extends { audit: string }
+    : M extends { audit: string }
       ? Audited<Request, Result>
       : Plain<Request, Result>;
 
@@ -82,8 +82,8 @@ type Handlers = { readonly [N in Name as Uncapitalize<N>]: HandlerOf<Methods[N]>
 type KeysOf<Service> = Service extends unknown ? keyof Service : never;
 /** `services satisfies Complete<typeof services>` fails with the name of any method that has no handler. */
 export type Complete<Services extends readonly unknown[]> = Record<
-  Exclude<keyof Handlers, KeysOf<Services[number]>>,
-  never
+  'length' | Exclude<keyof Handlers, KeysOf<Services[number]>>,
+  number
 >;
 
 type Row = Omit<Method, 'response' | 'audit' | 'isLongLived'> &

@@ -89,7 +89,7 @@ export class KvorumServer {
         refusal: (message) => {
           const error = new OverloadedError(message);
           deps.requests?.operations.unknown.reject(error);
-          return server.services.toFailure(error);
+          return server.services.calls.toFailure(error);
         },
         auth: {
           unauthenticated: {

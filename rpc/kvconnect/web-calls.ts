@@ -15,7 +15,9 @@ import { bearerToken } from './admission.ts';
 import { dataPath } from './paths.ts';
 import type { TokenCheck } from './token-check.ts';
 
-export type WebServices = Pick<ClientServices, 'handlers' | 'toFailure'>;
+export type WebServices = Pick<ClientServices, 'handlers'> & {
+  readonly calls: Pick<ClientServices['calls'], 'toFailure'>;
+};
 
 const notServed = failureResponse({
   code: grpcCodes.UNIMPLEMENTED,
@@ -36,7 +38,7 @@ export async function serveWebCall(
     return handler?.kind === 'single' ? await serve(request, handler) : notServed;
   } catch (error) {
     rejected.reject(error);
-    return failureResponse(services.toFailure(error));
+    return failureResponse(services.calls.toFailure(error));
   }
 }
 

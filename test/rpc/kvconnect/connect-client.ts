@@ -64,10 +64,12 @@ const noWatches: WatchPort = {
 
 export const noServices = {
   handlers: new Map(),
-  toFailure: (error: unknown): { code: number; message: string } => ({
-    code: 2,
-    message: String(error),
-  }),
+  calls: {
+    toFailure: (error: unknown): { code: number; message: string } => ({
+      code: 2,
+      message: String(error),
+    }),
+  },
 };
 
 export function makeHandler(deps: {

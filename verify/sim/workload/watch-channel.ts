@@ -65,6 +65,8 @@ function watchChannel(host: Host, deps: ClientStreamDeps): ClientChannel {
   };
 }
 
-async function* encodeParts(parts: AsyncIterable<object>): AsyncGenerator<Uint8Array, void> {
+async function* encodeParts(
+  parts: AsyncIterable<object>,
+): AsyncGenerator<Uint8Array, void, undefined> {
   for await (const part of parts) yield encodeResponse(kvMethods.ReadBlob, part);
 }
