@@ -132,7 +132,7 @@ test('exports a prefix, deletes it after seeing the count, and imports it again'
 test('a read-only token is offered no change', async () => {
   const { page, button } = await open('/data?key=a', async (store) => {
     await store.set(['a'], v8(1));
-    vi.spyOn(store.calls, 'call').mockResolvedValue(new Uint8Array());
+    vi.spyOn(store.kv, 'call').mockResolvedValue({});
     vi.spyOn(store.kv, 'atomic').mockRejectedValue(callError('PERMISSION_DENIED'));
   });
   await page.getByText('Read-only token').waitFor();
