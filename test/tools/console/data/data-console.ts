@@ -20,11 +20,9 @@ export function callError(code: string, outcome: 'unknown' | 'not-applied' = 'no
 /** Writes as another program would. */
 export class Store {
   readonly kv: KvorumClient;
-  readonly calls: ReturnType<Backend['database']>['calls'];
 
   constructor(backend: Backend) {
     this.kv = backend.database(undefined).kv;
-    this.calls = backend.database(undefined).calls;
   }
 
   async set(key: readonly KeyPart[], value: Value, expireAtMs?: number): Promise<void> {
