@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import * as fc from 'fast-check';
 import protobuf from 'protobufjs';
 import { expect, test } from 'vitest';
+import type { Codec } from '../../protos/codec.ts';
 import { AtomicRequest, AtomicResponse, GetRequest } from '../../protos/gen/kv.ts';
 import { ChangeDeadLettersRequest } from '../../protos/gen/queue.ts';
 import { readerOf } from '../../protos/message-reader.ts';
@@ -41,9 +42,12 @@ function typesIn(scope: protobuf.ReflectionObject): protobuf.Type[] {
 test.each(readdirSync(folder).filter((name) => name.endsWith('.proto')))(
   'each message of %s is written as protobufjs writes it, and read back',
   async (file) => {
-    const codecs = await import(join(folder, 'gen', file.replace('.proto', '.ts')));
+    const codecs = (await import(join(folder, 'gen', file.replace('.proto', '.ts')))) as Record<
+      string,
+      Codec<object, object>
+    >;
     for (const type of typesIn(protobuf.loadSync(join(folder, file)).resolveAll())) {
-      const { encode, decode } = codecs[type.name];
+      const { encode, decode } = codecs[type.name] ?? expect.unreachable(type.name);
       const property = fc.property(messagesOf(type), (message) => {
         const bytes = type.encode(message).finish();
         expect(encode(message).finish()).toEqual(bytes);

@@ -19,7 +19,7 @@ test('a put sets one key to the value, and later puts do not change earlier byte
   const request = AtomicRequest.decode(first);
   expect(request.checks).toEqual([]);
   expect(request.mutations).toHaveLength(1);
-  expect(Buffer.from(request.mutations[0]?.key ?? [])).toEqual(keyOf(5));
+  expect(Buffer.from(request.mutations[0]?.key)).toEqual(keyOf(5));
   expect(Buffer.from(request.mutations[0]?.value?.data ?? [])).toEqual(value);
 });
 
@@ -47,13 +47,13 @@ test('an atomic checks an absent key and sets two', () => {
   const request = AtomicRequest.decode(dialect.atomic([1, 2], value).message);
   expect(request.checks).toHaveLength(1);
   expect(request.checks[0]?.versionstamp).toHaveLength(0);
-  expect(request.mutations.map(({ key }) => Buffer.from(key ?? []))).toEqual([keyOf(1), keyOf(2)]);
+  expect(request.mutations.map(({ key }) => Buffer.from(key))).toEqual([keyOf(1), keyOf(2)]);
 });
 
 test('a fill sets all of its keys', () => {
   const keys = [100, 101];
   const request = AtomicRequest.decode(dialect.setAll(keys, () => value).message);
-  expect(request.mutations.map(({ key }) => Buffer.from(key ?? []))).toEqual(keys.map(keyOf));
+  expect(request.mutations.map(({ key }) => Buffer.from(key))).toEqual(keys.map(keyOf));
 });
 
 test('a write counts as successful only if it was committed', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { AtomicStep } from '../../../cmd/kv/atomic-syntax.ts';
 import { readGlobalOptions } from '../../../cmd/common/global-options.ts';
-import type { KvContext } from '../../../cmd/kv/kv-context.ts';
+import type { Context } from '../../../cmd/common/context.ts';
 import { kvChanges, kvCount, kvGet, kvList, kvWatch } from '../../../cmd/kv/kv-reads.ts';
 import type { Selection } from '../../../cmd/kv/kv-reads.ts';
 import { kvAtomic, kvDelete, kvSet, kvSum } from '../../../cmd/kv/kv-writes.ts';
@@ -15,7 +15,7 @@ function decode(bytes: Uint8Array): readonly KeyPart[] {
   return outcome.kind === 'key' ? outcome.parts : [];
 }
 
-function open(): { context: KvContext; client: FakeClient; io: FakeIo } {
+function open(): { context: Context; client: FakeClient; io: FakeIo } {
   const io = new FakeIo();
   const client = new FakeClient();
   const output = new Output(io, readGlobalOptions({}, io), decode);

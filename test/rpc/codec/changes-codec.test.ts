@@ -107,7 +107,7 @@ test('a reader that resumes within an entry gets the rest of it, and no progress
     );
   expect(encode(0, 7).progress?.readVersionstamp).toEqual(within(2));
   expect(encode(2, 8).progress?.readVersionstamp).toEqual(stamp(8));
-  expect(encode(5, 9).commits?.commits?.map(({ versionstamp }) => versionstamp)).toEqual([
+  expect(encode(5, 9).commits?.commits.map(({ versionstamp }) => versionstamp)).toEqual([
     within(3),
     stamp(8),
     versionstampWithin(asLogIndex(9), 1),

@@ -16,7 +16,7 @@ describe('read options', () => {
 
   test('have no bounds for a plain eventual read', () => {
     expect(
-      decodeReadOptions({ consistency: 2, maxStalenessMs: null, atLeastVersionstamp: none }),
+      decodeReadOptions({ consistency: 2, maxStalenessMs: undefined, atLeastVersionstamp: none }),
     ).toEqual({ kind: 'eventual', maxStalenessMs: undefined, atLeast: undefined });
   });
 

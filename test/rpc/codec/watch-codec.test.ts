@@ -25,7 +25,7 @@ function summarize(message: Uint8Array | undefined) {
     state?.readVersionstamp,
     ...(state?.entries ?? []).map(({ changed, entry: sent }) => [
       changed,
-      sent?.versionstamp?.length ? sent.versionstamp : undefined,
+      sent?.versionstamp.length ? sent.versionstamp : undefined,
     ]),
   ];
 }
@@ -43,8 +43,8 @@ test('the first message has all keys, each marked as changed', () => {
     [true, stamp(4)],
   ]);
   const { state } = WatchResponse.decode(message ?? new Uint8Array());
-  expect(state?.entries?.map(({ entry: sent }) => sent?.key)).toEqual([b, a, b]);
-  expect(state?.entries?.[0]?.entry?.value?.data).toEqual(Buffer.from('4'));
+  expect(state?.entries.map(({ entry: sent }) => sent?.key)).toEqual([b, a, b]);
+  expect(state?.entries[0]?.entry?.value?.data).toEqual(Buffer.from('4'));
 });
 
 test('later messages have all entries, and mark those that changed', () => {

@@ -76,7 +76,7 @@ class Pipe {
     const { answers: responses, node } = wire.PipelineAnswers.decode(Uint8Array.from(message));
     if (node) this.nodes.push(node);
     for (const response of responses) {
-      const id = response.id ?? 0;
+      const { id } = response;
       this.responseCount += 1;
       this.responses.set(id, response);
       this.#awaited.get(id)?.(response);

@@ -59,7 +59,7 @@ test('peek returns messages in pages without removing them', async () => {
 
 test('any client that has a delivery can settle it', async () => {
   await node.enqueue(['a', 'b']);
-  const [a, b] = (await peek({})).messages.map(({ delivery }) => delivery ?? new Uint8Array());
+  const [a, b] = (await peek({})).messages.map(({ delivery }) => delivery);
   const settle = async (): Promise<unknown> => {
     const settling = { acknowledge: [a ?? Buffer.of()], reject: [b ?? Buffer.of()] };
     const bytes = wire.SettleRequest.encode({ settle: settling }).finish();

@@ -54,7 +54,7 @@ function valuesOf(body: Buffer): readonly string[] {
     const end = at + 5 + body.readUInt32BE(at + 1);
     if (end > body.length) break;
     const { state } = WatchResponse.decode(body.subarray(at + 5, end));
-    const data = state?.entries?.[0]?.entry?.value?.data;
+    const data = state?.entries[0]?.entry?.value?.data;
     values.push(data ? Buffer.from(data).toString() : 'absent');
     at = end;
   }

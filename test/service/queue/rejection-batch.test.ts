@@ -109,9 +109,7 @@ test('a partly applied settle request fails with an unknown outcome', async () =
   const peeked = await node.kv.run(
     overBytes(node.service).peek(wire.PeekRequest.encode({}).finish(), deadline, defaultAccess),
   );
-  const reject = wire.PeekResponse.decode(peeked).messages.flatMap(
-    ({ delivery }) => delivery ?? [],
-  );
+  const reject = wire.PeekResponse.decode(peeked).messages.flatMap(({ delivery }) => delivery);
   const settle = async (): Promise<unknown> => {
     const request = wire.SettleRequest.encode({ settle: { reject } }).finish();
     return await overBytes(node.service)
