@@ -143,7 +143,8 @@ function encodeMutation(mutation: PlannedMutation, { parts, isVersionstamped }: 
   const { bytes, encoding } = mutation.value;
   // Copied, because the caller may modify its array before the request is sent.
   const value: Value = { bytes: allocate(bytes.length), encoding };
-  value.bytes.set(bytes);
+  // `set` throws on a detached array.
+  if (bytes.length > 0) value.bytes.set(bytes);
   if (mutation.type === 'sum') {
     return { kind: 'sum', key, value, min: noBytes, max: noBytes, clamp: false };
   }

@@ -1,4 +1,5 @@
 /** Samples the leadership, CPU time and memory of a cluster's nodes during a benchmark. */
+import { adminMethods } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import * as wire from '../../protos/gen/admin.ts';
 import { ClusterPin } from '../../client/core/index.ts';
@@ -14,7 +15,7 @@ import { CommandError } from '../common/errors.ts';
 import { exitCodes } from '../exit-codes.ts';
 
 const { Role, StatusRequest, StatusResponse } = wire;
-const statusPath = '/kvorum.admin.v1.Admin/Status';
+const statusPath = adminMethods.Status.path;
 
 export type NodeSample = {
   readonly name: string;

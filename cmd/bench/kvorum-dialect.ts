@@ -1,12 +1,13 @@
 /** Encodes benchmark operations as requests to Kvorum's KV service. */
+import { kvMethods } from '../../api/index.ts';
 import * as wire from '../../protos/gen/kv.ts';
 import { encodeBenchKey, listEntries, Template, type Dialect, type Operation } from './workload.ts';
 
 const { AtomicRequest, Consistency, GetRequest, ListRequest, MutationKind, ValueEncoding } = wire;
 
-const atomicPath = '/kvorum.kv.v1.KV/Atomic';
-const getPath = '/kvorum.kv.v1.KV/Get';
-const listPath = '/kvorum.kv.v1.KV/List';
+const atomicPath = kvMethods.Atomic.path;
+const getPath = kvMethods.Get.path;
+const listPath = kvMethods.List.path;
 /** Protobuf tag of `AtomicResponse.committed`. A conflict starts with a different tag. */
 const committedTag = 0x0a;
 const isCommitted = (message: Uint8Array): boolean => message[0] === committedTag;

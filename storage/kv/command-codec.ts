@@ -140,9 +140,15 @@ function resultToWire(result: CommandResult): wire.IResult {
   }
   if (result.kind === 'blob') return { blob: encodeBlobResult(result) };
   if (result.kind === 'catalog') return { catalog: encodeCatalogResult(result) };
-  // The others have the names and the fields of their messages.
-  return { [result.kind satisfies keyof wire.IResult]: result };
+  return { [result.kind]: result satisfies LikeItsMessage<typeof result> };
 }
+
+/** Keeps the results that have the name of a message, and only fields of that message. */
+type LikeItsMessage<Result> = Result extends { kind: infer Kind extends keyof wire.IResult }
+  ? Exclude<keyof Result, 'kind'> extends keyof NonNullable<wire.IResult[Kind]>
+    ? Result & wire.IResult[Kind]
+    : never
+  : never;
 
 /** Throws `UnrepairableError` if `bytes` are not a result. */
 export function decodeCommandResult(bytes: Uint8Array): CommandResult {

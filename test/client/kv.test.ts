@@ -208,3 +208,10 @@ describe('a blob', () => {
     await expect(kv.getBlob(['forged'])).rejects.toThrow(TypeError);
   });
 });
+
+test('a detached array is stored as empty', async () => {
+  const bytes = new Uint8Array(3);
+  structuredClone(bytes.buffer, { transfer: [bytes.buffer] });
+  await kv.set(['detached'], bytes);
+  expect((await kv.get(['detached'])).value).toEqual(new Uint8Array());
+});

@@ -80,6 +80,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   ],
   'api/tagged-json': ['api/values', 'base', 'api/model'],
   'tools/transfer': [
+    'protos',
     'protos/gen',
     'api/tagged-json',
     'client/core',

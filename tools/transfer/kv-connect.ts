@@ -1,7 +1,9 @@
 /** Reads the entries of any KV Connect server. The protocol has no snapshots across requests, expiries or queues. */
+import { fieldsMax } from '../../api/index.ts';
 import { pause, type Clock } from '../../base/clock.ts';
 import { briefReasonOf } from '../../base/errors.ts';
 import { SnapshotRead, SnapshotReadOutput } from '../../protos/gen/datapath.ts';
+import { BoundedReader } from '../../protos/message-reader.ts';
 import { requireNoDanglingBlob } from './blobs.ts';
 import { invalidSource, TransferError } from './errors.ts';
 import { encodings, rangeOf, shorten, type Entry, type Notes, type Pages } from './item.ts';
@@ -146,7 +148,7 @@ function decodeRead(response: Uint8Array): readonly Entry[] {
   const malformed = 'its response to a read is malformed';
   let output: SnapshotReadOutput;
   try {
-    output = SnapshotReadOutput.decode(response);
+    output = SnapshotReadOutput.decode(new BoundedReader(response, fieldsMax));
   } catch {
     throw notKvConnect(malformed);
   }

@@ -1,6 +1,7 @@
 /** Queue load: enqueues with one message per commit, and consumers that acknowledge one message at a time. */
 import { serialize } from 'node:v8';
 
+import { kvMethods, queueMethods } from '../../../api/index.ts';
 import { measure, Tally, type LoadResult, type Operation } from '../../../cmd/bench/index.ts';
 import type { LoadOptions } from '../../../cmd/bench/load-run.ts';
 import type { Connection } from '../../../net/index.ts';
@@ -27,7 +28,7 @@ export function enqueue(messages: number): Operation {
   const payload = serialize(queueMessage);
   const enqueues = Array.from({ length: messages }, () => ({ payload, topic }));
   return {
-    path: '/kvorum.kv.v1.KV/Atomic',
+    path: kvMethods.Atomic.path,
     message: kvWire.AtomicRequest.encode({ enqueues }).finish(),
     responseBytesMin: 1,
     accepts: (response) => response[0] === committedTag,
@@ -66,7 +67,7 @@ function consume(connection: Connection, tally: Tally, onHandled: () => void): v
   let sentMs = 0;
   const send = (request: queueWire.IListenRequest): void =>
     stream.write(ListenRequest.encode(request).finish(), () => undefined);
-  const stream = connection.stream('/kvorum.queue.v1.Queue/Listen', {
+  const stream = connection.stream(queueMethods.Listen.path, {
     onMessage: (message) => {
       const { delivered, settled } = ListenResponse.decode(message);
       if (settled) {

@@ -5,6 +5,7 @@
  */
 import protobuf from 'protobufjs/minimal.js';
 
+import { kvMethods } from '../../../api/index.ts';
 import {
   encodeBenchKey,
   makeValues,
@@ -42,7 +43,7 @@ export type WatchDialect = {
 const stateTag = 0x0a;
 
 export const kvorumWatch: WatchDialect = {
-  path: '/kvorum.kv.v1.KV/Watch',
+  path: kvMethods.Watch.path,
   request: (key) => wire.WatchRequest.encode({ keys: [key] }).finish(),
   isOpenEnded: false,
   countEvents: (message) => (message[0] === stateTag ? 1 : 0),
@@ -52,7 +53,7 @@ export const kvorumWatch: WatchDialect = {
 const commitsTag = 0x0a;
 
 export const kvorumPrefixWatch: WatchDialect = {
-  path: '/kvorum.kv.v1.KV/Changes',
+  path: kvMethods.Changes.path,
   request: (start, end) => wire.ChangesRequest.encode({ start, end }).finish(),
   isOpenEnded: false,
   countEvents: (message) => {

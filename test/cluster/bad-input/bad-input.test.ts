@@ -187,7 +187,7 @@ describe(`random bytes (seed ${seed})`, () => {
     [methods.get, 0x0a],
     [methods.list, 0x32],
     [methods.atomic, 0x12],
-    [methods.status, 0x0a],
+    [methods.status, 0x08],
   ] as const)(
     'with a million empty fields are refused by %s before decoding',
     async (path, tag) => {

@@ -36,7 +36,10 @@ test(`a cluster stays correct under ${faults}, and recovers`, { timeout: 600_000
   onTestFailed(() => void process.stderr.write(run.output));
   expect((await run.exited).code).toBeOneOf([0, 10]);
   const record = JSON.parse(readFileSync(join(dir, 'record.json'), 'utf8')) as ChaosRecord;
-  expect(record.faults).not.toEqual([]);
+  expect(record.faults.filter(({ endedEarly }) => !endedEarly)).not.toEqual([]);
+  const bounds = record.checks.find(({ name }) => name === 'nodes in bounds')?.text ?? '';
+  const [, peak, limit] = /memory (\d+) MiB \(limit (\d+)/.exec(bounds) ?? [];
+  expect(Number(peak)).toBeLessThanOrEqual(Number(limit));
   expect(record.checks.map(({ name }) => name)).toContain('linearizability');
   expect(record.checks.filter(({ name, passed }) => !passed && !timed.has(name))).toEqual([]);
   rmSync(folder, { recursive: true });

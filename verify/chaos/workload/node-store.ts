@@ -1,4 +1,5 @@
 /** A store over raw gRPC calls to one node, with no retries and no failover. */
+import { kvMethods } from '../../../api/index.ts';
 import { SystemClock } from '../../../base/system.ts';
 import {
   Channel,
@@ -34,7 +35,7 @@ export class NodeStore implements Store {
     const request = encodeGetRequest(keys.map(toStoredKey), options);
     return await tryRead(async () => {
       const timing = await this.#connect(callTimeoutMs);
-      const response = await this.#channel.unary('/kvorum.kv.v1.KV/Get', request, timing);
+      const response = await this.#channel.unary(kvMethods.Get.path, request, timing);
       return decodeGetResponse(response).entries.flatMap(toEntry);
     });
   }
@@ -55,7 +56,7 @@ export class NodeStore implements Store {
   ): AsyncGenerator<readonly Entry[]> {
     const request = encodeListRequest({ ...toStoredRange(range), ...options });
     const timing = await this.#connect(timeoutMs);
-    for await (const page of this.#channel.stream('/kvorum.kv.v1.KV/List', request, timing)) {
+    for await (const page of this.#channel.stream(kvMethods.List.path, request, timing)) {
       yield decodeListResponse(page).entries.flatMap(toEntry);
     }
   }
@@ -65,7 +66,7 @@ export class NodeStore implements Store {
     const timing = await this.#connect(callTimeoutMs).catch(() => undefined);
     if (timing === undefined) return { kind: 'notApplied', reason: 'no connection' };
     try {
-      const response = await this.#channel.unary('/kvorum.kv.v1.KV/Atomic', request, timing);
+      const response = await this.#channel.unary(kvMethods.Atomic.path, request, timing);
       return toWriteResult(decodeAtomicResponse(response));
     } catch (error) {
       const isProven = error instanceof KvorumCallError && error.outcome === 'not-applied';
