@@ -36,6 +36,8 @@ export const queueCases: readonly (Case | SkippedCase)[] = [
       same((await kv.atomic().check(check).enqueue('never').commit()).ok, false);
       await kv.enqueue('fence');
       await waitFor('the fence', () => delivered.includes('fence'));
+      // Also lets the npm client settle the message: it crashes if it is closed first.
+      await pause(redeliveryMs);
       same(delivered, ['fence']);
     },
     { waits: true, only: 'local' },
