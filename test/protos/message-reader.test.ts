@@ -47,11 +47,11 @@ test.each(readdirSync(folder).filter((name) => name.endsWith('.proto')))(
       Codec<object, object>
     >;
     for (const type of typesIn(protobuf.loadSync(join(folder, file)).resolveAll())) {
-      const { encode, decode } = codecs[type.name] ?? expect.unreachable(type.name);
+      const codec = codecs[type.name];
       const property = fc.property(messagesOf(type), (message) => {
         const bytes = type.encode(message).finish();
-        expect(encode(message).finish()).toEqual(bytes);
-        expect(decode(bytes)).toMatchObject(message);
+        expect(codec?.encode(message).finish()).toEqual(bytes);
+        expect(codec?.decode(bytes)).toMatchObject(message);
       });
       fc.assert(property, { seed: 1, numRuns: 10 });
     }
