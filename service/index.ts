@@ -13,7 +13,7 @@ export { bearerOf, CatalogAccess, defaultAccess } from './admin/access.ts';
 export type { CallAccess, CallGuard, RequiredAccess } from './admin/access.ts';
 export { unlessFailed } from './admin/admin-node.ts';
 export { AuditLog, endOfError, endOfFailure } from './admin/audit-log.ts';
-export type { ActionEnd, Actor, AuditedAction } from './admin/audit-log.ts';
+export type { ActionEnd, Actor } from './admin/audit-log.ts';
 export { auditJoin } from './admin/audited-join.ts';
 export { ClusterAdmin } from './admin/cluster-admin.ts';
 export { LocationKeeper } from './admin/location-keeper.ts';

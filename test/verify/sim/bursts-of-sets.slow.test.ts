@@ -5,6 +5,7 @@
 import { expect, test } from 'vitest';
 import { asMonotonicMs } from '../../../base/brand.ts';
 import { KvorumError } from '../../../base/errors.ts';
+import { AtomicRequest } from '../../../protos/gen/kv.ts';
 import { decodeMembership } from '../../../raft/index.ts';
 import { defaultAccess } from '../../../service/admin/access.ts';
 import { decodeAtomicResponse, encodeAtomicRequest } from '../../../client/core/codec/kv-codec.ts';
@@ -105,7 +106,11 @@ class Bursts {
       this.#byKey.set(hex(set.key), outcome);
       const mutations = [set];
       node.service
-        .atomic(encodeAtomicRequest({ checks: [], mutations }), deadline, defaultAccess)
+        .atomic(
+          AtomicRequest.decode(encodeAtomicRequest({ checks: [], mutations })),
+          deadline,
+          defaultAccess,
+        )
         .then(
           (bytes) => {
             const result = decodeAtomicResponse(bytes);
