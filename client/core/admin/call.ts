@@ -1,5 +1,5 @@
 import type { Method } from '../../../api/index.ts';
-import type { KvorumCallError } from '../errors.ts';
+import { KvorumCallError } from '../errors.ts';
 
 type MayRetry = (error: KvorumCallError) => boolean;
 
@@ -18,17 +18,27 @@ const mayRetry: Readonly<Record<Method['retry'], MayRetry>> = {
     retryable && outcome === 'not-applied' && !persistentCodes.has(code),
 };
 
-/** Calls a unary method, and retries as its row allows. Failures with an unknown outcome are added to `unknowns`. */
+/**
+ * Calls a unary method, and retries as its row allows. After an attempt with an unknown outcome, the error `doneCode`
+ * shows that the attempt succeeded.
+ */
 export async function call<Request, Response>(
   sender: Sender,
   method: Method<Request, Response>,
   request: NoInfer<Request>,
-  unknowns?: KvorumCallError[],
+  doneCode?: string,
 ): Promise<Response> {
-  const bytes = method.request.encode(request).finish();
-  const response = await sender.call(method.path, bytes, (error) => {
-    if (error.outcome === 'unknown') unknowns?.push(error);
-    return mayRetry[method.retry](error);
-  });
+  let unknown: KvorumCallError | undefined;
+  const response = await sender
+    .call(method.path, method.request.encode(request).finish(), (error) => {
+      if (error.outcome === 'unknown' && method.retry !== 'read') unknown ??= error;
+      return mayRetry[method.retry](error);
+    })
+    .catch((error: unknown) => {
+      if (unknown === undefined) throw error;
+      if (error instanceof KvorumCallError && error.code === doneCode) return new Uint8Array();
+      // A later refusal does not disprove an earlier attempt.
+      throw unknown;
+    });
   return method.response.decode(response);
 }

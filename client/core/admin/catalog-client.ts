@@ -4,9 +4,8 @@ import type * as wire from '../../../protos/gen/admin.ts';
 import { encodeLoadAction } from '../../../api/model/index.ts';
 import type { LoadCommand, Replacement, TokenKind } from '../../../api/model/index.ts';
 import { collect, paginate } from '../pages.ts';
-import { KvorumCallError } from '../errors.ts';
 import { explainUnknownMethod } from '../older-nodes.ts';
-import type { Method, TokenRequest } from '../../../api/index.ts';
+import type { TokenRequest } from '../../../api/index.ts';
 import {
   adminMethods,
   numberByTokenKind,
@@ -46,7 +45,7 @@ export class CatalogClient {
 
   /** Resolves once the name is free and the database rejects writes. */
   async dropDatabase(id: string): Promise<void> {
-    await this.#remove(adminMethods.DropDatabase, { databaseId: id }, 'DATABASE_NOT_FOUND');
+    await call(this.#admin, adminMethods.DropDatabase, { databaseId: id }, 'DATABASE_NOT_FOUND');
   }
 
   /** Sends one step of a restore into a new database. */
@@ -59,13 +58,10 @@ export class CatalogClient {
 
   /** Gives a database the data of a copy. `keptId` is a random UUID. */
   async replaceDatabase({ id, ...rest }: Replacement): Promise<void> {
-    const unknowns: KvorumCallError[] = [];
-    try {
-      await call(this.#admin, adminMethods.ReplaceDatabase, { databaseId: id, ...rest }, unknowns);
-    } catch (error) {
-      // A later refusal does not disprove an earlier attempt.
-      throw unknowns[0] ?? explainUnknownMethod(error, 'replace a database');
-    }
+    const request = { databaseId: id, ...rest };
+    await call(this.#admin, adminMethods.ReplaceDatabase, request).catch((error: unknown) => {
+      throw explainUnknownMethod(error, 'replace a database');
+    });
   }
 
   /** Lists all databases, including the default one, by name. */
@@ -85,7 +81,7 @@ export class CatalogClient {
   }
 
   async revokeToken(id: string): Promise<void> {
-    await this.#remove(adminMethods.RevokeToken, { tokenId: id }, 'TOKEN_NOT_FOUND');
+    await call(this.#admin, adminMethods.RevokeToken, { tokenId: id }, 'TOKEN_NOT_FOUND');
   }
 
   /** Lists all tokens by id. */
@@ -95,15 +91,6 @@ export class CatalogClient {
       return [page.tokens.map(toToken), page.more];
     });
     return await collect(pages);
-  }
-
-  /** Treats `notFound` as success if an earlier attempt with an unknown outcome may have done the removal. */
-  async #remove<Input>(method: Method<Input>, request: Input, notFound: string): Promise<void> {
-    const unknowns: KvorumCallError[] = [];
-    await call(this.#admin, method, request, unknowns).catch((error: unknown) => {
-      const isGone = error instanceof KvorumCallError && error.code === notFound;
-      if (!isGone || unknowns.length === 0) throw error;
-    });
   }
 }
 

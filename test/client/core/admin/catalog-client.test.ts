@@ -113,3 +113,14 @@ test('a malformed response is an error', async () => {
   const bytes = wire.ListTokensResponse.encode({ tokens: [{ tokenId: tokenIdOf(1) }] }).finish();
   await expect(clientOf(bytes).client.tokens()).rejects.toThrow('an unknown kind of token: 0');
 });
+
+test.each([
+  ['createDatabase', { name: 'shop', id: uuidOf(1) }],
+  ['dropDatabase', uuidOf(1)],
+  ['createToken', token],
+  ['revokeToken', tokenIdOf(1)],
+])('%s keeps an unknown outcome when its retry is refused', async (method, argument) => {
+  const lost = failure('OUTCOME_UNKNOWN', 'unknown');
+  const { client } = clientOf(lost, failure('DISK_FULL', 'not-applied'));
+  await expect(client[method](argument)).rejects.toBe(lost);
+});
