@@ -88,6 +88,9 @@ export const queueMethods = /* @__PURE__ */ withPolicies(Queue, {
     metric: 'queue_write',
     audit: 'deadLetters.purge',
   },
+  SetSchedule: { access: 'write', retry: 'idempotent', metric: 'queue_write' },
+  DeleteSchedule: { access: 'write', retry: 'idempotent', metric: 'queue_write' },
+  ListSchedules: { access: 'read', retry: 'read', metric: 'queue_read' },
 });
 
 const cluster = { access: 'admin', retry: 'write', metric: 'admin' } as const;
