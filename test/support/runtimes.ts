@@ -1,0 +1,21 @@
+/** Finds Bun and workerd, which are development dependencies, whether or not npm ran their install scripts. */
+import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+
+const require = createRequire(import.meta.url);
+
+/** Switches off Bun's crash reports. */
+export const bunEnv = { DO_NOT_TRACK: '1' };
+
+export function findBun(): string {
+  const folder = join(require.resolve('bun/package.json'), '..');
+  const platform = `${process.platform}-${process.arch.replace('arm64', 'aarch64')}`;
+  const unpacked = join(folder, `../@oven/bun-${platform}/bin/bun`);
+  // The install script moves it.
+  return existsSync(unpacked) ? unpacked : join(folder, 'bin/bun.exe');
+}
+
+export function findWorkerd(): string {
+  return (require('workerd') as { readonly default: string }).default;
+}
