@@ -56,6 +56,7 @@ export const kvMethods = /* @__PURE__ */ withPolicies(KV, {
   Watch: { access: 'read', retry: 'read', metric: 'watch', isLongLived: true },
   Changes: { access: 'read', retry: 'read', metric: 'changes', isLongLived: true },
   Atomic: { access: 'write', retry: 'write', metric: 'atomic' },
+  AtomicOnce: { access: 'write', retry: 'idempotent', metric: 'atomic' },
   OpenSession: { access: 'write', retry: 'idempotent', metric: 'session' },
   CloseSession: { access: 'write', retry: 'idempotent', metric: 'session' },
   // Each request in it is authorized and counted as a call of its own.

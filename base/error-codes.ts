@@ -94,6 +94,8 @@ const requestErrors = {
   SESSION_STALE: ['unknown', 'final', 'otherError', 'FAILED_PRECONDITION', 409, 502],
   /** `seq` was reused or is too far ahead. */
   SESSION_MISUSE: ['not-applied', 'final', 'usage', 'INVALID_ARGUMENT', 400, 502],
+  /** The idempotency key was used for a different request. Use a new key for each write. */
+  IDEMPOTENCY_KEY_REUSED: ['not-applied', 'final', 'usage', 'INVALID_ARGUMENT', 400, 409],
   /** The deadline passed. */
   DEADLINE_EXCEEDED: ['either', 'final', 'unavailable', 'DEADLINE_EXCEEDED', 409, 504],
   /** The leader or node was lost mid-write. Read before you retry. */

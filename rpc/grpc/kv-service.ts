@@ -113,6 +113,11 @@ export class KvService {
     });
   }
 
+  /** Like `atomic`, for a request with an idempotency key. */
+  atomicOnce(..._: Parameters<KvService['atomic']>): Promise<Uint8Array> {
+    throw new MutationRejectedError('Idempotency keys are not available yet.');
+  }
+
   /** Fails like `atomic`. A session whose response was lost expires on its own. */
   openSession(
     request: wire.OpenSessionRequest,
