@@ -219,6 +219,10 @@ class ProgramRun {
         '--console-port <port>',
         'port of the web console; if it is 0 or in use, a free one (default: the base port + 9)',
       )
+      .option(
+        '--cors-origins <origins...>',
+        'origins whose pages may call the nodes, such as http://localhost:5173',
+      )
       .option('--no-console', 'do not start the web console')
       .addOption(new Option('--chaos').hideHelp())
       .addHelpText('after', upHelp)
@@ -234,6 +238,9 @@ class ProgramRun {
           nodes: options['nodes'],
           basePort: options['basePort'],
           regions: command.opts<{ readonly regions?: readonly string[] }>().regions?.join(','),
+          corsOrigins: command
+            .opts<{ readonly corsOrigins?: readonly string[] }>()
+            .corsOrigins?.join(','),
           hasReadLeases: command.getOptionValue('readLeases') === true,
           directory: expandHome(options['dir'] ?? ''),
           quiet,

@@ -33,7 +33,7 @@ export { ConnectionGate } from './socket/connection-gate.ts';
 export { locateMember, parseEndpoint } from './socket/endpoint.ts';
 export type { Endpoint } from './socket/endpoint.ts';
 export { ConnectError, HandshakeError, PeerProtocolError } from './socket/errors.ts';
-export type { Admit, ResponseHead, Exchange, ExchangeHead } from './socket/exchange.ts';
+export type { Admit, Refuse, ResponseHead, Exchange, ExchangeHead } from './socket/exchange.ts';
 export { GrowingBuffer } from './socket/growing-buffer.ts';
 export { Listener } from './socket/listener.ts';
 export { failIfMoved } from './socket/moved-host.ts';

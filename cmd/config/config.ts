@@ -14,6 +14,7 @@ import type { Address } from '../input/address.ts';
 import { parseBoolean, parseChoice } from '../input/choice.ts';
 import { dayMs, parseDuration } from '../input/duration.ts';
 import { parseInteger } from '../input/number.ts';
+import { parseOrigins } from '../input/origin.ts';
 import type { Parsed, Range } from '../input/parsed.ts';
 import { parseSize } from '../input/size.ts';
 import { parseName, parseRegion, readCluster, readJoin } from './cluster-settings.ts';
@@ -32,6 +33,7 @@ export type NodeConfig = {
   /** Absolute path; created if it does not exist. A read replica makes its own directory inside it. */
   readonly dataDirectory: string;
   readonly http: Address;
+  readonly corsOrigins?: readonly string[] | undefined;
   /** For the HTTP and gRPC listeners; undefined for clear text. Loaded later, from `tlsFiles`. */
   readonly tls: TlsIdentity | undefined;
   readonly tlsFiles: TlsFiles | undefined;
@@ -125,6 +127,7 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
   );
   const { isReplica, name, data } = readIdentity(reader);
   const http = readListener(reader, 'http');
+  const corsOrigins = reader.read('cors-origins', parseOrigins);
   const tlsFiles = readTls(reader);
   const grpc = readListener(reader, 'grpc');
   const grpcServer = reader.read(
@@ -185,6 +188,7 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
     name,
     dataDirectory: resolve(data),
     http,
+    corsOrigins,
     tls: undefined,
     tlsFiles,
     grpc,

@@ -20,6 +20,12 @@ export const nodeSettings: readonly {
     description: 'HTTP listen address (default: 127.0.0.1:4512)',
   },
   {
+    name: 'cors-origins',
+    argument: '<origins>',
+    description:
+      'origins whose pages may call the HTTP port, such as https://app.example.com, or * (default: none)',
+  },
+  {
     name: 'tls-cert',
     argument: '<file>',
     description: 'PEM certificate chain for the HTTP and gRPC ports (default: no TLS)',

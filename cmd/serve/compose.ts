@@ -22,6 +22,7 @@ import {
   makeKvConnectHandler,
   networkDialer,
   PeerServer,
+  withCors,
   withMetrics,
 } from '../../rpc/index.ts';
 import type { HttpRoutes } from '../../rpc/index.ts';
@@ -252,6 +253,7 @@ async function openClientPorts(
     finishTimer.cancel();
   });
   const kvConnect: HttpRoutes = {
+    onBodyDropped,
     admit: (head) => admitKvConnect(head, callers, requests),
     handler: makeKvConnectHandler({
       gateway,
@@ -266,8 +268,7 @@ async function openClientPorts(
     { address: formatAddress(config.http), tls: config.tls },
     {
       gate,
-      onBodyDropped,
-      ...withMetrics(kvConnect, metrics),
+      ...withCors(withMetrics(kvConnect, metrics), config.corsOrigins),
       health: parts.health,
       onDraining: () => watches.stop(),
       onBug,

@@ -5,6 +5,7 @@ import { CommandError, UsageError } from '../common/errors.ts';
 import { findConsoleSecret } from '../console/options.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
+import { parseOrigins } from '../input/origin.ts';
 import { valueOf } from '../input/parsed.ts';
 import { ClusterDirectory, explainDirectoryError } from './cluster-directory.ts';
 import { LocalCluster } from './local-cluster.ts';
@@ -23,6 +24,7 @@ export type UpOptions = ShapeFlags &
     readonly hasConsole: boolean;
     /** The flag as given. */
     readonly consolePort: string | undefined;
+    readonly corsOrigins?: string | undefined;
   };
 
 type UpDeps = Omit<RunDeps, 'directory'> & { readonly randomBytes: RandomBytes };
@@ -57,6 +59,10 @@ export async function up(options: UpOptions, deps: UpDeps): Promise<ExitCode> {
     `--token-file=${tokenPath}`,
     `--metrics-token-file=${tokenPath}`,
   ];
+  if (options.corsOrigins !== undefined) {
+    const origins = valueOf('--cors-origins', parseOrigins(options.corsOrigins));
+    flags.push(`--cors-origins=${origins.join(',')}`);
+  }
   const plans = directory.planNodes(decided.shape, flags);
   const obstacles = await directory.findProblems(plans);
   if (obstacles.length > 0) {

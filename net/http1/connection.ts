@@ -279,7 +279,13 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
       this.destroy();
       return;
     }
-    if (!isResponseEnded) this.#write(this.#owner.heads.encode({ status }, 0, true), noBytes);
+    if (!isResponseEnded) {
+      const head = (arriving && this.#owner.refuse?.(arriving, status)) ?? {
+        status,
+        body: noBytes,
+      };
+      this.#write(this.#owner.heads.encode(head, head.body.length, true), head.body);
+    }
     this.#end({ isComplete: false });
   }
 

@@ -1,6 +1,6 @@
 /**
  * One HTTP/1.1 request and its response: the body and quota accounting. The connection decides when the response is
- * sent. The server's own rejections have a status and no body.
+ * sent. Without `refuse`, the server's own rejections have a status and no body.
  */
 import type { Socket } from 'node:net';
 import { GrowingBuffer } from '../socket/growing-buffer.ts';
@@ -113,7 +113,7 @@ export class Http1Exchange implements Exchange {
     this.#load = load;
     load.calls += 1;
     if (typeof admission !== 'string') this.#refuse(admission, admission.body);
-    else if (load.calls > bounds.callsMax) this.#refuse({ status: 503 });
+    else if (load.calls > bounds.callsMax) this.#refuseWith(503);
     else if (this.#contentLength > bounds.messageBytesMax) this.#refuseLength(this.#contentLength);
     else if (this.head.expectsContinue) this.#connection.sendContinue(this);
   }
@@ -139,14 +139,14 @@ export class Http1Exchange implements Exchange {
 
   /** A body that is too long only for an unauthenticated request gets a retryable 503: the token may be new. */
   #refuseLength(bytes: number): void {
-    if (bytes > this.#owner.bounds.messageBytesMax) this.#refuse({ status: 413 });
+    if (bytes > this.#owner.bounds.messageBytesMax) this.#refuseWith(413);
     else this.#refuseOverQuota();
   }
 
   #refuseOverQuota(): void {
     const { onBodyDropped } = this.#owner;
     if (this.#admission !== 'unauthenticated' || onBodyDropped === undefined) {
-      this.#refuse({ status: 503 });
+      this.#refuseWith(503);
       return;
     }
     this.#isDropping = true;
@@ -228,6 +228,11 @@ export class Http1Exchange implements Exchange {
     const postponed = this.#postponed;
     this.#postponed = undefined;
     for (const send of postponed ?? []) send();
+  }
+
+  #refuseWith(status: number): void {
+    const response = this.#owner.refuse?.(this, status);
+    this.#refuse(response ?? { status }, response?.body);
   }
 
   /** After `Expect: 100-continue` the next bytes could be the body or a new request, so the connection closes. */

@@ -4,12 +4,15 @@ import type { ResponseHead } from '../socket/exchange.ts';
 /** Reason phrases (RFC 9110 §15). Other statuses get an empty phrase, which is valid. */
 const phrases: Readonly<Record<number, string>> = {
   200: 'OK',
+  304: 'Not Modified',
   400: 'Bad Request',
   401: 'Unauthorized',
   403: 'Forbidden',
   404: 'Not Found',
   405: 'Method Not Allowed',
   408: 'Request Timeout',
+  409: 'Conflict',
+  412: 'Precondition Failed',
   413: 'Payload Too Large',
   431: 'Request Header Fields Too Large',
   500: 'Internal Server Error',
@@ -42,10 +45,13 @@ export class ResponseHeadFormatter {
   }
 
   /** `isLast` adds `Connection: close`. */
-  encode({ status, contentType }: ResponseHead, bodyEnd: BodyEnd, isLast: boolean): string {
+  encode({ status, contentType, fields }: ResponseHead, bodyEnd: BodyEnd, isLast: boolean): string {
     const type = contentType === undefined ? '' : `Content-Type: ${contentType}\r\n`;
     const rest = isLast ? this.#closeTail : this.#keepAliveTail;
-    const start = `HTTP/1.1 ${status} ${phrases[status] ?? ''}\r\n${type}`;
+    let start = `HTTP/1.1 ${status} ${phrases[status] ?? ''}\r\n${type}`;
+    if (fields !== undefined) for (const [name, value] of fields) start += `${name}: ${value}\r\n`;
+    // Its Content-Length would be that of the body that the client already has (RFC 9110 §8.6).
+    if (status === 304) return start + rest;
     if (bodyEnd === 'close') return start + unbuffered + rest;
     if (bodyEnd === 'chunk') return `${start}Transfer-Encoding: chunked\r\n${unbuffered}${rest}`;
     return `${start}Content-Length: ${bodyEnd}\r\n${rest}`;

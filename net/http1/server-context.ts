@@ -1,5 +1,5 @@
 /** What the HTTP/1.1 connections of one server share. */
-import type { Admit, ExchangeHandler } from '../socket/exchange.ts';
+import type { Admit, ExchangeHandler, Refuse } from '../socket/exchange.ts';
 import type { ConnectionGate } from '../socket/connection-gate.ts';
 import type { ServerBounds, ServerLoad, Quota } from '../socket/server-limits.ts';
 import type { ReadScheduler } from '../socket/read-scheduler.ts';
@@ -26,6 +26,7 @@ export interface ServerContext {
   readonly heads: ResponseHeadFormatter;
   readonly scheduler: ReadScheduler;
   readonly admit: Admit;
+  readonly refuse?: Refuse;
   readonly handle: ExchangeHandler;
   /** See `PlainOptions.onBodyDropped`. */
   readonly onBodyDropped?: ExchangeHandler | undefined;

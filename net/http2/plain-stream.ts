@@ -1,11 +1,12 @@
 /**
- * Plain (non-gRPC) HTTP exchanges over HTTP/2: admission, the body, the response and quota accounting. The server's own
- * rejections have a status and no body.
+ * Plain (non-gRPC) HTTP exchanges over HTTP/2: admission, the body, the response and quota accounting. Without `refuse`,
+ * the server's own rejections have a status and no body.
  */
 import { grpcCodes } from '../../base/error-codes.ts';
 import type {
   Admission,
   Admit,
+  Refuse,
   ResponseHead,
   Exchange,
   ExchangeHandler,
@@ -19,13 +20,6 @@ import type { ServerOutput } from './server-output.ts';
 import type { Stream, UnsentChunk } from './stream.ts';
 import type { BeginDeps, Protocol, StreamDeps, StreamStart } from './protocol.ts';
 
-const refusals = {
-  405: encodeHttpStatus(405),
-  408: encodeHttpStatus(408),
-  413: encodeHttpStatus(413),
-  431: encodeHttpStatus(431),
-  503: encodeHttpStatus(503),
-};
 const continueBlock = encodeHttpStatus(100);
 /** Sent at once, because a streaming client would never end its request. */
 const wrongPortBlock = encodeTrailersOnly({
@@ -42,12 +36,13 @@ export type PlainOptions = {
   /** The quota of unauthenticated requests. */
   readonly unauthenticated: Quota;
   readonly admit: Admit;
+  readonly refuse?: Refuse;
   /** Responds to an unauthenticated request whose body exceeded the quota. The default is 503. */
   readonly onBodyDropped?: ExchangeHandler | undefined;
 };
 
-/** An encoded header block, or a small response. */
-type Refusal = Uint8Array | Exclude<Admission, string>;
+/** A status, or a small response. */
+type Refusal = number | Exclude<Admission, string>;
 
 export class PlainProtocol implements Protocol {
   readonly fieldNames: ReadonlySet<string>;
@@ -63,11 +58,11 @@ export class PlainProtocol implements Protocol {
   }
 
   begin(head: RequestHead, start: StreamStart, deps: BeginDeps): Stream | Uint8Array {
-    if (head.isTooLong) return refusals[431];
-    if (head.method === 'CONNECT') return refusals[405];
+    if (head.isTooLong) return encodeHttpStatus(431);
+    if (head.method === 'CONNECT') return encodeHttpStatus(405);
     if (/^application\/grpc(?!-web)/.test(head.fields.get('content-type') ?? ''))
       return wrongPortBlock;
-    const { admit, unauthenticated, discardedBytesMax } = this.#options;
+    const { admit, refuse, unauthenticated, discardedBytesMax } = this.#options;
     const { method, path, fields } = head;
     const request: ExchangeHead = {
       method,
@@ -79,19 +74,23 @@ export class PlainProtocol implements Protocol {
     const isAuthenticated = admission === 'authenticated';
     const { bounds, load }: Quota = isAuthenticated ? deps : deps.quotaOf(unauthenticated);
     const refusal = typeof admission === 'string' ? undefined : admission;
-    // A request over quota is rejected at once, without draining its body.
-    const atOnce = refusal && encodeHttpStatus(refusal.status);
     const bytesMax = bounds.messageBytesMax + discardedBytesMax;
     const { messageBytesMax: authenticatedBytesMax } = deps.bounds;
     const announced = head.contentLength ?? 0;
-    if (announced > bytesMax) return atOnce ?? refusalOfLength(announced, authenticatedBytesMax);
-    if (load.calls >= bounds.callsMax) return atOnce ?? refusals[503];
+    // A request over quota is rejected at once, without draining its body, and so with a head alone.
+    if (announced > bytesMax || load.calls >= bounds.callsMax) {
+      const own = announced > bytesMax ? refusalOfLength(announced, authenticatedBytesMax) : 503;
+      const response = refusal ?? refuse?.(request, own);
+      const status = response?.status ?? own;
+      return this.#heads.encode({ status, fields: response?.fields }, undefined);
+    }
     return new PlainStream(head, start, {
       output: deps.output,
       bounds,
       load,
       heads: this.#heads,
       handle: this.#handle,
+      refuse,
       discardedBytesMax,
       isAuthenticated,
       pendingAuth:
@@ -108,8 +107,8 @@ export class PlainProtocol implements Protocol {
 }
 
 /** A body that is too long only for an unauthenticated request gets a retryable 503: the token may be new. */
-function refusalOfLength(bytes: number, authenticatedBytesMax: number): Uint8Array {
-  return refusals[bytes > authenticatedBytesMax ? 413 : 503];
+function refusalOfLength(bytes: number, authenticatedBytesMax: number): number {
+  return bytes > authenticatedBytesMax ? 413 : 503;
 }
 
 /** State of a request that was admitted unauthenticated. */
@@ -142,6 +141,7 @@ class PlainStream implements Stream, Exchange {
   readonly #load: ServerLoad;
   readonly #heads: ResponseHeadEncoder;
   readonly #handle: ExchangeHandler;
+  readonly #responseTo: Refuse | undefined;
   readonly #discardedBytesMax: number;
   readonly #authenticatedBytesMax: number;
   readonly #arriving = new GrowingBuffer();
@@ -159,6 +159,7 @@ class PlainStream implements Stream, Exchange {
     deps: StreamDeps & {
       readonly heads: ResponseHeadEncoder;
       readonly handle: ExchangeHandler;
+      readonly refuse: Refuse | undefined;
       readonly discardedBytesMax: number;
       readonly isAuthenticated: boolean;
       readonly pendingAuth: PendingAuth | undefined;
@@ -177,6 +178,7 @@ class PlainStream implements Stream, Exchange {
     this.#load = deps.load;
     this.#heads = deps.heads;
     this.#handle = deps.handle;
+    this.#responseTo = deps.refuse;
     this.#discardedBytesMax = deps.discardedBytesMax;
     this.#wasAuthenticated = deps.isAuthenticated;
     this.#pendingAuth = deps.pendingAuth;
@@ -247,7 +249,7 @@ class PlainStream implements Stream, Exchange {
 
   finishRequest(): void {
     const onBodyDropped = this.#pendingAuth?.onBodyDropped;
-    if (this.#refusal === refusals[503] && onBodyDropped !== undefined) {
+    if (this.#refusal === 503 && onBodyDropped !== undefined) {
       this.#isHandling = true;
       onBodyDropped(this);
       return;
@@ -262,7 +264,7 @@ class PlainStream implements Stream, Exchange {
   }
 
   refuseLate(): void {
-    this.#refuse(this.#refusal ?? refusals[408]);
+    this.#refuse(this.#refusal ?? 408);
   }
 
   tryRespond(head: ResponseHead, body: Uint8Array): boolean {
@@ -332,7 +334,7 @@ class PlainStream implements Stream, Exchange {
     const length = Math.max(this.contentLength ?? 0, this.#requestBytes + bytes);
     if (this.#requestBytes + bytes > messageBytesMax) {
       this.#refusal = refusalOfLength(length, this.#authenticatedBytesMax);
-    } else if (this.#load.requestBytes + bytes > requestBytesMax) this.#refusal = refusals[503];
+    } else if (this.#load.requestBytes + bytes > requestBytesMax) this.#refusal = 503;
     else return undefined;
     this.#arriving.clear();
     this.#load.requestBytes -= this.#requestBytes;
@@ -343,8 +345,8 @@ class PlainStream implements Stream, Exchange {
   #discard(bytes: number, refusal: Refusal): boolean {
     this.#discardedBytes += bytes;
     // A body without content-length has exceeded the authenticated limit too.
-    if (this.#discardedBytes > this.#authenticatedBytesMax && refusal === refusals[503]) {
-      this.#refusal = refusals[413];
+    if (this.#discardedBytes > this.#authenticatedBytesMax && refusal === 503) {
+      this.#refusal = 413;
     }
     if (this.#discardedBytes <= this.#discardedBytesMax) return true;
     this.#refuse(refusal);
@@ -353,12 +355,14 @@ class PlainStream implements Stream, Exchange {
 
   #refuse(refusal: Refusal): void {
     if (this.isResponseEnded) return;
-    if (!(refusal instanceof Uint8Array)) {
-      this.tryRespond(refusal, refusal.body);
+    const response =
+      typeof refusal === 'number' ? (this.#responseTo?.(this, refusal) ?? refusal) : refusal;
+    if (typeof response !== 'number') {
+      this.tryRespond(response, response.body);
       return;
     }
     this.isResponseEnded = true;
-    this.#output.end(this, refusal);
+    this.#output.end(this, encodeHttpStatus(response));
   }
 
   #onHandlerDone(): void {

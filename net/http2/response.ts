@@ -56,6 +56,11 @@ export class ResponseHeadEncoder {
   #last: CachedHead | undefined = undefined;
 
   encode(head: ResponseHead, contentLength: number | undefined): Uint8Array {
+    const block = this.#encodeCached(head, head.status === 304 ? undefined : contentLength);
+    return head.fields === undefined ? block : Buffer.concat([block, encodeFields(head.fields)]);
+  }
+
+  #encodeCached(head: ResponseHead, contentLength: number | undefined): Uint8Array {
     const { block, byLength } = this.#find(head);
     if (contentLength === undefined) return block;
     const cached = byLength.get(contentLength);

@@ -5,7 +5,11 @@ export type ResponseHead = {
   /** 200 to 599. */
   readonly status: number;
   readonly contentType?: string;
+  /** Further header fields, with lowercase names. They are sent as they are, so a client must not choose them. */
+  readonly fields?: readonly (readonly [name: string, value: string])[] | undefined;
 };
+
+type SmallResponse = ResponseHead & { readonly body: Uint8Array };
 
 /** The request line and headers. */
 export interface ExchangeHead {
@@ -19,10 +23,10 @@ export interface ExchangeHead {
 }
 
 /** A small immediate response, which discards the body, or the quota that the request counts against. */
-export type Admission =
-  | (ResponseHead & { readonly body: Uint8Array })
-  | 'authenticated'
-  | 'unauthenticated';
+export type Admission = SmallResponse | 'authenticated' | 'unauthenticated';
+
+/** Returns the response to a request that the server refuses for its size, its slowness or a quota. Must not throw. */
+export type Refuse = (head: ExchangeHead, status: number) => SmallResponse;
 
 /** Decides on a request as soon as its head arrives. Must not throw. */
 export type Admit = (head: ExchangeHead, socket: Socket) => Admission;

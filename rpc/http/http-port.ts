@@ -1,9 +1,12 @@
 /** The request and response types of the HTTP port's handler, for either HTTP version. */
+import type { ResponseHead } from '../../net/index.ts';
 
 export type HttpHead = {
   readonly method: string;
   /** Without the query. */
   readonly path: string;
+  /** Still percent-encoded, and without the `?`. */
+  readonly query?: string | undefined;
   /** Returns a header by its lowercase name, which must be in `headerNames`. */
   readonly header: (name: string) => string | undefined;
   /** Shared only by requests with the same head, so it can key a cache. */
@@ -19,9 +22,7 @@ export type HttpRequest = HttpHead & {
   readonly signal: AbortSignal;
 };
 
-export type HttpResponse = {
-  readonly status: number;
-  readonly contentType?: string;
+export type HttpResponse = ResponseHead & {
   /**
    * Complete, or streamed. The next chunk is pulled once the previous one is flushed, and the iterator is always
    * closed. A reportable error (`isReportable`) aborts the response, so that the client sees the truncation. Any other
@@ -40,6 +41,20 @@ export type HttpAdmission = BufferedResponse | 'authenticated' | 'unauthenticate
 
 /** Must not reject on any client input: a rejection is a bug and ends the process. */
 export type HttpHandler = (request: HttpRequest) => HttpResponse | Promise<HttpResponse>;
+
+export type HttpRoutes = {
+  /** Called for each request except probes, before its body is read. */
+  readonly admit: (head: HttpHead) => HttpAdmission;
+  readonly handler: HttpHandler;
+  /** Responds to an unauthenticated request whose body exceeded the quota. The default is 503. */
+  readonly onBodyDropped?: HttpHandler;
+  /** Rewrites a refusal by the server itself, within 1 KiB. `wasHandled`: it replaces the handler's response. */
+  readonly explain?: (
+    head: HttpHead,
+    refusal: BufferedResponse,
+    wasHandled: boolean,
+  ) => BufferedResponse;
+};
 
 export function textResponse(status: number, text: string): BufferedResponse {
   return { status, contentType: 'text/plain', body: Buffer.from(text) };

@@ -1,10 +1,7 @@
 /** `GET /metrics`. A POST to the same path opens the database named `metrics`, so it passes through. */
 import { bearerOf } from '../../service/index.ts';
 import { lineResponse } from './http-port.ts';
-import type { BufferedResponse, HttpHead } from './http-port.ts';
-import type { HttpServerDeps } from './server.ts';
-
-export type HttpRoutes = Pick<HttpServerDeps, 'admit' | 'handler'>;
+import type { BufferedResponse, HttpHead, HttpRoutes } from './http-port.ts';
 
 export type MetricsRouteDeps = {
   /** `denied`: the token is valid, but for something else. */
@@ -19,12 +16,14 @@ const rejections = {
   denied: lineResponse(403, `The token only opens one database. Metrics need ${needed}.`),
 };
 
-export function withMetrics({ admit, handler }: HttpRoutes, deps: MetricsRouteDeps): HttpRoutes {
+export function withMetrics(routes: HttpRoutes, deps: MetricsRouteDeps): HttpRoutes {
+  const { admit, handler } = routes;
   const scrape = async (): Promise<BufferedResponse> => {
     const { contentType, text: body } = await deps.scrape();
     return { status: 200, contentType, body: Buffer.from(body) };
   };
   return {
+    ...routes,
     admit: (head) => {
       if (!isScrape(head)) return admit(head);
       const token = bearerOf(head.header('authorization') ?? '');

@@ -4,22 +4,21 @@ import { invariant } from '../../base/invariant.ts';
 import type { ResponseHead, Exchange, ExchangeHead } from '../../net/index.ts';
 import { isReportable } from '../../api/wire/index.ts';
 import { textResponse } from './http-port.ts';
-import type {
-  HttpAdmission,
-  HttpResponse,
-  HttpHandler,
-  HttpHead,
-  HttpRequest,
-} from './http-port.ts';
+import type { HttpResponse, HttpHandler, HttpHead, HttpRequest, HttpRoutes } from './http-port.ts';
 
 /** The headers that handlers can read; others are not retained. */
 export const headerNames: ReadonlySet<string> = new Set([
   'authorization',
   'content-type',
   'grpc-timeout',
+  'idempotency-key',
+  'if-match',
+  'if-none-match',
   'kvorum-cluster',
   'kvorum-database',
   'kvorum-identify',
+  'last-event-id',
+  'origin',
   'x-denokv-version',
   'x-denokv-database-id',
   'x-forwarded-prefix',
@@ -32,6 +31,7 @@ const noBytes = new Uint8Array();
 
 export type ServeDeps = {
   readonly handler: HttpHandler;
+  readonly explain?: HttpRoutes['explain'];
   readonly clock: Clock;
   /** A streamed response is aborted when a chunk stays unflushed for this long. */
   readonly stallMs: number;
@@ -86,6 +86,10 @@ class ServedRequest implements HttpRequest {
     return this.#exchange.method;
   }
 
+  get query(): string | undefined {
+    return queryOf(this.#exchange.target);
+  }
+
   get remoteAddress(): string | undefined {
     return this.#exchange.remoteAddress;
   }
@@ -111,8 +115,9 @@ class ServedRequest implements HttpRequest {
   send(response: HttpResponse): Promise<void> | undefined {
     const { body } = response;
     if (!(body instanceof Uint8Array)) return this.#stream(response, body);
-    if (!this.#exchange.tryRespond(response, body))
-      this.#exchange.tryRespond(unreadResponses, unreadResponses.body);
+    if (this.#exchange.tryRespond(response, body)) return undefined;
+    const refusal = this.#deps.explain?.(this, unreadResponses, true) ?? unreadResponses;
+    this.#exchange.tryRespond(refusal, refusal.body);
     return undefined;
   }
 
@@ -163,17 +168,19 @@ class ServedRequest implements HttpRequest {
   }
 }
 
-/** Adapts `admit` to the transport's request head. */
-export function adaptAdmit(
-  admit: (head: HttpHead) => HttpAdmission,
-): (head: ExchangeHead) => HttpAdmission {
-  return (head) =>
-    admit({
-      method: head.method,
-      path: pathOf(head.target),
-      header: (name) => fieldOf(head, name),
-      identity: head.identity,
-    });
+export function headOf(head: ExchangeHead): HttpHead {
+  return {
+    method: head.method,
+    path: pathOf(head.target),
+    query: queryOf(head.target),
+    header: (name) => fieldOf(head, name),
+    identity: head.identity,
+  };
+}
+
+function queryOf(target: string): string | undefined {
+  const start = target.indexOf('?');
+  return start === -1 ? undefined : target.slice(start + 1);
 }
 
 function fieldOf(head: ExchangeHead, name: string): string | undefined {

@@ -19,15 +19,16 @@ import {
   type Admit,
   type ConnectionGate,
   type Exchange,
+  type Refuse,
   type ServerLoad,
   type TlsIdentity,
   Http1Server,
 } from '../../net/index.ts';
 import { httpBounds, httpUnauthenticatedBounds, type HttpBounds } from './limits.ts';
 import { withHealth, type ProbedHealth } from './health.ts';
-import type { HttpAdmission, HttpHandler, HttpHead } from './http-port.ts';
+import type { HttpHandler, HttpRoutes } from './http-port.ts';
 import { sniffVersion } from './protocol-sniffer.ts';
-import { adaptAdmit, headerNames, serveExchange } from './serve-exchange.ts';
+import { headerNames, headOf, serveExchange } from './serve-exchange.ts';
 
 export type HttpServerOptions = {
   /** host:port, with an IPv6 host in brackets. Port 0 picks a free port. */
@@ -38,12 +39,7 @@ export type HttpServerOptions = {
   readonly bounds?: Partial<HttpBounds>;
 };
 
-export type HttpServerDeps = {
-  /** Called for each request except probes, before its body is read. */
-  readonly admit: (head: HttpHead) => HttpAdmission;
-  readonly handler: HttpHandler;
-  /** Responds to an unauthenticated request whose body exceeded the quota. The default is 503. */
-  readonly onBodyDropped?: HttpHandler;
+export type HttpServerDeps = HttpRoutes & {
   /** If set, unauthenticated connections are held to `anonymousBounds`. */
   readonly gate?: ConnectionGate;
   readonly health: () => ProbedHealth;
@@ -97,17 +93,21 @@ export class HttpServer {
   private constructor(bounds: HttpBounds, deps: HttpServerDeps) {
     this.#bounds = bounds;
     this.#deps = deps;
-    const { clock, onBug } = deps;
+    const { clock, onBug, explain } = deps;
     const health = (): ProbedHealth => (this.#isStopping ? stopping : deps.health());
     const { gate } = deps;
-    const decide = adaptAdmit(withHealth(deps.admit, health));
+    const decide = withHealth(deps.admit, health);
     const admit: Admit = (head, socket) => {
-      const admission = decide(head);
+      const admission = decide(headOf(head));
       if (admission === 'authenticated' && !this.#authenticated.has(socket)) {
         this.#authenticated.add(socket);
         this.#anonymous.delete(addressOf(socket));
       }
       return admission;
+    };
+    const refuse: Refuse = (head, status) => {
+      const refusal = { status, body: new Uint8Array() };
+      return explain?.(headOf(head), refusal, false) ?? refusal;
     };
     const unauthenticated = {
       bounds: httpUnauthenticatedBounds(bounds),
@@ -116,7 +116,13 @@ export class HttpServer {
     const serving =
       (handler: HttpHandler) =>
       (exchange: Exchange): void => {
-        void serveExchange(exchange, { handler, clock, stallMs: bounds.unreadMsMax, onBug });
+        void serveExchange(exchange, {
+          handler,
+          explain,
+          clock,
+          stallMs: bounds.unreadMsMax,
+          onBug,
+        });
       };
     const handle = serving(deps.handler);
     const onBodyDropped = deps.onBodyDropped && serving(deps.onBodyDropped);
@@ -127,13 +133,14 @@ export class HttpServer {
         discardedBytesMax: bounds.discardedBytesMax,
         unauthenticated,
         admit,
+        refuse,
         onBodyDropped,
       },
       handle,
     );
     this.#http1 = new Http1Server(
       { bounds, load, unauthenticated, fieldNames: headerNames },
-      { clock, admit, handle, onBodyDropped, gate },
+      { clock, admit, refuse, handle, onBodyDropped, gate },
     );
     this.#http2 = new Http2Server({ bounds, load }, { protocol, clock, gate });
   }

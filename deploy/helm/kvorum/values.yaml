@@ -134,5 +134,7 @@ podSecurityContext:
 clusterDomain: cluster.local
 # Listen on IPv6 too.
 ipv6: false
+# Origins whose pages may call the HTTP port, such as https://app.example.com.
+corsOrigins: []
 # More variables for the nodes and read replicas, such as {name: KVORUM_LOG_LEVEL, value: debug}.
 env: []

@@ -43,6 +43,9 @@ ports:
 - { name: KVORUM_METRICS_TOKEN_FILE, value: /etc/kvorum/auth/metrics-token }
 - { name: KVORUM_TLS_CERT, value: /etc/kvorum/tls/tls.crt }
 - { name: KVORUM_TLS_KEY, value: /etc/kvorum/tls/tls.key }
+{{- with .Values.corsOrigins }}
+- { name: KVORUM_CORS_ORIGINS, value: {{ join "," . | quote }} }
+{{- end }}
 {{- with .Values.region }}
 - { name: KVORUM_REGION, value: {{ quote . }} }
 {{- end }}
