@@ -38,3 +38,9 @@ export const settlingMax = 64;
 export const queuePageMax = 1000;
 export const queuePageDefault = 100;
 export const queuePageBytesMax = 1024 * 1024;
+/** Bytes of the error text that a dead letter keeps. */
+export const errorBytesMax = 1024;
+/** How long a `Receive` waits for a message. */
+export const receiveWaitMsMin = 100;
+export const receiveWaitMsMax = 20_000;
+export const receiveWaitMsDefault = 1000;

@@ -47,6 +47,8 @@ export type { QueueConsumer } from './queue/consumer.ts';
 export { Dispatcher } from './queue/dispatcher.ts';
 export { QueueHub } from './queue/hub.ts';
 export type { QueueHubDeps } from './queue/hub.ts';
+export { removeMessages } from './queue/removal.ts';
+export type { Removal, Removed } from './queue/removal.ts';
 export { endOfBatch } from './queue/rejection-batch.ts';
 export type { SizeOfRejection } from './queue/rejection-batch.ts';
 export { ChangesHub } from './watch/changes-hub.ts';

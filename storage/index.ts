@@ -123,11 +123,13 @@ export type {
 export { isReplicatedKey, textOfBytes, userDataPrefix } from './kv/model/keyspace.ts';
 export { QueueChanges } from './kv/queue/queue-changes.ts';
 export type { QueueChange } from './kv/queue/queue-changes.ts';
+export { queueErrorsClusterVersion } from './kv/model/queue-command.ts';
 export type { QueueCommand } from './kv/model/queue-command.ts';
 export {
   decodeDelivery,
   decodeQueueKey,
   encodeDelivery,
+  commitIndexOf,
   isTopic,
   messagesRange,
   queueNameOf,

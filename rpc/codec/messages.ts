@@ -42,7 +42,7 @@ const bounds = new Map([
     (limits.checksMax + limits.mutationsMax) * 16 + settledMax,
     `Too many checks, mutations or fields of them included in atomic write: ${limits.checksMax} checks and ${limits.mutationsMax} mutations are allowed.`,
   ),
-  ...Object.values(queueMethods).map((method) => bound(method, 2 * settledMax)),
+  ...Object.values(queueMethods).map((method) => bound(method, 3 * settledMax)),
   bound(adminMethods.Compact, 0),
   bound(adminMethods.Scrub, 0),
   bound(backupMethods.Save, 0),

@@ -2,17 +2,19 @@
 import { isCount } from '../../base/brand.ts';
 import type * as wire from '../../protos/gen/queue.ts';
 import type { Delivery, QueuedMessage } from '../../storage/index.ts';
-import { decodeQueueKey } from '../../storage/index.ts';
+import { decodeQueueKey, textOfBytes } from '../../storage/index.ts';
 import { requireDeliveries, requireTopic, requireAtMost } from './enqueue-codec.ts';
 import { InvalidRequestError, queueLimits } from '../../api/index.ts';
+import { versionstampBytes } from '../../api/model/index.ts';
 import { requireValid } from '../../api/wire/index.ts';
 
 export type Settlement = {
   readonly acknowledge: readonly Uint8Array[];
   readonly reject: readonly Uint8Array[];
+  readonly errors: readonly string[];
 };
 
-type Subscription = {
+export type Subscription = {
   readonly topic: string;
   readonly inFlightMax: number;
   readonly claimMs: number;
@@ -44,7 +46,40 @@ export function toSettlement(settle: wire.ISettle): Settlement {
   const acknowledge = requireDeliveries('acknowledge', settle.acknowledge ?? []);
   const reject = requireDeliveries('reject', settle.reject ?? []);
   requireAtMost(acknowledge.length + reject.length, queueLimits.settledMax, 'deliveries to settle');
-  return { acknowledge, reject };
+  const errors = settle.errors ?? [];
+  requireValid(errors.length <= reject.length, 'There are more errors than deliveries to reject.');
+  return { acknowledge, reject, errors: errors.map((error) => truncate(error)) };
+}
+
+const errorBuffer = new Uint8Array(queueLimits.errorBytesMax);
+
+/** Cuts between characters. */
+function truncate(error: string): string {
+  return error.slice(0, new TextEncoder().encodeInto(error, errorBuffer).read);
+}
+
+export function toReceive(
+  request: wire.ReceiveRequest,
+): Subscription & { readonly waitMs: number } {
+  const { topic, limit, leaseMs } = request;
+  const wanted = within('limit', limit, { min: 1, max: queueLimits.inFlightMax, or: 1 });
+  return {
+    waitMs: within('wait_ms', request.waitMs, {
+      min: queueLimits.receiveWaitMsMin,
+      max: queueLimits.receiveWaitMsMax,
+      or: queueLimits.receiveWaitMsDefault,
+    }),
+    ...toSubscription({ topic, maxInFlight: wanted, leaseMs, wanted, held: [] }),
+  };
+}
+
+export function requireMessageId(id: Uint8Array): Uint8Array {
+  if (id.length === versionstampBytes) return idBytes({ versionstamp: id, position: 0 });
+  requireValid(
+    id.length === versionstampBytes + 2,
+    `A message id has 12 bytes (24 hex digits), not ${id.length}.`,
+  );
+  return id;
 }
 
 export function requireNumber(number: number): number {
@@ -95,4 +130,19 @@ export function idBytes({
   readonly position: number;
 }): Uint8Array {
   return Buffer.concat([versionstamp, Buffer.of(position >>> 8, position & 0xff)]);
+}
+
+/** The database's slot, the log index and the log time at which a purge began, and the key that it has reached. */
+type PurgeCursor = Readonly<Record<'slot' | 'index' | 'time', number>> & { readonly from: string };
+
+export function encodePurgeCursor({ slot, index, time, from }: PurgeCursor): Uint8Array {
+  return Buffer.from(`${slot} ${index} ${Math.floor(time)} ${from}`, 'latin1');
+}
+
+export function decodePurgeCursor(bytes: Uint8Array): PurgeCursor | undefined {
+  if (bytes.length === 0) return undefined;
+  const [, slot, index, time, from] =
+    /^(\d{1,10}) (\d{1,16}) (\d{1,16}) (.{1,200})$/s.exec(textOfBytes(bytes)) ?? [];
+  requireValid(from !== undefined, 'The cursor is not one that Purge returned.');
+  return { slot: Number(slot), index: Number(index), time: Number(time), from };
 }

@@ -147,10 +147,10 @@ export class ListenSession {
     // Checked here too, because `messages` is suspended while the client does not read.
     checkAccess();
     if (settle) {
-      const { acknowledge, reject } = toSettlement(settle);
-      const named = [...acknowledge, ...reject];
+      const settlement = toSettlement(settle);
+      const named = [...settlement.acknowledge, ...settlement.reject];
       consumer.onSettling(named.flatMap((bytes) => decodeDelivery(database, bytes) ?? []));
-      void this.#settle(settle);
+      void this.#settle(settlement);
     } else if (want) {
       this.#deps.hub.want(consumer, want.count);
       if (want.count === 0) this.#respond({ noMore: {} });
@@ -196,10 +196,9 @@ export class ListenSession {
     const pending: PendingResponse = { response: undefined };
     this.#pending.push(pending);
     const deadline = asMonotonicMs(clock.monotonic() + settleMsMax);
-    const { acknowledge, reject } = settlement;
     try {
       const { database } = this.#call;
-      pending.response = { settled: await settle({ database, acknowledge, reject }, deadline) };
+      pending.response = { settled: await settle({ database, ...settlement }, deadline) };
       this.#wake?.();
     } catch (error) {
       this.#fail(error);

@@ -1,6 +1,6 @@
 /**
- * `Queue.Poll`: a consumer that lasts for one call. Between two polls no node knows the client. Its deliveries stay
- * claimed at the leader for their lease, and the next poll takes them over, on any node.
+ * `Queue.Poll` and `Queue.Receive`: a consumer that lasts for one call. Afterwards no node knows the client. Its
+ * deliveries stay claimed at the leader for their lease, and a later poll may take them over, on any node.
  */
 import { asMonotonicMs } from '../../base/brand.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
@@ -8,7 +8,7 @@ import type { Timer } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import type * as wire from '../../protos/gen/queue.ts';
 import type { Gateway } from '../../service/index.ts';
-import { toSubscription } from '../codec/queue-codec.ts';
+import { toReceive, toSubscription, type Subscription } from '../codec/queue-codec.ts';
 import { requireServing, takeMessages } from './queue-listen.ts';
 import type { ListenDeps } from './queue-listen.ts';
 import { requireValid } from '../../api/wire/index.ts';
@@ -19,29 +19,70 @@ const waitMsMax = 1000;
 /** How long the renewal of the leases may wait for a leader. */
 const extendMsMax = 2000;
 
+type PollCall = { readonly database: number; readonly deadline: MonotonicMs };
 type PollDeps = Omit<ListenDeps, 'settle'> & { readonly gateway: Pick<Gateway, 'readBarrier'> };
 
 export async function poll(
   request: wire.PollRequest,
-  { database, deadline }: { readonly database: number; readonly deadline: MonotonicMs },
+  { database, deadline }: PollCall,
   deps: PollDeps,
 ): Promise<wire.IPollResponse> {
-  const { clock, gateway, hub } = deps;
+  const { clock, gateway } = deps;
   requireValid(request.subscribe !== undefined, 'The request does not set subscribe.');
   const giveBack = requireDeliveries('deliveries', request.giveBack?.deliveries ?? []);
   const subscription = toSubscription(request.subscribe);
   const held = [...giveBack, ...subscription.held];
   // This node may not have applied the messages that another one delivered.
   if (held.length > 0) await gateway.readBarrier({ deadline });
+  const until = Math.min(deadline, clock.monotonic() + waitMsMax);
+  const onEnd = (given: readonly Uint8Array[]): void => {
+    if (given.length > 0) void keepLeases(given, database, deps);
+  };
+  const options = { ...subscription, database, held };
+  return { messages: await consumeOnce(options, { until, giveBack, onEnd }, deps) };
+}
+
+/** Responds only once the leader has confirmed the leases, so that they outlive this node. */
+export async function receive(
+  request: wire.ReceiveRequest,
+  { database, deadline }: PollCall,
+  deps: PollDeps,
+): Promise<wire.IPollResponse> {
+  const { waitMs, ...subscription } = toReceive(request);
+  const now = deps.clock.monotonic();
+  // Leaves time for the confirmation.
+  const until = now + Math.min(waitMs, 0.9 * (deadline - now));
+  const messages = await consumeOnce({ database, ...subscription }, { until }, deps);
+  if (messages.length === 0) {
+    // A node that is cut off must fail instead of reporting an empty queue.
+    await deps.gateway.readBarrier({ deadline });
+    return { messages };
+  }
+  const deliveries = messages.flatMap(({ delivery }) => (delivery ? [delivery] : []));
+  const lost = new Set(await deps.hub.extend(database, deliveries, deadline));
+  return { messages: messages.filter((_, position) => !lost.has(position)) };
+}
+
+/** Returns the first messages that arrive before `until`. `onEnd` gets all that the client holds, also on failure. */
+async function consumeOnce(
+  options: Subscription & { readonly database: number },
+  call: {
+    readonly until: number;
+    readonly giveBack?: readonly Uint8Array[];
+    readonly onEnd?: (given: readonly Uint8Array[]) => void;
+  },
+  deps: PollDeps,
+): Promise<wire.IMessage[]> {
+  const { clock, hub } = deps;
+  const { until, giveBack = [], onEnd } = call;
   requireServing(deps);
   let wake: (() => void) | undefined;
-  const consumer = hub.begin({ ...subscription, database, held, onUpdate: () => wake?.() });
-  const until = Math.min(deadline, clock.monotonic() + waitMsMax);
+  const consumer = hub.begin({ onUpdate: () => wake?.(), ...options });
   let timer: Timer | undefined;
   try {
     hub.giveBack(consumer, giveBack);
     let messages = takeMessages(consumer, deps);
-    while (messages.length === 0 && subscription.wanted > 0 && clock.monotonic() < until) {
+    while (messages.length === 0 && options.wanted > 0 && clock.monotonic() < until) {
       await new Promise<void>((resolve) => {
         wake = resolve;
         timer?.cancel();
@@ -50,12 +91,12 @@ export async function poll(
       requireServing(deps);
       messages = takeMessages(consumer, deps);
     }
-    return { messages };
+    return messages;
   } finally {
     timer?.cancel();
     const { given } = consumer;
     hub.end(consumer, true);
-    if (given.length > 0) void keepLeases(given, database, deps);
+    onEnd?.(given);
   }
 }
 

@@ -1,5 +1,6 @@
 /** The handlers of the Queue service. */
 import type { MonotonicMs } from '../../base/brand.ts';
+import { hexOf } from '../../base/byte-arrays.ts';
 import type { Clock } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { invariant } from '../../base/invariant.ts';
@@ -14,30 +15,44 @@ import type {
 } from '../../storage/index.ts';
 import {
   attemptsOfMessage,
+  commitIndexOf,
   decodeDelivery,
   decodeQueuedMessage,
   decodeQueueKey,
   encodeDelivery,
+  queueErrorsClusterVersion,
   readDeadLetters,
   readMessages,
   readSummaries,
+  textOfBytes,
   ViewEndedError,
 } from '../../storage/index.ts';
-import { endOfBatch, LocalReads } from '../../service/index.ts';
-import type { CallAccess, Gateway, QueueHub, SizeOfRejection } from '../../service/index.ts';
-import { OutcomeUnknownError, queueLimits } from '../../api/index.ts';
+import { endOfBatch, LocalReads, removeMessages } from '../../service/index.ts';
+import type {
+  CallAccess,
+  Gateway,
+  QueueHub,
+  Removal,
+  Removed,
+  SizeOfRejection,
+} from '../../service/index.ts';
+import { DeadlineExceededError, OutcomeUnknownError, queueLimits } from '../../api/index.ts';
 import {
+  decodePurgeCursor,
+  encodePurgeCursor,
   idBytes,
   toWireMessage,
   pageOf,
+  requireMessageId,
   requireNumber,
   toSettlement,
 } from '../codec/queue-codec.ts';
 import type { Settlement } from '../codec/queue-codec.ts';
 import { ListenSession } from './queue-listen.ts';
 import type { ListenCall } from './queue-listen.ts';
-import { poll } from './queue-poll.ts';
+import { poll, receive } from './queue-poll.ts';
 import { requireDeliveries, requireTopic, requireAtMost } from '../codec/enqueue-codec.ts';
+import { requireValid } from '../../api/wire/index.ts';
 import type { Action } from './routes.ts';
 
 export type QueueServiceDeps = {
@@ -92,10 +107,21 @@ export class QueueService {
     return response;
   }
 
+  async receive(
+    request: wire.ReceiveRequest,
+    deadline: MonotonicMs,
+    { database }: CallAccess,
+  ): Promise<wire.IPollResponse> {
+    const slot = this.#deps.slots().of(database);
+    const response = await receive(request, { database: slot, deadline }, this.#deps);
+    this.#requireSlot(database, slot);
+    return response;
+  }
+
   /** The error is retryable, so the consumer subscribes again. */
   #requireSlot(database: number, slot: number): void {
     if (this.#deps.slots().of(database) !== slot)
-      throw new ViewEndedError('the data of the database was replaced; listen again');
+      throw new ViewEndedError('the data of the database was replaced; try again');
   }
 
   async settle(
@@ -162,9 +188,10 @@ export class QueueService {
     { database }: CallAccess,
   ): Promise<wire.IStatsResponse> {
     const after = request.after === undefined ? undefined : requireTopic(request.after);
+    const only = request.topic === undefined ? undefined : requireTopic(request.topic);
     const page = { countMax: queueLimits.queuePageMax, bytesMax: queueLimits.queuePageBytesMax };
     const { more, queues } = await this.#read(database, deadline, async (view, slot) => {
-      const summaries = await readSummaries(view, { database: slot, after }, page);
+      const summaries = await readSummaries(view, { database: slot, after, only }, page);
       const stats: wire.IQueueStats[] = [];
       for (const { topic, summary } of summaries.items) {
         const { messages, deadLetters } = summary;
@@ -197,14 +224,88 @@ export class QueueService {
       async (view, slot) =>
         await readDeadLetters(view, { queue: { database: slot, topic }, after }, page),
     );
-    const deadLetters = found.items.map(({ number, diedAt, id, message }) => ({
+    const deadLetters = found.items.map(({ number, diedAt, id, message, error }) => ({
       number,
       id: idBytes(id),
       attempts: message.attempts,
       payload: message.payload,
       diedMs: diedAt,
+      error,
     }));
     return { deadLetters, more: found.hasMore };
+  }
+
+  cancel(request: wire.CancelRequest): Action<Promise<wire.ICancelResponse>> {
+    const topic = requireTopic(request.topic);
+    const id = requireMessageId(request.id);
+    const suffix = textOfBytes(id);
+    return {
+      describe: (database) => ({ database, topic, id: hexOf(id) }),
+      run: async (deadline, { database }) => {
+        const { count, next } = await this.#remove(database, deadline, {
+          topic,
+          from: '',
+          matches: (key) => key.endsWith(suffix),
+          shouldStop: (removed) => removed > 0 || this.#deps.clock.monotonic() >= deadline,
+        });
+        if (count === 0 && next !== undefined) throw new DeadlineExceededError('not-applied');
+        return { cancelled: count > 0 };
+      },
+    };
+  }
+
+  purge(request: wire.PurgeRequest): Action<Promise<wire.IPurgeResponse>> {
+    const { clock, gateway, slots } = this.#deps;
+    const topic = requireTopic(request.topic);
+    const resumed = decodePurgeCursor(request.cursor);
+    return {
+      describe: (database) => ({ database, topic }),
+      run: async (deadline, { database }) => {
+        const until = (clock.monotonic() + deadline) / 2;
+        await gateway.readBarrier({ deadline });
+        const { state } = gateway;
+        const slot = slots().of(database);
+        const start = resumed ?? { slot, index: state.appliedIndex, time: state.now, from: '' };
+        requireValid(
+          start.slot === slot,
+          'The data of the database was replaced during the purge.',
+        );
+        // The index alone does not decide: a restored message may have one from another cluster's log.
+        const isLater = (key: string, index = commitIndexOf(key)): boolean =>
+          index > start.index &&
+          index <= state.appliedIndex &&
+          decodeQueueKey(key).deadlineMs >= start.time;
+        const { count, next } = await this.#remove(database, deadline, {
+          topic,
+          from: start.from,
+          matches: (key) => !isLater(key),
+          shouldStop: () => clock.monotonic() >= until,
+        });
+        return next === undefined
+          ? { count }
+          : { count, cursor: encodePurgeCursor({ ...start, from: next }) };
+      },
+    };
+  }
+
+  async #remove(database: number, deadline: MonotonicMs, removal: Removal): Promise<Removed> {
+    const slot = this.#deps.slots().of(database);
+    let isUnchanged = true;
+    return await removeMessages(removal, {
+      read: (isStrong, read) =>
+        runStep(isUnchanged, async () => {
+          const page = await this.#read(database, deadline, read, isStrong);
+          this.#requireSlot(database, slot);
+          return page;
+        }),
+      acknowledge: (acknowledge) =>
+        runStep(isUnchanged, async () => {
+          const settlement = { database, acknowledge, reject: [], errors: [] };
+          const { failedAcknowledge } = await this.#settle(settlement, deadline);
+          isUnchanged &&= failedAcknowledge.length === acknowledge.length;
+          return failedAcknowledge;
+        }),
+    });
   }
 
   retryDeadLetters(request: wire.ChangeDeadLettersRequest): DeadLettersAction {
@@ -259,18 +360,27 @@ export class QueueService {
 
   /** Uses one log entry, or several if the rejections would write too much. */
   async #settle(
-    { database, acknowledge, reject }: Settlement & { readonly database: number },
+    { database, acknowledge, reject, errors }: Settlement & { readonly database: number },
     deadline: MonotonicMs,
-  ): Promise<wire.ISettled> {
+  ): Promise<wire.Settled> {
+    const { gateway, sizeOfRejection } = this.#deps;
+    const hasErrors =
+      errors.length > 0 && gateway.state.clusterVersion >= queueErrorsClusterVersion;
     const rejected = reject.map((bytes) => decodeDelivery(this.#deps.slots().of(database), bytes));
     const failedAcknowledge: number[] = [];
     const failedReject: number[] = [];
     let start = 0;
     do {
-      const end = endOfBatch(rejected, start, this.#deps.sizeOfRejection);
+      const end = endOfBatch(
+        rejected,
+        start,
+        sizeOfRejection,
+        hasErrors ? queueLimits.errorBytesMax : 0,
+      );
       const batch = {
         acknowledge: start === 0 ? acknowledge : [],
         reject: reject.slice(start, end),
+        errors: hasErrors ? errors.slice(start, end) : [],
       };
       const command = { kind: 'settleMessages', database, ...batch } as const;
       const result = await runStep(start === 0, async () => await this.#write(command, deadline));
@@ -294,8 +404,9 @@ export class QueueService {
     database: number,
     deadline: MonotonicMs,
     read: (view: ReadView, slot: number) => Promise<T>,
+    isStrong = this.#deps.isSalvaged !== true,
   ): Promise<T> {
-    const kind = this.#deps.isSalvaged === true ? 'eventual' : 'strong';
+    const kind = isStrong ? 'strong' : 'eventual';
     const consistency = { kind, maxStalenessMs: undefined, atLeast: undefined } as const;
     const { result } = await this.#reads.run(consistency, deadline, {
       read: () => ({

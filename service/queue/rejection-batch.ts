@@ -16,12 +16,14 @@ export function endOfBatch(
   deliveries: readonly (Delivery | undefined)[],
   start: number,
   sizeOf: SizeOfRejection,
+  errorBytes = 0,
 ): number {
   let size = 0;
   let end = start;
   while (end < deliveries.length && end - start < settledMax) {
     const delivery = deliveries[end];
     size += delivery === undefined ? 0 : (sizeOf(delivery) ?? valueBytesMax);
+    size += errorBytes;
     if (size > atomicBytesMax && end > start) break;
     end += 1;
   }

@@ -18,7 +18,11 @@ export const queueCommands: Definitions<AnyQueueCommand['kind']> = {
     since: 1,
     storesMore: false,
     encode: (command) => command,
-    decode: (wire) => ({ kind: 'settleMessages', ...wire }),
+    decode: ({ errors, ...wire }) => ({
+      kind: 'settleMessages',
+      ...wire,
+      ...(errors.length > 0 && { errors }),
+    }),
     touches: ({ database, reject }, state) => touchesOfRejections(database, reject, state),
     apply,
   },
@@ -43,7 +47,12 @@ export const queueCommands: Definitions<AnyQueueCommand['kind']> = {
   },
   rejectMessages: {
     encode: (command) => command,
-    decode: (wire) => ({ kind: 'rejectMessages', ...wire, term: decodeTerm(wire.term) }),
+    decode: ({ errors, ...wire }) => ({
+      kind: 'rejectMessages',
+      ...wire,
+      term: decodeTerm(wire.term),
+      ...(errors.length > 0 && { errors }),
+    }),
     touches: ({ database, deliveries }, state) =>
       touchesOfRejections(state.catalog.slots.ownerOf(database), deliveries, state),
     apply,

@@ -1,6 +1,9 @@
 /** Queue commands other than atomic operations, and their results. */
 import type { Origin } from './origin.ts';
 
+/** Below it, a rejection is proposed without its `errors`: it must work during an upgrade. */
+export const queueErrorsClusterVersion = 3;
+
 export type QueueCommand =
   | {
       /** Settles each delivery independently. A stale delivery has no effect (N-4). */
@@ -9,6 +12,8 @@ export type QueueCommand =
       /** Deliveries, in the form of `encodeDelivery`. */
       readonly acknowledge: readonly Uint8Array[];
       readonly reject: readonly Uint8Array[];
+      /** Why each of `reject` failed, by position. */
+      readonly errors?: readonly string[];
       readonly origin?: Origin;
     }
   | {
@@ -28,6 +33,7 @@ export type InternalQueueCommand =
       readonly kind: 'rejectMessages';
       readonly database: number;
       readonly deliveries: readonly Uint8Array[];
+      readonly errors?: readonly string[];
     }
   | {
       /** Timer keys that appeared due, without their first byte. */

@@ -135,14 +135,14 @@ export class QueueCommit {
   }
 
   /** Schedules a retry, or dead-letters the message if none is left. Returns false if the delivery is stale. */
-  reject(delivery: Delivery): boolean {
+  reject(delivery: Delivery, error = ''): boolean {
     const message = this.#findMessage(delivery);
     if (message === undefined) return false;
     const waitMs = message.backoffMs[message.attempts];
     const attempts = message.attempts + 1;
     if (waitMs === undefined) {
       this.#remove(delivery);
-      this.#deadLetter(delivery.key, { ...message, attempts });
+      this.#deadLetter(delivery.key, { ...message, attempts }, error);
       return true;
     }
     const place = decodeQueueKey(delivery.key);
@@ -206,7 +206,7 @@ export class QueueCommit {
     return message;
   }
 
-  #deadLetter(key: KeyText, message: QueuedMessage): void {
+  #deadLetter(key: KeyText, message: QueuedMessage, error: string): void {
     const { now, versionstamp } = this.#at;
     const { database, topic, ...place } = decodeQueueKey(key);
     const id: MessageId = { versionstamp: place.versionstamp, position: place.position };
@@ -223,7 +223,7 @@ export class QueueCommit {
       this.#removeDeadLetter(queue, deadLetterKey(queue, number - deadLettersMax));
     }
     const letterKey = deadLetterKey(queue, number);
-    const letter = encodeDeadLetter({ diedAt: now, id, message });
+    const letter = encodeDeadLetter({ diedAt: now, id, message, error });
     this.#writes.set(letterKey, letter);
     this.#setTimer(letterKey, letter);
     this.#count(queue, { deadLetters: 1, newestDeadLetter: 1 });

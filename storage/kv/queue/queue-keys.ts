@@ -22,7 +22,7 @@ import {
   textOfBytes,
   textOfWord,
 } from '../model/keyspace.ts';
-import { versionstampBytes } from '../../../api/model/index.ts';
+import { logIndexOfVersionstamp, versionstampBytes } from '../../../api/model/index.ts';
 
 /** Deno KV's single queue is the default queue, whose topic is empty. */
 export type QueueName = { readonly database: number; readonly topic: string };
@@ -113,6 +113,11 @@ function parseKeyParts(rest: string): Omit<Required<MessageKeyParts>, 'database'
   if (!isCount(deadlineMs)) return undefined;
   const versionstamp = place.subarray(8, 8 + versionstampBytes);
   return { topic, deadlineMs, versionstamp, position: place.readUInt16BE(8 + versionstampBytes) };
+}
+
+/** Returns the log index of the entry that enqueued a message; for a restored one, in the log that it came from. */
+export function commitIndexOf(key: KeyText): number {
+  return logIndexOfVersionstamp(bytesOfText(key.slice(-versionstampBytes - 2, -2))) ?? Infinity;
 }
 
 /** Encodes the id as 12 latin1 characters. */

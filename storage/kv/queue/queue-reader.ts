@@ -37,15 +37,25 @@ export async function readMessages(
   return await read(view, { start: from === undefined || from < start ? start : from, end }, page);
 }
 
-/** Reads a database's queue summaries in name order, starting after the topic `after`. */
+/** Reads a database's queue summaries in name order, starting after the topic `after`; or that of `only`. */
 export async function readSummaries(
   view: ReadView,
-  { database, after }: { readonly database: number; readonly after?: string | undefined },
+  {
+    database,
+    after,
+    only,
+  }: {
+    readonly database: number;
+    readonly after?: string | undefined;
+    readonly only?: string | undefined;
+  },
   page: Page,
 ): Promise<PageOf<{ readonly topic: string; readonly summary: QueueSummary }>> {
-  const first = queueSummaryKey({ database, topic: '' });
+  const first = queueSummaryKey({ database, topic: only ?? '' });
   const start = after === undefined ? first : `${queueSummaryKey({ database, topic: after })}\0`;
-  const found = await read(view, { start, end: `${first}\u007F` }, page);
+  const range =
+    only === undefined ? { start, end: `${first}\u007F` } : { start: first, end: `${first}\0` };
+  const found = await read(view, range, page);
   const items = found.items.map(({ key, record }) => ({
     topic: key.slice(queuesPrefixBytes + 1),
     summary: decodeQueueSummary(record),

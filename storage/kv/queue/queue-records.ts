@@ -3,8 +3,8 @@
  * on malformed input.
  *
  *     summary       messages deadLetters newestDeadLetter takenKeys
- *     dead letter   diedAt id message    id: 24 hex digits; message: see queued-message.ts
- *     reservation   until isWaiting      isWaiting: 1 while the message is queued, else 0
+ *     dead letter   diedAt id[,error] message    id: 24 hex digits; error: base64url; message: see queued-message.ts
+ *     reservation   until isWaiting              isWaiting: 1 while the message is queued, else 0
  */
 import type { QueuedMessage } from './queued-message.ts';
 import {
@@ -33,6 +33,8 @@ export type StoredDeadLetter = {
   readonly diedAt: number;
   readonly id: MessageId;
   readonly message: QueuedMessage;
+  /** Why the last attempt failed, if that is known. */
+  readonly error?: string;
 };
 
 /** A deduplication key, reserved until log time `until` and for as long as its message is queued. */
@@ -63,13 +65,20 @@ export function decodeQueueSummary(record: RecordText): QueueSummary {
   return { messages, deadLetters, newestDeadLetter, takenKeys };
 }
 
-export function encodeDeadLetter({ diedAt, id, message }: StoredDeadLetter): RecordText {
+export function encodeDeadLetter({
+  diedAt,
+  id,
+  message,
+  error = '',
+}: StoredDeadLetter): RecordText {
   const hex = Buffer.from(idText(id), 'latin1').toString('hex');
-  return `${diedAt} ${hex} ${encodeQueuedMessage(message)}`;
+  const suffix = error === '' ? '' : `,${Buffer.from(error).toString('base64url')}`;
+  return `${diedAt} ${hex}${suffix} ${encodeQueuedMessage(message)}`;
 }
 
 export function decodeDeadLetter(record: RecordText): StoredDeadLetter {
-  const [diedAt = '', hex = ''] = record.split(' ', 2);
+  const [diedAt = '', idAndError = ''] = record.split(' ', 2);
+  const [hex = '', error] = idAndError.split(',');
   const id = Buffer.from(hex, 'hex');
   if (id.length !== versionstampBytes + 2) throw malformed();
   return {
@@ -78,7 +87,8 @@ export function decodeDeadLetter(record: RecordText): StoredDeadLetter {
       versionstamp: id.subarray(0, versionstampBytes),
       position: id.readUInt16BE(versionstampBytes),
     },
-    message: decodeQueuedMessage(record.slice(diedAt.length + hex.length + 2)),
+    message: decodeQueuedMessage(record.slice(diedAt.length + idAndError.length + 2)),
+    ...(error !== undefined && { error: Buffer.from(error, 'base64url').toString() }),
   };
 }
 

@@ -32,24 +32,28 @@ export function executeQueueCommand(
   /** Settles the deliveries and returns the positions of those that failed. */
   const failures = (
     deliveries: readonly Uint8Array[],
-    settle: (delivery: Delivery) => boolean,
+    settle: (delivery: Delivery, position: number) => boolean,
   ): readonly number[] =>
     deliveries.flatMap((bytes, position) => {
       const delivery =
         isWritable && 'database' in command ? decodeDelivery(command.database, bytes) : undefined;
-      return delivery !== undefined && settle(delivery) ? [] : [position];
+      return delivery !== undefined && settle(delivery, position) ? [] : [position];
     });
   switch (command.kind) {
     case 'settleMessages': {
       const failedAcknowledge = failures(command.acknowledge, (one) => commit.acknowledge(one));
-      const failedReject = failures(command.reject, (one) => commit.reject(one));
+      const failedReject = failures(command.reject, (one, position) =>
+        commit.reject(one, command.errors?.[position]),
+      );
       const result = { kind: 'messagesSettled', failedAcknowledge, failedReject } as const;
       return { result, writes: commit.writes };
     }
     case 'rejectMessages': {
       // A later leader has different consumers.
       const deliveries = command.term === at.term ? command.deliveries : [];
-      const failedReject = failures(deliveries, (one) => commit.reject(one));
+      const failedReject = failures(deliveries, (one, position) =>
+        commit.reject(one, command.errors?.[position]),
+      );
       const result = { kind: 'messagesSettled', failedAcknowledge: [], failedReject } as const;
       return { result, writes: commit.writes };
     }
