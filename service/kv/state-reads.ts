@@ -14,6 +14,9 @@ export function readsOf(
     get clusterVersion() {
       return machine.clusterVersion;
     },
+    get now() {
+      return machine.now;
+    },
     get isReclaimBehind() {
       return machine.isReclaimBehind;
     },

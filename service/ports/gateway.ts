@@ -66,6 +66,8 @@ export interface KeyReads {
 /** This node's applied state. */
 export interface KvReads extends KeyReads {
   readonly clusterVersion: number;
+  /** Log time. */
+  readonly now: number;
   /** So many deleted ranges are still being reclaimed that further ones should wait. */
   readonly isReclaimBehind: boolean;
   /** Some stored entry has a deadline. */

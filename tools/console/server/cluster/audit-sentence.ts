@@ -49,6 +49,9 @@ const phrases: Readonly<Record<string, string>> = {
   'backup.probe': 'test tested the backup target[ $target]',
   'backup.save': 'save saved a backup[ of the database $database]',
   'range.delete': 'delete deleted keys[ in the database $database][: $ranges]',
+  'queue.cancel':
+    'cancel cancelled the message[ $id][ of the topic $topic][ in the database $database]',
+  'queue.purge': 'purge purged the messages[ of the topic $topic][ in the database $database]',
   'deadLetters.retry':
     'retry retried[ $count of] the dead letters[ of the topic $topic][ in the database $database]',
   'deadLetters.purge':
