@@ -1,10 +1,11 @@
 /** Implements `Kv.listenQueue`. */
+import { claimMsMax, claimMsMin } from '../api/queue-limits.ts';
 import type { Timer } from '../base/clock.ts';
 import type { AtomicOperation } from './atomic-operation.ts';
 import type { KvListenOptions } from './types.ts';
 import type { ValueCodec } from './internal/values.ts';
 import type { Calls } from './internal/calls.ts';
-import type { MessageOutcome } from './core/queue/queue-handlers.ts';
+import { failedWith, type MessageOutcome } from './core/queue/queue-handlers.ts';
 import type { QueueMessage } from './core/queue/listen-call.ts';
 
 const concurrencyDefault = 100;
@@ -41,10 +42,18 @@ export type ListenerOptions = KvListenOptions & {
 };
 
 export function concurrencyOf({ concurrency = concurrencyDefault }: KvListenOptions): number {
-  if (Number.isInteger(concurrency) && concurrency >= 1 && concurrency <= concurrencyMax) {
-    return concurrency;
-  }
-  throw new TypeError(`concurrency must be 1 to ${concurrencyMax}: received ${concurrency}`);
+  return within('concurrency', concurrency, 1, concurrencyMax);
+}
+
+export function leaseOf({ leaseMs }: KvListenOptions): Pick<KvListenOptions, 'leaseMs'> {
+  return leaseMs === undefined
+    ? {}
+    : { leaseMs: within('leaseMs', leaseMs, claimMsMin, claimMsMax) };
+}
+
+function within(name: string, value: number, min: number, max: number): number {
+  if (Number.isInteger(value) && value >= min && value <= max) return value;
+  throw new TypeError(`${name} must be ${min} to ${max}: received ${value}`);
 }
 
 /** Resolves once `signal` has aborted and all handlers have finished or outlasted `graceMs`. */
@@ -72,6 +81,7 @@ export async function listenToQueue<T>(
     await client.listen({
       topic,
       inFlightMax: concurrencyOf(options),
+      ...leaseOf(options),
       signal,
       handle: async (message, delivery) =>
         await new Promise((settle) => {
@@ -111,9 +121,9 @@ async function runHandler<T>(
   } catch (error) {
     // oxlint-disable-next-line no-console -- as in Deno; the error would be lost otherwise
     console.error('Exception in queue handler', error);
-    return progress.isSettled ? 'acknowledged' : 'failed';
+    return progress.isSettled ? 'acknowledged' : failedWith(error);
   }
   if (progress.isSettled) return 'acknowledged';
   // If the handler's commit failed, the message had no effect and must be redelivered.
-  return progress.hasBegun ? 'failed' : 'done';
+  return progress.hasBegun ? { error: "the handler's commit failed" } : 'done';
 }

@@ -170,6 +170,8 @@ export type KvListenOptions = {
   topic?: string;
   /** The maximum number of messages being handled or unsettled at a time, 1 to 1000. Default: 100. */
   concurrency?: number;
+  /** How long a consumer that was cut off keeps its messages, 1,000 to 3,600,000 ms. Default: 30,000. */
+  leaseMs?: number;
   /** Stops the consumer. */
   signal?: AbortSignal;
 };

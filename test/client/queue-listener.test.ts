@@ -61,7 +61,7 @@ describe('a message', () => {
     const shown = vi.spyOn(console, 'error').mockReturnValue();
     const failure = new Error('on purpose');
     const outcome = await settled(async () => await Promise.reject(failure));
-    expect(outcome).toBe('failed');
+    expect(outcome).toEqual({ error: 'Error: on purpose' });
     expect(shown).toHaveBeenCalledWith('Exception in queue handler', failure);
   });
 
@@ -74,8 +74,17 @@ describe('a message', () => {
     expect(outcome).toBe('acknowledged');
   });
 
+  test.each([
+    [{ status: 500 }, { error: '{"status":500}' }],
+    ['x'.repeat(5000), { error: 'x'.repeat(1024) }],
+    [{ __proto__: null }, 'failed'],
+  ])('fails whatever its handler throws (%#)', async (thrown, outcome) => {
+    vi.spyOn(console, 'error').mockReturnValue();
+    expect(await settled(vi.fn<() => Promise<void>>().mockRejectedValue(thrown))).toEqual(outcome);
+  });
+
   test('whose commit failed is redelivered, even if the handler returns', async () => {
-    expect(await settled(commitOnly, false)).toBe('failed');
+    expect(await settled(commitOnly, false)).toEqual({ error: "the handler's commit failed" });
   });
 
   test('is done if the handler starts an atomic operation but never commits it', async () => {

@@ -353,9 +353,10 @@ export function indexBypasses(tree: Tree): readonly string[] {
   return allImports(tree).flatMap(({ file, folder, kind, target }) => {
     if (kind !== 'relative' || folder === 'test' || folder === 'scripts') return [];
     const isInside = componentOf(file) === componentOf(target);
-    const isPublic = /^base\/|^protos\/|^api\/(?:limits|methods|wire\/status)\.|\/index\.ts$/.test(
-      target,
-    );
+    const isPublic =
+      /^base\/|^protos\/|^api\/(?:(?:queue-)?limits|methods|wire\/status)\.|\/index\.ts$/.test(
+        target,
+      );
     const isOwnIndex = isInside && target === `${componentOf(target)}/index.ts`;
     if (isOwnIndex) return [`${file} imports its own folder's index`];
     return isInside || isPublic ? [] : [`${file} imports ${target}, bypassing its index.ts`];

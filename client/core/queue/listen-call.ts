@@ -125,11 +125,11 @@ export class ListenCall {
   }
 
   /** Returns true once the node has responded, or false if the call ends first. */
-  async settle(delivery: Uint8Array, isDone: boolean): Promise<boolean> {
+  async settle(settle: wire.ISettle): Promise<boolean> {
     if (this.#call.signal.aborted) return false;
     return await new Promise<boolean>((resolve) => {
       this.#settling.push(resolve);
-      this.#write({ settle: isDone ? { acknowledge: [delivery] } : { reject: [delivery] } });
+      this.#write({ settle });
     });
   }
 

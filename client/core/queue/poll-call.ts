@@ -3,6 +3,7 @@
  * subscription, so a load balancer may send each call to another node.
  */
 import { queueMethods, type Method } from '../../../api/methods.ts';
+import type { ISettle } from '../../../protos/gen/queue.ts';
 import { requireConnection } from '../attempt.ts';
 import { toMessage } from './listen-call.ts';
 import type { ConsumerCall, ConsumerHandlers, ListenCallDeps } from './listen-call.ts';
@@ -55,8 +56,7 @@ export class PollCall implements ConsumerCall {
     this.#wake?.();
   }
 
-  async settle(delivery: Uint8Array, isDone: boolean): Promise<boolean> {
-    const settle = isDone ? { acknowledge: [delivery] } : { reject: [delivery] };
+  async settle(settle: ISettle): Promise<boolean> {
     try {
       await this.#call(queueMethods.Settle, { settle });
       return true;

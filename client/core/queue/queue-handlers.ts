@@ -3,6 +3,7 @@
  * and the consumer reports its deliveries and their outcomes to the next node. A stopping consumer takes no new
  * messages, releases those that it has not started, and settles the rest.
  */
+import { errorBytesMax } from '../../../api/queue-limits.ts';
 import { ListenCall } from './listen-call.ts';
 import type {
   ConsumerCall,
@@ -18,10 +19,27 @@ import type { ClientChannel } from '../transport.ts';
  * The outcome of a delivery:
  * - `done`: acknowledge it.
  * - `failed`: redeliver it after the next backoff interval.
+ * - `{ error }`: the same, with a reason for its dead letter.
  * - `released`: give it to another consumer now, as the same attempt.
- * - `over`: a commit has already acknowledged it.
+ * - `acknowledged`: a commit has already acknowledged it.
  */
-export type MessageOutcome = 'done' | 'failed' | 'released' | 'acknowledged';
+export type MessageOutcome =
+  | 'done'
+  | 'failed'
+  | 'released'
+  | 'acknowledged'
+  | { readonly error: string };
+
+/** Returns the outcome for a thrown value, which may be anything. */
+export function failedWith(thrown: unknown): MessageOutcome {
+  try {
+    const text = String(thrown);
+    const error = text === '[object Object]' ? JSON.stringify(thrown) : text;
+    return { error: error.slice(0, errorBytesMax) };
+  } catch {
+    return 'failed';
+  }
+}
 
 export type ListenOptions = {
   readonly topic: string;
@@ -185,15 +203,19 @@ export class QueueHandlers {
     } catch (error) {
       this.#failure ??= { error };
       this.#failed.abort();
-      return 'failed';
+      return failedWith(error);
     }
   }
 
   async #settle(call: ConsumerCall, entry: Unsettled): Promise<void> {
     const { delivery, outcome } = entry;
     if (outcome === 'released') call.giveBack(delivery);
-    else if (outcome !== 'acknowledged' && !(await call.settle(delivery, outcome === 'done')))
-      return;
+    else if (outcome !== 'acknowledged') {
+      const errors = typeof outcome === 'object' ? [outcome.error] : [];
+      const settle =
+        outcome === 'done' ? { acknowledge: [delivery] } : { reject: [delivery], errors };
+      if (!(await call.settle(settle))) return;
+    }
     if (!this.#unsettled.delete(entry)) return;
     if (this.#latest.get(entry.id) === entry) this.#latest.delete(entry.id);
     if (this.#usesWant && !this.signal.aborted) this.#call?.want(1);
