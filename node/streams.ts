@@ -121,6 +121,9 @@ function makeDispatcher(deps: NodeStreamsDeps): Dispatcher {
       get appliedIndex() {
         return stateMachine.lastApplied;
       },
+      get clusterVersion() {
+        return stateMachine.clusterVersion;
+      },
       get appliedTerm() {
         return stateMachine.lastAppliedTerm;
       },

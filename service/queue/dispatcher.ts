@@ -9,17 +9,20 @@
  *   the leader changes       consumers report what they hold, and all other messages are redelivered
  *
  * A new leader dispatches nothing until it has applied an entry of its own term, because it may not have applied all
- * acknowledgements before that. It then gives consumers a grace period to report what they hold.
+ * acknowledgements before that. It then gives consumers a grace period to report what they hold. Messages of its
+ * own term need none, since no earlier leader can have delivered them.
  */
 import { asTerm } from '../../base/brand.ts';
 import type { LogIndex, Term } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Delivery, InternalCommand, QueueChange, ReadView } from '../../storage/index.ts';
 import {
+  commitIndexOf,
   decodeDelivery,
   decodeQueueKey,
   encodeCommand,
   encodeDelivery,
+  queueErrorsClusterVersion,
   queueNameOf,
 } from '../../storage/index.ts';
 import type { ConsumerEnd, DispatchHandlers, DispatchLink } from '../ports/dispatch.ts';
@@ -38,12 +41,19 @@ const newLeaderGraceMs = 200;
 const orphanGraceMs = 3000;
 /** The delay before a failed rejection is proposed again. */
 const retryMs = 100;
+/** Dispatch pauses at this many claims. Those of stateless consumers count toward no node's limit. */
+const clusterClaimsMax = 5 * claimsMax;
+
+const leaseExpired = 'the lease expired';
+const disconnected = 'the consumer disconnected';
 
 type Claim = Delivery & {
   /** Undefined while the message's rejection is pending. */
   consumer: Consumer | undefined;
   /** The expiry, on the monotonic clock. */
   until: number;
+  /** What the dead letter says if the claim is forfeited. */
+  error: string;
 };
 
 type Consumer = {
@@ -64,6 +74,8 @@ type DispatchedQueue = {
   readonly consumers: Set<Consumer>;
   /** The consumers with credit, longest-waiting first. */
   readonly waiting: Set<Consumer>;
+  /** Orphans keep the feed open, so that each poll need not scan past all messages in flight. */
+  orphanCount: number;
 };
 
 export type DispatcherDeps = {
@@ -71,6 +83,7 @@ export type DispatcherDeps = {
   readonly state: {
     readonly appliedIndex: LogIndex;
     readonly appliedTerm: Term;
+    readonly clusterVersion: number;
     /** Log time. */
     readonly now: number;
     readonly openView: () => ReadView;
@@ -100,6 +113,8 @@ export class Dispatcher {
   readonly #lost = new Map<number, Claim[]>();
   #timer: Timer | undefined;
   #opensAt = 0;
+  /** An entry of the latest applied term, at or before its first message. */
+  #termStart = { term: asTerm(0), index: Infinity };
   #isTurnDue = false;
   readonly #due = new Set<DispatchedQueue>();
 
@@ -138,6 +153,8 @@ export class Dispatcher {
 
   /** Runs inside apply, so it only records the changes and dispatches later. */
   onChanged(changes: readonly QueueChange[]): void {
+    const { appliedTerm: term, appliedIndex: index } = this.#deps.state;
+    if (term !== this.#termStart.term) this.#termStart = { term, index };
     if (this.#queues.size + this.#claims.size === 0) return;
     for (const change of changes) {
       const claim = this.#claims.get(change.key);
@@ -156,6 +173,8 @@ export class Dispatcher {
   }
 
   #reset(): void {
+    // If it dispatches again in this term, it has forgotten what it delivered.
+    if (this.#term === this.#termStart.term) this.#termStart.index = Infinity;
     this.#timer?.cancel();
     const sessions = [...this.#sessions];
     this.#sessions.clear();
@@ -228,6 +247,7 @@ export class Dispatcher {
       feed,
       consumers: new Set(),
       waiting: new Set(),
+      orphanCount: 0,
     };
     this.#queues.set(name, queue);
     return queue;
@@ -241,6 +261,7 @@ export class Dispatcher {
       this.#orphan(consumer);
       return;
     }
+    for (const claim of consumer.claims) claim.error = disconnected;
     this.#forfeit([...consumer.claims]);
     this.#leave(consumer);
   }
@@ -257,8 +278,14 @@ export class Dispatcher {
   /** Starts the grace period in which the consumer's client may reclaim its deliveries through another node. */
   #orphan(consumer: Consumer): void {
     const until = this.#deps.clock.monotonic() + orphanGraceMs;
-    for (const claim of consumer.claims) claim.until = Math.min(claim.until, until);
-    if (consumer.claims.size > 0) this.#orphans.add(consumer);
+    for (const claim of consumer.claims) {
+      claim.until = Math.min(claim.until, until);
+      claim.error = disconnected;
+    }
+    if (consumer.claims.size > 0) {
+      this.#orphans.add(consumer);
+      consumer.queue.orphanCount += 1;
+    }
     this.#leave(consumer);
   }
 
@@ -266,7 +293,11 @@ export class Dispatcher {
     const { queue } = consumer;
     queue.consumers.delete(consumer);
     queue.waiting.delete(consumer);
-    if (queue.consumers.size > 0) return;
+    this.#closeIfUnused(queue);
+  }
+
+  #closeIfUnused(queue: DispatchedQueue): void {
+    if (queue.consumers.size + queue.orphanCount > 0) return;
     queue.feed.close();
     this.#queues.delete(queue.name);
     this.#due.delete(queue);
@@ -292,6 +323,7 @@ export class Dispatcher {
       const isHeld = claim !== undefined && claim.attempts === delivery?.attempts;
       if (!isHeld || consumer === undefined) return [position];
       claim.until = now + consumer.claimMs;
+      claim.error = leaseExpired;
       consumer.claims.delete(claim);
       consumer.claims.add(claim);
       return [];
@@ -300,7 +332,7 @@ export class Dispatcher {
 
   #claim(consumer: Consumer, { key, attempts }: Delivery): void {
     const until = this.#deps.clock.monotonic() + consumer.claimMs;
-    const claim = { key, attempts, consumer, until };
+    const claim = { key, attempts, consumer, until, error: leaseExpired };
     this.#claims.set(key, claim);
     consumer.claims.add(claim);
   }
@@ -316,7 +348,6 @@ export class Dispatcher {
     this.#isTurnDue = true;
     this.#deps.clock.soon(() => {
       this.#isTurnDue = false;
-      if (this.#deps.clock.monotonic() < this.#opensAt) return;
       const due = [...this.#due];
       this.#due.clear();
       for (const one of due) this.#serve(one);
@@ -324,10 +355,17 @@ export class Dispatcher {
   }
 
   /** Assigns messages round-robin until the messages or the credit run out. */
-  #serve({ waiting, feed }: DispatchedQueue): void {
+  #serve(queue: DispatchedQueue): void {
+    const { waiting, feed } = queue;
+    const isOpen = this.#deps.clock.monotonic() >= this.#opensAt;
+    const isAllowed = (key: string): boolean => {
+      if (this.#claims.size < clusterClaimsMax && (isOpen || this.#isOfThisTerm(key))) return true;
+      this.#due.add(queue);
+      return false;
+    };
     const assigned = new Map<Consumer, Uint8Array[]>();
     for (const consumer of waiting) {
-      const message = feed.take();
+      const message = feed.take(isAllowed);
       if (message === undefined) break;
       this.#claim(consumer, message);
       const deliveries = assigned.get(consumer) ?? [];
@@ -344,6 +382,14 @@ export class Dispatcher {
     }
   }
 
+  #isOfThisTerm(key: string): boolean {
+    const { term, index } = this.#termStart;
+    const enqueuedAt = commitIndexOf(key);
+    return (
+      term === this.#term && enqueuedAt >= index && enqueuedAt <= this.#deps.state.appliedIndex
+    );
+  }
+
   #tickLater(): void {
     this.#timer = this.#deps.clock.after(tickMs, () => {
       this.check();
@@ -354,9 +400,12 @@ export class Dispatcher {
       }
       for (const orphan of this.#orphans) {
         this.#forfeit(expiredOf(orphan.claims, now));
-        if (orphan.claims.size === 0) this.#orphans.delete(orphan);
+        if (orphan.claims.size > 0) continue;
+        this.#orphans.delete(orphan);
+        orphan.queue.orphanCount -= 1;
+        this.#closeIfUnused(orphan.queue);
       }
-      // Serves the queues that waited for the new leader's grace period.
+      // Serves the queues that waited for the new leader's grace period, or for claims to end.
       for (const queue of this.#due) this.#serveSoon(queue);
       this.#tickLater();
     });
@@ -388,8 +437,11 @@ export class Dispatcher {
     const term = this.#term;
     const end = endOfBatch(claims, start, state.sizeOfRejection);
     if (end === start) return;
-    const deliveries = claims.slice(start, end).map(encodeDelivery);
-    const command: InternalCommand = { kind: 'rejectMessages', term, database, deliveries };
+    const batch = claims.slice(start, end);
+    const deliveries = batch.map(encodeDelivery);
+    const errors =
+      state.clusterVersion < queueErrorsClusterVersion ? [] : batch.map(({ error }) => error);
+    const command: InternalCommand = { kind: 'rejectMessages', term, database, deliveries, errors };
     propose(term, encodeCommand(command), (isApplied) => {
       if (term !== this.#term) return;
       if (isApplied) {

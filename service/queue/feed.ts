@@ -64,14 +64,17 @@ export class QueueFeed {
     this.#next = messagesRange(queue).start;
   }
 
-  /** Returns the next message. After undefined, `onReady` is called when there may be one. */
-  take(): { readonly key: string; readonly attempts: number } | undefined {
+  /** Returns the next message if `isAllowed`. If there is none, `onReady` is called when there may be one. */
+  take(
+    isAllowed: (key: string) => boolean,
+  ): { readonly key: string; readonly attempts: number } | undefined {
     const [first] = this.#ready;
     if (first === undefined) {
       if (!this.#isDrained && this.#changed === undefined && !this.#isClosed) void this.#read();
       return undefined;
     }
     const [key, attempts] = first;
+    if (!isAllowed(key)) return undefined;
     this.#ready.delete(key);
     return { key, attempts };
   }

@@ -137,6 +137,9 @@ test.each([
   'AbortBlob',
   'Listen',
   'Poll',
+  'Receive',
+  'Cancel',
+  'Purge',
   'Settle',
   'Extend',
   'RetryDeadLetters',
@@ -144,7 +147,9 @@ test.each([
 ])('a read-only token is refused %s, even with a malformed request', async (name) => {
   const { send, lines } = setUp();
   expect(await send(name, bytes(Buffer.of(0x0f)), 'read-secret')).toBe('the token is read-only');
-  expect(lines).toMatchObject(name.endsWith('DeadLetters') ? [{ outcome: 'refused' }] : []);
+  expect(lines).toMatchObject(
+    /DeadLetters|Cancel|Purge/.test(name) ? [{ outcome: 'refused' }] : [],
+  );
 });
 
 test('the manual lists every action', () => {
@@ -152,7 +157,7 @@ test('the manual lists every action', () => {
   expect(actions.filter(([, { action }]) => !page.includes(`\`${action}\``))).toEqual([]);
 });
 
-test.each(actions.filter(([name]) => !name.endsWith('DeadLetters')))(
+test.each(actions.filter(([name]) => !/DeadLetters|Cancel|Purge/.test(name)))(
   'a refused %s is logged with its caller',
   async (name, { action }) => {
     const { send, lines } = setUp();

@@ -32,11 +32,11 @@ export class QueueNode {
   /** The hubs' listeners, in creation order. */
   readonly #listeners: QueueListener[] = [];
 
-  static async start(): Promise<QueueNode> {
+  static async start(elapsedMs = 1000): Promise<QueueNode> {
     const node = new QueueNode(await startKvNode());
     // A new leader starts to dispatch after a grace period.
     node.hub.onEvent();
-    await node.kv.clock.advance(1000);
+    await node.kv.clock.advance(elapsedMs);
     return node;
   }
 
@@ -56,6 +56,9 @@ export class QueueNode {
       state: {
         get appliedIndex() {
           return machine.lastApplied;
+        },
+        get clusterVersion() {
+          return machine.clusterVersion;
         },
         get appliedTerm() {
           return machine.lastAppliedTerm;
