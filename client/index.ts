@@ -13,6 +13,12 @@ export { Kv } from './kv.ts';
 export { KvListIterator } from './list-iterator.ts';
 export { KvU64 } from './kv-u64.ts';
 export { KvQueue } from './queue.ts';
+export type {
+  KvDeadLetter,
+  KvLeasedMessage,
+  KvQueuedMessage,
+  KvReceiveOptions,
+} from './queue-requests.ts';
 export type { KvReceivedMessage } from './queue.ts';
 export type { KvMessage, KvQueueHandler } from './queue-listener.ts';
 export { openKv } from './open-kv.ts';
@@ -35,6 +41,7 @@ export type {
   KvEntry,
   KvEntryMaybe,
   KvEnqueueOptions,
+  KvEnqueueResult,
   KvExpiry,
   KvKey,
   KvKeyEntry,

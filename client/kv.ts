@@ -33,6 +33,7 @@ import type {
   KvCommitResult,
   KvCountOptions,
   KvEnqueueOptions,
+  KvEnqueueResult,
   KvEntriesMaybe,
   KvEntry,
   KvEntryMaybe,
@@ -245,11 +246,13 @@ export class Kv {
   async enqueue(
     value: unknown,
     options?: KvEnqueueOptions & KvCallOptions,
-  ): Promise<KvCommitResult> {
+  ): Promise<KvEnqueueResult> {
     const enqueues = [planEnqueue(this.#codec, value, options)];
     const result = await this.#commit({ ...emptyPlan, enqueues }, options ?? {});
     if (!result.ok) throw new TypeError('Failed to enqueue value');
-    return result;
+    return Object.defineProperty(result, 'id', {
+      value: result.messageIds?.[0],
+    }) as KvEnqueueResult;
   }
 
   /**
@@ -273,11 +276,11 @@ export class Kv {
     await this.#calls.holdProcess(this.#calls.trackConsumer(listening));
   }
 
-  /** Creates a pull consumer: call `receive()` for each message, then `accept()` or `reject()` it. */
+  /** Returns a queue, by default the unnamed one, to receive, inspect or delete its messages. */
   // oxlint-disable-next-line typescript/no-explicit-any -- as in `listenQueue`
-  queue<T = any>(options: KvListenOptions = {}): KvQueue<T> {
+  queue<T = any>(options: string | KvListenOptions = {}): KvQueue<T> {
     this.#calls.checkOpen();
-    return new KvQueue<T>(options, {
+    return new KvQueue<T>(typeof options === 'string' ? { topic: options } : options, {
       calls: this.#calls,
       begin: (...delivery) => this.#acknowledging(...delivery),
     });
@@ -332,7 +335,14 @@ export class Kv {
     options: KvCommitOptions,
   ): Promise<KvCommitResult | KvCommitError> {
     this.#calls.checkOpen();
-    return await this.#send(encodeCommit(plan), options);
+    const { length } = plan.enqueues;
+    const result = await this.#send(encodeCommit(plan), options);
+    if (!result.ok || length === 0) return result;
+    const value = Array.from(
+      { length },
+      (_, position) => result.versionstamp + position.toString(16).padStart(4, '0'),
+    );
+    return Object.defineProperty(result, 'messageIds', { value });
   }
 
   /** Commits one mutation, batched with others if there are no options. Throws synchronously for invalid input. */

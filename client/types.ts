@@ -193,11 +193,18 @@ export type KvMutation = { key: KvKey } & (
 export type KvCommitResult = {
   ok: true;
   versionstamp: string;
+  /** The id of each message that the commit enqueued, in order. Not enumerable. */
+  readonly messageIds?: readonly string[];
   /**
    * With `returnValues`: the result of each `sum`, `min` and `max`, in order. An element is `undefined` if it is a
    * bigint too large for the response.
    */
   readonly values?: readonly (Operand | number | bigint | undefined)[];
+};
+
+export type KvEnqueueResult = KvCommitResult & {
+  /** Names the message for `cancel`. Not enumerable, so the result still equals Deno's. */
+  readonly id: string;
 };
 
 /** A commit that wrote nothing, because a check, a `setExpiry` or a message acknowledgement failed. */

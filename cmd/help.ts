@@ -74,6 +74,7 @@ runs out of retries.
 Examples:
   kvorum queue send '{"to":"ada"}' --topic mail
   kvorum queue listen --topic mail
+  kvorum queue cancel 000000000000002a00000000 --topic mail
   kvorum queue stats`;
 
 export const sendHelp = `

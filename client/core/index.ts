@@ -42,7 +42,7 @@ export type {
   WatchState,
 } from './codec/kv-codec.ts';
 export { KvorumCallError } from './errors.ts';
-export { QueueCalls } from './queue/queue-calls.ts';
+export { messageIdPattern, QueueCalls } from './queue/queue-calls.ts';
 export { QueueClient } from './admin/queue-client.ts';
 export type { MessageOutcome } from './queue/queue-handlers.ts';
 export type { QueueMessage } from './queue/listen-call.ts';

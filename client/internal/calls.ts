@@ -260,6 +260,25 @@ export class Calls {
     );
   }
 
+  /** Runs `work`, whose calls each get the time limit. If it `isWrite`, it fails as a commit does. */
+  async withClient<T>(
+    options: CallOptions,
+    work: (client: Pick<CoreClient, 'call'>) => Promise<T>,
+    isWrite = false,
+  ): Promise<T> {
+    const timed = { ...options, timeoutMs: this.#timeoutOf(options) };
+    const call: CoreClient['call'] = (method, request) => {
+      this.checkOpen();
+      options.signal?.throwIfAborted();
+      return this.client.call(method, request, timed);
+    };
+    return await this.#run(
+      () => work({ call }),
+      options.signal,
+      (error) => (isWrite ? explainCommitFailure(error, true) : error),
+    );
+  }
+
   /**
    * Runs `work`, and rejects as soon as `signal` aborts or the database closes; throws if either has happened already.
    * Uses a single promise, because each extra one costs as much as encoding the request.

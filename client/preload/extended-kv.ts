@@ -3,7 +3,7 @@ import { AtomicOperation as ClientAtomicOperation } from '../atomic-operation.ts
 import { Kv as ClientKv } from '../kv.ts';
 import type { KvQueue } from '../queue.ts';
 import type { KvQueueHandler, ListenerOptions } from '../queue-listener.ts';
-import type { KvCommitResult, KvEnqueueOptions, KvListenOptions } from '../types.ts';
+import type { KvEnqueueOptions, KvEnqueueResult, KvListenOptions } from '../types.ts';
 import { TopicWarning } from './topic-warning.ts';
 
 /** Deno's `listenQueue` settles after `close`, even if a handler never does. */
@@ -25,7 +25,7 @@ class Kv extends ClientKv {
     return operation;
   }
 
-  override async enqueue(value: unknown, options?: KvEnqueueOptions): Promise<KvCommitResult> {
+  override async enqueue(value: unknown, options?: KvEnqueueOptions): Promise<KvEnqueueResult> {
     warning.onEnqueue(options?.topic);
     return await super.enqueue(value, options);
   }
@@ -39,8 +39,8 @@ class Kv extends ClientKv {
     await super.listenQueue(handler, options ?? denoLike);
   }
 
-  override queue<T>(options: KvListenOptions = {}): KvQueue<T> {
-    warning.onListen(options);
+  override queue<T>(options: string | KvListenOptions = {}): KvQueue<T> {
+    warning.onListen(typeof options === 'string' ? { topic: options } : options);
     return super.queue(options);
   }
 }

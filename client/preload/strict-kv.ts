@@ -78,7 +78,8 @@ export class StrictKv {
   }
 
   async enqueue(value: unknown, options?: KvEnqueueOptions): Promise<unknown> {
-    return await this.#write(() => this.#kv.enqueue(value, enqueueOptionsOf(options)));
+    // The copy has no message id.
+    return { ...(await this.#write(() => this.#kv.enqueue(value, enqueueOptionsOf(options)))) };
   }
 
   async listenQueue(handler: (value: unknown) => Promise<void> | void): Promise<void> {
@@ -177,7 +178,7 @@ class StrictAtomicOperation {
 
   async commit(): Promise<unknown> {
     const result = await this.#write(() => this.#operation.commit());
-    return result.ok ? result : { ok: false };
+    return { ...result };
   }
 
   [denoInspect](inspect: Inspect, options: object): string {

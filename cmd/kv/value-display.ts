@@ -25,7 +25,7 @@ function decode({ encoding, bytes }: Value): unknown {
 }
 
 /** Escapes the control and format characters that JSON leaves as they are and a terminal would interpret. */
-function escapeControls(json: string): string {
+export function escapeControls(json: string): string {
   return json.replace(/[\p{Cc}\p{Cf}\u2028\u2029]/gu, (character) =>
     // JSON escapes each half of a surrogate pair.
     character.replace(/./gs, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`),

@@ -9,11 +9,14 @@ import { parseInteger } from '../input/number.ts';
 import { valueOf } from '../input/parsed.ts';
 import { choiceOption } from '../common/choice-option.ts';
 import {
+  cancelMessage,
   changeDeadLetters,
   listDeadLetters,
   listenToQueue,
   peekAtQueue,
+  purgeQueue,
   sendMessage,
+  showLength,
   showQueues,
 } from './queue.ts';
 import { messageTypes } from '../kv/value-syntax.ts';
@@ -28,7 +31,7 @@ function topicCommand(name: string, description: string): Command {
 
 export function queueCommand(run: Run): Command {
   const queue = new Command('queue')
-    .description('send, receive and inspect queue messages')
+    .description('send, receive, inspect and delete queue messages')
     .addHelpText('after', queueHelp);
   for (const command of [sendCommand(run), listenCommand(run), peekCommand(run)]) {
     queue.addCommand(command);
@@ -37,6 +40,27 @@ export function queueCommand(run: Run): Command {
     new Command('stats')
       .description('show message and dead letter counts per queue')
       .action((_: unknown, command: Command) => run(command, showQueues)),
+  );
+  queue.addCommand(
+    topicCommand('length', 'count the messages that are due, delayed or in flight').action(
+      ({ topic }: TopicOption, command: Command) =>
+        run(command, (context) => showLength(context, topic)),
+    ),
+  );
+  queue.addCommand(
+    topicCommand('cancel', 'delete one message')
+      .argument('<id>', 'as printed by send or peek')
+      .action((id: string, { topic }: TopicOption, command: Command) =>
+        run(command, (context) => cancelMessage(context, { topic, id: id.trim() })),
+      ),
+  );
+  queue.addCommand(
+    topicCommand('purge', 'delete all messages of a queue, but not its dead letters')
+      .option('--dry-run', 'show what would happen without doing it')
+      .option('--yes', 'skip the confirmation prompt')
+      .action((raw: Parameters<typeof purgeQueue>[1], command: Command) =>
+        run(command, (context) => purgeQueue(context, raw)),
+      ),
   );
   queue.addCommand(deadLetterCommand(run));
   return queue;

@@ -1,5 +1,6 @@
 /** Actions of the `queue` commands. Payloads are formatted like `kv` values. */
 import { valueToJson } from '../../api/tagged-json/index.ts';
+import { messageIdPattern } from '../../client/core/index.ts';
 import type { Context } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
@@ -8,7 +9,7 @@ import { requireConfirmation } from '../common/confirm.ts';
 import { CommandError, UsageError } from '../common/errors.ts';
 import { formatTable } from '../common/output.ts';
 import { formatTime } from '../kv/expiry-syntax.ts';
-import { valueToRaw, valueToText } from '../kv/value-display.ts';
+import { escapeControls, valueToRaw, valueToText } from '../kv/value-display.ts';
 import { readMessage } from '../kv/value-syntax.ts';
 import type { MessageType } from '../kv/value-syntax.ts';
 
@@ -27,7 +28,7 @@ export async function sendMessage(
   onSending('queues');
   const sent = { payload, topic, delayMs, deduplicationKey: Buffer.from(deduplicationKey) };
   const versionstamp = Buffer.from(await client.queues.send(sent)).toString('hex');
-  await output.printResult(versionstamp, { ok: true, versionstamp });
+  await output.printResult(versionstamp, { ok: true, versionstamp, id: `${versionstamp}0000` });
   return exitCodes.done;
 }
 
@@ -105,6 +106,55 @@ export async function peekAtQueue(
   return exitCodes.done;
 }
 
+export async function showLength({ client, output }: Context, topic: string): Promise<ExitCode> {
+  const length = await client.queues.length(topic);
+  await output.printResult(`${length}`, { length });
+  return exitCodes.done;
+}
+
+export async function cancelMessage(
+  { client, output, onSending }: Context,
+  { topic, id }: { readonly topic: string; readonly id: string },
+): Promise<ExitCode> {
+  if (!messageIdPattern.test(id)) {
+    throw new UsageError(`${JSON.stringify(id)} is not a message id; see kvorum queue peek`);
+  }
+  onSending('queues');
+  if (!(await client.queues.cancel(topic, id))) {
+    throw new CommandError(`there is no message ${id} in ${describeQueue(topic)}`, {
+      exitCode: exitCodes.notFound,
+      code: 'NOT_FOUND',
+    });
+  }
+  await output.printResult('cancelled', { ok: true });
+  return exitCodes.done;
+}
+
+export async function purgeQueue(
+  { client, output, io, onSending }: Context,
+  {
+    topic,
+    dryRun = false,
+    yes = false,
+  }: { readonly topic: string; readonly dryRun?: boolean; readonly yes?: boolean },
+): Promise<ExitCode> {
+  const length = await client.queues.length(topic);
+  const preview = `permanently delete all messages in ${describeQueue(topic)} (now ${length})`;
+  if (dryRun) {
+    await output.printResult(`would ${preview}`, { dryRun: true, preview, count: length });
+    return exitCodes.done;
+  }
+  if (!yes) await requireConfirmation(io, { preview, effect: 'permanently deletes messages' });
+  onSending('queues');
+  const count = await client.queues.purge(topic);
+  await output.printResult(`removed: ${count}`, { ok: true, count });
+  return exitCodes.done;
+}
+
+function describeQueue(topic: string): string {
+  return topic === '' ? 'the unnamed queue' : `the queue ${topic}`;
+}
+
 export async function showQueues({ client, output, options }: Context): Promise<ExitCode> {
   const queues = await client.queues.stats();
   const rows = queues.map(({ topic, messages, firstDueMs, deadLetters }) => [
@@ -125,14 +175,15 @@ export async function listDeadLetters(
   topic: string,
 ): Promise<ExitCode> {
   const letters = await client.queues.deadLetters(topic);
-  const rows = letters.map(({ number, diedMs, attempts, payload }) => [
+  const rows = letters.map(({ number, diedMs, attempts, payload, error }) => [
     `${number}`,
     formatTime(diedMs),
     `${attempts}`,
     valueToText({ encoding: 'v8', bytes: payload }),
+    error === '' ? '–' : escapeControls(JSON.stringify(error)),
   ]);
   await output.printResult(
-    formatTable(['NUMBER', 'GIVEN UP', 'ATTEMPTS', 'VALUE'], rows, options),
+    formatTable(['NUMBER', 'GIVEN UP', 'ATTEMPTS', 'VALUE', 'ERROR'], rows, options),
     letters.map(({ payload, ...letter }) => ({
       ...letter,
       value: valueToJson({ encoding: 'v8', bytes: payload }),

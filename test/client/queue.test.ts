@@ -130,3 +130,71 @@ test('invalid queue options are rejected', async () => {
   expect(() => kv.queue({ concurrency: 0 })).toThrow('concurrency must be 1 to 1000');
   await expect(kv.queue({ topic: 'a b' }).receive()).rejects.toThrow('name of a queue');
 });
+
+test.each(['', 'managed'])(
+  'the queue "%s" is counted, listed, cancelled and purged',
+  async (topic) => {
+    const queue = topic === '' ? kv.queue() : kv.queue(topic);
+    await send(`${topic}2`, 'other');
+    const sent = await kv.enqueue('later', { topic, delay: 60_000 });
+    expect(Object.keys(sent)).toEqual(['ok', 'versionstamp']);
+    const both = await kv.atomic().enqueue('a', { topic }).enqueue('b', { topic }).commit();
+    const [a, b = ''] = (both.ok && both.messageIds) || [];
+    expect(await queue.length()).toBe(3);
+    expect(await queue.peek()).toMatchObject([{ id: a, value: 'a' }, { id: b }, { id: sent.id }]);
+    expect([
+      await queue.cancel(b),
+      await queue.cancel(b),
+      await queue.cancel(sent.versionstamp),
+    ]).toEqual([true, false, true]);
+    const [inFlight] = await queue.receiveMany({ waitMs: Infinity });
+    expect([
+      await queue.purge(),
+      await queue.length(),
+      await kv.queue(`${topic}2`).length(),
+    ]).toEqual([1, 0, 1]);
+    expect(await inFlight?.atomic().set(['effect'], 1).commit()).toEqual({ ok: false });
+    expect([await inFlight?.extend(), await inFlight?.reject()]).toEqual([false, false]);
+    expect(await queue.receiveMany({ waitMs: 0 })).toEqual([]);
+  },
+);
+
+test('dead letters keep the last error, and are retried or purged', async () => {
+  await using queue = kv.queue('dying');
+  for (const value of ['a', 'b']) await kv.enqueue(value, { topic: 'dying', backoffSchedule: [] });
+  const [first] = await queue.receiveMany({ waitMs: Infinity });
+  expect([await first?.extend(), await first?.reject(new RangeError('too big'))]).toEqual([
+    true,
+    true,
+  ]);
+  (await queue.receive()).reject('no');
+  await queue.close();
+  const letters = await queue.deadLetters();
+  expect(letters).toMatchObject([
+    { id: first?.id, value: 'a', attempts: 1, error: 'RangeError: too big' },
+    { error: 'no' },
+  ]);
+  expect(await queue.purgeDeadLetters([])).toBe(0);
+  expect(await queue.retryDeadLetters(letters.slice(1))).toBe(1);
+  expect(await queue.purgeDeadLetters()).toBe(1);
+  expect(await queue.peek()).toMatchObject([{ value: 'b', attempt: 1 }]);
+});
+
+test('the first message of a new database keeps its error too', async () => {
+  await using fresh = await openKv(':memory:');
+  await fresh.enqueue(1, { backoffSchedule: [] });
+  const [message] = await fresh.queue().receiveMany({ waitMs: Infinity });
+  await message?.reject('no');
+  expect(await fresh.queue().deadLetters()).toMatchObject([{ error: 'no' }]);
+});
+
+test('bad input is refused with its cause', async () => {
+  const queue = kv.queue('bad');
+  await expect(queue.cancel('7')).rejects.toThrow('24 hex digits');
+  await expect(queue.peek({ limit: 0 })).rejects.toThrow('limit must be');
+  await expect(queue.receiveMany({ leaseMs: 30 })).rejects.toThrow('leaseMs must be');
+  await expect(queue.purgeDeadLetters(3 as never)).rejects.toThrow('an array');
+  // Taken for the unnamed queue, these would have it purged.
+  for (const name of [7, ['mail'], { topic: 7 }])
+    expect(() => kv.queue(name as never)).toThrow('must be a string');
+});

@@ -1,5 +1,6 @@
 /** Tests queues on real processes: through any node, and across the loss of leaders and consumers. */
 import { expect, onTestFailed, test } from 'vitest';
+import { openKv } from '../../client/index.ts';
 import { stringKey } from '../support/cluster/cluster-client.ts';
 import { TestCluster, TestProcess, waitFor } from '../support/cluster/cluster-process.ts';
 import type { TestNode } from '../support/cluster/cluster-process.ts';
@@ -131,4 +132,36 @@ test('every message takes effect exactly once while leaders and consumers are ki
   expect(result.heldByKilled).toBeGreaterThanOrEqual(3);
   // Not all of them: some were acknowledged just before the kill.
   expect(result.doneLater).toBeGreaterThan(0);
+});
+
+test('a failover ends the leases of a stateless consumer, and the first to settle wins', async () => {
+  await using cluster = await startCluster();
+  const [leader, other, third] = await leaderAndFollowers(cluster);
+  await using first = await openKv({ endpoints: [other.endpoint] });
+  await using second = await openKv({ endpoints: [third.endpoint] });
+  const { id } = await first.enqueue('job');
+  const options = { leaseMs: 3_600_000, waitMs: 20_000 };
+  const [held] = await first.queue().receiveMany(options);
+  await leader.kill();
+  expect(await held?.extend()).toBe(false);
+  const [again] = await second.queue().receiveMany(options);
+  expect(again).toMatchObject({ id, attempt: 1 });
+  expect([await held?.accept(), await again?.accept()]).toEqual([true, false]);
+});
+
+test('the command line cancels a message, and purges only after confirmation', async () => {
+  await using cluster = await TestCluster.start(1);
+  const { endpoint } = await cluster.waitForLeader();
+  await using kv = await openKv({ endpoints: [endpoint] });
+  const { id } = await kv.enqueue('a');
+  await kv.enqueue('b');
+  const run = async (...args: readonly string[]): Promise<unknown> => {
+    const { code } = await new TestProcess(['queue', ...args, '--endpoint', endpoint]).exited;
+    return [code, await kv.queue().length()];
+  };
+  expect(await run('cancel', ` ${id.toUpperCase()}\r`)).toEqual([0, 1]);
+  expect(await run('cancel', id)).toEqual([3, 1]);
+  expect(await run('purge')).toEqual([2, 1]);
+  expect(await run('purge', '--yes')).toEqual([0, 0]);
+  expect(cluster.logs()).toMatch(/queue\.cancel.*queue\.purge/s);
 });

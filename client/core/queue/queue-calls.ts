@@ -1,12 +1,16 @@
-/** Sends and inspects queue messages. Any node serves these calls, which reject with `KvorumCallError`. */
+/** Sends, inspects and deletes queue messages. Any node serves these calls, which reject with `KvorumCallError`. */
 import { kvMethods, queueMethods } from '../../../api/methods.ts';
-import { hexOf } from '../../../base/byte-arrays.ts';
+import { bytesOfHex, hexOf } from '../../../base/byte-arrays.ts';
 import type * as wire from '../../../protos/gen/queue.ts';
 import type { CoreClient } from '../client.ts';
+import { KvorumCallError } from '../errors.ts';
 import { collect, paginate } from '../pages.ts';
 import type { QueueMessage } from './listen-call.ts';
 
 const pageSize = 1000;
+
+/** A message's id, or the versionstamp of the commit whose first message it is. */
+export const messageIdPattern = /^[\da-f]{20}(?:[\da-f]{4})?$/i;
 
 export type SentMessage = {
   /** A V8-serialized value. */
@@ -61,6 +65,34 @@ export class QueueCalls {
     return await collect(pages);
   }
 
+  /** Counts the messages that are due, delayed or in flight. */
+  async length(topic: string): Promise<number> {
+    const { queues, more } = await this.#client.call(queueMethods.Stats, { topic });
+    // A node of an older release lists all queues.
+    const all = more ? await this.stats() : queues;
+    return all.find((queue) => queue.topic === topic)?.messages ?? 0;
+  }
+
+  /** Returns false if the message is not in the queue. `id` must match `messageIdPattern`. */
+  async cancel(topic: string, id: string): Promise<boolean> {
+    return (await this.#client.call(queueMethods.Cancel, { topic, id: bytesOfHex(id) })).cancelled;
+  }
+
+  /** Deletes the messages that were enqueued before the call, and returns how many. */
+  async purge(topic: string): Promise<number> {
+    let count = 0;
+    let cursor: Uint8Array | undefined;
+    do {
+      const step = await afterChanges(
+        count,
+        this.#client.call(queueMethods.Purge, { topic, cursor }),
+      );
+      count += step.count;
+      cursor = step.cursor;
+    } while (cursor.length > 0);
+    return count;
+  }
+
   /** Lists the queue's oldest `limit` dead letters. */
   async deadLetters(topic: string, limit = Infinity): Promise<readonly DeadLetter[]> {
     const pages = paginate<DeadLetter>(async (last, wanted) => {
@@ -81,8 +113,15 @@ export class QueueCalls {
     let count = 0;
     for (let start = 0; start < numbers.length; start += pageSize) {
       const request = { topic, numbers: numbers.slice(start, start + pageSize) };
-      count += (await this.#client.call(method, request)).count;
+      count += (await afterChanges(count, this.#client.call(method, request))).count;
     }
     return count;
   }
+}
+
+/** Once earlier calls have made `count` changes, a failure must not claim that nothing was applied. */
+function afterChanges<T>(count: number, call: Promise<T>): Promise<T> {
+  return call.catch((error: unknown) => {
+    throw count > 0 && error instanceof KvorumCallError ? error.withOutcome('unknown') : error;
+  });
 }

@@ -27,6 +27,7 @@ class Run {
       attempts: 6,
       payload: serialize(number),
       diedMs: dueMs,
+      error: 'no\n\u001B[2J\u009B',
     }));
   }
 
@@ -129,4 +130,10 @@ test('dead letters can be listed and retried, and are purged only after confirma
     ['retry', 'mail', [3, 5]],
     ['purge', '', [5]],
   ]);
+});
+
+test("a dead letter's error cannot control the terminal", async () => {
+  const run = new Run();
+  await run.program('dlq', 'list');
+  expect(run.io.stdout).toContain(String.raw`"no\n\u001b[2J\u009b"`);
 });

@@ -146,3 +146,21 @@ test('messages with the same deduplication key are delivered once per window', a
   await node.enqueue(['d'], { deduplication });
   expect(consumer.texts).toEqual(['a', 'd']);
 });
+
+test("a new leader's own messages do not wait for its grace period", async () => {
+  const fresh = await QueueNode.start(0);
+  await fresh.enqueue(['before']);
+  const consumer = await fresh.listen();
+  await fresh.enqueue(['after']);
+  expect(consumer.texts).toEqual(['before', 'after']);
+});
+
+test('a message that may have been delivered waits for the grace period', async () => {
+  await node.enqueue(['old']);
+  node.dispatcher.stop();
+  const consumer = await node.listen();
+  await node.enqueue(['new']);
+  expect(consumer.texts).toEqual([]);
+  await node.kv.clock.advance(400);
+  expect(consumer.texts).toEqual(['old', 'new']);
+});

@@ -105,9 +105,9 @@ export async function startKvNode({ leads = true } = {}): Promise<KvNode> {
   return { clock, gateway, raft: node, machine, log, directory, fatal, run };
 }
 
-/** Raises the leader's cluster version to 2. */
-export async function raiseVersion({ raft, run }: KvNode): Promise<void> {
+/** Raises the leader's cluster version. */
+export async function raiseVersion({ raft, run }: KvNode, version = 2): Promise<void> {
   const { term } = raft.status();
-  const command = encodeCommand({ kind: 'raiseClusterVersion', term, version: 2 });
+  const command = encodeCommand({ kind: 'raiseClusterVersion', term, version });
   await run(new Promise((resolve) => raft.proposeInternal(term, command, resolve)));
 }

@@ -463,6 +463,20 @@ export const simMutants: readonly SimMutant[] = [
     knownSeed: 1,
   },
   {
+    rule: 'N-4: a cancel or a purge misses a message that is retried meanwhile',
+    file: 'service/queue/removal',
+    find: `stale[0] !== undefined`,
+    replace: `false`,
+    seedsMax: 100,
+  },
+  {
+    rule: 'N-4: a dead letter loses its error',
+    file: 'storage/kv/queue/queue-commit',
+    find: `id, message, error }`,
+    replace: `id, message }`,
+    seedsMax: 100,
+  },
+  {
     rule: 'N-4: a lost consumer keeps its claims',
     file: 'service/queue/dispatcher',
     find: `this.#forfeit([...consumer.claims]);`,

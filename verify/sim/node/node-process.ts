@@ -234,6 +234,7 @@ export class NodeProcess {
     this.#routes = routesOf([
       this.service,
       this.blobs,
+      this.queues,
       new CatalogService({ gateway, clock, random, clusterId, catalog }),
     ]);
   }

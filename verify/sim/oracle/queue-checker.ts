@@ -88,6 +88,23 @@ export class QueueChecker {
     this.#done.add(payload);
   }
 
+  /** A cancel or a purge of these messages has completed. */
+  onRemoved(topic: string, payloads: readonly string[]): void {
+    const left = this.model.payloadsIn(topic).filter((payload) => payloads.includes(payload));
+    this.#require(
+      left.length === 0,
+      () => `${left.length} cancelled or purged messages are still queued`,
+    );
+  }
+
+  onDeadLetter(payload: string, error: string): void {
+    const expected = this.model.errors.get(payload);
+    this.#require(
+      error === expected,
+      () => `a dead letter has the error "${error}", but "${expected}" in the model`,
+    );
+  }
+
   /** Call it once the whole log is applied. */
   checkEnd(): void {
     const { enqueued, processed } = this.model;

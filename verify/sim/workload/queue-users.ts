@@ -26,6 +26,7 @@ import {
 import { clientClock } from './client-channel.ts';
 import { increment } from './mutations.ts';
 import { queueChannel } from './queue-channel.ts';
+import { manageQueue } from './queue-manager.ts';
 import { callOnce, ignoreCallError } from './single-call.ts';
 import { kvMethods } from '../../../api/index.ts';
 
@@ -80,6 +81,8 @@ export class QueueUsers {
       const topic = topics[number % topics.length] ?? '';
       void this.#consume(topic, streamOf(this.#seed, `queue consumer ${number}`));
     }
+    const managing = streamOf(this.#seed, 'queue manager');
+    if (chance(managing, 0.5)) void this.#manage(managing);
   }
 
   /** Stops the producers. Consumers then accept every message. */
@@ -121,6 +124,13 @@ export class QueueUsers {
       }
     }
     this.#senders -= 1;
+  }
+
+  async #manage(random: Random): Promise<void> {
+    while (!this.#isStopped) {
+      await manageQueue(pick(random, topics), random, this.#deps).catch(ignoreCallError);
+      await this.#sleep(between(random, 0, restMs));
+    }
   }
 
   #draw(random: Random): Enqueue {

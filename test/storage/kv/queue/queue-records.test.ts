@@ -32,6 +32,10 @@ test('a dead letter keeps its id, its attempts and everything needed for a retry
   expect(record).toBe('1700000000000 000000000000010200000102 3 1,2 aw eA');
   expect(decodeDeadLetter(record)).toEqual({ diedAt: 1_700_000_000_000, id, message });
   expect(diedAtOf(record)).toBe(1_700_000_000_000);
+  const failed = { diedAt: 1, id, message, error: 'no, é\n' };
+  const withError = '1 000000000000010200000102,bm8sIMOpCg 3 1,2 aw eA';
+  expect(encodeDeadLetter(failed)).toBe(withError);
+  expect(decodeDeadLetter(withError)).toEqual(failed);
 });
 
 test('a deduplication key is reserved until its window ends and while its message is queued', () => {

@@ -44,7 +44,7 @@ async function open(path: string) {
   return { backend, page, press, fill };
 }
 
-test('sends a message, and retries one that was given up', async () => {
+test('sends a message, retries one that was given up, and deletes others', async () => {
   const { page, press, fill } = await open('/queues');
   await page.getByText('No messages are queued').waitFor();
   await press('Send message');
@@ -62,11 +62,12 @@ test('sends a message, and retries one that was given up', async () => {
   const listening = kv.listenQueue(
     (value) => {
       seen.push(value);
-      if (value === 'doomed') throw new Error('on purpose');
+      if (value === 'doomed') throw new Error(markup);
     },
     { topic: 'mail', signal: stop.signal },
   );
   await page.getByRole('table', { name: 'Undelivered messages' }).getByText('doomed').waitFor();
+  await page.getByText(`Error: ${markup}`).waitFor();
   stop.abort();
   await listening;
   expect(seen).toEqual([{ to: markup }, 'doomed']);
@@ -74,6 +75,15 @@ test('sends a message, and retries one that was given up', async () => {
   await press('Retry');
   await press('Retry 1 message');
   await waiting.getByText('doomed').waitFor();
+
+  await kv.enqueue('unwanted', { topic: 'mail' });
+  await waiting.getByRole('row', { name: 'unwanted' }).getByText('Delete').click();
+  await press('Delete 1 message');
+  await waiting.getByText('unwanted').waitFor({ state: 'detached' });
+  expect(await kv.queue('mail').peek()).toMatchObject([{ value: 'doomed' }]);
+  await press('Purge');
+  await press('Delete all messages');
+  await page.getByText('No message is waiting').waitFor();
 });
 
 test('restores the moment before a deletion as a new database', async () => {

@@ -3,7 +3,7 @@ import { Hono } from 'hono';
 import type { Context } from 'hono';
 import * as v from 'valibot';
 import { queueLimits } from '../../../../api/index.ts';
-import type { QueueCalls } from '../../../../client/core/index.ts';
+import { messageIdPattern, type QueueCalls } from '../../../../client/core/index.ts';
 import { JsonError, messageFromJson, parseJson } from '../../../../api/tagged-json/index.ts';
 import type { Backend } from '../backend.ts';
 import type { ValueNode } from '../data/types.ts';
@@ -28,6 +28,13 @@ const sendBody = v.object({
   text: v.string(),
   delayMs: v.pipe(wholeNumber, v.maxValue(queueLimits.delayMsMax, 'must be at most 30 days')),
 });
+const deleteBody = v.union([
+  v.strictObject({
+    topic,
+    id: v.pipe(v.string(), v.regex(messageIdPattern, 'must have 24 hex digits')),
+  }),
+  v.strictObject({ topic, all: v.literal(true) }),
+]);
 const changeBody = v.object({
   change: v.picklist(['retry', 'purge']),
   topic,
@@ -46,6 +53,14 @@ export function queueRoutes(backend: Backend): Hono {
       const deduplicationKey = new Uint8Array();
       await queuesOf(c).send({ ...message, payload: readPayload(text), deduplicationKey });
       return c.json({});
+    })
+    .post('/delete', async (c) => {
+      const body = await readBody(c, deleteBody);
+      const queues = queuesOf(c);
+      const count = await ('id' in body
+        ? queues.cancel(body.topic, body.id)
+        : queues.purge(body.topic));
+      return c.json<Changed>({ count: Number(count) });
     })
     .post('/dead-letters', async (c) => {
       const body = await readBody(c, changeBody);
@@ -74,10 +89,11 @@ async function listMessages(client: QueueCalls, name: string): Promise<Messages>
       dueMs,
       value: describePayload(payload),
     })),
-    deadLetters: dead.map(({ number, attempts, diedMs, payload }) => ({
+    deadLetters: dead.map(({ number, attempts, diedMs, error, payload }) => ({
       number,
       attempts,
       diedMs,
+      error,
       value: describePayload(payload),
     })),
   };

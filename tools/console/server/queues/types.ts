@@ -4,6 +4,7 @@
  *   GET    /api/queues                       -> Queues
  *   GET    /api/queues/messages?topic=       -> Messages
  *   POST   /api/queues/messages              SendRequest
+ *   POST   /api/queues/delete                Deletion -> Changed
  *   POST   /api/queues/dead-letters          DeadLetterChange -> Changed
  */
 import type { ValueNode } from '../data/types.ts';
@@ -34,6 +35,7 @@ export type DeadLetter = {
   readonly number: number;
   readonly attempts: number;
   readonly diedMs: number;
+  readonly error: string;
   readonly value: ValueNode;
 };
 
@@ -49,5 +51,11 @@ export type DeadLetterChange = {
   readonly topic: string;
   readonly numbers: readonly number[];
 };
+
+/** Cancels one message, or purges the queue. */
+export type Deletion = { readonly topic: string } & (
+  | { readonly id: string }
+  | { readonly all: true }
+);
 
 export type Changed = { readonly count: number };

@@ -4,7 +4,7 @@ import { useState } from 'react';
 import type { ReactNode } from 'react';
 import type { ValueNode } from '../../server/data/types.ts';
 import type { Changed, DeadLetter, DeadLetterChange } from '../../server/queues/types.ts';
-import type { Message, Messages, Queue } from '../../server/queues/types.ts';
+import type { Deletion, Message, Messages, Queue } from '../../server/queues/types.ts';
 import { api, withQuery } from '../api/index.ts';
 import { Button, Card, ConfirmDialog, Dialog, EmptyState, Loaded } from '../components/index.ts';
 import { formatCount, plural, RelativeTime, Table, toast } from '../components/index.ts';
@@ -18,29 +18,49 @@ export function nameOf(topic: string): string {
   return topic === '' ? '(no name)' : topic;
 }
 
+type Shown = { value: ValueNode; id?: string; error?: string };
+type Change = DeadLetterChange | Deletion;
 type Props = { db: Db; topic: string; counts: Queue | undefined; isReadOnly: boolean };
 
 export function QueueMessages({ db, topic, counts, isReadOnly }: Props): ReactNode {
-  const [shown, setShown] = useState<ValueNode>();
-  const [change, setChange] = useState<DeadLetterChange>();
+  const [shown, setShown] = useState<Shown>();
+  const [change, setChange] = useState<Change>();
   const query = useQuery({
     queryKey: ['queues', db, topic],
     queryFn: async ({ signal }) =>
       await api.get<Messages>(withQuery('/queues/messages', { db, topic }), signal),
     refetchInterval: refreshMs,
   });
-  const valueColumn: Column<{ value: ValueNode }> = {
+  const valueColumn: Column<Shown> = {
     header: 'Value',
-    render: ({ value }) => (
-      <button type="button" className="message-value mono truncate" onClick={() => setShown(value)}>
-        <InlineValue node={value} />
+    render: (row) => (
+      <button type="button" className="message-value mono truncate" onClick={() => setShown(row)}>
+        <InlineValue node={row.value} />
+        {Boolean(row.error) && <span className="message-error muted truncate">{row.error}</span>}
       </button>
     ),
   };
+  const deleteButton = (label: string, deletion: Deletion): ReactNode => (
+    <Button
+      small
+      variant="ghost"
+      icon="trash"
+      disabled={isReadOnly}
+      onClick={() => setChange(deletion)}
+    >
+      {label}
+    </Button>
+  );
   const waitingColumns: Column<Message>[] = [
     valueColumn,
     { header: 'Attempt', numeric: true, render: ({ attempt }) => attempt },
     { header: 'Due', numeric: true, render: ({ dueMs }) => <RelativeTime atMs={dueMs} /> },
+    {
+      header: 'Actions',
+      hideHeader: true,
+      numeric: true,
+      render: ({ id }) => deleteButton('Delete', { topic, id }),
+    },
   ];
   const buttons = (letters: readonly DeadLetter[], suffix = ''): ReactNode =>
     (['retry', 'purge'] as const).map((kind) => (
@@ -89,7 +109,12 @@ export function QueueMessages({ db, topic, counts, isReadOnly }: Props): ReactNo
       <Card
         title={`Waiting in ${nameOf(topic)}`}
         flush
-        actions={<Share shown={query.data?.waiting.length} all={counts?.messages} />}
+        actions={
+          <>
+            <Share shown={query.data?.waiting.length} all={counts?.messages} />
+            {Boolean(query.data?.waiting.length) && deleteButton('Purge', { topic, all: true })}
+          </>
+        }
       >
         <Loaded query={query}>
           {({ waiting }) =>
@@ -108,7 +133,13 @@ export function QueueMessages({ db, topic, counts, isReadOnly }: Props): ReactNo
       </Card>
       {shown && (
         <Dialog title="Message" onClose={close} footer={<Button onClick={close}>Close</Button>}>
-          <ValueTree root={shown} />
+          {shown.id !== undefined && (
+            <p className="muted">
+              Id <code>{shown.id}</code>
+            </p>
+          )}
+          <ValueTree root={shown.value} />
+          {Boolean(shown.error) && <p className="message-error-text mono">{shown.error}</p>}
         </Dialog>
       )}
       {change && <ChangeDialog db={db} body={change} onClose={() => setChange(undefined)} />}
@@ -122,27 +153,30 @@ function Share(props: { shown: number | undefined; all: number | undefined }): R
   return <span className="muted">{`First ${shown} of ${formatCount(all)}`}</span>;
 }
 
-type ChangeProps = { db: Db; body: DeadLetterChange; onClose: () => void };
+type ChangeProps = { db: Db; body: Change; onClose: () => void };
 
 function ChangeDialog({ db, body, onClose }: ChangeProps): ReactNode {
   const client = useQueryClient();
-  const isRetry = body.change === 'retry';
-  const action = `${isRetry ? 'Retry' : 'Delete'} ${plural(body.numbers.length, 'message')}`;
+  const isRetry = 'change' in body && body.change === 'retry';
+  const isDead = 'numbers' in body;
+  const what = 'all' in body ? 'all messages' : plural(isDead ? body.numbers.length : 1, 'message');
+  const action = `${isRetry ? 'Retry' : 'Delete'} ${what}`;
   const confirm = async (): Promise<void> => {
     const { count } = await api
-      .post<Changed>(withQuery('/queues/dead-letters', { db }), body)
+      .post<Changed>(withQuery(isDead ? '/queues/dead-letters' : '/queues/delete', { db }), body)
       .finally(() => void client.invalidateQueries({ queryKey: ['queues', db] }));
     toast(`${plural(count, 'message')} ${isRetry ? 'queued again' : 'deleted'}`);
   };
   return (
     <ConfirmDialog
-      title={`${action}?`}
+      title={`${action} in ${nameOf(body.topic)}?`}
       action={action}
       danger={!isRetry}
       onConfirm={confirm}
       onClose={onClose}
     >
       <p>{isRetry ? 'A listener gets each one again.' : 'This cannot be undone.'}</p>
+      {!isDead && <p>A handler that has already started is not stopped.</p>}
     </ConfirmDialog>
   );
 }

@@ -45,11 +45,20 @@ export class QueueModel {
   readonly enqueued = new Set<string>();
   /** The payloads of the messages acknowledged in a commit with mutations. */
   readonly processed = new Set<string>();
+  /** Why each message's latest attempt failed, by payload. */
+  readonly errors = new Map<string, string>();
   acknowledgedCount = 0;
   undeliveredCount = 0;
 
   get presentCount(): number {
     return this.#present.size;
+  }
+
+  /** The payloads of a topic's remaining messages. */
+  payloadsIn(topic: string): readonly string[] {
+    return [...this.#present].flatMap(({ enqueue }) =>
+      (enqueue.topic ?? '') === topic ? [textOf(enqueue.payload)] : [],
+    );
   }
 
   /** The latest due time of any remaining message, in Unix milliseconds; 0 if there is none. */
@@ -114,17 +123,18 @@ export class QueueModel {
           [[], command.term === at.term ? command.deliveries : []];
     const failures = (
       deliveries: readonly Uint8Array[],
-      settle: (message: Message) => void,
+      settle: (message: Message, position: number) => void,
     ): readonly number[] =>
       deliveries.flatMap((bytes, position) => {
         const message = this.#find(database, bytes);
         if (message === undefined) return [position];
-        settle(message);
+        settle(message, position);
         return [];
       });
     const mutations: Mutation[] = [];
     const failedAcknowledge = failures(acknowledged, (message) => this.#acknowledge(message, at));
-    const failedReject = failures(rejected, (message) => {
+    const failedReject = failures(rejected, (message, position) => {
+      this.errors.set(textOf(message.enqueue.payload), command.errors?.[position] ?? '');
       mutations.push(...this.#reject(message, at));
     });
     const writes = { kind: 'atomic', database, checks: [], mutations } as const;

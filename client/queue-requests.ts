@@ -1,0 +1,255 @@
+/** The methods of a `KvQueue` that are plain requests: they leave nothing running, and need no `close`. */
+import { queueMethods } from '../api/methods.ts';
+import { queuePageDefault, receiveWaitMsDefault, receiveWaitMsMin } from '../api/queue-limits.ts';
+import { hexOf } from '../base/byte-arrays.ts';
+import type * as wire from '../protos/gen/queue.ts';
+import { messageIdPattern, QueueCalls } from './core/queue/queue-calls.ts';
+import { failedWith } from './core/queue/queue-handlers.ts';
+import type { Calls } from './internal/calls.ts';
+import { concurrencyMax, leaseOf, within } from './queue-listener.ts';
+import type { BeginCommit, KvMessage } from './queue-listener.ts';
+import type { KvCallOptions, KvListenOptions } from './types.ts';
+
+/** A message from `peek`. */
+export type KvQueuedMessage<T> = {
+  readonly id: string;
+  /** Undefined if this runtime cannot decode it. */
+  readonly value: T | undefined;
+  /** The current or next delivery, from 1. */
+  readonly attempt: number;
+  readonly dueAt: Date;
+};
+
+/** A message whose attempts all failed. */
+export type KvDeadLetter<T> = Pick<KvQueuedMessage<T>, 'id' | 'value'> & {
+  /** Names it for `retryDeadLetters` and `purgeDeadLetters`. */
+  readonly number: number;
+  readonly attempts: number;
+  /** Why the last attempt failed; empty if its consumer gave no reason. */
+  readonly error: string;
+  readonly diedAt: Date;
+};
+
+/** A message from `receiveMany`. Its methods return false if it was settled, cancelled, or its lease has ended. */
+export type KvLeasedMessage<T> = KvMessage & {
+  readonly value: T;
+  readonly accept: (options?: KvCallOptions) => Promise<boolean>;
+  /** Fails this attempt. After the last one, the dead letter keeps the text of `error`. */
+  readonly reject: (error?: unknown, options?: KvCallOptions) => Promise<boolean>;
+  /** Restarts the lease. */
+  readonly extend: (options?: KvCallOptions) => Promise<boolean>;
+};
+
+export type KvReceiveOptions = KvCallOptions & {
+  /** The most messages to return, 1 to 1000. Default: 1. */
+  limit?: number;
+  /** How long the caller keeps them. Default: the queue's `leaseMs`, or 30,000. */
+  leaseMs?: number;
+  /** How long to wait for the first message; at least 100 are used. Default: 1000. */
+  waitMs?: number;
+};
+
+/** `limit` is 100 by default, and may be `Infinity`. */
+type ListOptions = KvCallOptions & { limit?: number };
+/** Dead letters or their numbers. */
+type Letters = readonly (number | { readonly number: number })[];
+
+export type QueueDeps = { readonly calls: Calls; readonly begin: BeginCommit };
+
+const ignore = (): void => undefined;
+
+export class QueueRequests<T> {
+  readonly #calls: Calls;
+  readonly #begin: BeginCommit;
+  readonly #topic: string;
+  readonly #lease: Pick<KvListenOptions, 'leaseMs'>;
+
+  constructor(options: KvListenOptions, { calls, begin }: QueueDeps) {
+    const { topic = '' } = options;
+    // Anything else would select the unnamed queue, and `purge` would empty that.
+    if (typeof options !== 'object' || Array.isArray(options) || typeof topic !== 'string') {
+      throw new TypeError("A queue's name must be a string");
+    }
+    this.#calls = calls;
+    this.#begin = begin;
+    this.#topic = topic;
+    this.#lease = leaseOf(options);
+  }
+
+  /** Counts the messages that are due, delayed or in flight. */
+  async length(options: KvCallOptions = {}): Promise<number> {
+    return await this.#run(options, (queues) => queues.length(this.#topic));
+  }
+
+  /** Returns the first messages by due time, without delivering them. */
+  async peek(options: ListOptions = {}): Promise<KvQueuedMessage<T>[]> {
+    const found = await this.#run(options, (queues) => queues.peek(this.#topic, limitOf(options)));
+    return found.map(({ id, payload, attempt, dueMs }) => ({
+      id,
+      value: this.#tryDecode(payload),
+      attempt,
+      dueAt: new Date(dueMs),
+    }));
+  }
+
+  /**
+   * Deletes a message, and returns false if it is not in this queue. A handler that already has it runs on, but can
+   * no longer settle it. It takes time in proportion to the messages that are due earlier.
+   */
+  async cancel(id: string, options: KvCallOptions = {}): Promise<boolean> {
+    if (!messageIdPattern.test(id))
+      throw new TypeError(`A message id has 24 hex digits: received ${id}`);
+    return await this.#run(options, (queues) => queues.cancel(this.#topic, id), true);
+  }
+
+  /** Cancels all messages that were enqueued before the call, and returns how many. Dead letters stay. */
+  async purge(options: KvCallOptions = {}): Promise<number> {
+    return await this.#run(options, (queues) => queues.purge(this.#topic), true);
+  }
+
+  /** Returns the oldest dead letters. */
+  async deadLetters(options: ListOptions = {}): Promise<KvDeadLetter<T>[]> {
+    const found = await this.#run(options, (queues) =>
+      queues.deadLetters(this.#topic, limitOf(options)),
+    );
+    return found.map(({ number, id, payload, attempts, error, diedMs }) => ({
+      number,
+      id,
+      value: this.#tryDecode(payload),
+      attempts,
+      error,
+      diedAt: new Date(diedMs),
+    }));
+  }
+
+  /** Enqueues these dead letters, or all, as new messages. Returns how many there were. */
+  retryDeadLetters(letters?: Letters, options: KvCallOptions = {}): Promise<number> {
+    return this.#change('retry', letters, options);
+  }
+
+  /** Deletes these dead letters, or all. Returns how many there were. */
+  purgeDeadLetters(letters?: Letters, options: KvCallOptions = {}): Promise<number> {
+    return this.#change('purge', letters, options);
+  }
+
+  /**
+   * Leases the messages that are due, or returns none after `waitMs`. It suits short functions: the process may freeze
+   * or exit, and keeps them for `leaseMs` all the same. A message that is not settled by then counts as rejected.
+   */
+  async receiveMany(options: KvReceiveOptions = {}): Promise<KvLeasedMessage<T>[]> {
+    const { limit = 1, waitMs = receiveWaitMsDefault } = options;
+    const { clock } = this.#calls;
+    const until = clock.monotonic() + countOf('waitMs', waitMs, 0);
+    const request = {
+      topic: this.#topic,
+      limit: within('limit', limit, 1, concurrencyMax),
+      ...this.#lease,
+      ...leaseOf(options),
+    };
+    const leased: KvLeasedMessage<T>[] = [];
+    do {
+      // Short requests, so that a dead node is soon left, and an abandoned request takes few messages.
+      const leftMs = Math.min(Math.ceil(until - clock.monotonic()), receiveWaitMsDefault);
+      const { messages } = await this.#calls.withClient(options, (client) =>
+        client.call(queueMethods.Receive, {
+          waitMs: Math.max(leftMs, receiveWaitMsMin),
+          ...request,
+        }),
+      );
+      for (const message of messages) {
+        try {
+          leased.push(this.#toLeased(message));
+        } catch (error) {
+          await this.#reject(message.delivery, error, options);
+        }
+      }
+    } while (leased.length === 0 && clock.monotonic() < until);
+    return leased;
+  }
+
+  #toLeased({ id, attempt, payload, delivery }: wire.Message): KvLeasedMessage<T> {
+    const atomic: KvMessage['atomic'] = () =>
+      this.#begin(delivery, { begun: ignore, ended: ignore });
+    return {
+      id: hexOf(id),
+      attempt,
+      value: this.#decode(payload),
+      atomic,
+      accept: async (options) => (await atomic().commit(options)).ok,
+      reject: (error = '', options = {}) => this.#reject(delivery, error, options),
+      extend: async (options = {}) => {
+        const { failed } = await this.#calls.withClient(options, (client) =>
+          client.call(queueMethods.Extend, { extend: { deliveries: [delivery] } }),
+        );
+        return failed.length === 0;
+      },
+    };
+  }
+
+  async #reject(delivery: Uint8Array, error: unknown, options: KvCallOptions): Promise<boolean> {
+    const outcome = failedWith(error);
+    const settle = {
+      reject: [delivery],
+      errors: typeof outcome === 'string' ? [] : [outcome.error],
+    };
+    const { settled } = await this.#calls.withClient(
+      options,
+      (client) => client.call(queueMethods.Settle, { settle }),
+      true,
+    );
+    return settled?.failedReject.length === 0;
+  }
+
+  async #change(
+    change: 'retry' | 'purge',
+    letters: Letters | undefined,
+    options: KvCallOptions,
+  ): Promise<number> {
+    const chosen: Letters =
+      letters ?? (await this.#run(options, (queues) => queues.deadLetters(this.#topic)));
+    if (!Array.isArray(chosen as unknown)) throw new TypeError('Pass an array of dead letters');
+    const numbers = chosen.map((letter) =>
+      within(
+        "A dead letter's number",
+        typeof letter === 'object' ? letter.number : letter,
+        1,
+        Infinity,
+      ),
+    );
+    return await this.#run(
+      options,
+      (queues) => queues.changeDeadLetters(change, this.#topic, numbers),
+      true,
+    );
+  }
+
+  #run<Result>(
+    options: KvCallOptions,
+    work: (queues: QueueCalls) => Promise<Result>,
+    isWrite?: boolean,
+  ): Promise<Result> {
+    return this.#calls.withClient(options, (client) => work(new QueueCalls(client)), isWrite);
+  }
+
+  #decode(payload: Uint8Array): T {
+    // The caller asserts the type.
+    return this.#calls.codec.deserialize(payload) as T;
+  }
+
+  /** One bad payload must not hide a whole listing. */
+  #tryDecode(payload: Uint8Array): T | undefined {
+    try {
+      return this.#decode(payload);
+    } catch {
+      return undefined;
+    }
+  }
+}
+
+function limitOf({ limit = queuePageDefault }: ListOptions): number {
+  return countOf('limit', limit, 1);
+}
+
+function countOf(name: string, count: number, min: number): number {
+  return count === Infinity ? count : within(name, count, min, Infinity);
+}
