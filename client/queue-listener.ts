@@ -51,7 +51,7 @@ export function leaseOf({ leaseMs }: KvListenOptions): Pick<KvListenOptions, 'le
     : { leaseMs: within('leaseMs', leaseMs, claimMsMin, claimMsMax) };
 }
 
-function within(name: string, value: number, min: number, max: number): number {
+export function within(name: string, value: number, min: number, max: number): number {
   if (Number.isInteger(value) && value >= min && value <= max) return value;
   throw new TypeError(`${name} must be ${min} to ${max}: received ${value}`);
 }

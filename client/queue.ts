@@ -1,11 +1,12 @@
 import type { Timer } from '../base/clock.ts';
 import type { Calls } from './internal/calls.ts';
 import { BadResource } from './errors.ts';
-import { concurrencyOf } from './queue-listener.ts';
+import { concurrencyOf, leaseOf } from './queue-listener.ts';
 import type { BeginCommit, KvMessage } from './queue-listener.ts';
+import { QueueRequests, type QueueDeps } from './queue-requests.ts';
 import type { KvCallOptions, KvListenOptions } from './types.ts';
 import { notApplied } from './core/errors.ts';
-import type { MessageOutcome } from './core/queue/queue-handlers.ts';
+import { failedWith, type MessageOutcome } from './core/queue/queue-handlers.ts';
 import type { QueueMessage } from './core/queue/listen-call.ts';
 
 /** How long a message that arrives with no `receive` pending is buffered before it is released to other consumers. */
@@ -16,8 +17,8 @@ export type KvReceivedMessage<T> = KvMessage & {
   readonly value: T;
   /** Acknowledges the message. Returns false if it was already settled, or redelivered because its lease expired. */
   readonly accept: (options?: KvCallOptions) => Promise<boolean>;
-  /** Rejects the message. It is redelivered after the next interval of its backoff schedule. */
-  readonly reject: () => void;
+  /** Rejects the message. It is redelivered on its backoff schedule, or becomes a dead letter with this `error`. */
+  readonly reject: (error?: unknown) => void;
 };
 
 /** `settle` resolves the handler that was passed to `CoreClient.listen`. */
@@ -34,15 +35,14 @@ type Waiting = {
   readonly fail: (error: unknown) => void;
 };
 
-/** A pull consumer, created by `Kv.queue`. It holds each message until the program settles it or closes the queue. */
-export class KvQueue<T = unknown> {
+/** A queue, from `Kv.queue`. `receive` holds each message until the program settles it or closes the queue. */
+export class KvQueue<T = unknown> extends QueueRequests<T> {
   readonly #calls: Calls;
   readonly #begin: BeginCommit;
-  readonly #topic: string;
-  readonly #concurrency: number;
+  readonly #subscription: { topic: string; inFlightMax: number; leaseMs?: number };
   readonly #closing = new AbortController();
-  /** Aborts when the queue or the database closes, or with the user's signal. */
-  readonly #end: AbortSignal;
+  readonly #ends: AbortSignal[];
+  #anyEnd: AbortSignal | undefined;
   readonly #waiting = new Set<Waiting>();
   /** Unsettled messages. */
   readonly #held = new Set<Arrived>();
@@ -51,18 +51,26 @@ export class KvQueue<T = unknown> {
   #request: (count: number) => void = () => undefined;
   #listening: Promise<void> | undefined;
 
-  constructor(
-    options: KvListenOptions,
-    deps: { readonly calls: Calls; readonly begin: BeginCommit },
-  ) {
+  constructor(options: KvListenOptions, deps: QueueDeps) {
+    super(options, deps);
     const { topic = '', signal } = options;
     this.#calls = deps.calls;
     this.#begin = deps.begin;
-    this.#topic = topic;
-    this.#concurrency = concurrencyOf(options);
+    this.#subscription = { topic, inFlightMax: concurrencyOf(options), ...leaseOf(options) };
     const ends = [this.#closing.signal, deps.calls.closing];
-    this.#end = AbortSignal.any(signal === undefined ? ends : [...ends, signal]);
-    this.#end.addEventListener('abort', () => this.#onClose());
+    this.#ends = signal === undefined ? ends : [...ends, signal];
+  }
+
+  /**
+   * Aborts when the queue or the database closes, or with the user's signal. Created on first use, because its
+   * listener keeps the queue in memory, and one that never receives is never closed.
+   */
+  get #end(): AbortSignal {
+    if (this.#anyEnd === undefined) {
+      this.#anyEnd = AbortSignal.any(this.#ends);
+      this.#anyEnd.addEventListener('abort', () => this.#onClose());
+    }
+    return this.#anyEnd;
   }
 
   /**
@@ -142,8 +150,7 @@ export class KvQueue<T = unknown> {
 
   #listen(): void {
     const listening = this.#calls.client.listen({
-      topic: this.#topic,
-      inFlightMax: this.#concurrency,
+      ...this.#subscription,
       signal: this.#end,
       pull: {
         count: () => this.#waiting.size,
@@ -199,10 +206,10 @@ export class KvQueue<T = unknown> {
         value: this.#calls.codec.deserialize(payload) as T,
         atomic,
         accept: async (options) => (await atomic().commit(options)).ok,
-        reject: () => this.#settle(arrived, 'failed'),
+        reject: (error = '') => this.#settle(arrived, failedWith(error)),
       };
     } catch (error) {
-      this.#settle(arrived, 'failed');
+      this.#settle(arrived, failedWith(error));
       throw error;
     }
   }
@@ -214,7 +221,8 @@ export class KvQueue<T = unknown> {
 
   /** Rejects a message after the queue has closed, unless a commit in flight may still acknowledge it. */
   #rejectOnClose(arrived: Arrived): void {
-    if (this.#held.has(arrived) && arrived.commitCount === 0) this.#settle(arrived, 'failed');
+    if (this.#held.has(arrived) && arrived.commitCount === 0)
+      this.#settle(arrived, { error: 'the consumer disconnected' });
   }
 
   #onClose(): void {

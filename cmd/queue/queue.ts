@@ -70,7 +70,7 @@ export async function listenToQueue(
             `message ${message.id}, attempt ${message.attempt}: exit code ${exitCode}\n`,
           );
         }
-        return exitCode === 0 ? 'done' : 'failed';
+        return exitCode === 0 ? 'done' : { error: `exit code ${exitCode}` };
       }
       const line =
         options.format === 'raw'
