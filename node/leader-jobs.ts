@@ -87,6 +87,7 @@ export function startLeaderJobs(
       sweepers = startSweepers(stores.stateMachine, {
         ...deps,
         budget: () => dataDir.room.budget,
+        isDiskFull: () => node.fullDisks.length > 0,
         // A salvage removes nothing, and a sweep could not get past a damaged record.
         leaderTerm: () => (isSalvaged ? undefined : node.leaderTerm),
         propose: (term, command, settle) => node.proposeInternal(term, command, settle),

@@ -14,7 +14,7 @@ const proxies = join(tree, 'verify', 'chaos', 'cluster', 'proxies-main.js');
 const outdir = join(tree, 'bundle');
 
 /** The packages that every command or every node loads. The others stay in node_modules. */
-const bundledPackage = /^(?:classic-level|commander|jsonc-parser|pino)(?:\/|$)/;
+const bundledPackage = /^(?:classic-level|commander|croner|jsonc-parser|pino)(?:\/|$)/;
 
 const isOurs = (path) => path.startsWith(tree + sep);
 

@@ -144,6 +144,13 @@ export {
 export type { PageOf, StoredMessage } from './kv/queue/queue-reader.ts';
 export { attemptsOfMessage, decodeQueuedMessage } from './kv/queue/queued-message.ts';
 export type { QueuedMessage } from './kv/queue/queued-message.ts';
+export type { Schedule, ScheduleCommand, ScheduleResult } from './kv/model/schedule.ts';
+export { findScheduleProblem, parseTiming } from './kv/schedule/cron.ts';
+export {
+  encodeSchedule,
+  readSchedules,
+  type StoredSchedule,
+} from './kv/schedule/schedule-record.ts';
 export type { EncodedList, ListLimit } from './kv/read/list-cache.ts';
 export type { ListEncoding } from './kv/read/list-page.ts';
 export type { EncodedRange, KeyRange, ReadView } from './kv/read/reader.ts';

@@ -126,6 +126,8 @@ export type Enqueue = {
   readonly topic?: string;
   /** Drops the message if one with this key is still queued or was enqueued less than `windowMs` ago. */
   readonly deduplication?: { readonly key: Uint8Array; readonly windowMs: number };
+  /** The time of the tick, if a schedule enqueues the message. Never part of a command. */
+  readonly tickMs?: number | undefined;
 };
 
 /** Identifies a write within a session (X-1, X-2). All fields are safe integers. */

@@ -77,7 +77,7 @@ function decodeTime(
   return { delayMs: 0, deadlineMs };
 }
 
-function decodeBackoff(schedule: kvWire.BackoffSchedule | undefined): readonly number[] {
+export function decodeBackoff(schedule: kvWire.BackoffSchedule | undefined): readonly number[] {
   if (schedule === undefined) return queueLimits.defaultBackoffMs;
   const intervals = schedule.intervalsMs;
   requireAtMost(

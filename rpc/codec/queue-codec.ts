@@ -109,7 +109,7 @@ function within(
 /** Builds a Message of protos/queue.proto. `bytes` is the encoded delivery. */
 export function toWireMessage(
   { key, attempts, bytes }: Delivery & { readonly bytes: Uint8Array },
-  { payload }: QueuedMessage,
+  { payload, tickMs }: QueuedMessage,
 ): wire.IMessage {
   const { versionstamp, position, deadlineMs } = decodeQueueKey(key);
   return {
@@ -119,6 +119,7 @@ export function toWireMessage(
     payload,
     enqueuedVersionstamp: versionstamp,
     dueMs: deadlineMs,
+    tickMs,
   };
 }
 

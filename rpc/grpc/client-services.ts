@@ -17,6 +17,7 @@ import { KvService } from './kv-service.ts';
 import { PipelineService } from './pipeline-service.ts';
 import { probe } from './probe-service.ts';
 import type { QueueService } from './queue-service.ts';
+import { ScheduleService } from './schedule-service.ts';
 import { WatchService } from './watch-service.ts';
 import { CallWrapper, type CallWrapperDeps } from './call-wrapper.ts';
 import { routesOf, type Complete } from './routes.ts';
@@ -49,6 +50,7 @@ export class ClientServices {
       new ChangesService(deps),
       { probe: probe.bind(undefined, gateway) },
       deps.queues,
+      new ScheduleService(deps),
       new AdminService(deps),
       deps.catalog,
       openBackup && new BackupService({ ...deps, openBackup }),

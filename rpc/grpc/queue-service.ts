@@ -157,7 +157,7 @@ export class QueueService {
     if (after.length > 0) requireDeliveries('after', [after]);
     const topic = requireTopic(request.topic);
     const limit = pageOf(request.limit);
-    const found = await this.#read(database, deadline, async (view, slot) => {
+    const found = await this.read(database, deadline, async (view, slot) => {
       const last = after.length === 0 ? undefined : decodeDelivery(slot, after);
       const page = { countMax: limit, bytesMax: queueLimits.queuePageBytesMax };
       return await readMessages(
@@ -190,7 +190,7 @@ export class QueueService {
     const after = request.after === undefined ? undefined : requireTopic(request.after);
     const only = request.topic === undefined ? undefined : requireTopic(request.topic);
     const page = { countMax: queueLimits.queuePageMax, bytesMax: queueLimits.queuePageBytesMax };
-    const { more, queues } = await this.#read(database, deadline, async (view, slot) => {
+    const { more, queues } = await this.read(database, deadline, async (view, slot) => {
       const summaries = await readSummaries(view, { database: slot, after, only }, page);
       const stats: wire.IQueueStats[] = [];
       for (const { topic, summary } of summaries.items) {
@@ -218,7 +218,7 @@ export class QueueService {
     const limit = pageOf(request.limit);
     const after = requireNumber(request.after);
     const page = { countMax: limit, bytesMax: queueLimits.queuePageBytesMax };
-    const found = await this.#read(
+    const found = await this.read(
       database,
       deadline,
       async (view, slot) =>
@@ -294,7 +294,7 @@ export class QueueService {
     return await removeMessages(removal, {
       read: (isStrong, read) =>
         runStep(isUnchanged, async () => {
-          const page = await this.#read(database, deadline, read, isStrong);
+          const page = await this.read(database, deadline, read, isStrong);
           this.#requireSlot(database, slot);
           return page;
         }),
@@ -349,7 +349,7 @@ export class QueueService {
   async #endOfDeadLetters(queue: QueueName, first: number, deadline: MonotonicMs): Promise<number> {
     const page = { countMax: queueLimits.queuePageMax, bytesMax: queueLimits.queuePageBytesMax };
     const after = Math.max(0, first - 1);
-    const { items, hasMore } = await this.#read(
+    const { items, hasMore } = await this.read(
       queue.database,
       deadline,
       async (view, slot) =>
@@ -400,7 +400,7 @@ export class QueueService {
   }
 
   /** Reads from a view. */
-  async #read<T>(
+  async read<T>(
     database: number,
     deadline: MonotonicMs,
     read: (view: ReadView, slot: number) => Promise<T>,

@@ -58,6 +58,7 @@ export function decodeForwarded(bytes: Uint8Array): ClientCommand | KvorumError 
     command.kind === 'raiseClusterVersion' ||
     command.kind === 'reclaimRanges' ||
     command.kind === 'removeBlobs' ||
+    command.kind === 'enqueueTicks' ||
     command.kind === 'clearDatabase';
   return isInternal
     ? new InvalidRequestError('only the leader may propose internal commands')

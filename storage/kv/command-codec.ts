@@ -176,6 +176,7 @@ export function decodeCommandResult(bytes: Uint8Array): CommandResult {
   if (deadLettersChanged) return { kind: 'deadLettersChanged', ...deadLettersChanged };
   if (queueTimersEnded) return { kind: 'queueTimersEnded', ...queueTimersEnded };
   if (result.backupSet) return { kind: 'backupSet' };
+  if (result.scheduleChanged) return { kind: 'scheduleChanged', ...result.scheduleChanged };
   if (result.blob) return decodeBlobResult(result.blob);
   if (result.catalog) return decodeCatalogResult(result.catalog);
   throw unknown('a result of an unknown kind');

@@ -42,6 +42,7 @@ const resultNumbers = {
   queueTimersEnded: 62,
   blob: 100,
   backupSet: 120,
+  scheduleChanged: 220,
 } as const satisfies Record<CommandResult['kind'], number>;
 
 /** As of log index 0. */

@@ -6,12 +6,18 @@ import { laterOf } from './applied-state.ts';
 import type { ClearingStep } from './catalog/database-clearing.ts';
 import { DatabaseClearing } from './catalog/database-clearing.ts';
 import { deadlineOfExpiryKey, wireOfExpiryKey } from './expiry/expiry-key.ts';
+import type { InternalCommand } from './model/command.ts';
 import type { KeyText } from './model/keyspace.ts';
 import { decodeTimerKey, findDueTimers, wireOfTimerKey } from './queue/queue-timers.ts';
 import { findReclaimSteps } from './ranges/reclaim.ts';
 import type { StateView } from './read/reader.ts';
+import { planTicks } from './schedule/due-ticks.ts';
+import { isScheduleKey } from './schedule/schedule-record.ts';
 import { sweptMax } from './session/sessions.ts';
 import type { SweepWork } from './sweeper.ts';
+
+/** Each takes a command, and evaluating it blocks the event loop. */
+const schedulesPerStepMax = 16;
 
 type Deps = {
   /** Returns the current state, which installing a snapshot replaces. */
@@ -78,16 +84,36 @@ export class SweepSearches {
     };
   }
 
-  /** Finds the next queue timers that are due at `wall`. */
-  async findQueueTimers(wall: WallMs, term: Term): Promise<SweepWork | undefined> {
+  /** Finds the next queue timers that are due at `wall`. Schedules wait while `isDiskFull`. */
+  async findQueueTimers(
+    wall: WallMs,
+    term: Term,
+    isDiskFull = false,
+  ): Promise<SweepWork | undefined> {
     const now = this.#logTimeAt(wall);
-    const due = await this.#search(async (view) => await findDueTimers(now, view));
-    if (due?.[0] === undefined) return undefined;
-    return {
-      commands: [{ kind: 'endQueueTimers', term, timers: due.map(wireOfTimerKey) }],
-      count: due.length,
-      ...latenessOf(now - decodeTimerKey(due[0]).time),
-    };
+    return await this.#search(async (view) => {
+      // A page may hold only schedules that must wait.
+      for await (const due of findDueTimers(now, view)) {
+        const commands: InternalCommand[] = [];
+        const ended: KeyText[] = [];
+        for (const timer of due) {
+          if (!isScheduleKey(decodeTimerKey(timer).key)) ended.push(timer);
+          else if (!isDiskFull && commands.length < schedulesPerStepMax) {
+            const ticks = planTicks(timer, { now, term }, this.#executor);
+            if (ticks !== undefined) commands.push(ticks);
+          }
+        }
+        const count = commands.length + ended.length;
+        if (count === 0) continue;
+        // Late ticks do not count, because slowing enqueues would not help them.
+        const lateMs = ended[0] === undefined ? 0 : now - decodeTimerKey(ended[0]).time;
+        const isLast = commands.length === 0 && latenessOf(lateMs).isLast;
+        if (ended.length > 0)
+          commands.push({ kind: 'endQueueTimers', term, timers: ended.map(wireOfTimerKey) });
+        return { commands, count, lateMs, isLast };
+      }
+      return undefined;
+    });
   }
 
   /** Finds the next blobs that are due for removal at `wall`. Their count is in bytes. */

@@ -12,6 +12,8 @@ const rangesMax = 1024;
 /** The longest that `finish` delays a close. */
 const finishMsMax = 2000;
 
+type DiskDeps = { readonly budget: () => DiskBudget; readonly isDiskFull?: () => boolean };
+
 export type Sweepers = {
   /** Call when the node becomes the leader. */
   readonly wake: () => void;
@@ -22,9 +24,9 @@ export type Sweepers = {
 
 export function startSweepers(
   stateMachine: KvStateMachine,
-  deps: SweeperDeps & { readonly budget: () => DiskBudget },
+  deps: SweeperDeps & DiskDeps,
 ): Sweepers {
-  const sweepers = sweepsOf(stateMachine, deps.budget).map((sweep) => new Sweeper(sweep, deps));
+  const sweepers = sweepsOf(stateMachine, deps).map((sweep) => new Sweeper(sweep, deps));
   const stop = async (): Promise<void> => {
     await Promise.all(sweepers.map(async (sweeper) => await sweeper.stop()));
   };
@@ -42,7 +44,7 @@ export function startSweepers(
   };
 }
 
-function sweepsOf(machine: KvStateMachine, budget: () => DiskBudget): readonly Sweep[] {
+function sweepsOf(machine: KvStateMachine, { budget, isDiskFull }: DiskDeps): readonly Sweep[] {
   const { sweeps } = machine;
   const expiring = new Set<string>();
   return [
@@ -62,7 +64,7 @@ function sweepsOf(machine: KvStateMachine, budget: () => DiskBudget): readonly S
     {
       ...unhurried,
       name: 'queue_timers',
-      find: async (wall, term) => await sweeps.findQueueTimers(wall, term),
+      find: async (wall, term) => await sweeps.findQueueTimers(wall, term, isDiskFull?.()),
     },
     {
       ...unhurried,

@@ -166,7 +166,7 @@ const packages: Readonly<Record<string, Allowed>> = {
   'storage/disk': [],
   'storage/wal': [],
   'storage/engine': ['classic-level'],
-  'storage/kv': [],
+  'storage/kv': ['croner'],
   'storage/backup': ['@aws-sdk/client-s3', 'age-encryption'],
   rpc: ['@grpc/grpc-js'],
   'verify/sim': [],

@@ -10,10 +10,12 @@ import type { Behavior, CommandKind, Definitions } from './definition.ts';
 import { maintenanceCommands } from './maintenance.ts';
 import { mutationOf } from './mutations.ts';
 import { queueCommands } from './queues.ts';
+import { scheduleCommands } from './schedules.ts';
 import { sessionCommands } from './sessions.ts';
 
 const commands: Definitions = {
   ...queueCommands,
+  ...scheduleCommands,
   ...blobCommands,
   ...sessionCommands,
   ...maintenanceCommands,

@@ -25,6 +25,13 @@ import {
 import { decodeDeadLetter, decodeQueueSummary, decodeReservation } from '../queue/queue-records.ts';
 import type { QueuedMessage } from '../queue/queued-message.ts';
 import { decodeQueuedMessage } from '../queue/queued-message.ts';
+import { findScheduleProblem } from '../schedule/cron.ts';
+import {
+  decodeSchedule,
+  isScheduleKey,
+  scheduleCountKey,
+  scheduleKey,
+} from '../schedule/schedule-record.ts';
 import { decodeChunk } from '../snapshot/snapshot-format.ts';
 
 /** Limits of one step, so that it never delays the entries after it. */
@@ -82,6 +89,8 @@ function isQueueRecord(key: KeyText, record: RecordText): boolean {
   if (isMessageKey(key)) {
     return decodeQueueKey(key).deadlineMs < numberMax && isMessage(decodeQueuedMessage(record));
   }
+  if (key === scheduleCountKey(0)) return /^\d{1,3}$/.test(record);
+  if (isScheduleKey(key)) return isSchedule(key, record);
   const target = findTimerTarget(key);
   const queue = target?.queue ?? { database: 0, topic: key.slice(queuesPrefixBytes + 1) };
   if (!isTopic(queue.topic)) return false;
@@ -98,6 +107,17 @@ function isQueueRecord(key: KeyText, record: RecordText): boolean {
   const number = numberOfDeadLetter(key);
   const hasKey = number < numberMax && key === deadLetterKey(queue, number);
   return hasKey && diedAt < numberMax && isMessage(message);
+}
+
+function isSchedule(key: KeyText, record: RecordText): boolean {
+  const schedule = decodeSchedule(key, record);
+  return (
+    key === scheduleKey(0, schedule.name) &&
+    schedule.fromMs < numberMax &&
+    isTopic(schedule.topic) &&
+    isMessage({ attempts: 0, keysIfUndelivered: [], ...schedule }) &&
+    findScheduleProblem(schedule, schedule.fromMs) === undefined
+  );
 }
 
 function isMessage(message: QueuedMessage): boolean {

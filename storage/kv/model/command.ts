@@ -17,6 +17,7 @@ import type { KeyText } from './keyspace.ts';
 import type { CatalogCommand, CatalogResult, ClearDatabaseCommand } from './catalog-command.ts';
 import type { InternalQueueCommand, QueueCommand, QueueResult } from './queue-command.ts';
 import type { Origin } from './origin.ts';
+import type { EnqueueTicksCommand, ScheduleCommand, ScheduleResult } from './schedule.ts';
 
 export type AtomicCommand = {
   readonly kind: 'atomic';
@@ -61,6 +62,7 @@ export type ClientCommand =
     }
   | SetBackupCommand
   | QueueCommand
+  | ScheduleCommand
   | BlobCommand
   | (LoadCommand & { readonly origin?: Origin })
   | CatalogCommand;
@@ -81,6 +83,7 @@ export type InternalCommand =
   | ReclaimRangesCommand
   | RecordBackupCommand
   | RemoveBlobsCommand
+  | EnqueueTicksCommand
   | RaiseClusterVersionCommand;
 
 export type Command = ClientCommand | InternalCommand;
@@ -112,6 +115,7 @@ export type CommandResult =
   | { readonly kind: 'sessionsSwept'; readonly count: number }
   | { readonly kind: 'entriesExpired'; readonly count: number }
   | QueueResult
+  | ScheduleResult
   | BlobResult
   | CatalogResult;
 

@@ -46,6 +46,7 @@ const queueKinds: ReadonlySet<Command['kind']> = new Set([
   'rejectMessages',
   'changeDeadLetters',
   'clearDatabase',
+  'enqueueTicks',
 ]);
 
 function concernsQueues(command: Command): boolean {

@@ -100,7 +100,7 @@ export class QueueCommit {
   enqueue(database: number, enqueue: Enqueue, position: number): string | undefined {
     const { delayMs, topic = '', deduplication, payload, keysIfUndelivered, backoffMs } = enqueue;
     const { versionstamp, now } = this.#at;
-    const message = { payload, keysIfUndelivered, backoffMs, attempts: 0 };
+    const message = { payload, keysIfUndelivered, backoffMs, attempts: 0, tickMs: enqueue.tickMs };
     if (delayMs === undefined) {
       // A legacy entry must replay to exactly the writes that it first produced.
       const place = { database, deadlineMs: enqueue.deadlineMs, versionstamp, position };
@@ -161,8 +161,15 @@ export class QueueCommit {
       const record = this.#removeDeadLetter(queue, deadLetterKey(queue, number));
       if (record === undefined) continue;
       if (isRetry) {
-        const { payload, keysIfUndelivered, backoffMs } = decodeDeadLetter(record).message;
-        const enqueue = { payload, keysIfUndelivered, backoffMs, deadlineMs: 0, delayMs: 0 };
+        const { payload, keysIfUndelivered, backoffMs, tickMs } = decodeDeadLetter(record).message;
+        const enqueue = {
+          payload,
+          keysIfUndelivered,
+          backoffMs,
+          tickMs,
+          deadlineMs: 0,
+          delayMs: 0,
+        };
         this.enqueue(queue.database, { ...enqueue, topic: queue.topic }, count);
       }
       count += 1;

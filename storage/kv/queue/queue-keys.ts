@@ -6,6 +6,7 @@
  *     2   queue summary: topic
  *     3   dead letter: topic, 0, number u64
  *     4   reserved deduplication key: topic, 0, key
+ *     16  and 17: see schedule/schedule-record.ts
  *
  * A message's key ends with deadline u64, versionstamp (10 bytes) and position u16, all big-endian. Messages therefore
  * sort by due time, then by commit.

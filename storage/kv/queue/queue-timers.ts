@@ -1,5 +1,5 @@
 /**
- * Timers that expire dead letters and deduplication keys: replicated state in key space `t`, sorted by time. Each timer
+ * Timers of dead letters, deduplication keys and schedules: replicated state in key space `t`, sorted by time. Each timer
  * belongs to one queue record and is deleted with it.
  *
  *     +---+------+----------+--------------------------+
@@ -23,6 +23,7 @@ import {
 import { findTimerTarget } from './queue-keys.ts';
 import { decodeReservation, diedAtOf } from './queue-records.ts';
 import type { StateView } from '../read/reader.ts';
+import { decodeSchedule, isScheduleKey } from '../schedule/schedule-record.ts';
 
 /** Retention of dead letters. Changing it changes the log format (N-6). */
 const deadLetterMs = 14 * 86_400_000;
@@ -33,7 +34,7 @@ const dueBytesMax = 64 * 1024;
 const timeBytes = 8;
 
 /** `time` is a log time and a safe integer; `key` is a queue key. */
-function timerKey(time: number, key: KeyText): KeyText {
+export function timerKey(time: number, key: KeyText): KeyText {
   const high = textOfWord(Math.floor(time / 0x1_0000_0000));
   return queueTimersPrefix + high + textOfWord(time) + key.slice(1);
 }
@@ -59,6 +60,7 @@ export function timerKeyOfWire(bytes: Uint8Array): KeyText {
 
 /** Returns the timer key of a queue record, if it has one. */
 export function timerOf(key: KeyText, record: string): KeyText | undefined {
+  if (isScheduleKey(key)) return timerKey(decodeSchedule(key, record).fromMs, key);
   const kind = findTimerTarget(key)?.kind;
   if (kind === undefined) return undefined;
   return timerKey(
@@ -71,7 +73,8 @@ export function timerOf(key: KeyText, record: string): KeyText | undefined {
 export function withTimers(writes: Writes, find: FindRecord): Writes {
   const timers: KeyText[] = [];
   for (const [key, written] of writes) {
-    if (written !== undefined || !isQueuesKey(key) || findTimerTarget(key) === undefined) continue;
+    if (written !== undefined || !isQueuesKey(key)) continue;
+    if (findTimerTarget(key) === undefined && !isScheduleKey(key)) continue;
     const record = find(key);
     const timer = record === undefined ? undefined : timerOf(key, record);
     if (timer !== undefined) timers.push(timer);
@@ -80,13 +83,22 @@ export function withTimers(writes: Writes, find: FindRecord): Writes {
   return new Map([...writes, ...timers.map((key) => [key, undefined] as const)]);
 }
 
-/** Returns the first timers that are due at log time `now`, in order. */
-export async function findDueTimers(now: number, view: StateView): Promise<readonly KeyText[]> {
+/** Yields the timers that are due at log time `now`, in order. Each page fits in one command. */
+export async function* findDueTimers(
+  now: number,
+  view: StateView,
+): AsyncGenerator<readonly KeyText[]> {
   const scan = view.scanAll(queueTimersPrefix);
   try {
-    const entries = await scan.next({ countMax: dueMax, bytesMax: dueBytesMax });
-    const timers = entries.map(({ key }) => key).filter((key) => key.startsWith(queueTimersPrefix));
-    return timers.filter((key) => decodeTimerKey(key).time <= now);
+    for (;;) {
+      const entries = await scan.next({ countMax: dueMax, bytesMax: dueBytesMax });
+      const timers = entries
+        .map(({ key }) => key)
+        .filter((key) => key.startsWith(queueTimersPrefix));
+      const due = timers.filter((key) => decodeTimerKey(key).time <= now);
+      if (due.length === 0) return;
+      yield due;
+    }
   } finally {
     await scan.close();
   }

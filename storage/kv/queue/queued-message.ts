@@ -1,13 +1,14 @@
 /**
  * A stored queue message: space-separated ASCII. Its due time and identity are in its key (`queueKey`).
  *
- *     attempts backoff keys payload [deduplication]
+ *     attempts backoff keys payload [deduplication [tick]]
  *
  *     attempts       number of failed deliveries
  *     backoff        comma-separated ms before each redelivery; "-" if none
  *     keys           comma-separated keysIfUndelivered in base64url; "-" if none
  *     payload        base64url, not padded
- *     deduplication  the deduplication key in base64url
+ *     deduplication  the deduplication key in base64url; "-" if there is only a tick
+ *     tick           the time of a schedule's tick; needs cluster version 3
  */
 import { isCount } from '../../../base/brand.ts';
 import { CorruptionError } from '../../errors.ts';
@@ -15,7 +16,10 @@ import type { Enqueue } from '../../../api/model/index.ts';
 import { asBuffer } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 
-export type QueuedMessage = Pick<Enqueue, 'payload' | 'keysIfUndelivered' | 'backoffMs'> & {
+export type QueuedMessage = Pick<
+  Enqueue,
+  'payload' | 'keysIfUndelivered' | 'backoffMs' | 'tickMs'
+> & {
   /** The number of failed deliveries. */
   readonly attempts: number;
   readonly deduplicationKey?: Uint8Array;
@@ -29,7 +33,9 @@ export function encodeQueuedMessage(message: QueuedMessage): RecordText {
   const keys =
     keysIfUndelivered.length === 0 ? none : keysIfUndelivered.map((key) => base64(key)).join(',');
   const text = `${message.attempts} ${backoff} ${keys} ${base64(message.payload)}`;
-  const { deduplicationKey } = message;
+  const { deduplicationKey, tickMs } = message;
+  if (tickMs !== undefined)
+    return `${text} ${deduplicationKey ? base64(deduplicationKey) : none} ${tickMs}`;
   return deduplicationKey === undefined ? text : `${text} ${base64(deduplicationKey)}`;
 }
 
@@ -46,7 +52,8 @@ export function rejectionSize(record: RecordText): number {
 
 /** Throws `CorruptionError` if the record is malformed. */
 export function decodeQueuedMessage(record: RecordText): QueuedMessage {
-  const [attempts, backoff, keys, payload, deduplicationKey, ...rest] = record.split(' ');
+  const [attempts, backoff, keys, payload, deduplicationKey = none, tick, ...rest] =
+    record.split(' ');
   if (
     attempts === undefined ||
     backoff === undefined ||
@@ -61,7 +68,8 @@ export function decodeQueuedMessage(record: RecordText): QueuedMessage {
     backoffMs: backoff === none ? [] : backoff.split(',').map(decodeNumber),
     keysIfUndelivered: keys === none ? [] : keys.split(',').map(decodeBytes),
     payload: decodeBytes(payload),
-    ...(deduplicationKey !== undefined && { deduplicationKey: decodeBytes(deduplicationKey) }),
+    ...(deduplicationKey !== none && { deduplicationKey: decodeBytes(deduplicationKey) }),
+    ...(tick !== undefined && { tickMs: decodeNumber(tick) }),
   };
 }
 

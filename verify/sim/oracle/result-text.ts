@@ -27,6 +27,8 @@ export function formatResult({ result }: Applied): string {
       return `${result.count} sessions swept`;
     case 'entriesExpired':
       return describeExpired(result.count);
+    case 'scheduleChanged':
+      return `schedule ${result.existed ? 'found' : 'not found'}, from ${result.fromMs}`;
     case 'blob':
       return `blob ${result.outcome} ${result.blob}`;
     case 'catalog':

@@ -73,6 +73,9 @@ export class SessionModel {
       case 'writeBlob':
       case 'abortBlob':
       case 'removeBlobs':
+      case 'setSchedule':
+      case 'deleteSchedule':
+      case 'enqueueTicks':
         return { kind: 'nothing' };
       case 'atomic':
         return command.session === undefined ? { kind: 'executed' } : this.#request(command);

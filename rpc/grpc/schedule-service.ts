@@ -1,0 +1,124 @@
+/** The handlers of the Queue service for schedules. */
+import { InvalidRequestError, MutationRejectedError } from '../../api/index.ts';
+import { requireValid } from '../../api/wire/index.ts';
+import type { MonotonicMs } from '../../base/brand.ts';
+import type { Clock } from '../../base/clock.ts';
+import { invariant } from '../../base/invariant.ts';
+import type * as wire from '../../protos/gen/queue.ts';
+import type { CallAccess, Gateway } from '../../service/index.ts';
+import {
+  encodeSchedule,
+  findScheduleProblem,
+  parseTiming,
+  readSchedules,
+} from '../../storage/index.ts';
+import type {
+  Schedule,
+  ScheduleCommand,
+  ScheduleResult,
+  StoredSchedule,
+} from '../../storage/index.ts';
+import { decodeBackoff, requireTopic } from '../codec/enqueue-codec.ts';
+import type { QueueService } from './queue-service.ts';
+
+type Deps = {
+  readonly clock: Clock;
+  readonly gateway: Pick<Gateway, 'write'>;
+  readonly queues: Pick<QueueService, 'read'>;
+};
+
+export class ScheduleService {
+  readonly #deps: Deps;
+
+  constructor(deps: Deps) {
+    this.#deps = deps;
+  }
+
+  async setSchedule(
+    request: wire.SetScheduleRequest,
+    deadline: MonotonicMs,
+    { database }: CallAccess,
+  ): Promise<wire.ISetScheduleResponse> {
+    const schedule = toSchedule(request.schedule, this.#deps.clock.wall());
+    const old = await this.#find(database, schedule.name, deadline);
+    // Every instance declares its schedules at its start, which must work on a full disk too.
+    const isSame = old !== undefined && encodeSchedule(old, 0) === encodeSchedule(schedule, 0);
+    const { fromMs } = isSame
+      ? old
+      : await this.#write({ kind: 'setSchedule', database, ...schedule }, deadline);
+    return { nextTickMs: nextTickOf(schedule, fromMs) };
+  }
+
+  async deleteSchedule(
+    { name }: wire.DeleteScheduleRequest,
+    deadline: MonotonicMs,
+    { database }: CallAccess,
+  ): Promise<wire.IDeleteScheduleResponse> {
+    // This also keeps an invalid name out of the log.
+    if ((await this.#find(database, name, deadline)) === undefined) return { existed: false };
+    const { existed } = await this.#write({ kind: 'deleteSchedule', database, name }, deadline);
+    return { existed };
+  }
+
+  async listSchedules(
+    _: wire.ListSchedulesRequest,
+    deadline: MonotonicMs,
+    { database }: CallAccess,
+  ): Promise<wire.IListSchedulesResponse> {
+    const stored = await this.#deps.queues.read(database, deadline, readSchedules);
+    return { schedules: stored.map((schedule) => toWireSchedule(schedule)) };
+  }
+
+  async #find(
+    database: number,
+    name: string,
+    deadline: MonotonicMs,
+  ): Promise<StoredSchedule | undefined> {
+    const [found] = await this.#deps.queues.read(
+      database,
+      deadline,
+      async (view, slot) => await readSchedules(view, slot, name),
+    );
+    return found;
+  }
+
+  async #write(command: ScheduleCommand, deadline: MonotonicMs): Promise<ScheduleResult> {
+    const result = await this.#deps.gateway.write(command, { deadline });
+    if (result.kind === 'rejected') throw new MutationRejectedError(result.message);
+    invariant(
+      result.kind === 'scheduleChanged',
+      'a schedule command returned another kind of result',
+    );
+    return result;
+  }
+}
+
+function toSchedule(given: wire.Schedule | undefined, now: number): Schedule {
+  requireValid(given !== undefined, 'The request does not set schedule.');
+  const schedule = {
+    name: given.name,
+    cron: given.cron.trim().replaceAll(/\s+/g, ' '),
+    timeZone: given.timeZone.trim() || 'UTC',
+    payload: given.payload,
+    topic: requireTopic(given.topic),
+    backoffMs: decodeBackoff(given.backoffSchedule),
+    skipIfQueued: given.skipIfQueued,
+  };
+  const problem = findScheduleProblem(schedule, now);
+  if (problem !== undefined) throw new InvalidRequestError(problem);
+  return schedule;
+}
+
+function toWireSchedule(schedule: StoredSchedule): wire.ISchedule {
+  const { backoffMs, fromMs, ...fields } = schedule;
+  return {
+    backoffSchedule: { intervalsMs: backoffMs },
+    nextTickMs: nextTickOf(schedule, fromMs),
+    ...fields,
+  };
+}
+
+function nextTickOf(schedule: Schedule, fromMs: number): number {
+  const tickFrom = parseTiming(schedule);
+  return typeof tickFrom === 'string' ? fromMs : (tickFrom(fromMs) ?? fromMs);
+}

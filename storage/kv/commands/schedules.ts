@@ -1,0 +1,35 @@
+import { decodeCount, decodeTerm } from '../codec-fields.ts';
+import { topicOf } from '../queue/queue-codec.ts';
+import { deleteSchedule, enqueueTicks, setSchedule } from '../schedule/schedules.ts';
+import { nothing } from '../touches/touches.ts';
+import type { Definitions } from './definition.ts';
+
+export const scheduleCommands: Definitions<'setSchedule' | 'deleteSchedule' | 'enqueueTicks'> = {
+  setSchedule: {
+    since: 3,
+    storesMore: true,
+    encode: (command) => command,
+    decode: (wire) => ({ kind: 'setSchedule', ...wire, topic: topicOf(wire.topic) }),
+    touches: () => nothing,
+    apply: setSchedule,
+  },
+  deleteSchedule: {
+    since: 3,
+    storesMore: false,
+    encode: (command) => command,
+    decode: (wire) => ({ kind: 'deleteSchedule', ...wire }),
+    touches: () => nothing,
+    apply: deleteSchedule,
+  },
+  enqueueTicks: {
+    encode: (command) => command,
+    decode: (wire) => ({
+      kind: 'enqueueTicks',
+      ...wire,
+      term: decodeTerm(wire.term),
+      nextMs: decodeCount(wire.nextMs),
+    }),
+    touches: () => nothing,
+    apply: enqueueTicks,
+  },
+};

@@ -1,0 +1,48 @@
+/** The leader's part of a schedule (N-8): it turns a due timer into a command that lists the ticks. */
+import type { Term } from '../../../base/brand.ts';
+import type { Executor } from '../executor.ts';
+import type { KeyText } from '../model/keyspace.ts';
+import type { EnqueueTicksCommand } from '../model/schedule.ts';
+import { decodeTimerKey, wireOfTimerKey } from '../queue/queue-timers.ts';
+import { parseTiming } from './cron.ts';
+import { decodeSchedule, slotOfSchedule } from './schedule-record.ts';
+
+/** Of the ticks that are later than this, only the first is enqueued. */
+const catchUpMs = 3_600_000;
+/** Per command, so that it never delays the entries after it. */
+const ticksMax = 16;
+
+/**
+ * Returns undefined if the schedule must wait: its database is being loaded or was dropped, or this node does not know
+ * its time zone.
+ */
+export function planTicks(
+  timer: KeyText,
+  { now, term }: { readonly now: number; readonly term: Term },
+  { catalog, find }: Executor,
+): EnqueueTicksCommand | undefined {
+  const { time, key } = decodeTimerKey(timer);
+  const record = catalog.isLive(catalog.slots.ownerOf(slotOfSchedule(key))) ? find(key) : undefined;
+  if (record === undefined) return undefined;
+  const { cron, timeZone, skipIfQueued } = decodeSchedule(key, record);
+  const tickFrom = parseTiming({ cron, timeZone });
+  if (typeof tickFrom === 'string') return undefined;
+  // With `skipIfQueued`, the first tick's message would have held back the others.
+  const oldestMs = skipIfQueued ? now + 1 : now - catchUpMs;
+  const ticksMs: number[] = [];
+  let nextMs = tickFrom(time);
+  while (nextMs !== undefined && nextMs <= now && ticksMs.length < ticksMax) {
+    ticksMs.push(nextMs);
+    nextMs = tickFrom(Math.max(nextMs + 1, oldestMs));
+  }
+  if (nextMs === undefined) return undefined;
+  return {
+    kind: 'enqueueTicks',
+    term,
+    timer: wireOfTimerKey(timer),
+    cron,
+    timeZone,
+    ticksMs,
+    nextMs,
+  };
+}

@@ -1,0 +1,100 @@
+/** Applies the commands of schedules (N-8). It evaluates no expression: nodes may differ in their time zone data. */
+import { versionstampAt } from '../../../api/model/index.ts';
+import { databaseNotFound, rejected } from '../atomic.ts';
+import type { Effects, FindRecord } from '../effects.ts';
+import { noWrites } from '../effects.ts';
+import type { Executor } from '../executor.ts';
+import type { KeyText } from '../model/keyspace.ts';
+import type { RecordText } from '../model/record.ts';
+import type { EnqueueTicksCommand, ScheduleCommand, Timing } from '../model/schedule.ts';
+import { QueueCommit } from '../queue/queue-commit.ts';
+import { decodeTimerKey, timerKey, timerKeyOfWire } from '../queue/queue-timers.ts';
+import type { ApplyPosition } from '../session/sessions.ts';
+import type { StoredSchedule } from './schedule-record.ts';
+import {
+  decodeSchedule,
+  encodeSchedule,
+  scheduleCountKey,
+  scheduleKey,
+  schedulesMax,
+  slotOfSchedule,
+} from './schedule-record.ts';
+
+export function setSchedule(
+  command: Extract<ScheduleCommand, { kind: 'setSchedule' }>,
+  { now }: ApplyPosition,
+  { catalog, find }: Executor,
+): Effects {
+  if (!catalog.isLive(command.database)) return databaseNotFound;
+  const slot = catalog.slots.of(command.database);
+  const key = scheduleKey(slot, command.name);
+  const old = findSchedule(key, find);
+  const count = Number(find(scheduleCountKey(slot)) ?? 0);
+  if (old === undefined && count >= schedulesMax)
+    return rejected(`Too many schedules in this database: ${schedulesMax} are allowed.`);
+  // A tick at `now` may have been enqueued already. One that is overdue must not be lost.
+  const fromMs = Math.min(now + 1, old?.fromMs ?? Infinity);
+  const writes = replace(key, old, { ...command, fromMs });
+  if (old === undefined) writes.set(scheduleCountKey(slot), String(count + 1));
+  return { result: { kind: 'scheduleChanged', existed: old !== undefined, fromMs }, writes };
+}
+
+export function deleteSchedule(
+  { database, name }: ScheduleCommand,
+  _: ApplyPosition,
+  { catalog, find }: Executor,
+): Effects {
+  if (!catalog.isLive(database)) return databaseNotFound;
+  const slot = catalog.slots.of(database);
+  const key = scheduleKey(slot, name);
+  const old = findSchedule(key, find);
+  const result = { kind: 'scheduleChanged', existed: old !== undefined, fromMs: 0 } as const;
+  if (old === undefined) return { result, writes: noWrites };
+  const left = Number(find(scheduleCountKey(slot)) ?? 0) - 1;
+  const count = left > 0 ? String(left) : undefined;
+  return { result, writes: replace(key, old, undefined).set(scheduleCountKey(slot), count) };
+}
+
+export function enqueueTicks(
+  command: EnqueueTicksCommand,
+  { index, term, now }: ApplyPosition,
+  { catalog, find }: Executor,
+): Effects {
+  const { time, key } = decodeTimerKey(timerKeyOfWire(command.timer));
+  const slot = slotOfSchedule(key);
+  const old = findSchedule(key, find);
+  const isCurrent = old?.fromMs === time && hasSameTiming(old, command);
+  const isDue = command.ticksMs.every((tickMs) => tickMs <= now);
+  if (!isCurrent || !isDue || command.term !== term || !catalog.isLive(catalog.slots.ownerOf(slot)))
+    return { result: { kind: 'queueTimersEnded', count: 0 }, writes: noWrites };
+  const writes = replace(key, old, { ...old, fromMs: command.nextMs });
+  const commit = new QueueCommit({ versionstamp: versionstampAt(index), now }, find, writes);
+  const { name, payload, topic, backoffMs, skipIfQueued } = old;
+  // No text starts with this byte, so the key is not one of the client's.
+  const deduplication = { key: Uint8Array.of(0xff, ...Buffer.from(name)), windowMs: 0 };
+  const message = { payload, topic, backoffMs, keysIfUndelivered: [], deadlineMs: 0, delayMs: 0 };
+  for (const [position, tickMs] of command.ticksMs.entries())
+    commit.enqueue(slot, { tickMs, ...message, ...(skipIfQueued && { deduplication }) }, position);
+  return { result: { kind: 'queueTimersEnded', count: 1 }, writes };
+}
+
+function hasSameTiming(one: Timing, other: Timing): boolean {
+  return one.cron === other.cron && one.timeZone === other.timeZone;
+}
+
+function findSchedule(key: KeyText, find: FindRecord): StoredSchedule | undefined {
+  const record = find(key);
+  return record === undefined ? undefined : decodeSchedule(key, record);
+}
+
+/** Returns the writes to a schedule and its timer. */
+function replace(
+  key: KeyText,
+  old: StoredSchedule | undefined,
+  next: StoredSchedule | undefined,
+): Map<KeyText, RecordText | undefined> {
+  const writes = new Map([[key, next && encodeSchedule(next, next.fromMs)]]);
+  if (old !== undefined) writes.set(timerKey(old.fromMs, key), undefined);
+  if (next !== undefined) writes.set(timerKey(next.fromMs, key), '');
+  return writes;
+}
