@@ -175,6 +175,15 @@ export class SessionStaleError extends defineError('SessionStaleError', 'SESSION
 
 export class SessionMisuseError extends defineError('SessionMisuseError', 'SESSION_MISUSE') {}
 
+export class IdempotencyKeyReusedError extends defineError(
+  'IdempotencyKeyReusedError',
+  'IDEMPOTENCY_KEY_REUSED',
+) {
+  constructor() {
+    super('the idempotency key was used for a different request; use a new key for each write');
+  }
+}
+
 /** This node's state has diverged, so it serves nothing until it is rebuilt (H-2). Use another node. */
 export class DivergedError extends defineError('DivergedError', 'DIVERGED') {
   constructor() {

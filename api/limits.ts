@@ -37,6 +37,8 @@ export const blobIdleMsMax = 30_000;
 export const sessionTtlMsMin = 1000;
 export const sessionTtlMsMax = 86_400_000;
 
+export const idempotencyKeyBytesMax = 256;
+
 // Messages.
 
 /** Bytes of one request message: the largest atomic write with its framing fits twice. */

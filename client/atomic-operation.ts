@@ -13,6 +13,7 @@ import type {
   KvCommitError,
   KvCommitOptions,
   KvCommitResult,
+  KvCounterValue,
   KvEnqueueOptions,
   KvExpiry,
   KvKey,
@@ -76,6 +77,12 @@ export class AtomicOperation {
   /** Sets the `KvU64` at `key` to the larger of its value and `n`. An absent key is set to `n`. */
   max(key: KvKey, n: bigint): this {
     return this.#combine('max', key, n);
+  }
+
+  /** Adds `delta` to the counter at `key`, like `Kv.increment`. The commit's result has it in `counters`. */
+  increment(key: KvKey, delta: KvCounterValue = 1, options?: KvSetOptions): this {
+    this.#mutations.push({ ...planSet(this.#codec, key, delta, options), type: 'increment' });
+    return this;
   }
 
   /** Sets `key` to `value`, replacing any existing entry. */
@@ -157,7 +164,7 @@ export function planSet(
   key: KvKey,
   value: unknown,
   options?: KvSetOptions,
-): Extract<PlannedMutation, { type: 'set' }> {
+): Extract<PlannedMutation, { value: unknown; expireIn: unknown }> {
   const expireIn: unknown = options?.expireIn;
   checkExpireIn(expireIn);
   return { type: 'set', key, value: serializeValue(codec, value), expireIn };

@@ -36,6 +36,8 @@ export type {
   KvCommitOptions,
   KvCommitResult,
   KvConsistencyLevel,
+  KvCounter,
+  KvCounterValue,
   KvCountOptions,
   KvDeletedRange,
   KvEntry,

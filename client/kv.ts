@@ -12,6 +12,7 @@ import { planEnqueue } from './internal/enqueue.ts';
 import {
   committed,
   toCommitResult,
+  toCounter,
   toEntriesMaybe,
   toEntry,
   toEntryMaybe,
@@ -31,6 +32,8 @@ import type {
   KvCommitError,
   KvCommitOptions,
   KvCommitResult,
+  KvCounter,
+  KvCounterValue,
   KvCountOptions,
   KvEnqueueOptions,
   KvEnqueueResult,
@@ -113,6 +116,22 @@ export class Kv {
   /** Deletes an entry. Succeeds if the key is absent. */
   async delete(key: KvKey, options?: KvCallOptions): Promise<void> {
     await this.#mutate({ type: 'delete', key }, options);
+  }
+
+  /**
+   * Adds `delta` (default 1; it may be negative) to a counter, and returns the result. An absent or expired key gets
+   * `delta` and `expireIn`. Any other keeps its type and its expiry.
+   *
+   * @throws TypeError if the entry is not a number, bigint or `KvU64`, or would overflow. Nothing was written.
+   */
+  async increment<T extends KvCounterValue = number>(
+    key: KvKey,
+    delta?: T,
+    options?: KvSetOptions & KvCallOptions,
+  ): Promise<KvCounter<T> & { versionstamp: string }> {
+    return toCounter<T>(
+      committed(await this.atomic().increment(key, delta, options).commit(options)),
+    );
   }
 
   /** Deletes all entries that `list` would return for `selector`, in one commit whose cost does not depend on their number. */

@@ -189,6 +189,15 @@ export type KvMutation = { key: KvKey } & (
   | { type: 'max' | 'min'; value: Operand }
 );
 
+export type KvCounterValue = number | bigint | Operand;
+
+/** A counter after an increment. `T` is the type of the amount, which a stored counter is assumed to have too. */
+export type KvCounter<T extends KvCounterValue = KvCounterValue> = {
+  value: T extends number ? number : T extends bigint ? bigint : T;
+  /** In milliseconds since 1970, or `null` for never. */
+  expireAt: number | null;
+};
+
 /** A successful commit, durable on a majority of the voting nodes. */
 export type KvCommitResult = {
   ok: true;
@@ -200,6 +209,8 @@ export type KvCommitResult = {
    * bigint too large for the response.
    */
   readonly values?: readonly (Operand | number | bigint | undefined)[];
+  /** The result of each `increment`, in order. Absent if there is none. */
+  readonly counters?: readonly KvCounter[];
 };
 
 export type KvEnqueueResult = KvCommitResult & {

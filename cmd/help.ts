@@ -258,6 +258,13 @@ Examples:
   kvorum kv sum visits 1
   kvorum kv sum balance --type bigint -5`;
 
+export const incrementHelp = `
+An existing counter keeps its type and its expiry. One that would overflow is left unchanged, and the command fails.
+
+Examples:
+  kvorum kv incr requests/ada --expire-in 1m
+  kvorum kv incr stock/tea -5 --output json`;
+
 export const atomicHelp = `
 A check gives the versionstamp that an entry must have, or "absent". If a check fails, nothing is changed and the
 command exits with 4.

@@ -45,6 +45,13 @@ export type Mutation =
       readonly clamp: boolean;
     }
   | { readonly kind: 'min' | 'max'; readonly key: Uint8Array; readonly value: Value }
+  /** Adds to a counter. Only a new key gets `expiry`; any other keeps its own. */
+  | {
+      readonly kind: 'increment';
+      readonly key: Uint8Array;
+      readonly value: Value;
+      readonly expiry?: Expiry;
+    }
   /** Deletes the keys from `key` up to but excluding `end`. */
   | { readonly kind: 'deleteRange'; readonly key: Uint8Array; readonly end: Uint8Array }
   /** Keeps the value, and clears the expiry if none is given. An absent entry causes a conflict. */
@@ -64,6 +71,7 @@ const valued = {
   sum: MutationKind.MUTATION_KIND_SUM,
   min: MutationKind.MUTATION_KIND_MIN,
   max: MutationKind.MUTATION_KIND_MAX,
+  increment: MutationKind.MUTATION_KIND_INCREMENT,
 };
 const valueless = {
   deleteRange: MutationKind.MUTATION_KIND_DELETE_RANGE,
@@ -97,9 +105,7 @@ export function encodeMutation(mutation: Mutation): IMutation {
   }
   const { bytes: data, encoding } = mutation.value;
   const value = { data, encoding: encodingNumber(encoding) };
-  if (mutation.kind === 'set' || mutation.kind === 'setVersionstampedKey') {
-    return addExpiry({ key, kind, value }, mutation.expiry);
-  }
+  if ('expiry' in mutation) return addExpiry({ key, kind, value }, mutation.expiry);
   if (mutation.kind !== 'sum') return { key, kind, value };
   const { min: sumMin, max: sumMax, clamp: sumClamp } = mutation;
   return { key, kind, value, sumMin, sumMax, sumClamp };
@@ -140,12 +146,17 @@ export type SessionRequest = {
   readonly ackedUpTo: number;
 };
 
+/** A counter after an increment. `expireAtMs` is a Unix time, or 0 for never. */
+export type Counter = { readonly value: Value; readonly expireAtMs: number };
+
 export type AtomicResult =
   | {
       readonly kind: 'committed';
       readonly versionstamp: Uint8Array;
       /** With `returnsValues`: one per sum, min and max, in order; undefined if omitted for size. */
       readonly values?: readonly (Value | undefined)[];
+      /** One per increment, in order; absent if there are none. */
+      readonly counters?: readonly Counter[];
     }
   | {
       readonly kind: 'conflict';

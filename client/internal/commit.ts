@@ -28,7 +28,7 @@ export type PlannedMutation =
   | { readonly type: 'delete'; readonly key: KvKey }
   | { readonly type: 'sum' | 'min' | 'max'; readonly key: KvKey; readonly value: Value }
   | {
-      readonly type: 'set';
+      readonly type: 'set' | 'increment';
       readonly key: KvKey;
       readonly value: Value;
       readonly expireIn: number | undefined;
@@ -148,8 +148,8 @@ function encodeMutation(mutation: PlannedMutation, { parts, isVersionstamped }: 
   if (mutation.type === 'sum') {
     return { kind: 'sum', key, value, min: noBytes, max: noBytes, clamp: false };
   }
-  if (mutation.type !== 'set') return { kind: mutation.type, key, value };
-  const kind = isVersionstamped ? 'setVersionstampedKey' : 'set';
+  if (!('expireIn' in mutation)) return { kind: mutation.type, key, value };
+  const kind = isVersionstamped ? 'setVersionstampedKey' : mutation.type;
   const { expireIn } = mutation;
   if (expireIn === undefined) return { kind, key, value };
   return { kind, key, value, expiry: expiryIn(expireIn) };

@@ -5,6 +5,8 @@ import { decodeStoredKey } from './keys.ts';
 import type {
   KvCommitError,
   KvCommitResult,
+  KvCounter,
+  KvCounterValue,
   KvEntriesMaybe,
   KvEntry,
   KvEntryMaybe,
@@ -65,8 +67,16 @@ export function toCommitResult(
 ): KvCommitResult | KvCommitError {
   if (outcome.kind === 'committed') {
     const versionstamp = formatVersionstamp(outcome.versionstamp);
-    if (!returnValues) return { ok: true, versionstamp };
-    return { ok: true, versionstamp, values: toCombinedValues(codec, outcome.values ?? []) };
+    const counters = outcome.counters?.map(({ value, expireAtMs }) => ({
+      value: deserializeValue(codec, value) as KvCounterValue,
+      expireAt: expireAtMs || null,
+    }));
+    return {
+      ok: true,
+      versionstamp,
+      ...(counters && { counters }),
+      ...(returnValues && { values: toCombinedValues(codec, outcome.values ?? []) }),
+    };
   }
   const { failedChecks, failedAcknowledgements = [], missingEntries = [] } = outcome;
   return Object.defineProperties(
@@ -83,6 +93,14 @@ export function toCommitResult(
 export function committed(result: KvCommitResult | KvCommitError): KvCommitResult {
   if (!result.ok) throw new TypeError('Failed to set value');
   return result;
+}
+
+/** For a commit of one increment. */
+export function toCounter<T extends KvCounterValue>({
+  versionstamp,
+  counters,
+}: KvCommitResult): KvCounter<T> & { versionstamp: string } {
+  return { versionstamp, ...(counters?.[0] as KvCounter<T>) };
 }
 
 /** Decodes the results of `sum`, `min` and `max`. */

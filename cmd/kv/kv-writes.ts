@@ -1,5 +1,8 @@
 /** Actions of the `kv` commands that write. Each returns an exit code, or throws on failure. */
 import { resolveSelector, type Check, type Expiry, type Mutation } from '../../api/model/index.ts';
+import { valueToJson } from '../../api/tagged-json/index.ts';
+import { invariant } from '../../base/invariant.ts';
+import { formatTime } from './expiry-syntax.ts';
 import type { Context } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
@@ -12,6 +15,7 @@ import { encode, encodeRange, notFound } from './kv-context.ts';
 import { countEntries } from './kv-reads.ts';
 import { describeRange } from './range-syntax.ts';
 import type { PartsRange } from './range-syntax.ts';
+import { valueToText } from './value-display.ts';
 import { encodeOperand, readValue } from './value-syntax.ts';
 import type { OperandType, ValueType } from './value-syntax.ts';
 
@@ -88,6 +92,36 @@ export async function kvSum(
   const unbounded = { min: undefined, max: undefined, clamp: false };
   const key = parseKey(request.key);
   return await commit(context, [{ kind: 'sum', key, text, type, ...unbounded }]);
+}
+
+export async function kvIncrement(
+  context: Context,
+  request: {
+    readonly key: string;
+    readonly operand: string;
+    readonly type: OperandType;
+    readonly expiry: Expiry | undefined;
+  },
+): Promise<ExitCode> {
+  const { operand, type, expiry } = request;
+  const key = encode(parseKey(request.key));
+  const value = encodeOperand(operand, type);
+  const mutations: Mutation[] = [{ kind: 'increment', key, value, ...(expiry && { expiry }) }];
+  const { client, exactlyOnce, output } = context;
+  context.onSending('entries');
+  const result = await client.atomic({ checks: [], mutations }, { exactlyOnce });
+  invariant(
+    result.kind === 'committed' && result.counters?.[0] !== undefined,
+    'an increment returns its counter',
+  );
+  const counter = result.counters[0];
+  await output.printResult(valueToText(counter.value), {
+    ok: true,
+    versionstamp: hexOf(result.versionstamp),
+    value: valueToJson(counter.value),
+    expireAt: counter.expireAtMs === 0 ? null : formatTime(counter.expireAtMs),
+  });
+  return exitCodes.done;
 }
 
 /** No `expiry` clears it. */

@@ -2,7 +2,15 @@
 import { Command, Option } from 'commander';
 import type { Clock } from '../../base/clock.ts';
 import type { Run } from '../common/context.ts';
-import { atomicHelp, blobHelp, deleteHelp, expiryHelp, setHelp, sumHelp } from '../help.ts';
+import {
+  atomicHelp,
+  blobHelp,
+  deleteHelp,
+  expiryHelp,
+  incrementHelp,
+  setHelp,
+  sumHelp,
+} from '../help.ts';
 import { valueOf } from '../input/parsed.ts';
 import { decodeText } from '../input/text.ts';
 import { choiceOption } from '../common/choice-option.ts';
@@ -13,7 +21,15 @@ import { parseStep, stepOptions, type AtomicStep } from './atomic-syntax.ts';
 import { blobDelete, blobGet, blobPut } from './blobs.ts';
 import { parseExpiry, withExpiryOptions, type RawExpiry } from './expiry-syntax.ts';
 import { kvShowExpiry } from './kv-reads.ts';
-import { kvAtomic, kvDelete, kvDeleteRange, kvSet, kvSetExpiry, kvSum } from './kv-writes.ts';
+import {
+  kvAtomic,
+  kvDelete,
+  kvDeleteRange,
+  kvIncrement,
+  kvSet,
+  kvSetExpiry,
+  kvSum,
+} from './kv-writes.ts';
 import type { Consent } from './kv-writes.ts';
 import { findDeletionProblem, parseRange, type RawRange } from './range-syntax.ts';
 import { parseReadOptions, withReadOptions, type RawReadOptions } from './read-options.ts';
@@ -34,6 +50,7 @@ export function writeCommands(run: Run, deps: KvDeps): readonly Command[] {
     setCommand(run, deps),
     deleteCommand(run),
     sumCommand(run),
+    incrementCommand(run, deps),
     expiryCommand(run, deps),
     atomicCommand(run, deps),
   ];
@@ -103,6 +120,21 @@ function sumCommand(run: Run): Command {
     .action(async (key: string, operand: string, raw: TypeOption, command: Command) => {
       const type = parseOperandType(raw.type);
       await run(command, (context) => kvSum(context, { key, operand, type }));
+    });
+}
+
+function incrementCommand(run: Run, { clock }: KvDeps): Command {
+  return withExpiryOptions(
+    new Command('incr').addOption(typeOption(operandTypes).default('number')),
+  )
+    .description('add N to a counter and print the result; only a new key gets the expiry')
+    .addHelpText('after', incrementHelp)
+    .argument('<key>')
+    .argument('[n]', 'amount to add, such as 10 or -5', '1')
+    .action(async (key: string, operand: string, raw: RawExpiry & TypeOption, command: Command) => {
+      const type = parseOperandType(raw.type);
+      const expiry = parseExpiry(raw, '--', clock.wall());
+      await run(command, (context) => kvIncrement(context, { key, operand, type, expiry }));
     });
 }
 

@@ -21,7 +21,7 @@ import {
   writeTagged,
 } from '../../api/wire/index.ts';
 import { decodeReadOptions } from './read-options.ts';
-import { decodeSessionRequest } from './session-codec.ts';
+import { decodeIdempotency, decodeSessionRequest } from './session-codec.ts';
 import type { ReadConsistency } from '../../service/index.ts';
 import { tooManyKeys } from './messages.ts';
 
@@ -134,6 +134,7 @@ export function decodeAtomicRequest(
     returnsValues: message.returnValues || undefined,
     areSeparate: message.separate || undefined,
     session,
+    idempotency: decodeIdempotency(message),
   };
 }
 
@@ -172,11 +173,20 @@ export function encodeAtomicResponse(
     return AtomicResponse.encode({ conflict }).finish();
   }
   const { versionstamp } = result;
-  if (result.values === undefined && !areSeparate) return encodeCommitted(versionstamp);
+  const counters = result.counters?.map(({ value, expireAtMs }) => ({
+    value: encodeValue(value),
+    expireAtMs,
+  }));
+  if (result.values === undefined && counters === undefined && !areSeparate)
+    return encodeCommitted(versionstamp);
   // An omitted value has neither data nor encoding.
   const values = result.values?.map((value) => (value === undefined ? {} : encodeValue(value)));
-  const committed = { versionstamp, values, separate: areSeparate || undefined };
+  const committed = { versionstamp, values, counters, separate: areSeparate || undefined };
   return AtomicResponse.encode({ committed }).finish();
+}
+
+export function encodeOutOfWindow(nowMs: number): Uint8Array {
+  return AtomicResponse.encode({ outOfWindow: { nowMs } }).finish();
 }
 
 /** Fast path for the usual write response: only `committed.versionstamp`. */

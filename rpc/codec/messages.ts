@@ -36,11 +36,13 @@ function bound(
 const bounds = new Map([
   bound(kvMethods.Get, limits.getKeysMax, tooManyKeys('get', limits.getKeysMax)),
   bound(kvMethods.Watch, limits.watchKeysMax, tooManyKeys('watch', limits.watchKeysMax)),
-  bound(
-    kvMethods.Atomic,
-    // 16 fields per check or mutation cover its own, its value's, and future ones.
-    (limits.checksMax + limits.mutationsMax) * 16 + settledMax,
-    `Too many checks, mutations or fields of them included in atomic write: ${limits.checksMax} checks and ${limits.mutationsMax} mutations are allowed.`,
+  ...[kvMethods.Atomic, kvMethods.AtomicOnce].map((method) =>
+    bound(
+      method,
+      // 16 fields per check or mutation cover its own, its value's, and future ones.
+      (limits.checksMax + limits.mutationsMax) * 16 + settledMax,
+      `Too many checks, mutations or fields of them included in atomic write: ${limits.checksMax} checks and ${limits.mutationsMax} mutations are allowed.`,
+    ),
   ),
   ...Object.values(queueMethods).map((method) => bound(method, 3 * settledMax)),
   bound(adminMethods.Compact, 0),

@@ -19,7 +19,7 @@ export function decodeMutation(wire: kvWire.Mutation): Mutation {
   requireValid(!!wire.value, () => `Invalid mutation kind or arguments: ${known} needs a value.`);
   requireWrittenKey(key, limits.keyBytesMax);
   const value = decodeValue(wire.value);
-  if (known === 'set' || known === 'setVersionstampedKey') {
+  if (known === 'set' || known === 'setVersionstampedKey' || known === 'increment') {
     const expiry = decodeExpiry(wire);
     return expiry === undefined ? { kind: known, key, value } : { kind: known, key, value, expiry };
   }

@@ -1,9 +1,10 @@
 /** The session messages. Checks that need the session's state are made by the state machine; see `toSessionError`. */
 import type * as kvWire from '../../protos/gen/kv.ts';
-import type { ClientCommand, SessionRefusal } from '../../storage/index.ts';
+import type { AtomicCommand, ClientCommand, SessionRefusal } from '../../storage/index.ts';
 import type { SessionRequest } from '../../api/model/index.ts';
-import { requireCount } from '../../api/wire/index.ts';
+import { requireCount, requireValid, requireWithin } from '../../api/wire/index.ts';
 import {
+  idempotencyKeyBytesMax,
   InvalidRequestError,
   SessionExpiredError,
   SessionMisuseError,
@@ -44,6 +45,18 @@ export function decodeSessionRequest(wire: kvWire.ISessionRequest): SessionReque
     );
   }
   return { id, seq, ackedUpTo };
+}
+
+/** Throws `InvalidRequestError`. */
+export function decodeIdempotency(request: kvWire.AtomicRequest): AtomicCommand['idempotency'] {
+  const { idempotencyKey: key, idempotencyDeadlineMs, session } = request;
+  if (key.length === 0) return undefined;
+  requireValid(!session, 'Give either a session or an idempotency key, not both.');
+  requireWithin(
+    key.length <= idempotencyKeyBytesMax,
+    () => `The idempotency key has ${key.length} bytes; ${idempotencyKeyBytesMax} are allowed.`,
+  );
+  return { key, deadlineMs: requireCount('idempotency_deadline_ms', idempotencyDeadlineMs) };
 }
 
 /** Converts the state machine's reason for rejecting a session write to the client's error. */

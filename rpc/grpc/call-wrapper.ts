@@ -155,7 +155,10 @@ export class CallWrapper {
     access: CallAccess,
     caller: Caller,
   ): Unary {
-    if (access.isReadOnly && route.path === kvMethods.Atomic.path) {
+    if (
+      access.isReadOnly &&
+      (route.path === kvMethods.Atomic.path || route.path === kvMethods.AtomicOnce.path)
+    ) {
       const { audit, clock, callerClock = clock } = this.#deps;
       audit?.recordReadOnlyWrite(caller, bytes, access.database, callerClock.wall());
     }

@@ -20,18 +20,21 @@ import type {
 import {
   DeadlineExceededError,
   DivergedError,
+  IdempotencyKeyReusedError,
   MutationRejectedError,
   OutcomeUnknownError,
   OverloadedError,
   SlowReaderError,
   limits,
 } from '../../api/index.ts';
+import { requireValid } from '../../api/wire/index.ts';
 import {
   decodeAtomicRequest,
   decodeGetRequest,
   encodeAtomicResponse,
   encodeGetResponse,
   encodeGetResponseWithExpiry,
+  encodeOutOfWindow,
 } from '../codec/kv-codec.ts';
 import { decodeListRequest, encodeListResponse, type ListCall } from '../codec/list-codec.ts';
 import { listEncoding } from '../codec/entries-message.ts';
@@ -94,6 +97,30 @@ export class KvService {
     access: CallAccess,
     caller?: Caller,
   ): Promise<Uint8Array> {
+    requireValid(
+      request.idempotencyKey.length === 0 && request.idempotencyDeadlineMs === 0,
+      'An idempotency key needs the method AtomicOnce: in Atomic, an older node would ignore it.',
+    );
+    return this.#commit(request, deadline, access, caller);
+  }
+
+  /** Like `atomic`, for a request with an idempotency key. */
+  atomicOnce(
+    request: wire.AtomicRequest,
+    deadline: MonotonicMs,
+    access: CallAccess,
+    caller?: Caller,
+  ): Promise<Uint8Array> {
+    requireValid(request.idempotencyKey.length > 0, 'The idempotency key is empty.');
+    return this.#commit(request, deadline, access, caller);
+  }
+
+  #commit(
+    request: wire.AtomicRequest,
+    deadline: MonotonicMs,
+    access: CallAccess,
+    caller?: Caller,
+  ): Promise<Uint8Array> {
     const context = { database: access.database, now: this.#clock.wall() };
     const command = decodeAtomicRequest(request, context);
     const encode = command.areSeparate ? encodeSeparate : encodeResult;
@@ -104,18 +131,16 @@ export class KvService {
       record(
         result.kind === 'committed'
           ? { outcome: 'done' }
-          : { outcome: 'failed', code: 'CHECK_FAILED' },
+          : {
+              outcome: 'failed',
+              code: result.kind === 'conflict' ? 'CHECK_FAILED' : 'DEADLINE_EXCEEDED',
+            },
       );
       return response;
     }).catch((error: unknown) => {
       record(endOfError(error));
       throw error;
     });
-  }
-
-  /** Like `atomic`, for a request with an idempotency key. */
-  atomicOnce(..._: Parameters<KvService['atomic']>): Promise<Uint8Array> {
-    throw new MutationRejectedError('Idempotency keys are not available yet.');
   }
 
   /** Fails like `atomic`. A session whose response was lost expires on its own. */
@@ -214,6 +239,7 @@ function encodeSeparate(result: CommandResult): Uint8Array {
 }
 
 function encodeResult(result: CommandResult): Uint8Array {
+  if (result.kind === 'outOfWindow') return encodeOutOfWindow(result.nowMs);
   return result.kind === 'committed' || result.kind === 'conflict'
     ? encodeAtomicResponse(result)
     : reject(result);
@@ -221,6 +247,7 @@ function encodeResult(result: CommandResult): Uint8Array {
 
 function reject(result: CommandResult): never {
   if (result.kind === 'rejected') throw new MutationRejectedError(result.message);
+  if (result.kind === 'keyReused') throw new IdempotencyKeyReusedError();
   if (result.kind === 'sessionRefused') throw toSessionError(result.reason);
   throw new InvariantError('a KV command returned the result of another kind of command');
 }

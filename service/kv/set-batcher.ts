@@ -149,6 +149,7 @@ function findPlainSet(command: AtomicCommand): PlainSet | undefined {
   const isPlain =
     checks.length === 0 &&
     command.session === undefined &&
+    command.idempotency === undefined &&
     command.enqueues === undefined &&
     command.acknowledgements === undefined &&
     command.returnsValues === undefined;

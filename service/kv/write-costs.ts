@@ -8,7 +8,9 @@ type Cost = (command: ClientCommand) => number;
 const none: Cost = () => 0;
 
 export const writeCosts: Record<TaskName, Cost> = {
-  expiry: (command) => sumOf(command, (each) => Number('expiry' in each)),
+  expiry: (command) =>
+    sumOf(command, (each) => Number('expiry' in each)) +
+    Number(command.kind === 'atomic' && command.idempotency !== undefined),
   sessions: ({ kind }) => Number(kind === 'openSession'),
   queue_timers: (command) => (command.kind === 'atomic' ? (command.enqueues?.length ?? 0) : 0),
   dropped_databases: (command) => sumOf(command, (each) => Number('value' in each)),

@@ -46,6 +46,7 @@ import {
   metaAppliedKey,
   metaBlobsKey,
   metaExpiringKey,
+  metaIdempotencyKey,
   textOfBytes,
   userDataPrefix,
 } from './model/keyspace.ts';
@@ -216,6 +217,7 @@ export class AppliedState {
       views,
       deletedRanges: await DeletedRanges.read(engine),
       expiringCount: readCount(engine, metaExpiringKey, 'entries that expire'),
+      idempotencyCount: readCount(engine, metaIdempotencyKey, 'idempotency keys'),
       blobCount: readCount(engine, metaBlobsKey, 'blobs'),
     });
   }

@@ -72,7 +72,7 @@ export function executeAtomic(
     if (message !== undefined) return rejected(message);
     position += 1;
   }
-  const { values, missingEntries } = tally;
+  const { values, counters, missingEntries } = tally;
   if (missingEntries.length > 0)
     return { result: { kind: 'conflict', failedChecks, missingEntries }, writes: noWrites };
   const message = queues?.execute(command);
@@ -80,7 +80,7 @@ export function executeAtomic(
   const reported = command.returnsValues === true ? { values } : {};
   const { deletedRanges, blobOwners } = draft;
   return {
-    result: { kind: 'committed', versionstamp, ...reported },
+    result: { kind: 'committed', versionstamp, ...reported, ...(counters && { counters }) },
     writes,
     deletedRanges,
     blobOwners,

@@ -14,7 +14,7 @@ import { commandKinds, definitionOf } from './commands/table.ts';
 import { decodeCatalogResult, encodeCatalogResult } from './catalog/catalog-codec.ts';
 import type { AtomicCommand, Command, CommandResult, SessionRefusal } from './model/command.ts';
 import { encodingNumber, encodingOf, versionstampBytes } from '../../api/model/index.ts';
-import type { Check, SessionRequest, Value } from '../../api/model/index.ts';
+import type { Check, Counter, SessionRequest, Value } from '../../api/model/index.ts';
 import { asBuffer } from './model/keyspace.ts';
 import { decodeEnqueue, encodeEnqueue } from './queue/queue-codec.ts';
 import type { Origin } from './model/origin.ts';
@@ -50,6 +50,7 @@ function encodeAtomic(command: AtomicCommand): wire.IAtomic {
     mutations: mutations.map((mutation) => mutationOf(mutation).encode(mutation)),
     enqueues: enqueues?.map((enqueue) => encodeEnqueue(enqueue)),
     acknowledgements,
+    idempotency: command.idempotency,
     session: session && {
       id: encodeCount(session.id),
       seq: encodeCount(session.seq),
@@ -105,6 +106,10 @@ function decodeAtomic(
     returnsValues,
     areSeparate,
     session: session && decodeSessionRequest(session),
+    idempotency: atomic.idempotency && {
+      key: atomic.idempotency.key,
+      deadlineMs: decodeCount(atomic.idempotency.deadlineMs),
+    },
     origin,
   };
 }
@@ -133,7 +138,11 @@ export function encodeCommandResult(result: CommandResult): Uint8Array {
 function resultToWire(result: CommandResult): wire.IResult {
   if (result.kind === 'committed') {
     const { versionstamp, values } = result;
-    return { committed: { versionstamp, values: values?.map(encodeCombined) } };
+    const counters = result.counters?.map(({ value, expireAtMs }) => ({
+      value: encodeCombined(value),
+      expireAtMs,
+    }));
+    return { committed: { versionstamp, values: values?.map(encodeCombined), counters } };
   }
   if (result.kind === 'sessionRefused') {
     return { sessionRefused: { reason: numberByRefusal[result.reason] } };
@@ -154,12 +163,7 @@ type LikeItsMessage<Result> = Result extends { kind: infer Kind extends keyof wi
 export function decodeCommandResult(bytes: Uint8Array): CommandResult {
   const result = decoding(() => wire.Result.decode(asBuffer(bytes)));
   const { committed, conflict, rejected } = result;
-  if (committed) {
-    const { versionstamp } = committed;
-    if (versionstamp.length !== versionstampBytes) throw unknown('a malformed versionstamp');
-    const values = committed.values.map((value) => decodeCombined(value));
-    return { kind: 'committed', versionstamp, ...(values.length > 0 && { values }) };
-  }
+  if (committed) return decodeCommitted(committed);
   if (conflict) return decodeConflict(conflict);
   if (rejected) return { kind: 'rejected', message: rejected.message };
   const { sessionOpened, sessionClosed, sessionRefused, sessionsSwept } = result;
@@ -169,6 +173,8 @@ export function decodeCommandResult(bytes: Uint8Array): CommandResult {
     const reason = nameOf(numberByRefusal, sessionRefused.reason);
     if (reason !== undefined) return { kind: 'sessionRefused', reason };
   }
+  if (result.keyReused) return { kind: 'keyReused' };
+  if (result.outOfWindow) return { kind: 'outOfWindow', ...result.outOfWindow };
   if (sessionsSwept) return { kind: 'sessionsSwept', ...sessionsSwept };
   const { entriesExpired, messagesSettled, deadLettersChanged, queueTimersEnded } = result;
   if (entriesExpired) return { kind: 'entriesExpired', ...entriesExpired };
@@ -180,6 +186,22 @@ export function decodeCommandResult(bytes: Uint8Array): CommandResult {
   if (result.blob) return decodeBlobResult(result.blob);
   if (result.catalog) return decodeCatalogResult(result.catalog);
   throw unknown('a result of an unknown kind');
+}
+
+function decodeCommitted({ versionstamp, values, counters }: wire.Committed): CommandResult {
+  if (versionstamp.length !== versionstampBytes) throw unknown('a malformed versionstamp');
+  return {
+    kind: 'committed',
+    versionstamp,
+    ...(values.length > 0 && { values: values.map(decodeCombined) }),
+    ...(counters.length > 0 && { counters: counters.map(decodeCounter) }),
+  };
+}
+
+function decodeCounter(counter: wire.Counter): Counter {
+  const value = counter.value && decodeCombined(counter.value);
+  if (value === undefined) throw unknown('a counter without a value');
+  return { value, expireAtMs: decodeCount(counter.expireAtMs) };
 }
 
 function decodeConflict(conflict: wire.Conflict): CommandResult {

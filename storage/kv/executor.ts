@@ -17,6 +17,7 @@ import { formatVersionstamp, versionstampAt } from '../../api/model/index.ts';
 import type { DeletedRanges } from './ranges/deleted-ranges.ts';
 import { isHidden } from './ranges/tombstone.ts';
 import { commitSeparately } from './separate-commits.ts';
+import { executeIdempotent } from './session/idempotency.ts';
 import type { SessionIndex } from './session/session-index.ts';
 import type { ApplyPosition } from './session/sessions.ts';
 import { Sessions } from './session/sessions.ts';
@@ -28,6 +29,7 @@ export type ExecutorState = {
   readonly deletedRanges: DeletedRanges;
   readonly sessionIndex: SessionIndex;
   readonly expiringCount: number;
+  readonly idempotencyCount: number;
   readonly blobCount: number;
 };
 
@@ -57,7 +59,11 @@ export class Executor {
     this.catalog = state.catalog;
     this.deletedRanges = state.deletedRanges;
     this.sessions = new Sessions({ find, index: state.sessionIndex });
-    this.expiries = new Expiries({ find: findHead, count: state.expiringCount });
+    this.expiries = new Expiries({
+      find: findHead,
+      count: state.expiringCount,
+      idempotencyCount: state.idempotencyCount,
+    });
     this.blobs = new Blobs({ find, count: state.blobCount });
     this.backup = new BackupRecord(find);
     this.find = find;
@@ -73,9 +79,14 @@ export class Executor {
       : record;
   };
 
-  /** A repeated request of a session gets its first result. */
+  /** A repeated request of a session, or with an idempotency key, gets its first result. */
   commitOnce(command: AtomicCommand, at: ApplyPosition): Effects {
-    const { session } = command;
+    const { session, idempotency } = command;
+    if (idempotency !== undefined) {
+      return executeIdempotent({ ...command, idempotency }, at, this, () =>
+        this.#commit(command, at),
+      );
+    }
     if (session === undefined) return this.#commit(command, at);
     return this.sessions.execute({ ...command, session }, at, () => this.#commit(command, at));
   }

@@ -43,6 +43,8 @@ const resultNumbers = {
   blob: 100,
   backupSet: 120,
   scheduleChanged: 220,
+  keyReused: 200,
+  outOfWindow: 201,
 } as const satisfies Record<CommandResult['kind'], number>;
 
 /** As of log index 0. */

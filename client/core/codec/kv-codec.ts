@@ -183,10 +183,15 @@ export function decodeAtomicResponse(bytes: Uint8Array): AtomicOutcome {
     const values = committed.values.map((value) =>
       value.encoding ? decodeValue(value) : undefined,
     );
+    const counters = committed.counters.map(({ value, expireAtMs }) => ({
+      value: decodeValue(value ?? {}),
+      expireAtMs,
+    }));
     return {
       kind: 'committed',
       versionstamp: committed.versionstamp,
       ...(values.length > 0 && { values }),
+      ...(counters.length > 0 && { counters }),
       ...(committed.separate && { areSeparate: true }),
     };
   }

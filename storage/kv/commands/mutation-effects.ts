@@ -3,7 +3,7 @@ import type { WallMs } from '../../../base/brand.ts';
 import type { CombiningMutation } from '../combine.ts';
 import { combine } from '../combine.ts';
 import type { CommitDraft } from '../commit-draft.ts';
-import type { Expiry, Value } from '../../../api/model/index.ts';
+import type { Counter, Expiry, Value } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { decodeRecord, encodeRawRecord, encodeRecord, isLarge } from '../model/record.ts';
 
@@ -12,6 +12,7 @@ export type Tally = {
   readBytes: number;
   reportedBytes: number;
   readonly values: (Value | undefined)[];
+  counters?: Counter[];
   readonly missingEntries: number[];
 };
 
@@ -30,7 +31,7 @@ export type Commit = {
  * request of a thousand sums on 64 KiB bigints would block every node for 0.7 s.
  */
 export const readBytesMax = 819_200;
-const tooMuchToSum = `The values to sum are too large together (max ${readBytesMax} bytes)`;
+export const tooMuchToSum = `The values to sum are too large together (max ${readBytesMax} bytes)`;
 export const tooMuchToExpire = `The values whose expiry changes are too large together (max ${readBytesMax} bytes)`;
 
 export function deadlineOf(expiry: Expiry | undefined, now: WallMs): number | undefined {

@@ -10,6 +10,7 @@ import type { KeyText } from '../model/keyspace.ts';
 import { textOfBytes, userDataPrefix } from '../model/keyspace.ts';
 import type { Span } from '../read/range-scan.ts';
 import type { Touches } from '../touches/touches.ts';
+import { executeIncrement } from './increment.ts';
 import type { Commit } from './mutation-effects.ts';
 import {
   deadlineOf,
@@ -67,12 +68,12 @@ const withChunks = (_: Mutation, key: KeyText): KeyText[] => [
 /** Appends a string key part: tag, hex digits, terminator. */
 const stamped = (key: KeyText, versionstamp: string): KeyText => `${key}\u0002${versionstamp}\0`;
 
-function setting(
-  kind: 'set' | 'setVersionstampedKey',
+function setting<Kind extends 'set' | 'setVersionstampedKey' | 'increment'>(
+  kind: Kind,
   digestTag: number,
   plain: WireKind,
   expiring: WireKind,
-): Of<typeof kind> {
+): Definition<Omit<Member<'set'>, 'kind'> & { readonly kind: Kind }> {
   return {
     since: 1,
     storesMore: true,
@@ -167,6 +168,16 @@ const mutations: { readonly [Kind in Mutation['kind']]: Of<Kind> } = {
   },
   max: bounding('max', 4, kinds.MUTATION_KIND_MAX),
   min: bounding('min', 5, kinds.MUTATION_KIND_MIN),
+  increment: {
+    ...setting(
+      'increment',
+      200,
+      kinds.MUTATION_KIND_INCREMENT,
+      kinds.MUTATION_KIND_INCREMENT_EXPIRING,
+    ),
+    since: 3,
+    apply: executeIncrement,
+  },
   deleteRange: {
     since: 2,
     storesMore: false,

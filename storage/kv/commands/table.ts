@@ -41,7 +41,7 @@ export function executeCommand(command: Command, at: ApplyPosition, state: Execu
 /** Returns the lowest cluster version at which `command` may be proposed. */
 export function clusterVersionOf(command: ClientCommand): number {
   if (command.kind !== 'atomic') return commands[command.kind].since;
-  let version = 1;
+  let version = command.idempotency === undefined ? 1 : 3;
   for (const mutation of command.mutations) version = Math.max(version, mutationOf(mutation).since);
   return version;
 }

@@ -11,10 +11,22 @@ import type { Term, WallMs } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import type { Effects, Writes, FindRecord } from '../effects.ts';
 import { noWrites } from '../effects.ts';
-import { deadlineOfExpiryKey, decodeExpiryKey, expiryKey, expiryKeyOfWire } from './expiry-key.ts';
+import {
+  deadlineOfExpiryKey,
+  decodeExpiryKey,
+  expiryKey,
+  expiryKeyOfWire,
+  isOfIdempotencyRecord,
+} from './expiry-key.ts';
 import type { ExpiryTarget } from './expiry-key.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import { expiryEnd, expiryPrefix, isUserDataKey, metaExpiringKey } from '../model/keyspace.ts';
+import {
+  expiryEnd,
+  expiryPrefix,
+  isUserDataKey,
+  metaExpiringKey,
+  metaIdempotencyKey,
+} from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { recordExpiresAt, recordVersionstamp } from '../model/record.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
@@ -27,18 +39,25 @@ const indexRecord = '';
 export class Expiries {
   readonly #find: FindRecord;
   #count: number;
+  /** Counted apart, so that they cost writes and reads of user keys nothing. */
+  #idempotencyCount: number;
   /** A lower bound on the index keys. Only `findDue` raises it. */
   #floor: KeyText;
   /** See `DueKeys`. */
   #ahead: KeyText | undefined;
 
-  constructor(state: { readonly find: FindRecord; readonly count: number }) {
+  constructor(state: {
+    readonly find: FindRecord;
+    readonly count: number;
+    readonly idempotencyCount?: number;
+  }) {
     this.#find = state.find;
     this.#count = state.count;
-    this.#floor = state.count === 0 ? expiryEnd : expiryPrefix;
+    this.#idempotencyCount = state.idempotencyCount ?? 0;
+    this.#floor = state.count + this.#idempotencyCount === 0 ? expiryEnd : expiryPrefix;
   }
 
-  /** The number of stored records with a deadline. */
+  /** The number of stored user records with a deadline. */
   get count(): number {
     return this.#count;
   }
@@ -67,6 +86,11 @@ export class Expiries {
       if (replaced !== undefined) changes.set(replaced, undefined);
     }
     return changes.size === 0 ? noWrites : this.#counted(changes);
+  }
+
+  /** Returns the index updates for a new idempotency record. The caller must apply them. */
+  trackIdempotency(target: ExpiryTarget): Writes {
+    return this.#counted(new Map([[expiryKey(target), indexRecord]]));
   }
 
   /** Deletes each listed record that is unchanged and due by log time (N-3). Does nothing in another term (X-7). */
@@ -118,20 +142,28 @@ export class Expiries {
     }
   }
 
-  /** Updates the count and returns `changes` plus the write that stores it. */
+  /** Updates the counts and returns `changes` plus the writes that store them. */
   #counted(changes: Writes): Writes {
+    const writes = new Map(changes);
     for (const [key, record] of changes) {
-      this.#count += record === undefined ? -1 : 1;
+      const step = record === undefined ? -1 : 1;
+      if (isOfIdempotencyRecord(key)) {
+        this.#idempotencyCount += step;
+        writes.set(metaIdempotencyKey, encodeCount(this.#idempotencyCount));
+      } else this.#count += step;
       if (record !== undefined) this.#lowerTo(key);
     }
-    invariant(this.#count >= 0, 'the count of expiring records is negative');
-    const count = this.#count === 0 ? undefined : String(this.#count);
-    return new Map(changes).set(metaExpiringKey, count);
+    return writes.set(metaExpiringKey, encodeCount(this.#count));
   }
 
   #lowerTo(key: KeyText): void {
     if (key < this.#floor) this.#floor = key;
   }
+}
+
+function encodeCount(count: number): RecordText | undefined {
+  invariant(count >= 0, 'the count of expiring records is negative');
+  return count === 0 ? undefined : String(count);
 }
 
 /** Returns the record's index key, or undefined if it has no deadline. */

@@ -5,6 +5,9 @@
  *     | e | deadline | versionstamp | database | user key |
  *     |   | 8        | 10           | 4        |          |
  *     +---+----------+--------------+----------+----------+
+ *
+ * For an idempotency record, the database is `ffffffff`, and its key without the first byte follows. So the sweep gives
+ * all of them together one database's share.
  */
 import { isCount } from '../../../base/brand.ts';
 import { CorruptionError } from '../../errors.ts';
@@ -12,6 +15,7 @@ import type { KeyText } from '../model/keyspace.ts';
 import {
   bytesOfText,
   expiryPrefix,
+  idempotencyPrefix,
   textOfBytes,
   textOfWord,
   userDataKey,
@@ -21,6 +25,7 @@ import { formatVersionstamp, versionstampBytes } from '../../../api/model/index.
 const deadlineStart = expiryPrefix.length;
 const stampStart = deadlineStart + 8;
 const userStart = stampStart + versionstampBytes;
+const noDatabase = textOfWord(0xff_ff_ff_ff);
 
 /** The record that an index key refers to. */
 export type ExpiryTarget = {
@@ -34,7 +39,8 @@ export type ExpiryTarget = {
 export function expiryKey({ dataKey, expiresAt, versionstamp }: ExpiryTarget): KeyText {
   const high = textOfWord(Math.floor(expiresAt / 0x1_0000_0000));
   const stamp = Buffer.from(versionstamp, 'hex').toString('latin1');
-  return expiryPrefix + high + textOfWord(expiresAt) + stamp + dataKey.slice(1);
+  const marker = dataKey.startsWith(idempotencyPrefix) ? noDatabase : '';
+  return expiryPrefix + high + textOfWord(expiresAt) + stamp + marker + dataKey.slice(1);
 }
 
 /** Throws `CorruptionError` if the key is malformed. */
@@ -42,7 +48,14 @@ export function decodeExpiryKey(key: KeyText): ExpiryTarget {
   const expiresAt = deadlineOfExpiryKey(key);
   if (key.length <= userStart + 4) throw malformed();
   const versionstamp = formatVersionstamp(bytesOfText(key.slice(stampStart, userStart)));
-  return { dataKey: userDataKey(key.slice(userStart)), expiresAt, versionstamp };
+  const dataKey = isOfIdempotencyRecord(key)
+    ? idempotencyPrefix + key.slice(userStart + noDatabase.length)
+    : userDataKey(key.slice(userStart));
+  return { dataKey, expiresAt, versionstamp };
+}
+
+export function isOfIdempotencyRecord(key: KeyText): boolean {
+  return key.startsWith(noDatabase, userStart);
 }
 
 /** Throws `CorruptionError` if the key is malformed. */

@@ -1,7 +1,7 @@
 /** Reads a state that no longer changes, for a restore. */
 import { invariant } from '../../../base/invariant.ts';
 import { ownerKey } from '../blobs/blob-record.ts';
-import { decodeExpiryKey, expiryKey } from '../expiry/expiry-key.ts';
+import { decodeExpiryKey, expiryKey, isOfIdempotencyRecord } from '../expiry/expiry-key.ts';
 import type { LoadAction } from '../../../api/model/index.ts';
 import {
   asBuffer,
@@ -62,6 +62,7 @@ export async function countOverdue(
   try {
     for await (const page of pagesOf(view.scanStored({ start: expiryPrefix, end }))) {
       for (const { key } of page) {
+        if (isOfIdempotencyRecord(key)) continue;
         const dataKey = asBuffer(bytesOfText(decodeExpiryKey(key).dataKey));
         const database = machine.catalog.slots.ownerOf(dataKey.readUInt32BE(1));
         const isLive = database === 0 || machine.catalog.find(database) !== undefined;

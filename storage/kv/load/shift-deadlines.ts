@@ -2,7 +2,7 @@
 import type { Engine, EngineWrite } from '../../engine/engine.ts';
 import { CheckedEngine } from '../checked-engine.ts';
 import { Expiries } from '../expiry/expiries.ts';
-import { decodeExpiryKey } from '../expiry/expiry-key.ts';
+import { decodeExpiryKey, isOfIdempotencyRecord } from '../expiry/expiry-key.ts';
 import { expiryEnd, expiryPrefix, metaAppliedKey, metaExpiringKey } from '../model/keyspace.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { decodeRecord, encodeRecord, inRawForm, recordVersionstamp } from '../model/record.ts';
@@ -35,6 +35,7 @@ export async function shiftDeadlines(stored: Engine, { now, byMs, signal }: Shif
       if (batch.length === 0) return;
       const records = new Map<KeyText, RecordText>();
       for (const [indexKey] of batch) {
+        if (isOfIdempotencyRecord(indexKey)) continue;
         const { dataKey, expiresAt } = decodeExpiryKey(indexKey);
         const deadline = byMs === Infinity ? undefined : Math.min(expiresAt + byMs, deadlineMax);
         const record = engine.get(dataKey);

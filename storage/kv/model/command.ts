@@ -41,8 +41,13 @@ export type AtomicCommand = {
   readonly areSeparate?: true | undefined;
   /** If present, the command executes at most once, however often it is proposed. */
   readonly session?: SessionRequest | undefined;
+  /** The same without a session (X-8). */
+  readonly idempotency?: Idempotency | undefined;
   readonly origin?: Origin | undefined;
 };
+
+/** `deadlineMs` is the log time from which the command is no longer executed, or 0 for none. */
+export type Idempotency = { readonly key: Uint8Array; readonly deadlineMs: number };
 
 export type ClientCommand =
   | AtomicCommand
@@ -112,6 +117,8 @@ export type CommandResult =
   | { readonly kind: 'sessionClosed' }
   | { readonly kind: 'backupSet' }
   | { readonly kind: 'sessionRefused'; readonly reason: SessionRefusal }
+  | { readonly kind: 'keyReused' }
+  | { readonly kind: 'outOfWindow'; readonly nowMs: number }
   | { readonly kind: 'sessionsSwept'; readonly count: number }
   | { readonly kind: 'entriesExpired'; readonly count: number }
   | QueueResult

@@ -13,6 +13,7 @@ const prefix = {
   blobs: 'b',
   userData: 'd',
   expiry: 'e',
+  idempotency: 'i',
   queue: 'q',
   tombstones: 'r',
   queueTimers: 't',
@@ -70,6 +71,12 @@ export const metaAppliedKey = `${prefix.meta}applied`;
 
 /** The number of records with a deadline; absent if 0. */
 export const metaExpiringKey = `${prefix.meta}expiring`;
+
+/** The number of remembered idempotency keys; absent if 0. */
+export const metaIdempotencyKey = `${prefix.meta}idempotency`;
+
+/** See session/idempotency.ts. */
+export const idempotencyPrefix = prefix.idempotency;
 
 /** The number of uploaded blobs; absent if 0. */
 export const metaBlobsKey = `${prefix.meta}blobs`;

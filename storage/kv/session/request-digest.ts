@@ -48,6 +48,10 @@ export function digestRequest({
   return digest.finish();
 }
 
+export function isSame(left: DigestLanes, right: DigestLanes): boolean {
+  return left.high === right.high && left.low === right.low;
+}
+
 /** Starts with a tag that no mutation has. Requests without enqueues add nothing, so stored digests stay valid. */
 function addEnqueue(digest: Digest, enqueue: Enqueue): void {
   digest.addWord(enqueueNumber);

@@ -7,6 +7,7 @@
  *     response:   seq ":" digestHigh ":" digestLow ":" result      (the digest halves are signed)
  *     result:     "c" committed | "x" conflict | "r" message in base64url
  *     committed:  versionstamp in hex [";" comma-separated values, each an encoding digit and base64url]
+ *                 and for each counter: "#" such a value "@" its expiry
  *     conflict:   failed checks [";" failed acknowledgements [";" missing entries]], each comma-separated
  *
  * All responses share the session's record, so LevelDB gets one write per checkpoint and no tombstone per request.
@@ -21,7 +22,7 @@ import {
   formatVersionstamp,
   versionstampBytes,
 } from '../../../api/model/index.ts';
-import type { AtomicResult, Value } from '../../../api/model/index.ts';
+import type { AtomicResult, Counter, Value } from '../../../api/model/index.ts';
 import type { DigestLanes } from '../digest.ts';
 import type { RecordText } from '../model/record.ts';
 
@@ -107,7 +108,7 @@ export function decodeResponse(response: ResponseText): StoredResponse {
 function encodeResult(result: AtomicResult): string {
   switch (result.kind) {
     case 'committed':
-      return `c${formatVersionstamp(result.versionstamp)}${encodeValues(result.values)}`;
+      return `c${formatVersionstamp(result.versionstamp)}${encodeValues(result.values)}${result.counters?.map(encodeCounter).join('') ?? ''}`;
     case 'conflict':
       return `x${encodeConflict(result)}`;
     case 'rejected':
@@ -121,11 +122,16 @@ function decodeResult(text: string): AtomicResult {
   const content = text.slice(1);
   switch (text[0]) {
     case 'c': {
-      const [stamp = '', values, ...rest] = content.split(';');
+      const [head = '', ...counters] = content.split('#');
+      const [stamp = '', values, ...rest] = head.split(';');
       const versionstamp = Buffer.from(stamp, 'hex');
       if (versionstamp.length !== versionstampBytes || rest.length > 0) throw malformed();
-      if (values === undefined) return { kind: 'committed', versionstamp };
-      return { kind: 'committed', versionstamp, values: values.split(',').map(decodeValue) };
+      return {
+        kind: 'committed',
+        versionstamp,
+        ...(values !== undefined && { values: values.split(',').map(decodeValue) }),
+        ...(counters.length > 0 && { counters: counters.map(decodeCounter) }),
+      };
     }
     case 'x':
       return decodeConflict(content);
@@ -138,13 +144,23 @@ function decodeResult(text: string): AtomicResult {
 }
 
 function encodeValues(values: readonly (Value | undefined)[] = []): string {
-  if (values.length === 0) return '';
-  const texts = values.map((value) =>
-    value === undefined
-      ? ''
-      : `${encodingNumber(value.encoding)}${Buffer.from(value.bytes).toString('base64url')}`,
-  );
-  return `;${texts.join(',')}`;
+  return values.length === 0 ? '' : `;${values.map(encodeValue).join(',')}`;
+}
+
+function encodeValue(value: Value | undefined): string {
+  if (value === undefined) return '';
+  return `${encodingNumber(value.encoding)}${Buffer.from(value.bytes).toString('base64url')}`;
+}
+
+function encodeCounter({ value, expireAtMs }: Counter): string {
+  return `#${encodeValue(value)}@${expireAtMs}`;
+}
+
+function decodeCounter(text: string): Counter {
+  const [valueText = '', expiry = '', ...rest] = text.split('@');
+  const value = decodeValue(valueText);
+  if (value === undefined || rest.length > 0) throw malformed();
+  return { value, expireAtMs: decodeNumber(expiry) };
 }
 
 function decodeValue(text: string): Value | undefined {

@@ -10,14 +10,13 @@ import type { LogIndex, Term, WallMs } from '../../../base/brand.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { AtomicCommand, SessionRefusal } from '../model/command.ts';
 import type { AtomicResult, SessionRequest } from '../../../api/model/index.ts';
-import type { DigestLanes } from '../digest.ts';
 import type { Effects, FindRecord } from '../effects.ts';
 import { noWrites } from '../effects.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { idOfSessionKey, sessionKey, sessionsPrefix } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { forEachRecord } from '../read/engine-scan.ts';
-import { digestRequest } from './request-digest.ts';
+import { digestRequest, isSame } from './request-digest.ts';
 import { SessionIndex } from './session-index.ts';
 import type { ResponseText, Session } from './session-record.ts';
 import {
@@ -184,10 +183,6 @@ export class Sessions {
 
 function refused(reason: SessionRefusal): Effects {
   return { result: { kind: 'sessionRefused', reason }, writes: noWrites };
-}
-
-function isSame(left: DigestLanes, right: DigestLanes): boolean {
-  return left.high === right.high && left.low === right.low;
 }
 
 function unacknowledged(

@@ -112,7 +112,7 @@ export class StateRecords {
   }
 }
 
-/** Leaves out sessions, admin tokens, and blobs that no key owns: nothing can refer to them after a restore. */
+/** Leaves out sessions, idempotency keys, admin tokens, and blobs that no key owns: they belong to the old cluster. */
 async function* databaseRecords(database: number, slots: Slots, scan: Scan): Batches {
   const slot = slots.of(database);
   const dataPrefix = userDataPrefix(slot);

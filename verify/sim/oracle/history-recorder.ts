@@ -125,6 +125,7 @@ function historyMutation(mutation: StoreMutation): Mutation {
     case 'deleteRange':
     case 'setExpiry':
     case 'setBlob':
+    case 'increment':
       throw new Error(`the history recorder does not support ${mutation.kind}`);
   }
 }

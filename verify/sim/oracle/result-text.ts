@@ -18,6 +18,9 @@ export function formatResult({ result }: Applied): string {
       return `session ${result.session} opened`;
     case 'sessionRefused':
       return `refused by the session: ${result.reason}`;
+    case 'outOfWindow':
+      return `out of window at ${result.nowMs}`;
+    case 'keyReused':
     case 'sessionClosed':
     case 'backupSet':
     case 'deadLettersChanged':

@@ -82,6 +82,7 @@ export class CommitModel {
         this.#set(key, { value: blobHeader(bytes), blob }, expiry);
         return undefined;
       }
+      case 'increment':
       case 'min':
       case 'max':
       case 'setVersionstampedKey':
