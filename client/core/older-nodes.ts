@@ -32,7 +32,7 @@ export function explainUnknownMethod(error: unknown, what: string): unknown {
 export function explainUnknownMutation(error: KvorumCallError): KvorumCallError {
   const isUnknown = error.code === 'INVALID_REQUEST' && unknownKind.test(error.message);
   return isUnknown
-    ? explainOlderNode(error, 'delete a range, change an expiry or set a large blob')
+    ? explainOlderNode(error, 'delete a range, change an expiry, increment or set a large blob')
     : error;
 }
 

@@ -1,10 +1,10 @@
-/** Range deletion, expiry and blobs through the public API, on an embedded node. */
+/** Range deletion, expiry, counters and blobs through the public API, on an embedded node. */
 import { createReadStream, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { openKv } from '../../client/index.ts';
+import { KvU64, openKv } from '../../client/index.ts';
 import type { Kv, KvKey, KvListSelector } from '../../client/index.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'kvorum-kv-'));
@@ -214,4 +214,57 @@ test('a detached array is stored as empty', async () => {
   structuredClone(bytes.buffer, { transfer: [bytes.buffer] });
   await kv.set(['detached'], bytes);
   expect((await kv.get(['detached'])).value).toEqual(new Uint8Array());
+});
+
+describe('increment', () => {
+  const key = ['count'];
+
+  test('concurrent calls get distinct counts and the first expiry, and an expired key is new', async () => {
+    const first = await kv.increment(key, 1, { expireIn: 600_000 });
+    expect(first.expireAt).toBeGreaterThan(Date.now());
+    expect(await kv.get(key, { withExpiry: true })).toEqual({ key, ...first });
+    const later = await Promise.all(
+      [1, 2, 3].map((expireIn) => kv.increment(key, 1, { expireIn })),
+    );
+    expect(new Set(later.map(({ value }) => value))).toEqual(new Set([2, 3, 4]));
+    for (const { expireAt } of later) expect(expireAt).toBe(first.expireAt);
+    await kv.setExpiry(key, { expireIn: 0 });
+    expect(await kv.increment(key)).toMatchObject({ value: 1, expireAt: null });
+    expect(await kv.increment(key, 0, { expireIn: 5 })).toMatchObject({ value: 1, expireAt: null });
+  });
+
+  test.each([
+    [1, -2.5, -1.5],
+    [1, 2n, 3],
+    [1n, -3, -2n],
+    [2n ** 127n - 2n, new KvU64(1n), 2n ** 127n - 1n],
+    [new KvU64(5n), -5n, new KvU64(0n)],
+  ])('%o plus %o keeps its type', async (first, delta, sum) => {
+    const { counters } = await kv
+      .atomic()
+      .delete(key)
+      .increment(key, first)
+      .increment(key, delta)
+      .commit();
+    expect(counters).toEqual([first, sum].map((value) => ({ value, expireAt: null })));
+    expect((await kv.get(key)).value).toEqual(sum);
+  });
+
+  test.each([
+    [Number.MAX_SAFE_INTEGER, 1, 'a number and its amount must stay'],
+    [-10, 2n ** 53n + 1n, 'a number and its amount must stay'],
+    [1, Number.NaN, 'a number and its amount must stay'],
+    [1n - 2n ** 127n, -1, 'a bigint must stay'],
+    [new KvU64(0n), -1, 'a KvU64 must stay'],
+    [new KvU64(2n ** 64n - 1n), 1, 'a KvU64 must stay'],
+    [1n, 0.5, 'a safe integer'],
+    [1n, Infinity, 'a safe integer'],
+    ['1', 1, 'the stored value is not a number'],
+    [1, '1', 'the amount is not a number'],
+    [1, { expireIn: 5 }, 'the amount is not a number'],
+  ])('%o plus %o is rejected', async (value, delta, message) => {
+    const { versionstamp } = await kv.set(key, value);
+    await expect(kv.increment(key, delta)).rejects.toThrow(message);
+    expect((await kv.get(key)).versionstamp).toBe(versionstamp);
+  });
 });

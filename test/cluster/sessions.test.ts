@@ -1,11 +1,16 @@
 /** Tests sessions on real processes: a retried write is applied once, whichever node leads or receives it. */
-import { OpenSessionRequest, OpenSessionResponse } from '../../protos/gen/kv.ts';
+import {
+  AtomicRequest,
+  AtomicResponse,
+  OpenSessionRequest,
+  OpenSessionResponse,
+} from '../../protos/gen/kv.ts';
 import { expect, onTestFailed, test } from 'vitest';
 import { Channel } from '../../client/transport/channel.ts';
 import { decodeAtomicResponse, encodeAtomicRequest } from '../../client/core/codec/kv-codec.ts';
 import type { AtomicOutcome } from '../../client/core/codec/kv-codec.ts';
 import { KvorumCallError } from '../../client/core/errors.ts';
-import { encodeKey, type SessionRequest } from '../../api/model/index.ts';
+import { encodeKey, encodeMutation, type SessionRequest } from '../../api/model/index.ts';
 import { TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
 import type { TestNode } from '../support/cluster/cluster-process.ts';
 import { u64 } from '../support/storage/kv-fixture.ts';
@@ -81,6 +86,38 @@ test('a retry gets the original result from every node, even after the leader di
   const [entry] = await client.get([counter]);
   expect(entry && readCount(entry)).toBe(1n);
   client.close();
+});
+
+test('an idempotency key gets one result from all nodes at once, and after the leader dies', async () => {
+  await using cluster = await startCluster();
+  const leader = await cluster.waitForLeader();
+  const followers = cluster.nodes.filter((node) => node !== leader);
+  const mutations = [encodeMutation({ kind: 'increment', key: counter, value: u64(1n) })];
+  const once = async (node: TestNode, fields = {}, method = 'AtomicOnce') => {
+    const request = { mutations, idempotencyKey: Buffer.from('a'), ...fields };
+    return AtomicResponse.decode(await call(node, method, AtomicRequest.encode(request).finish()));
+  };
+  const [first, ...others] = await Promise.all(cluster.nodes.map((node) => once(node)));
+  expect(first?.committed?.counters[0]?.value?.data[0]).toBe(1);
+  expect(others).toEqual([first, first]);
+  for (const [fields, code, method] of [
+    [{ mutations: [] }, 'IDEMPOTENCY_KEY_REUSED'],
+    [{}, 'INVALID_REQUEST', 'Atomic'],
+    [{ idempotencyKey: undefined }, 'INVALID_REQUEST'],
+    [{ session: { id: 1, seq: 1 } }, 'INVALID_REQUEST'],
+    [{ idempotencyKey: Buffer.alloc(257) }, 'LIMIT_EXCEEDED'],
+  ] as const) {
+    await expect(once(followers[0]!, fields, method)).rejects.toMatchObject({ code });
+  }
+  await leader.kill();
+  await cluster.waitForLeader();
+  for (const node of followers) {
+    expect(await once(node)).toEqual(first);
+    const late = await once(node, { idempotencyKey: Buffer.from('b'), idempotencyDeadlineMs: 1 });
+    expect(late.outOfWindow?.nowMs).toBeGreaterThan(1e12);
+    const next = await once(node, { idempotencyKey: Buffer.from('c') });
+    expect(next.committed?.counters[0]?.value?.data[0]).toBe(2);
+  }
 });
 
 test('writes through sessions are applied exactly once while leaders are killed', async () => {

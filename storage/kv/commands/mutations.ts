@@ -60,7 +60,7 @@ type Member<Kind, Each = Mutation> = Each extends Mutation
 type Of<Kind> = Definition<Member<Kind>>;
 
 const kinds = storageWire.MutationKind;
-const itsKey = (_: Mutation, key: KeyText): KeyText[] => [key];
+const itsKey = (_: unknown, key: KeyText): KeyText[] => [key];
 const withChunks = (_: Mutation, key: KeyText): KeyText[] => [
   key,
   ...inlineChunkSuffixes.map((suffix) => key + suffix),

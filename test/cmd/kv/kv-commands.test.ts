@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { SystemClock } from '../../../base/system.ts';
+import { encodeOperand } from '../../../cmd/kv/value-syntax.ts';
 import { runProgram } from '../../../cmd/program.ts';
 import type { ProgramDeps } from '../../../cmd/program.ts';
 import { encodeKey } from '../../../api/model/index.ts';
@@ -171,4 +172,21 @@ describe('blob', () => {
     expect(contents()).toEqual(['old']);
     end.abort();
   });
+});
+
+test('incr takes a negative amount, and prints the counter with its expiry', async () => {
+  const counters = [{ value: encodeOperand('-5', 'number'), expireAtMs: 1_700_000_000_000 }];
+  const atomic = vi
+    .spyOn(client, 'atomic')
+    .mockResolvedValue({ kind: 'committed', versionstamp: new Uint8Array(10), counters });
+  expect(await kv('incr', 'a', '-5', '--expire-in', '1m', '--output', 'json')).toBe(0);
+  expect(atomic.mock.lastCall?.[0].mutations).toEqual([
+    {
+      kind: 'increment',
+      key: encodeKey(['a']),
+      value: counters[0]?.value,
+      expiry: { kind: 'in', ms: 60_000 },
+    },
+  ]);
+  expect(JSON.parse(io.stdout)).toMatchObject({ value: -5, expireAt: '2023-11-14T22:13:20.000Z' });
 });

@@ -4,6 +4,7 @@
  */
 import type { SimMutant } from './apply-mutant.ts';
 import { backupMutants } from './backup-mutants.ts';
+import { counterMutants } from './counter-mutants.ts';
 import { grayMutants } from './gray-mutants.ts';
 import { rangeAndBlobMutants } from './range-and-blob-mutants.ts';
 import { readLeaseMutants } from './read-lease-mutants.ts';
@@ -552,4 +553,5 @@ export const simMutants: readonly SimMutant[] = [
   ...readLeaseMutants,
   ...backupMutants,
   ...grayMutants,
+  ...counterMutants,
 ];

@@ -24,13 +24,19 @@ import type { OperationResult, Call, Operation, Read } from '../workload/operati
 import type { Findings } from '../world/findings.ts';
 import { AccessModel } from './model/access-model.ts';
 import { CatalogModel } from './model/catalog-model.ts';
+import { IdempotencyModel } from './model/idempotency-model.ts';
 import { KvModel } from './model/kv-model.ts';
 import { modelKey, modelValue, splitModelKey, textOf } from './model/model-key.ts';
 import type { CommitOutcome } from './model/commit-model.ts';
 import { QueueChecker } from './queue-checker.ts';
 import { checkLoadStep } from './load-checker.ts';
 import { describeFound, isWellFormed, positionOf, withAbsentKeys } from './read-position.ts';
-import { describeConflict, describeExpired, formatResult } from './result-text.ts';
+import {
+  describeConflict,
+  describeCounters,
+  describeExpired,
+  formatResult,
+} from './result-text.ts';
 import { SessionModel } from './model/session-model.ts';
 import { TokenModel } from './model/token-model.ts';
 import { VersionGate } from './version-gate.ts';
@@ -54,6 +60,7 @@ export class ClientOracle {
   readonly sessions = new SessionModel();
   readonly catalog = new CatalogModel();
   readonly access = new AccessModel();
+  readonly #idempotency = new IdempotencyModel();
   readonly #tokens = new TokenModel();
   readonly queues: QueueChecker;
   readonly #gate: VersionGate;
@@ -139,12 +146,14 @@ export class ClientOracle {
     entry: Entry,
     { applied, result }: { readonly applied: Applied; readonly result: string },
   ): void {
-    const command = this.catalog.resolve(findCommand(entry));
+    const logged = findCommand(entry);
+    const command = this.catalog.resolve(logged);
     if (command !== undefined) this.#gate.onApplied(entry, command);
     this.model.advance(entry);
     const at = { index: entry.index, term: entry.term, now: this.model.now };
     if (command?.kind === 'expireEntries') this.#checkExpired(where, entry, { command, result });
-    const verdict = this.sessions.apply(entry, command);
+    const ofSession = this.sessions.apply(entry, command);
+    const verdict = this.#idempotency.apply(logged, at, result) ?? ofSession;
     if (verdict.kind === 'handled') {
       this.#findings.require(
         result === verdict.result,
@@ -210,7 +219,10 @@ export class ClientOracle {
     if (outcome.kind === 'committed') this.queues.model.commit(executed, at);
     const expected = describeOutcome(outcome);
     this.#findings.require(
-      outcome.kind === 'conflict' ? result === expected : applied.result?.kind === expected,
+      outcome.kind === 'conflict'
+        ? result === expected
+        : applied.result?.kind === outcome.kind &&
+            result.endsWith(describeCounters(outcome.counters)),
       'I-5',
       () => `entry ${entry.index} returns ${result} on ${where}, but ${expected} in the model`,
     );
@@ -228,7 +240,7 @@ export class ClientOracle {
     const expired = expiries.expire(command, { term, now });
     const change = { kind: 'expired' } as const;
     changes.add({ index, ranges: [], changes: new Map(expired.map((key) => [key, change])) });
-    const count = expired.length;
+    const count = expired.length + this.#idempotency.expire(command, { term, now });
     const hiddenCount = expiries.expireHidden(command, { term, now });
     const allowed = Array.from({ length: hiddenCount + 1 }, (_, more) =>
       describeExpired(count + more),
@@ -380,7 +392,9 @@ export class ClientOracle {
 }
 
 function describeOutcome(outcome: CommitOutcome): string {
-  return outcome.kind === 'conflict' ? describeConflict(outcome) : outcome.kind;
+  return outcome.kind === 'conflict'
+    ? describeConflict(outcome)
+    : outcome.kind + describeCounters(outcome.counters);
 }
 
 function findCommand({ kind, command }: Entry): Command | undefined {

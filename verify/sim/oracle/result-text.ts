@@ -1,13 +1,20 @@
 /** The results of log entries as text, in which nodes and models are compared. */
 import type { Applied } from '../../../storage/index.ts';
+import type { Content } from './model/commit-model.ts';
+import { modelValue } from './model/model-key.ts';
 import { describeSettled } from './queue-checker.ts';
 
 export function formatResult({ result }: Applied): string {
   switch (result?.kind) {
     case undefined:
       return 'nothing';
-    case 'committed':
-      return `committed ${Buffer.from(result.versionstamp).toString('hex')}`;
+    case 'committed': {
+      const counters = result.counters?.map(({ value, expireAtMs }) => ({
+        value: modelValue(value),
+        expiresAt: expireAtMs,
+      }));
+      return `committed ${Buffer.from(result.versionstamp).toString('hex')}${describeCounters(counters)}`;
+    }
     case 'conflict':
       return describeConflict(result);
     case 'messagesSettled':
@@ -37,6 +44,12 @@ export function formatResult({ result }: Applied): string {
     case 'catalog':
       return `catalog ${result.outcome} ${result.id}`;
   }
+}
+
+export function describeCounters(counters: readonly Content[] = []): string {
+  return counters
+    .map(({ value, expiresAt = 0 }) => `, ${JSON.stringify(value)} until ${expiresAt}`)
+    .join('');
 }
 
 export function describeExpired(count: number): string {

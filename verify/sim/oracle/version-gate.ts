@@ -35,6 +35,14 @@ export class VersionGate {
     }
     if (command.kind === 'replaceDatabase' && this.version < 3)
       this.#findings.report('N-6', `entry ${index} replaces a database before cluster version 3`);
+    if (command.kind === 'atomic' && this.version < 3) {
+      this.#findings.require(
+        command.idempotency === undefined &&
+          command.mutations.every(({ kind }) => kind !== 'increment'),
+        'N-6',
+        () => `entry ${index} has an idempotency key or an increment before cluster version 3`,
+      );
+    }
     if (this.version >= 2) return;
     const parts: readonly { readonly kind: string }[] =
       command.kind === 'atomic' ? command.mutations : [command];

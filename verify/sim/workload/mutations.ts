@@ -30,7 +30,7 @@ export function remove(key: string): Mutation {
   return { kind: 'delete', key: bytesOf(key) };
 }
 
-function counter(count: number): Value {
+export function counter(count: number): Value {
   const bytes = Buffer.alloc(8);
   bytes.writeBigUInt64LE(BigInt(count));
   return { encoding: 'le64', bytes };

@@ -12,6 +12,7 @@ import { drawChangeReaders } from './change-reader.ts';
 import type { ChangeReader } from './change-reader.ts';
 import { Client } from './client.ts';
 import type { User } from './client.ts';
+import { CounterWriter } from './counters/counter-writer.ts';
 import { DatabaseOwner } from './database-owner.ts';
 import { ExpiryScript, expiryClients } from './expiry-script.ts';
 import { MixedScript } from './mixed-script.ts';
@@ -76,6 +77,9 @@ export class Users {
       ),
       ...this.#drawExpiryClients(),
       ...this.#ranges.clients,
+      ...(isFull && isWorkloadEnabled(seed, 'counters')
+        ? [new CounterWriter(streamOf(seed, 'counter writer'), deps)]
+        : []),
       ...(this.chaser ? [this.chaser] : []),
     ];
     this.watchers = isFull

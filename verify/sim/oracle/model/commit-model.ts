@@ -21,7 +21,7 @@ export type CommitState = {
 };
 
 export type CommitOutcome =
-  | { readonly kind: 'committed' | 'rejected' }
+  | { readonly kind: 'committed' | 'rejected'; readonly counters?: readonly Content[] }
   | {
       readonly kind: 'conflict';
       readonly failedChecks: readonly number[];
@@ -34,6 +34,7 @@ export class CommitModel {
   readonly ranges: ModelRange[] = [];
   /** The keys in `ranges`. `writes` has precedence. */
   readonly rangeKeys = new Set<string>();
+  readonly #counters: Content[] = [];
   readonly #command: AtomicCommand;
   readonly #state: CommitState;
 
@@ -50,7 +51,9 @@ export class CommitModel {
       if (problem === 'rejected') return { kind: 'rejected' };
       if (problem === 'missing') missingEntries.push(position);
     }
-    if (missingEntries.length === 0) return { kind: 'committed' };
+    const counters = this.#counters;
+    if (missingEntries.length === 0)
+      return { kind: 'committed', ...(counters.length > 0 && { counters }) };
     return { kind: 'conflict', failedChecks: [], missingEntries };
   }
 
@@ -68,6 +71,8 @@ export class CommitModel {
       case 'sum':
         this.#set(key, { value: Number(before?.value ?? 0) + Number(modelValue(mutation.value)) });
         return undefined;
+      case 'increment':
+        return this.#increment(key, before, mutation);
       case 'deleteRange':
         this.#deleteRange({ start: key, end: modelKey(database, textOf(mutation.end)) });
         return undefined;
@@ -82,12 +87,27 @@ export class CommitModel {
         this.#set(key, { value: blobHeader(bytes), blob }, expiry);
         return undefined;
       }
-      case 'increment':
       case 'min':
       case 'max':
       case 'setVersionstampedKey':
         throw new Error(`the model does not support ${mutation.kind}`);
     }
+  }
+
+  #increment(
+    key: string,
+    before: Content | undefined,
+    { value: operand, expiry }: Extract<Mutation, { kind: 'increment' }>,
+  ): 'rejected' | undefined {
+    const delta = modelValue(operand);
+    const sum = numberOf(before?.value ?? 0) + numberOf(delta);
+    const isU64 = typeof (before?.value ?? delta) === 'number';
+    if (isU64 && sum < 0) return 'rejected';
+    const value = isU64 ? sum : textOf(v8Double(sum));
+    if (before === undefined) this.#set(key, { value }, expiry);
+    else this.writes.set(key, { ...before, value });
+    this.#counters.push({ value, expiresAt: this.writes.get(key)?.expiresAt });
+    return undefined;
   }
 
   #find(key: string): Content | undefined {
@@ -111,6 +131,17 @@ export class CommitModel {
       if (this.writes.has(key)) this.writes.set(key, undefined);
     }
   }
+}
+
+/** The only V8 form of a counter in the simulator. */
+export function v8Double(number: number): Uint8Array {
+  const bytes = Buffer.from('ff0f4e'.padEnd(22, '0'), 'hex');
+  bytes.writeDoubleLE(number, 3);
+  return bytes;
+}
+
+function numberOf(value: ModelValue): number {
+  return typeof value === 'number' ? value : Buffer.from(value, 'latin1').readDoubleLE(3);
 }
 
 /** Returns the value that an ordinary read finds under the key of a blob. */

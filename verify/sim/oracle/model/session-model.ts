@@ -119,7 +119,7 @@ export class SessionModel {
   }
 }
 
-function handled(result: string): SessionVerdict {
+export function handled(result: string): SessionVerdict {
   return { kind: 'handled', result, isRepeat: false };
 }
 
@@ -128,6 +128,6 @@ function refused(reason: SessionRefusal): SessionVerdict {
 }
 
 /** Returns a fingerprint that is equal for all attempts of one request. */
-function identityOf({ kind, database, checks, mutations }: AtomicCommand): string {
+export function identityOf({ kind, database, checks, mutations }: AtomicCommand): string {
   return Buffer.from(encodeCommand({ kind, database, checks, mutations })).toString('latin1');
 }

@@ -1,0 +1,49 @@
+/** Reference model of idempotency keys (X-8, X-9). Time is log time. */
+import type { AtomicCommand, Command } from '../../../../storage/index.ts';
+import { ExpiryModel } from './expiry-model.ts';
+import { modelKey, textOf } from './model-key.ts';
+import { handled, identityOf, type SessionVerdict } from './session-model.ts';
+
+const dayMs = 86_400_000;
+export const keptMsMin = 60_000;
+
+type Position = { readonly index: number; readonly term: number; readonly now: number };
+
+export class IdempotencyModel {
+  readonly #first = new Map<string, { readonly request: string; readonly result: string }>();
+  readonly #expiries = new ExpiryModel();
+
+  /** Returns undefined if the command has no key. `result` is the node's, and is kept if the command is executed. */
+  apply(
+    command: Command | undefined,
+    { index, now }: Position,
+    result: string,
+  ): SessionVerdict | undefined {
+    if (command?.kind !== 'atomic' || command.idempotency === undefined) return undefined;
+    const name = nameOf(command, command.idempotency.key);
+    const request = identityOf(command);
+    const first = this.#first.get(name);
+    if (first?.request === request)
+      return { kind: 'handled', result: first.result, isRepeat: true };
+    if (first !== undefined) return handled('keyReused');
+    const deadline = command.idempotency.deadlineMs || now + dayMs;
+    if (now >= deadline || now + dayMs < deadline) return handled(`out of window at ${now}`);
+    this.#first.set(name, { request, result });
+    this.#expiries.onWritten(name, index, Math.max(deadline, now + keptMsMin));
+    return { kind: 'executed' };
+  }
+
+  /** Returns how many keys the leader's command makes the cluster forget. */
+  expire(...sweep: Parameters<ExpiryModel['expire']>): number {
+    const names = this.#expiries.expire(...sweep);
+    for (const name of names) this.#first.delete(name);
+    return names.length;
+  }
+}
+
+/** As in the expiry index. */
+function nameOf({ database }: AtomicCommand, key: Uint8Array): string {
+  const number = Buffer.alloc(4);
+  number.writeUInt32BE(database);
+  return modelKey(0xff_ff_ff_ff, textOf(number) + textOf(key));
+}
