@@ -23,7 +23,7 @@ import * as limits from './limits.ts';
 
 // Enum numbers that are missing from this table are rejected.
 const kindByType: Readonly<
-  Record<number, 'delete' | Extract<Mutation, { value: unknown }>['kind']>
+  Record<number, 'delete' | Exclude<Extract<Mutation, { value: unknown }>['kind'], 'increment'>>
 > = {
   1: 'set',
   2: 'delete',
