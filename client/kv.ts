@@ -269,9 +269,8 @@ export class Kv {
     const enqueues = [planEnqueue(this.#codec, value, options)];
     const result = await this.#commit({ ...emptyPlan, enqueues }, options ?? {});
     if (!result.ok) throw new TypeError('Failed to enqueue value');
-    return Object.defineProperty(result, 'id', {
-      value: result.messageIds?.[0],
-    }) as KvEnqueueResult;
+    const sent = Object.assign(result, { id: result.messageIds?.[0] ?? '' });
+    return Object.defineProperty(sent, 'id', { enumerable: false });
   }
 
   /**
