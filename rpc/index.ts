@@ -4,6 +4,7 @@
  * - codec/      protobuf messages to validated values and back
  * - grpc/       the gRPC services for clients, which serve api/methods.ts on any transport
  * - kvconnect/  KV Connect, the protocol of Deno and `@deno/kv`
+ * - json/       the JSON API, which calls the gRPC services
  * - http/       the HTTP port: HTTP/1.1 and HTTP/2 on one socket
  * - peer/       the protocol between nodes
  *
@@ -30,6 +31,7 @@ export { withCors } from './http/cors.ts';
 export type { HttpRoutes } from './http/http-port.ts';
 export type { MetricsRouteDeps } from './http/metrics-route.ts';
 export { HttpServer } from './http/server.ts';
+export { withJsonApi } from './json/json-api.ts';
 export { admitKvConnect } from './kvconnect/admission.ts';
 export { Callers } from './kvconnect/callers.ts';
 export { makeKvConnectHandler } from './kvconnect/handler.ts';

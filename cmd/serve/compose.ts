@@ -23,6 +23,7 @@ import {
   networkDialer,
   PeerServer,
   withCors,
+  withJsonApi,
   withMetrics,
 } from '../../rpc/index.ts';
 import type { HttpRoutes } from '../../rpc/index.ts';
@@ -253,7 +254,6 @@ async function openClientPorts(
     finishTimer.cancel();
   });
   const kvConnect: HttpRoutes = {
-    onBodyDropped,
     admit: (head) => admitKvConnect(head, callers, requests),
     handler: makeKvConnectHandler({
       gateway,
@@ -264,11 +264,15 @@ async function openClientPorts(
       services: server.services,
     }),
   };
+  const routes = withJsonApi(
+    { ...kvConnect, onBodyDropped },
+    { gateway, clock, access, requests, services: server.services },
+  );
   httpServer = await HttpServer.open(
     { address: formatAddress(config.http), tls: config.tls },
     {
       gate,
-      ...withCors(withMetrics(kvConnect, metrics), config.corsOrigins),
+      ...withCors(withMetrics(routes, metrics), config.corsOrigins),
       health: parts.health,
       onDraining: () => watches.stop(),
       onBug,

@@ -10,6 +10,7 @@ import type { HttpHead } from '../http/http-port.ts';
 export const dataPath = '/v2';
 const eventualRoot = `${dataPath}/eventual`;
 export const eventualDataPath = `${eventualRoot}${dataPath}`;
+export const jsonRoot = `${dataPath}/json`;
 
 /** Wider than the valid names, so that a mistyped one gets the error about databases. */
 const namedPath = /^(?:\/db)?\/(?<name>[^/]{1,128})\/?$/;
@@ -62,6 +63,14 @@ export function locateDataPath(path: string, prefix: string | undefined, target:
     validPrefix.test(prefix);
   if (isUsable) return `${prefix.replace(/\/$/, '')}${target}`;
   return '../'.repeat(path.split('/').length - 2) + target.slice(1);
+}
+
+/** Returns true for a request to the JSON API. */
+export function isJsonCall(head: HttpHead): boolean {
+  const { path } = head;
+  return (
+    path.startsWith(jsonRoot) && (path[jsonRoot.length] ?? '/') === '/' && !hasIgnoredPath(head)
+  );
 }
 
 /** Returns true for a gRPC-Web call of the KV or Queue service. */

@@ -1,0 +1,163 @@
+/**
+ * The JSON API on the HTTP port; see docs/guide/json.md. It calls the handlers of the gRPC port, which authorize, time,
+ * count and audit. As everywhere on this port, a request needs a token even while the gRPC port is open.
+ */
+import { limits, OverloadedError, UnauthenticatedError } from '../../api/index.ts';
+import type { Clock } from '../../base/clock.ts';
+import { invariant } from '../../base/invariant.ts';
+import type { CallHead } from '../../net/index.ts';
+import type { AccessControl, Gateway } from '../../service/index.ts';
+import type {
+  BufferedResponse,
+  HttpAdmission,
+  HttpHead,
+  HttpRequest,
+  HttpResponse,
+  HttpRoutes,
+} from '../http/http-port.ts';
+import { isJsonCall } from '../kvconnect/paths.ts';
+import { TokenCheck } from '../kvconnect/token-check.ts';
+import type { WebServices } from '../kvconnect/web-calls.ts';
+import type { RequestMeter } from '../request-meter.ts';
+import { Failure } from './failure.ts';
+import { JsonCall, type Held } from './json-call.ts';
+import { describeApi } from './openapi.ts';
+import { Pacer } from './pacer.ts';
+import { documentPath, findRoute, readMessage, readQuery, tokenOf, wrongVerb } from './request.ts';
+import { refuse, respondOnce, respondWithEvents } from './response.ts';
+
+export type JsonApiDeps = {
+  readonly gateway: Gateway;
+  readonly clock: Clock;
+  readonly access: AccessControl;
+  readonly services: WebServices;
+  readonly requests: RequestMeter;
+};
+
+const cachedHeadsMax = 1024;
+
+const overloaded = new Failure(
+  503,
+  'OVERLOADED',
+  'This node is overloaded or stopping. Try again.',
+);
+const responseLost = new Failure(
+  504,
+  'OUTCOME_UNKNOWN',
+  'This node is overloaded, and dropped the response.',
+  { outcome: 'unknown' },
+);
+const refusals = [
+  new Failure(408, 'OVERLOADED', `The request did not arrive within ${limits.arrivalMsMax} ms.`, {
+    retryable: true,
+  }),
+  new Failure(
+    413,
+    'LIMIT_EXCEEDED',
+    `The body is too large: ${limits.requestBytesMax} bytes are allowed.`,
+  ),
+  overloaded,
+];
+
+export function withJsonApi(
+  others: Required<Omit<HttpRoutes, 'explain'>>,
+  deps: JsonApiDeps,
+): HttpRoutes {
+  const api = new JsonApi(deps);
+  return {
+    admit: (head) => (isJsonCall(head) ? api.admit(head) : others.admit(head)),
+    handler: (request) => (isJsonCall(request) ? api.handle(request) : others.handler(request)),
+    onBodyDropped: (request) =>
+      isJsonCall(request) ? api.handle(request, true) : others.onBodyDropped(request),
+    explain: (head, refusal, wasHandled) => {
+      if (!isJsonCall(head)) return refusal;
+      if (wasHandled && head.method !== 'GET' && head.method !== 'HEAD')
+        return responseLost.toResponse();
+      const failure = refusals.find(({ status }) => status === refusal.status);
+      return (
+        failure ??
+        new Failure(refusal.status, 'INVALID_REQUEST', 'The chunks of the body are malformed.')
+      ).toResponse();
+    },
+  };
+}
+
+class JsonApi {
+  readonly #deps: JsonApiDeps;
+  readonly #tokens: TokenCheck;
+  readonly #pacer: Pacer;
+  readonly #held: Held = { bytes: 0 };
+  /** By valid token. The guard hashes the token of each head that it has not seen. */
+  readonly #heads = new Map<string, CallHead>();
+  #document: Buffer | undefined = undefined;
+
+  constructor(deps: JsonApiDeps) {
+    this.#deps = deps;
+    this.#tokens = new TokenCheck(deps);
+    this.#pacer = new Pacer(deps.clock);
+  }
+
+  admit(head: HttpHead): HttpAdmission {
+    const token = tokenOf(head);
+    return token !== undefined && this.#deps.access.authenticate(token)
+      ? 'authenticated'
+      : 'unauthenticated';
+  }
+
+  async handle(request: HttpRequest, isBodyDropped = false): Promise<HttpResponse> {
+    if (request.path === documentPath) return this.#describe(request);
+    const route = findRoute(request);
+    if ('status' in route) return route;
+    const { services, requests, clock } = this.#deps;
+    try {
+      const token = tokenOf(request);
+      if (token === undefined)
+        throw new UnauthenticatedError('Send the header "Authorization: Bearer TOKEN".');
+      const opened = this.#tokens.open(token);
+      if (opened instanceof Promise) await opened;
+      if (isBodyDropped)
+        throw new OverloadedError('This node had not applied the token yet. Try again.');
+      const query = readQuery(route, request);
+      const { database, timeout } = query;
+      if (database !== undefined) await this.#tokens.open(token, { name: database });
+      const toEvents = route.events?.(request, clock);
+      const { path, bytes } = await this.#pacer.run(readMessage(route, query, request));
+      const handler = services.handlers.get(path);
+      invariant(handler?.kind === 'single', 'the method of a route takes one request');
+      const { waitMsMax } = route;
+      const call = new JsonCall(
+        {
+          head: this.#headOf(token, database),
+          timeoutMs: timeout ?? (waitMsMax && waitMsMax + limits.defaultDeadlineMs),
+          remoteAddress: request.remoteAddress,
+        },
+        // Overload must not hide the outcome of a write.
+        route.verb === 'GET' || waitMsMax ? this.#held : undefined,
+      );
+      if (toEvents ?? waitMsMax) call.closeOn(request.signal);
+      handler.handle(call, Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
+      const responding = { route, call, head: request, pacer: this.#pacer };
+      return await (toEvents ? respondWithEvents(responding, toEvents) : respondOnce(responding));
+    } catch (error) {
+      requests.operations.unknown.reject(error);
+      const failure = Failure.of(services.calls.toFailure(error));
+      return route.events ? refuse(request, failure) : failure.toResponse();
+    }
+  }
+
+  /** Needs no token: it says nothing about the cluster. */
+  #describe({ method }: HttpHead): BufferedResponse {
+    if (method !== 'GET' && method !== 'HEAD') return wrongVerb(['GET']);
+    this.#document ??= Buffer.from(describeApi());
+    return { status: 200, contentType: 'application/json', body: this.#document };
+  }
+
+  #headOf(token: string, database: string | undefined): CallHead {
+    const known = this.#heads.get(token);
+    if (known !== undefined && known.database === database) return known;
+    if (this.#heads.size >= cachedHeadsMax) this.#heads.clear();
+    const head = { authorization: `Bearer ${token}`, database };
+    this.#heads.set(token, head);
+    return head;
+  }
+}

@@ -1,0 +1,85 @@
+/** The types of responses. Each has a writer and the JSON Schema of what it writes. */
+import { encodingOf } from '../../api/model/index.ts';
+import { hexOf } from '../../base/byte-arrays.ts';
+import type * as wire from '../../protos/gen/kv.ts';
+import { encodeJsonValue, encodeKeyPath } from '../codec/json-codec.ts';
+import { objectSchema, schemas, type Schema } from './schema.ts';
+
+export type Output<T> = {
+  readonly schema: Schema;
+  readonly isOptional?: true;
+  /** Converts one key or value at a time, so that the caller can pause in between. */
+  readonly write: (from: T) => Iterable<string>;
+};
+
+function scalar<T>(schema: Schema, toJson: (from: T) => string): Output<T> {
+  return { schema, write: (from) => [toJson(from)] };
+}
+
+export const text = scalar<string>({ type: 'string' }, JSON.stringify);
+export const flag = scalar<boolean>({ type: 'boolean' }, String);
+export const integer = scalar<number>({ type: 'integer', format: 'int64' }, String);
+export const time = scalar<number>(
+  { ...integer.schema, description: 'Milliseconds since 1970.' },
+  String,
+);
+export const hex = scalar<Uint8Array>(text.schema, (bytes) => `"${hexOf(bytes)}"`);
+export const key = scalar<Uint8Array>(schemas.Key, (bytes) => JSON.stringify(encodeKeyPath(bytes)));
+export const message = scalar<Uint8Array>(schemas.Value, (bytes) =>
+  encodeJsonValue({ encoding: 'v8', bytes }),
+);
+export const value = scalar<wire.Value | undefined>(schemas.Value, (stored) => {
+  const encoding = stored && encodingOf(stored.encoding);
+  return stored && encoding ? encodeJsonValue({ encoding, bytes: stored.data }) : 'null';
+});
+
+export function nullable<T>({ schema, write }: Output<T>): Output<T | undefined> {
+  return {
+    schema: { ...schema, nullable: true },
+    write: (from) => (from === undefined ? ['null'] : write(from)),
+  };
+}
+
+/** The field is left out if it is undefined. */
+export function optional<T>(output: Output<T>): Output<T | undefined> {
+  return { schema: output.schema, write: nullable(output).write, isOptional: true };
+}
+
+export function mapped<From, T>(
+  { schema, write }: Output<T>,
+  map: (from: From) => NoInfer<T>,
+): Output<From> {
+  return { schema, write: (from) => write(map(from)) };
+}
+
+export function list<T>(item: Output<T>): Output<readonly T[]> {
+  return {
+    schema: { type: 'array', items: item.schema },
+    *write(items) {
+      yield '[';
+      for (const [position, each] of items.entries()) {
+        if (position > 0) yield ',';
+        yield* item.write(each);
+      }
+      yield ']';
+    },
+  };
+}
+
+export function object<T>(fields: { readonly [Name in keyof T]: Output<T[Name]> }): Output<T>;
+export function object(fields: Record<string, Output<unknown>>): Output<Record<string, unknown>> {
+  const entries = Object.entries(fields);
+  return {
+    schema: objectSchema(fields),
+    *write(from) {
+      let before = '{';
+      for (const [name, { isOptional, write }] of entries) {
+        if (isOptional && from[name] === undefined) continue;
+        yield `${before}"${name}":`;
+        yield* write(from[name]);
+        before = ',';
+      }
+      yield before === '{' ? '{}' : '}';
+    },
+  };
+}

@@ -1,0 +1,51 @@
+/** Lets all conversions of a node share short slices of the event loop, so that Raft's messages pass between them. */
+import type { Clock } from '../../base/clock.ts';
+
+/** Yields wherever other work may run. */
+export type Steps<T> = Generator<undefined, T, undefined>;
+
+const sliceMs = 5;
+
+export class Pacer {
+  readonly #clock: Clock;
+  #spentMs = 0;
+  /** One for each paused request, oldest first. */
+  readonly #waiting = new Set<() => void>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  run<T>(steps: Steps<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const advance = (): void => {
+        const wasOpen = this.#spentMs < sliceMs;
+        const startMs = this.#clock.monotonic() - this.#spentMs;
+        let isDone = false;
+        while (!isDone && this.#spentMs < sliceMs) {
+          try {
+            const step = steps.next();
+            if (step.done === true) resolve(step.value);
+            isDone = step.done === true;
+          } catch (error) {
+            reject(error);
+            isDone = true;
+          }
+          this.#spentMs = this.#clock.monotonic() - startMs;
+        }
+        if (!isDone) this.#waiting.add(advance);
+        if (wasOpen && this.#spentMs >= sliceMs) this.#clock.soon(() => this.#resume());
+      };
+      advance();
+    });
+  }
+
+  #resume(): void {
+    this.#spentMs = 0;
+    for (const advance of this.#waiting) {
+      if (this.#spentMs >= sliceMs) return;
+      this.#waiting.delete(advance);
+      advance();
+    }
+  }
+}

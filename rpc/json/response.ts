@@ -1,0 +1,121 @@
+/** Writes the messages of a call as one JSON document, or as server-sent events. */
+import { hexOf } from '../../base/byte-arrays.ts';
+import type { HttpHead, HttpResponse } from '../http/http-port.ts';
+import { releasing } from '../kvconnect/releasing.ts';
+import { matches } from './conditions.ts';
+import { commonFields, Failure } from './failure.ts';
+import type { JsonCall } from './json-call.ts';
+import type { Pacer, Steps } from './pacer.ts';
+import type { Event, Route } from './route.ts';
+
+/** A longer response is converted as the client reads it: JSON can be many times the size of the stored values. */
+const chunkCharacters = 64 * 1024;
+const eventsHead = { status: 200, contentType: 'text/event-stream', fields: commonFields };
+const reconnectSoon = 'retry: 1000\n';
+
+export type Responding = {
+  readonly route: Route;
+  readonly call: JsonCall;
+  readonly head: HttpHead;
+  readonly pacer: Pacer;
+};
+type Chunk = { readonly bytes: Buffer; readonly isLast: boolean };
+type Chunks = AsyncGenerator<Uint8Array, void, undefined>;
+type Events = readonly Event<unknown>[] | Failure;
+
+/** Uses only the call's first message, which for a list is a page. Closes the call. */
+export async function respondOnce({ route, call, head, pacer }: Responding): Promise<HttpResponse> {
+  let isStreamed = false;
+  try {
+    const message = await call.next();
+    if (message instanceof Failure) return message.toResponse();
+    const response = route.method.response.decode(message);
+    const result = route.result?.(response, head);
+    if (result instanceof Failure) return result.toResponse();
+    const etag = route.etag?.(response);
+    const fields = etag ? [...commonFields, ['etag', `"${hexOf(etag)}"`] as const] : commonFields;
+    const known = route.verb === 'GET' ? head.header('if-none-match') : undefined;
+    if (etag && known !== undefined && matches(known, etag))
+      return { status: 304, fields, body: new Uint8Array() };
+    const texts = writeLine(route, result);
+    const first = await pacer.run(takeChunk(texts));
+    isStreamed = !first.isLast;
+    const body = isStreamed ? releasing(chunksOf(texts, pacer, first), call.close) : first.bytes;
+    return { status: 200, contentType: 'application/json', fields, body };
+  } finally {
+    if (!isStreamed) call.close();
+  }
+}
+
+/** Waits for the first message, so that a refusal has its status. Closes the call. */
+export async function respondWithEvents(
+  { route, call, head, pacer }: Responding,
+  toEvents: (response: unknown) => Events,
+): Promise<HttpResponse> {
+  const next = async (): Promise<Events> => {
+    const message = await call.next();
+    return message instanceof Failure ? message : toEvents(route.method.response.decode(message));
+  };
+  let events = await next();
+  if (events instanceof Failure) {
+    call.close();
+    return refuse(head, events);
+  }
+  async function* stream(): Chunks {
+    yield Buffer.from(reconnectSoon);
+    for (; !(events instanceof Failure); events = await next()) {
+      yield* chunksOf(writeEvents(route, events), pacer);
+      // An idle stream must not retain its last message.
+      events = [];
+    }
+    yield Buffer.from(failureEvent(events));
+  }
+  return { ...eventsHead, body: releasing(stream(), call.close) };
+}
+
+/** An EventSource gives up after any status but 200, so a stream that resumes gets a passing failure as an event. */
+export function refuse({ header }: HttpHead, failure: Failure): HttpResponse {
+  if (failure.status !== 503 || !header('last-event-id')) return failure.toResponse();
+  return { ...eventsHead, body: Buffer.from(reconnectSoon + failureEvent(failure)) };
+}
+
+function failureEvent({ json }: Failure): string {
+  return `event: failure\ndata: ${json}\n\n`;
+}
+
+function* writeLine({ output }: Route, result: unknown): Generator<string> {
+  yield* output.write(result);
+  yield '\n';
+}
+
+function* writeEvents(route: Route, events: readonly Event<unknown>[]): Generator<string> {
+  for (const { id, data } of events) {
+    if (data === undefined) yield id.length === 0 ? ':\n' : 'event: progress\ndata: {}\n';
+    else {
+      yield 'data: ';
+      yield* writeLine(route, data);
+    }
+    // The id comes last, so that no client resumes after an event that was cut short.
+    yield id.length === 0 ? '\n' : `id: ${hexOf(id)}\n\n`;
+  }
+}
+
+function* takeChunk(texts: Iterator<string>): Steps<Chunk> {
+  let text = '';
+  while (text.length < chunkCharacters) {
+    const next = texts.next();
+    if (next.done === true) break;
+    text += next.value;
+    yield;
+  }
+  return { bytes: Buffer.from(text), isLast: text.length < chunkCharacters };
+}
+
+async function* chunksOf(texts: Iterator<string>, pacer: Pacer, first?: Chunk): Chunks {
+  let chunk = first;
+  if (chunk !== undefined) yield chunk.bytes;
+  while (chunk?.isLast !== true) {
+    chunk = await pacer.run(takeChunk(texts));
+    yield chunk.bytes;
+  }
+}

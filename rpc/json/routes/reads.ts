@@ -1,0 +1,113 @@
+/** The routes that read entries. */
+import { kvMethods } from '../../../api/index.ts';
+import { Consistency, type Entry } from '../../../protos/gen/kv.ts';
+import { matches, preconditionFailed } from '../conditions.ts';
+import { Failure } from '../failure.ts';
+import * as input from '../inputs.ts';
+import * as output from '../outputs.ts';
+import { route } from '../route.ts';
+
+const pageEntriesDefault = 100;
+const notFound = new Failure(404, 'NOT_FOUND', 'There is no entry with this key.');
+
+const readOptions = {
+  consistency: input.optional(
+    input.choice({
+      strong: Consistency.CONSISTENCY_STRONG,
+      eventual: Consistency.CONSISTENCY_EVENTUAL,
+    }),
+  ),
+  maxStalenessMs: input.optional(input.milliseconds(0, 2 ** 32 - 1)),
+  atLeastVersionstamp: input.optional(input.versionstamp),
+};
+
+export const selector = {
+  prefix: input.optional(input.prefix),
+  start: input.optional(input.key),
+  end: input.optional(input.key),
+};
+
+/** Without a prefix or both bounds, the range is within all keys. */
+export function prefixOf({
+  prefix,
+  start,
+  end,
+}: Record<keyof typeof selector, Uint8Array | undefined>): Uint8Array | undefined {
+  return prefix ?? (start && end ? undefined : new Uint8Array());
+}
+
+export const entries = output.list(
+  output.mapped(
+    output.object({
+      key: output.key,
+      value: output.value,
+      versionstamp: output.nullable(output.hex),
+      expireAt: output.optional(output.time),
+    }),
+    ({ key, value, versionstamp, expireAtMs }: Entry) => ({
+      key,
+      value,
+      versionstamp: versionstamp.length === 0 ? undefined : versionstamp,
+      expireAt: expireAtMs || undefined,
+    }),
+  ),
+);
+
+export const readRoutes = {
+  get: route({
+    verb: 'GET',
+    path: 'keys',
+    summary: 'Returns the value, with its versionstamp as the ETag.',
+    method: kvMethods.Get,
+    query: { key: input.key, ...readOptions },
+    rest: 'key',
+    isConditional: true,
+    request: (query) => ({ keys: [query.key], ...query }),
+    output: output.value,
+    etag: ({ entries: [entry] }) => entry?.versionstamp,
+    result: ({ entries: [entry] }, { header }) => {
+      if (entry?.value === undefined) return notFound;
+      return matches(header('if-match') ?? '*', entry.versionstamp)
+        ? entry.value
+        : preconditionFailed;
+    },
+  }),
+  getMany: route({
+    verb: 'GET',
+    path: 'entries',
+    summary: 'Reads several keys from one state. An absent entry has the versionstamp null.',
+    method: kvMethods.Get,
+    query: { key: input.list(input.key), ...readOptions },
+    rest: 'key',
+    request: (query) => ({ keys: query.key, withExpiry: true, ...query }),
+    output: output.object({ entries, readVersionstamp: output.hex }),
+    result: (response) => response,
+  }),
+  list: route({
+    verb: 'GET',
+    path: 'list',
+    summary:
+      'Returns a page of entries, which may be shorter than the limit. Pass its cursor until that is null.',
+    method: kvMethods.List,
+    query: {
+      ...selector,
+      limit: input.optional(input.integer(1, 2 ** 32 - 1)),
+      reverse: input.optional(input.flag),
+      cursor: input.optional(input.text),
+      ...readOptions,
+    },
+    rest: 'prefix',
+    request: (query) => ({
+      ...query,
+      prefix: prefixOf(query),
+      limit: query.limit ?? pageEntriesDefault,
+      withExpiry: true,
+    }),
+    output: output.object({
+      entries,
+      cursor: output.nullable(output.text),
+      readVersionstamp: output.hex,
+    }),
+    result: (page) => ({ ...page, cursor: page.cursor || undefined }),
+  }),
+};

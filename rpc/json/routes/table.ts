@@ -1,0 +1,15 @@
+import type { Route } from '../route.ts';
+import { queueRoutes } from './queues.ts';
+import { readRoutes } from './reads.ts';
+import { scheduleRoutes } from './schedules.ts';
+import { streamRoutes } from './streams.ts';
+import { writeRoutes } from './writes.ts';
+
+/** Every route of the JSON API, by the id of its operation. */
+export const routes: Readonly<Record<string, Route>> = {
+  ...readRoutes,
+  ...writeRoutes,
+  ...streamRoutes,
+  ...queueRoutes,
+  ...scheduleRoutes,
+};

@@ -1,0 +1,181 @@
+/** The routes that make a commit. */
+import { kvMethods, queueLimits } from '../../../api/index.ts';
+import { requireValid } from '../../../api/wire/index.ts';
+import { invariant } from '../../../base/invariant.ts';
+import * as wire from '../../../protos/gen/kv.ts';
+import { decodeJsonValue } from '../../codec/json-codec.ts';
+import { decodeEach, encodeValue } from '../../codec/kv-codec.ts';
+import { idBytes } from '../../codec/queue-codec.ts';
+import { conditionally, preconditionFailed } from '../conditions.ts';
+import { Failure } from '../failure.ts';
+import * as input from '../inputs.ts';
+import * as output from '../outputs.ts';
+import { route } from '../route.ts';
+
+const kinds = {
+  set: wire.MutationKind.MUTATION_KIND_SET,
+  delete: wire.MutationKind.MUTATION_KIND_DELETE,
+  increment: wire.MutationKind.MUTATION_KIND_INCREMENT,
+  sum: wire.MutationKind.MUTATION_KIND_SUM,
+  min: wire.MutationKind.MUTATION_KIND_MIN,
+  max: wire.MutationKind.MUTATION_KIND_MAX,
+};
+const one = encodeValue(decodeJsonValue('1'));
+
+const target = { key: input.key, expireIn: input.optional(input.milliseconds(0)) };
+const mutation = { type: input.choice(kinds), ...target, value: input.optional(input.value) };
+
+export const topic = input.optional(input.text);
+export const backoffSchedule = input.optional(
+  input.list(input.milliseconds(0, queueLimits.backoffIntervalMsMax)),
+);
+const enqueueOptions = {
+  topic,
+  delay: input.optional(input.milliseconds(0, queueLimits.delayMsMax)),
+  backoffSchedule,
+  keysIfUndelivered: input.optional(input.list(input.key)),
+  deduplicationKey: input.optional(input.text),
+};
+
+const commit = { versionstamp: output.hex };
+const counter = { value: output.value, expireAt: output.optional(output.time) };
+
+export const writeRoutes = {
+  set: route({
+    verb: 'PUT',
+    path: 'keys',
+    summary: 'Stores the body as the value.',
+    method: kvMethods.Atomic,
+    query: target,
+    rest: 'key',
+    body: input.value,
+    isConditional: true,
+    request: ({ key, expireIn }, value, head) =>
+      conditionally({ kind: kinds.set, key, value, expireInMs: expireIn }, head),
+    output: output.object(commit),
+    etag: ({ committed }) => committed?.versionstamp,
+    result: ({ committed }) => committed ?? preconditionFailed,
+  }),
+  delete: route({
+    verb: 'DELETE',
+    path: 'keys',
+    summary: 'Deletes the entry, if there is one.',
+    method: kvMethods.Atomic,
+    query: { key: input.key },
+    rest: 'key',
+    isConditional: true,
+    request: ({ key }, _, head) => conditionally({ kind: kinds.delete, key }, head),
+    output: output.object(commit),
+    result: ({ committed }) => committed ?? preconditionFailed,
+  }),
+  increment: route({
+    verb: 'POST',
+    path: 'increment',
+    summary: 'Adds the body, or 1, and returns the result. Only a new counter gets the expiry.',
+    method: kvMethods.Atomic,
+    query: target,
+    rest: 'key',
+    body: input.optional(input.value),
+    request: ({ key, expireIn }, value) => ({
+      mutations: [{ kind: kinds.increment, key, value: value ?? one, expireInMs: expireIn }],
+    }),
+    output: output.object({ ...counter, ...commit }),
+    result: (response) => {
+      const { versionstamp, counters } = committedOf(response);
+      return { versionstamp, ...counterOf(counters[0]) };
+    },
+  }),
+  atomic: route({
+    verb: 'POST',
+    path: 'atomic',
+    summary: 'Commits everything if all checks pass, and otherwise fails with 409.',
+    method: kvMethods.Atomic,
+    query: {},
+    body: input.object({
+      checks: input.optional(
+        input.list(
+          input.object({ key: input.key, versionstamp: input.nullable(input.versionstamp) }),
+        ),
+      ),
+      mutations: input.optional(input.list(input.object(mutation))),
+      enqueues: input.optional(
+        input.list(input.object({ value: input.message, ...enqueueOptions })),
+      ),
+      acknowledge: input.optional(input.list(input.delivery)),
+    }),
+    request: (_, { checks, mutations = [], enqueues, acknowledge }) => ({
+      checks,
+      mutations: decodeEach('body.mutations', mutations, toMutation),
+      enqueues: enqueues?.map((each) => toEnqueue(each, each.value)),
+      acknowledge,
+    }),
+    output: output.object({
+      ...commit,
+      counters: output.list(output.mapped(output.object(counter), counterOf)),
+    }),
+    result: ({ committed, conflict }) =>
+      committed ??
+      new Failure(409, 'CHECK_FAILED', 'A check or an acknowledgement failed.', {
+        failedChecks: conflict?.failedChecks,
+        failedAcknowledge: conflict?.failedAcknowledge,
+      }),
+  }),
+  enqueue: route({
+    verb: 'POST',
+    path: 'enqueue',
+    summary: 'Enqueues the body as a message.',
+    method: kvMethods.Atomic,
+    query: enqueueOptions,
+    rest: 'topic',
+    body: input.message,
+    request: (options, payload) => ({ enqueues: [toEnqueue(options, payload)] }),
+    output: output.object({ id: output.hex, ...commit }),
+    result: (response) => {
+      const { versionstamp } = committedOf(response);
+      return { id: idBytes({ versionstamp, position: 0 }), versionstamp };
+    },
+  }),
+};
+
+/** Refuses what gRPC ignores. */
+function toMutation({
+  type: kind,
+  key,
+  value,
+  expireIn,
+}: input.Read<typeof mutation>): wire.IMutation {
+  requireValid(kind !== kinds.delete || value === undefined, 'A delete takes no value.');
+  requireValid(
+    expireIn === undefined || kind === kinds.set || kind === kinds.increment,
+    'Only a set or an increment takes expireIn.',
+  );
+  return {
+    kind,
+    key,
+    value: value ?? (kind === kinds.increment ? one : undefined),
+    expireInMs: expireIn,
+  };
+}
+
+function toEnqueue(options: input.Read<typeof enqueueOptions>, payload: Uint8Array): wire.IEnqueue {
+  return {
+    payload,
+    topic: options.topic,
+    delayMs: options.delay,
+    backoffSchedule: options.backoffSchedule && { intervalsMs: options.backoffSchedule },
+    keysIfUndelivered: options.keysIfUndelivered,
+    deduplicationKey: Buffer.from(options.deduplicationKey ?? ''),
+  };
+}
+
+function committedOf({ committed }: wire.AtomicResponse): wire.Committed {
+  invariant(committed !== undefined, 'a commit without checks cannot conflict');
+  return committed;
+}
+
+function counterOf(found: wire.Counter | undefined): {
+  value: wire.Value | undefined;
+  expireAt: number | undefined;
+} {
+  return { value: found?.value, expireAt: found?.expireAtMs || undefined };
+}
