@@ -7,6 +7,10 @@ await runScenario('bench', {
     () => import('./bench/scenarios/all.ts'),
   ],
   etcd: ['throughput and latency compared with etcd', () => import('./bench/scenarios/etcd.ts')],
+  json: [
+    "the JSON API compared with etcd's JSON gateway",
+    () => import('./bench/scenarios/json.ts'),
+  ],
   embedded: [
     "the embedded database compared with Deno's SQLite",
     () => import('./bench/scenarios/embedded.ts'),

@@ -130,6 +130,7 @@ export function list<T>(item: Input<T>): Input<T[]> {
       const items: T[] = [];
       for (const member of membersOf(json, name)) {
         requireWithin(items.length < itemsMax, () => `${name} has over ${itemsMax} items.`);
+        requireValid(member !== '', () => `${name} has an extra comma.`);
         items.push(yield* item.fromJson(member, `${name}[${items.length}]`));
       }
       return items;

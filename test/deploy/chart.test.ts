@@ -16,6 +16,7 @@ const everything = {
   replicas: 5,
   region: 'eu-west',
   zone: 'eu-west-1a',
+  corsOrigins: ['https://a.example', 'http://localhost:5173'],
   readReplicas: { enabled: true, minReplicas: 2, readiness: 'eventual' },
   autoHeal: { enabled: false, replaceDeadAfter: '10m' },
   safeStopSeconds: 300,
@@ -85,6 +86,9 @@ describe.skipIf(lacksHelm)('Helm', () => {
     });
     expect(specOf('Deployment', 'kvorum-replica')).not.toHaveProperty('replicas');
     expect(JSON.stringify(specOf('StatefulSet'))).toContain('"KVORUM_REGION","value":"eu-west"');
+    expect(JSON.stringify(specOf('StatefulSet'))).toContain(
+      '"https://a.example,http://localhost:5173"',
+    );
   });
 
   test('scrapes nodes and read replicas as one job', async () => {

@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest';
+import { Pacer, type Steps } from '../../../rpc/json/pacer.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
+
+test('costly conversions take turns with each other and with the event loop', async () => {
+  const clock = new ManualClock();
+  const pacer = new Pacer(clock);
+  const order: string[] = [];
+  function* convert(name: string): Steps<string> {
+    for (let step = 0; step < 3; step += 1) {
+      clock.jump(20);
+      order.push(name);
+      clock.soon(() => order.push('.'));
+      yield;
+    }
+    return name;
+  }
+  const results = Promise.all([pacer.run(convert('a')), pacer.run(convert('b'))]);
+  await clock.run();
+  expect(await results).toEqual(['a', 'b']);
+  expect(order.join('')).toBe('a.a.b.a.b.b.');
+});
