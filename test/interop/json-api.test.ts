@@ -8,28 +8,38 @@ import { EventSourceParserStream } from 'eventsource-parser/stream';
 import { generate } from 'openapi-typescript-codegen';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { encodeKey } from '../../api/model/index.ts';
+import { KvorumClient } from '../../client/transport/client.ts';
 import { denoPath, root } from '../clients/client-process.ts';
 import { program, waitFor, type TestCluster } from '../support/cluster/cluster-process.ts';
 import { clusterToken, startKvCluster } from '../support/cluster/kv-cluster.ts';
-import { postMetadata } from '../support/net/connect-requests.ts';
+import { post } from '../support/net/connect-requests.ts';
+import { systemClock } from '../support/rpc/peer-nodes.ts';
 import { isMissing, run } from './tools.ts';
 
 const origin = 'https://app.example';
 const authorization = `Bearer ${clusterToken}`;
 let cluster: TestCluster;
+let grpc: KvorumClient;
 let url = '';
 
 beforeAll(async () => {
   cluster = await startKvCluster({
     nodeOptions: ['--election-timeout=2s', `--cors-origins=${origin}/`],
   });
+  grpc = new KvorumClient(
+    { endpoints: cluster.nodes.map(({ endpoint }) => endpoint), timeoutMs: 20_000 },
+    { clock: systemClock },
+  );
   url = (await cluster.waitForFollower()).httpUrl;
   await waitFor(
     'the cluster version',
     async () => (await call('POST increment/up')).body.versionstamp || undefined,
   );
 });
-afterAll(async () => await cluster.close());
+afterAll(async () => {
+  grpc.close();
+  await cluster.close();
+});
 
 type Fields = Record<string, string>;
 type Body = {
@@ -137,7 +147,7 @@ test('pages hold every entry, also large and unreadable values', async () => {
   const sets = Array.from({ length: 20 }, (_, at) => ({ key: `page/#${at}`, value }));
   await call('POST atomic', { mutations: sets.map((set) => ({ type: 'set', ...set })) });
   const unreadable = { encoding: 'v8', bytes: Buffer.from('{}') } as const;
-  await cluster.nodes[0]?.client.atomic({
+  await grpc.atomic({
     checks: [],
     mutations: [{ kind: 'set', key: encodeKey(['page', 20]), value: unreadable }],
   });
@@ -197,7 +207,14 @@ test('a token opens only its database, whatever that is called', async () => {
   const token = await kvorum('token', 'create', '--database', 'json', '--read-only');
   const reader = { authorization: `Bearer ${token}` };
   expect(await bodyOf('GET list?database=json', undefined, reader)).toMatchObject({ entries: [] });
-  expect((await postMetadata(`${url}/json`, token)).status).toBe(200);
+  expect(
+    (
+      await post(`${url}/json`, '{"supportedVersions":[3]}', {
+        'content-type': 'application/json',
+        ...reader,
+      })
+    ).status,
+  ).toBe(200);
   expect(await statusOf('PUT keys/a', 1, reader)).toBe(403);
   expect(await statusOf('GET list?database=json')).toBe(404);
   expect(await statusOf('GET list', undefined, { 'kvorum-database': 'json' })).toBe(404);
@@ -272,7 +289,7 @@ test('a feed resumes on another node with the next commit', async () => {
   });
   await call('DELETE keys/f/a');
   const leader = await cluster.waitForLeader();
-  await leader.client.atomic({
+  await grpc.atomic({
     checks: [],
     mutations: [{ kind: 'deleteRange', key: encodeKey(['f']), end: encodeKey(['g']) }],
   });
