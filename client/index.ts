@@ -21,6 +21,7 @@ export type {
 } from './queue-requests.ts';
 export type { KvReceivedMessage } from './queue.ts';
 export type { KvMessage, KvQueueHandler } from './queue-listener.ts';
+export type { KvSchedule, KvScheduleOptions } from './schedules.ts';
 export { openKv } from './open-kv.ts';
 export type { KvTarget, OpenKvOptions, OpenPathOptions } from './target.ts';
 export { KvorumCallError } from './core/errors.ts';

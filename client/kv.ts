@@ -23,6 +23,8 @@ import { checkPositive, copySelector, KvListIterator, resolveRange } from './lis
 import { KvQueue } from './queue.ts';
 import { listenToQueue } from './queue-listener.ts';
 import type { BeginCommit, KvQueueHandler } from './queue-listener.ts';
+import { deleteSchedule, listSchedules, setSchedule } from './schedules.ts';
+import type { KvSchedule, KvScheduleOptions } from './schedules.ts';
 import type {
   KvBlobSource,
   KvBlobStreamEntry,
@@ -302,6 +304,29 @@ export class Kv {
       calls: this.#calls,
       begin: (...delivery) => this.#acknowledging(...delivery),
     });
+  }
+
+  /**
+   * Makes the cluster enqueue `value` once for each tick of a cron expression, such as `30 6 * * MON-FRI`. It replaces
+   * the schedule of that name and loses no tick, so every instance of a program may call it when it starts.
+   */
+  schedule(
+    name: string,
+    cron: string,
+    value: unknown,
+    options: KvScheduleOptions & KvCallOptions = {},
+  ): Promise<{ readonly nextTick: Date }> {
+    return setSchedule(this.#calls, { name, cron, value }, options);
+  }
+
+  /** Deletes a schedule, but not its messages. Returns false if there was none, or if a retry found it deleted. */
+  unschedule(name: string, options: KvCallOptions = {}): Promise<boolean> {
+    return deleteSchedule(this.#calls, name, options);
+  }
+
+  /** Lists the schedules by name. */
+  schedules(options: KvCallOptions = {}): Promise<KvSchedule[]> {
+    return listSchedules(this.#calls, options);
   }
 
   /** Returns a placeholder for the last part of a key passed to `set`. The commit replaces it with its versionstamp. */

@@ -7,6 +7,7 @@ import type { ValueCodec } from './internal/values.ts';
 import type { Calls } from './internal/calls.ts';
 import { failedWith, type MessageOutcome } from './core/queue/queue-handlers.ts';
 import type { QueueMessage } from './core/queue/listen-call.ts';
+import { tickOf } from './schedules.ts';
 
 const concurrencyDefault = 100;
 export const concurrencyMax = 1000;
@@ -17,6 +18,8 @@ export type KvMessage = {
   readonly id: string;
   /** 1 for the first delivery. */
   readonly attempt: number;
+  /** The time of the tick, if a schedule enqueued the message. */
+  readonly tick?: Date;
   /**
    * Starts an atomic operation that also acknowledges the message, so that its writes take effect once however often
    * the message is delivered. If a handler calls `commit()` and no such commit succeeds, the message is redelivered
@@ -102,7 +105,7 @@ export async function listenToQueue<T>(
 async function runHandler<T>(
   codec: ValueCodec,
   handler: KvQueueHandler<T>,
-  { id, attempt, payload }: QueueMessage,
+  { id, attempt, payload, tickMs }: QueueMessage,
   begin: (on: Parameters<BeginCommit>[1]) => AtomicOperation,
 ): Promise<MessageOutcome> {
   const progress = { isSettled: false, hasBegun: false };
@@ -117,7 +120,7 @@ async function runHandler<T>(
     });
   try {
     // The caller asserts the type.
-    await handler(codec.deserialize(payload) as T, { id, attempt, atomic });
+    await handler(codec.deserialize(payload) as T, { id, attempt, atomic, ...tickOf(tickMs) });
   } catch (error) {
     // oxlint-disable-next-line no-console -- as in Deno; the error would be lost otherwise
     console.error('Exception in queue handler', error);

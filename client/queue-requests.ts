@@ -9,6 +9,7 @@ import type { Calls } from './internal/calls.ts';
 import { concurrencyMax, leaseOf, within } from './queue-listener.ts';
 import type { BeginCommit, KvMessage } from './queue-listener.ts';
 import type { KvCallOptions, KvListenOptions } from './types.ts';
+import { tickOf } from './schedules.ts';
 
 /** A message from `peek`. */
 export type KvQueuedMessage<T> = {
@@ -167,12 +168,13 @@ export class QueueRequests<T> {
     return leased;
   }
 
-  #toLeased({ id, attempt, payload, delivery }: wire.Message): KvLeasedMessage<T> {
+  #toLeased({ id, attempt, payload, delivery, tickMs }: wire.Message): KvLeasedMessage<T> {
     const atomic: KvMessage['atomic'] = () =>
       this.#begin(delivery, { begun: ignore, ended: ignore });
     return {
       id: hexOf(id),
       attempt,
+      ...tickOf(tickMs),
       value: this.#decode(payload),
       atomic,
       accept: async (options) => (await atomic().commit(options)).ok,

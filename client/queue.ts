@@ -8,6 +8,7 @@ import type { KvCallOptions, KvListenOptions } from './types.ts';
 import { notApplied } from './core/errors.ts';
 import { failedWith, type MessageOutcome } from './core/queue/queue-handlers.ts';
 import type { QueueMessage } from './core/queue/listen-call.ts';
+import { tickOf } from './schedules.ts';
 
 /** How long a message that arrives with no `receive` pending is buffered before it is released to other consumers. */
 const bufferMsMax = 5000;
@@ -202,6 +203,7 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
       return {
         id,
         attempt,
+        ...tickOf(message.tickMs),
         // The caller asserts the type.
         value: this.#calls.codec.deserialize(payload) as T,
         atomic,

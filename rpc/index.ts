@@ -72,3 +72,4 @@ export { SnapshotSharing } from './peer/snapshot-sharing.ts';
 export { PeerTransport } from './peer/transport.ts';
 export { RequestMeter } from './request-meter.ts';
 export type { OperationMeter, SlowRequest } from './request-meter.ts';
+export { ScheduleService } from './grpc/schedule-service.ts';

@@ -58,6 +58,10 @@ const changes = {
     unknown: 'the setting may have changed: check kvorum status, or repeat the command',
     interrupted: 'the setting may have changed',
   },
+  schedules: {
+    unknown: 'the schedule may have changed: it is safe to repeat the command',
+    interrupted: 'the schedule may have changed',
+  },
   queues: {
     unknown:
       'the request may have been applied: check kvorum queue peek or dlq list before retrying',

@@ -20,6 +20,7 @@ import {
   showQueues,
 } from './queue.ts';
 import { messageTypes } from '../kv/value-syntax.ts';
+import { scheduleCommand } from './schedule-commands.ts';
 
 type TopicOption = { readonly topic: string };
 
@@ -63,6 +64,7 @@ export function queueCommand(run: Run): Command {
       ),
   );
   queue.addCommand(deadLetterCommand(run));
+  queue.addCommand(scheduleCommand(run));
   return queue;
 }
 

@@ -61,7 +61,13 @@ export async function listenToQueue(
     handle: async ({ payload, ...message }) => {
       const value = { encoding: 'v8', bytes: payload } as const;
       if (command !== undefined) {
-        const environment = { KVORUM_MESSAGE_ID: message.id, KVORUM_ATTEMPT: `${message.attempt}` };
+        const environment = {
+          KVORUM_MESSAGE_ID: message.id,
+          KVORUM_ATTEMPT: `${message.attempt}`,
+          ...(message.tickMs !== undefined && {
+            KVORUM_TICK: new Date(message.tickMs).toISOString(),
+          }),
+        };
         running += 1;
         const exitCode = await io.runShell(command, { input: valueToRaw(value), environment });
         running -= 1;

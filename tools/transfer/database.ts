@@ -1,7 +1,7 @@
 /** A Kvorum database, and how to read all of it. */
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
-import { ClusterClient, KvorumCallError } from '../../client/core/index.ts';
+import { isUnknownMethod, ClusterClient, KvorumCallError } from '../../client/core/index.ts';
 import type {
   ClusterPin,
   KvorumClient,
@@ -21,7 +21,7 @@ const statusTimeoutMs = 3000;
 
 export type Database = {
   readonly kv: Pick<KvorumClient, 'read' | 'list' | 'atomic' | 'blobs'>;
-  readonly queues: Pick<QueueCalls, 'stats' | 'pages'>;
+  readonly queues: Pick<QueueCalls, 'stats' | 'pages' | 'schedules'>;
   /** Default: strong reads. */
   readonly reads?: { readonly consistency: 'eventual' };
   /** Default: every blob is read. */
@@ -189,6 +189,11 @@ async function* readMessages(
       `dead letters of ${queue} were left out: ${deadLetters}; kvorum backup save includes them`,
     );
   }
+  const { length } = await queues.schedules().catch((error: unknown) => {
+    if (isUnknownMethod(error)) return [];
+    throw error;
+  });
+  if (length > 0) notes.add(`schedules were left out: ${length}; kvorum backup save includes them`);
   if (prefix.length > 0) {
     if (stats.some((queue) => queue.messages > 0)) notes.add(messagesLeftOut);
     return;

@@ -128,6 +128,9 @@ export class Recovery {
         clients.every(({ isIdle }) => isIdle),
     );
     findings.require(isQuiet, 'liveness', () => 'clients never get a response');
+    const hasTicked =
+      users.schedules.isDone || (await this.#until(serviceMs, () => users.schedules.isDone));
+    findings.require(hasTicked, 'N-8', () => 'a schedule never enqueues its ticks');
     await this.#drain(queueUsers, healthy);
     if (gray !== undefined) healthy = await this.#holdGray(gray);
     if (healthy === undefined || !(await this.#cleanUp(healthy))) return;

@@ -20,6 +20,7 @@ export type QueueMessage = {
   readonly attempt: number;
   readonly payload: Uint8Array;
   readonly dueMs: number;
+  readonly tickMs?: number | undefined;
 };
 
 export type Delivered = QueueMessage & { readonly delivery: Uint8Array };
@@ -165,6 +166,13 @@ export class ListenCall {
   }
 }
 
-export function toMessage({ delivery, id, attempt, payload, dueMs }: wire.Message): Delivered {
-  return { delivery, id: hexOf(id), attempt, payload, dueMs };
+export function toMessage({
+  delivery,
+  id,
+  attempt,
+  payload,
+  dueMs,
+  tickMs,
+}: wire.Message): Delivered {
+  return { delivery, id: hexOf(id), attempt, payload, dueMs, tickMs };
 }

@@ -103,6 +103,20 @@ export class QueueCalls {
     return await collect(pages);
   }
 
+  /** Returns the time of its next tick. */
+  async setSchedule(schedule: wire.ISchedule): Promise<number> {
+    return (await this.#client.call(queueMethods.SetSchedule, { schedule })).nextTickMs;
+  }
+
+  /** Returns false if there is no such schedule. */
+  async deleteSchedule(name: string): Promise<boolean> {
+    return (await this.#client.call(queueMethods.DeleteSchedule, { name })).existed;
+  }
+
+  async schedules(): Promise<readonly wire.Schedule[]> {
+    return (await this.#client.call(queueMethods.ListSchedules, {})).schedules;
+  }
+
   /** Requeues or deletes dead letters, and returns how many were affected. */
   async changeDeadLetters(
     change: 'retry' | 'purge',

@@ -1,6 +1,7 @@
 /** All log commands. The compiler rejects a kind without a complete definition. */
 import type { Effects } from '../effects.ts';
 import type { Executor } from '../executor.ts';
+import { needsVersion3 } from '../load/load-version.ts';
 import type { ClientCommand, Command } from '../model/command.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { backupCommands } from './backup.ts';
@@ -40,6 +41,7 @@ export function executeCommand(command: Command, at: ApplyPosition, state: Execu
 
 /** Returns the lowest cluster version at which `command` may be proposed. */
 export function clusterVersionOf(command: ClientCommand): number {
+  if (command.kind === 'loadDatabase' && needsVersion3(command.action)) return 3;
   if (command.kind !== 'atomic') return commands[command.kind].since;
   let version = command.idempotency === undefined ? 1 : 3;
   for (const mutation of command.mutations) version = Math.max(version, mutationOf(mutation).since);

@@ -58,6 +58,20 @@ export const simMutants: readonly SimMutant[] = [
     seedsMax: 1000,
   },
   {
+    rule: 'N-8: declaring a schedule again loses its overdue ticks',
+    file: 'storage/kv/schedule/schedules',
+    find: `Math.min(now + 1, old?.fromMs ?? Infinity)`,
+    replace: `now + 1`,
+    seedsMax: 100,
+  },
+  {
+    rule: 'N-8: ticks are enqueued although the schedule has moved on',
+    file: 'storage/kv/schedule/schedules',
+    find: `old?.fromMs === time && hasSameTiming(old, command)`,
+    replace: `old !== undefined`,
+    seedsMax: 400,
+  },
+  {
     rule: 'E-6: logs are compared by length only',
     file: 'raft/core/election/vote',
     find: `return candidate.term > own.term;`,

@@ -9,6 +9,7 @@ import { ApiError, describeFailure } from './errors.ts';
 import { allowHosts, isWrite, sameOriginOnly, secureResponses } from './guards.ts';
 import { pageRoutes } from './pages.ts';
 import { queueRoutes } from './queues/routes.ts';
+import { scheduleRoutes } from './queues/schedule-routes.ts';
 import { requireSession, sessionRoutes } from './session/routes.ts';
 import { Sessions } from './session/sessions.ts';
 
@@ -35,6 +36,7 @@ export function createApp(
     .route('/cluster', clusterRoutes(backend, closing.signal))
     .route('/data', dataRoutes(backend))
     .route('/queues', queueRoutes(backend))
+    .route('/schedules', scheduleRoutes(backend))
     .route('/catalog', catalogRoutes(backend))
     .route('/backups', backupRoutes(backend, closing.signal))
     .all('*', noSuchRoute);

@@ -24,6 +24,7 @@ import {
   encodeResponse,
   invoke,
   routesOf,
+  ScheduleService,
 } from '../../../rpc/index.ts';
 import type { BackupLimits, RequestGateway } from '../../../service/index.ts';
 import type { KvStateMachine, PeerStarts } from '../../../storage/index.ts';
@@ -235,6 +236,7 @@ export class NodeProcess {
       this.service,
       this.blobs,
       this.queues,
+      new ScheduleService({ gateway, clock, queues: this.queues }),
       new CatalogService({ gateway, clock, random, clusterId, catalog }),
     ]);
   }

@@ -37,6 +37,7 @@ import {
   describeExpired,
   formatResult,
 } from './result-text.ts';
+import { ScheduleChecker } from '../schedules/schedule-checker.ts';
 import { SessionModel } from './model/session-model.ts';
 import { TokenModel } from './model/token-model.ts';
 import { VersionGate } from './version-gate.ts';
@@ -63,6 +64,7 @@ export class ClientOracle {
   readonly #idempotency = new IdempotencyModel();
   readonly #tokens = new TokenModel();
   readonly queues: QueueChecker;
+  readonly schedules: ScheduleChecker;
   readonly #gate: VersionGate;
   readonly #findings: Findings;
   readonly #writes = new Map<number, WriteRecord>();
@@ -82,6 +84,7 @@ export class ClientOracle {
   constructor(findings: Findings, now: () => number, committedIndex: () => number = () => 0) {
     this.#findings = findings;
     this.queues = new QueueChecker(findings);
+    this.schedules = new ScheduleChecker(findings);
     this.#gate = new VersionGate(findings);
     this.#now = now;
     this.#committedIndex = committedIndex;
@@ -151,6 +154,7 @@ export class ClientOracle {
     if (command !== undefined) this.#gate.onApplied(entry, command);
     this.model.advance(entry);
     const at = { index: entry.index, term: entry.term, now: this.model.now };
+    this.schedules.onApplied(command, at, this.#gate.version);
     if (command?.kind === 'expireEntries') this.#checkExpired(where, entry, { command, result });
     const ofSession = this.sessions.apply(entry, command);
     const verdict = this.#idempotency.apply(logged, at, result) ?? ofSession;

@@ -20,6 +20,7 @@ import type { OperationResult } from './operation.ts';
 import { QueueUsers } from './queue-users.ts';
 import { drawRangeUsers } from './range-users.ts';
 import type { RangeUsers } from './range-users.ts';
+import { ScheduleUser } from '../schedules/schedule-user.ts';
 import { SessionWriter } from './session-writer.ts';
 import { SlowReader } from './slow-reader.ts';
 import { TokenAdmin } from './token-admin.ts';
@@ -49,6 +50,7 @@ export class Users {
   readonly owner: DatabaseOwner;
   readonly tokenAdmin: TokenAdmin;
   readonly queueUsers: QueueUsers;
+  readonly schedules: ScheduleUser;
   readonly backups: BackupOperator | undefined;
   readonly chaser: ChangeChaser | undefined;
   readonly #seed: number;
@@ -91,6 +93,7 @@ export class Users {
     this.owner = new DatabaseOwner(seed, { cluster, catalog, now: () => model.now });
     this.tokenAdmin = new TokenAdmin(seed, cluster);
     this.queueUsers = new QueueUsers(seed, { cluster, checker: oracle.queues });
+    this.schedules = new ScheduleUser(seed, deps);
     this.#slowReader = isFull ? new SlowReader(seed, shared) : undefined;
     this.backups = isFull ? new BackupOperator(seed, cluster, findings) : undefined;
   }
@@ -99,10 +102,12 @@ export class Users {
     const { clients, watchers, changeReaders, owner, tokenAdmin, queueUsers, backups } = this;
     const others = [owner, tokenAdmin, queueUsers, this.#slowReader, backups];
     for (const each of [...clients, ...watchers, ...changeReaders, ...others]) each?.start();
+    this.schedules.start();
   }
 
   /** Starts no more writes, except those that clean up. */
   stop(): void {
+    this.schedules.stop();
     for (const each of [...this.clients, this.owner, this.tokenAdmin, this.queueUsers]) each.stop();
   }
 

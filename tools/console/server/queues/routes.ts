@@ -99,11 +99,11 @@ async function listMessages(client: QueueCalls, name: string): Promise<Messages>
   };
 }
 
-function describePayload(bytes: Uint8Array): ValueNode {
+export function describePayload(bytes: Uint8Array): ValueNode {
   return describeValue({ encoding: 'v8', bytes }, valueBounds).root;
 }
 
-function readPayload(text: string): Uint8Array {
+export function readPayload(text: string): Uint8Array {
   try {
     return messageFromJson(parseJson(text));
   } catch (error) {

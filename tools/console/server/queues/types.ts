@@ -6,6 +6,9 @@
  *   POST   /api/queues/messages              SendRequest
  *   POST   /api/queues/delete                Deletion -> Changed
  *   POST   /api/queues/dead-letters          DeadLetterChange -> Changed
+ *   GET    /api/schedules                    -> Schedule[]
+ *   POST   /api/schedules                    ScheduleRequest
+ *   POST   /api/schedules/delete             { name }
  */
 import type { ValueNode } from '../data/types.ts';
 
@@ -59,3 +62,12 @@ export type Deletion = { readonly topic: string } & (
 );
 
 export type Changed = { readonly count: number };
+
+type ScheduleTexts = Readonly<Record<'name' | 'cron' | 'timeZone' | 'topic', string>>;
+
+export type Schedule = ScheduleTexts & { readonly nextTickMs: number; readonly value: ValueNode };
+
+export type ScheduleRequest = ScheduleTexts & {
+  readonly text: string;
+  readonly skipIfQueued: boolean;
+};

@@ -14,6 +14,7 @@ import { DatabaseSelect } from '../data/database-select.tsx';
 import { useIsReadOnly } from '../data/queries.ts';
 import type { Db } from '../data/view.ts';
 import { nameOf, QueueMessages, refreshMs } from './messages.tsx';
+import { Schedules } from './schedules.tsx';
 import { SendDialog } from './send-dialog.tsx';
 
 export function QueuesPage(): ReactNode {
@@ -56,6 +57,7 @@ export function QueuesPage(): ReactNode {
           isReadOnly={isReadOnly}
         />
       )}
+      {query.data && <Schedules key={db} db={db} isReadOnly={isReadOnly} />}
       {sending && <SendDialog {...sending} onClose={() => setSending(undefined)} />}
     </>
   );

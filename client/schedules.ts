@@ -1,0 +1,88 @@
+/** Implements the methods of `Kv` for schedules. The node checks the fields. */
+import { explainUnknownMethod } from './core/older-nodes.ts';
+import { QueueCalls } from './core/queue/queue-calls.ts';
+import type { Calls } from './internal/calls.ts';
+import { planEnqueue } from './internal/enqueue.ts';
+import type { KvCallOptions } from './types.ts';
+
+export type KvScheduleOptions = {
+  /** An IANA name, such as `Europe/Berlin`. Default: `UTC`. */
+  readonly timeZone?: string;
+  /** The queue that gets the messages. Default: the unnamed one. */
+  readonly topic?: string;
+  /** As in `enqueue`. */
+  readonly backoffSchedule?: number[];
+  /** Skips a tick while an earlier message of the schedule is waiting or being handled. */
+  readonly skipIfQueued?: boolean;
+};
+
+export type KvSchedule = Required<KvScheduleOptions> & {
+  readonly name: string;
+  readonly cron: string;
+  readonly value: unknown;
+  readonly nextTick: Date;
+};
+
+export async function setSchedule(
+  calls: Calls,
+  { name, cron, value }: Pick<KvSchedule, 'name' | 'cron' | 'value'>,
+  options: KvScheduleOptions & KvCallOptions,
+): Promise<Pick<KvSchedule, 'nextTick'>> {
+  const { timeZone = '', topic = '', skipIfQueued, backoffSchedule: intervalsMs } = options;
+  requireStrings(name, cron, timeZone, topic);
+  const { payload } = planEnqueue(calls.codec, value, options);
+  const backoffSchedule = intervalsMs && { intervalsMs };
+  const schedule = { name, cron, timeZone, topic, skipIfQueued, payload, backoffSchedule };
+  return {
+    nextTick: new Date(await run(calls, options, (queues) => queues.setSchedule(schedule))),
+  };
+}
+
+export async function deleteSchedule(
+  calls: Calls,
+  name: string,
+  options: KvCallOptions,
+): Promise<boolean> {
+  requireStrings(name);
+  return await run(calls, options, (queues) => queues.deleteSchedule(name));
+}
+
+export async function listSchedules(calls: Calls, options: KvCallOptions): Promise<KvSchedule[]> {
+  const all = await run(calls, options, (queues) => queues.schedules(), false);
+  return all.map((each) => ({
+    name: each.name,
+    cron: each.cron,
+    value: calls.codec.deserialize(each.payload),
+    timeZone: each.timeZone,
+    topic: each.topic,
+    backoffSchedule: [...(each.backoffSchedule?.intervalsMs ?? [])],
+    skipIfQueued: each.skipIfQueued,
+    nextTick: new Date(each.nextTickMs),
+  }));
+}
+
+/** Returns the `tick` of a message, to be spread into it. */
+export function tickOf(tickMs: number | undefined): { readonly tick?: Date } {
+  return tickMs === undefined ? {} : { tick: new Date(tickMs) };
+}
+
+function requireStrings(...texts: readonly unknown[]): void {
+  if (texts.some((text) => typeof text !== 'string'))
+    throw new TypeError("A schedule's name, cron, timeZone and topic must be strings");
+}
+
+function run<T>(
+  calls: Calls,
+  options: KvCallOptions,
+  work: (queues: QueueCalls) => Promise<T>,
+  isWrite = true,
+): Promise<T> {
+  return calls.withClient(
+    options,
+    (client) =>
+      work(new QueueCalls(client)).catch((error: unknown) => {
+        throw explainUnknownMethod(error, 'schedule messages');
+      }),
+    isWrite,
+  );
+}

@@ -1,0 +1,105 @@
+/** The `queue schedule` commands. */
+import { Command } from 'commander';
+import { valueToJson } from '../../api/tagged-json/index.ts';
+import { choiceOption } from '../common/choice-option.ts';
+import type { Context, Run } from '../common/context.ts';
+import { CommandError } from '../common/errors.ts';
+import { formatTable } from '../common/output.ts';
+import { exitCodes, type ExitCode } from '../exit-codes.ts';
+import { parseChoice } from '../input/choice.ts';
+import { valueOf } from '../input/parsed.ts';
+import { formatTime } from '../kv/expiry-syntax.ts';
+import { valueToText } from '../kv/value-display.ts';
+import { messageTypes, readMessage } from '../kv/value-syntax.ts';
+
+const help = `
+Quote the cron expression. It has the minute, hour, day of month, month and day of week (0 is Sunday).
+
+Examples:
+  kvorum queue schedule set report '30 6 * * MON-FRI' '{"to":"ada"}' --time-zone Europe/Berlin
+  kvorum queue schedule list
+  kvorum queue schedule delete report`;
+
+type SetOptions = Readonly<Record<'type' | 'topic' | 'timeZone', string>> & {
+  readonly skipIfQueued?: boolean;
+};
+
+export function scheduleCommand(run: Run): Command {
+  const list = new Command('list')
+    .description('list the schedules and their next ticks')
+    .action((_: unknown, command: Command) => run(command, listSchedules));
+  const remove = new Command('delete')
+    .description('delete a schedule; the messages that it has enqueued stay')
+    .argument('<name>')
+    .action((name: string, _: unknown, command: Command) =>
+      run(command, (context) => deleteSchedule(context, name)),
+    );
+  return new Command('schedule')
+    .description('enqueue a message for each tick of a cron expression')
+    .addHelpText('after', help)
+    .addCommand(setCommand(run))
+    .addCommand(list)
+    .addCommand(remove);
+}
+
+function setCommand(run: Run): Command {
+  const command = new Command('set')
+    .description('create or replace a schedule; use - to read the value from standard input')
+    .arguments('<name> <cron> <value>')
+    .addOption(choiceOption('--type <type>', 'type of the value', messageTypes).default('json'))
+    .option('--topic <name>', 'queue name; omit it for the Deno KV queue', '')
+    .option('--time-zone <name>', 'IANA time zone, such as Europe/Berlin', 'UTC')
+    .option('--skip-if-queued', 'skip a tick while an earlier message is waiting or in flight')
+    .addHelpText('after', help);
+  return command.action(async (name: string, cron: string, value: string, raw: SetOptions) => {
+    const type = valueOf('--type', parseChoice(raw.type, messageTypes));
+    await run(command, async ({ client, output, io, onSending }) => {
+      const payload = await readMessage(value, type, io);
+      onSending('schedules');
+      const nextTickMs = await client.queues.setSchedule({ name, cron, payload, ...raw });
+      await output.printResult(`next tick: ${formatTime(nextTickMs)}`, { ok: true, nextTickMs });
+      return exitCodes.done;
+    });
+  });
+}
+
+async function listSchedules({ client, output, options }: Context): Promise<ExitCode> {
+  const schedules = await client.queues.schedules();
+  const rows = schedules.map(({ name, cron, timeZone, topic, nextTickMs, payload }) => [
+    name,
+    cron,
+    timeZone,
+    topic === '' ? '(no name)' : topic,
+    formatTime(nextTickMs),
+    valueToText({ encoding: 'v8', bytes: payload }),
+  ]);
+  await output.printResult(
+    formatTable(['NAME', 'CRON', 'TIME ZONE', 'QUEUE', 'NEXT TICK', 'VALUE'], rows, options),
+    schedules.map(({ name, cron, timeZone, topic, skipIfQueued, nextTickMs, ...message }) => ({
+      name,
+      cron,
+      timeZone,
+      topic,
+      skipIfQueued,
+      nextTickMs,
+      backoffSchedule: message.backoffSchedule?.intervalsMs ?? [],
+      value: valueToJson({ encoding: 'v8', bytes: message.payload }),
+    })),
+  );
+  return exitCodes.done;
+}
+
+async function deleteSchedule(
+  { client, output, onSending }: Context,
+  name: string,
+): Promise<ExitCode> {
+  onSending('schedules');
+  if (!(await client.queues.deleteSchedule(name))) {
+    throw new CommandError(`there is no schedule ${JSON.stringify(name)}`, {
+      exitCode: exitCodes.notFound,
+      code: 'NOT_FOUND',
+    });
+  }
+  await output.printResult(`deleted ${name}`, { ok: true });
+  return exitCodes.done;
+}
