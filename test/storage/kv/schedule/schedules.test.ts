@@ -76,8 +76,18 @@ test('the stored forms stay as they are', async () => {
   view.close();
   expect(
     records.map(({ key, record }) => `${Buffer.from(key, 'latin1').toString('hex')} ${record}`),
-  ).toMatchInlineSnapshot();
-  expect(driven.machine.hashAt(driven.machine.lastApplied)).toMatchInlineSnapshot();
+  ).toMatchInlineSnapshot(`
+    [
+      "710000000000000000005c77e0000000000000000400000000 0 5 - aGk - 6060000",
+      "710000000002 1 0 0 0",
+      "710000000010c3a9 6120000 0 KiAqICogKiAq VVRD  0 5 - aGk",
+      "710000000011 1",
+      "7400000000005d62400000000010c3a9 ",
+    ]
+  `);
+  expect(driven.machine.hashAt(driven.machine.lastApplied)).toMatchInlineSnapshot(
+    `"78df7504d98f6679"`,
+  );
 });
 
 test('declaring it again, a restart, or a clock that goes back neither loses nor repeats a tick', async () => {
