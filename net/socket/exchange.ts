@@ -25,8 +25,8 @@ export interface ExchangeHead {
 /** A small immediate response, which discards the body, or the quota that the request counts against. */
 export type Admission = SmallResponse | 'authenticated' | 'unauthenticated';
 
-/** Returns the response to a request that the server refuses for its size, its slowness or a quota. Must not throw. */
-export type Refuse = (head: ExchangeHead, status: number) => SmallResponse;
+/** Replaces the bare status with which the server refuses a request for its size, slowness or a quota. Must not throw. */
+export type Refuse = (head: ExchangeHead, status: number) => SmallResponse | undefined;
 
 /** Decides on a request as soon as its head arrives. Must not throw. */
 export type Admit = (head: ExchangeHead, socket: Socket) => Admission;

@@ -107,7 +107,8 @@ export class HttpServer {
     };
     const refuse: Refuse = (head, status) => {
       const refusal = { status, body: new Uint8Array() };
-      return explain?.(headOf(head), refusal, false) ?? refusal;
+      const explained = explain?.(headOf(head), refusal, false);
+      return explained === refusal ? undefined : explained;
     };
     const unauthenticated = {
       bounds: httpUnauthenticatedBounds(bounds),
