@@ -39,6 +39,13 @@ export const sessionTtlMsMax = 86_400_000;
 
 export const idempotencyKeyBytesMax = 256;
 
+/** Characters of one value as JSON. A string of control characters needs six for each stored byte. */
+export const jsonCharactersMax = 512 * 1024;
+/** Strings, numbers and punctuation marks of a value with tags, which takes the slower parser. */
+export const taggedJsonTokensMax = 65_536;
+/** Characters of the keys and values in one gRPC message with JSON: the largest get fits as hex. */
+export const jsonMessageCharactersMax = 20 * 1024 * 1024;
+
 // Messages.
 
 /** Bytes of one request message: the largest atomic write with its framing fits twice. */

@@ -7,6 +7,7 @@ export { JsonError, parseJson } from './json-node.ts';
 export type { JsonNode } from './json-node.ts';
 export { formatKey, KeySyntaxError, parseKeyPath, parsePrefixPath } from './key-path.ts';
 export { keyFromJson, keyToJson } from './keys.ts';
+export { depthMax, outlineOf, parsePlain } from './plain.ts';
 export { formatNumber, parseNumber } from './scalars.ts';
 export { messageFromJson, valueFromJson } from './value-reader.ts';
 export { valueToJson, valueToJsonWithReferences } from './value-writer.ts';

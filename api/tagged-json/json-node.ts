@@ -21,12 +21,17 @@ export class JsonError extends Error {
 }
 
 export function parseJson(text: string): JsonNode {
-  const errors: ParseError[] = [];
+  const fail = (error?: ParseError): never => {
+    throw new JsonError(describeSyntax(text, error), {
+      text,
+      offset: error?.offset ?? 0,
+      isSyntax: true,
+    });
+  };
+  // The parser would go on after an error, and collect one for every character of garbage.
+  const errors = Object.assign([], { push: fail });
   const root = withinStack(text, () => parseTree(text, errors, { disallowComments: true }));
-  const [error] = errors;
-  if (error === undefined && root !== undefined) return new JsonNode(root, text);
-  const offset = error?.offset ?? 0;
-  throw new JsonError(describeSyntax(text, error), { text, offset, isSyntax: true });
+  return new JsonNode(root ?? fail(), text);
 }
 
 export class JsonNode {

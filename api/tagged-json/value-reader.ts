@@ -1,5 +1,6 @@
 /** Converts tagged JSON to stored values. */
-import { errorTypes, serialize } from '../values/index.ts';
+import { errorTypes, indexGapMax, makeSparse, serialize } from '../values/index.ts';
+import type { Budget } from '../values/index.ts';
 import { assertNever } from '../../base/invariant.ts';
 import type { Value } from '../model/index.ts';
 import type { JsonNode } from './json-node.ts';
@@ -9,6 +10,8 @@ import { findTag, namedViews, pointerTo } from './tags.ts';
 import type { Tag } from './tags.ts';
 
 const arrayLengthMax = 2 ** 32 - 1;
+/** With a budget. Each object costs the length of its pointer. */
+const pointerCharactersMax = 1024;
 /** No finer than milliseconds, which a Date would drop. */
 const isoTime =
   /^((?:[+-]\d\d)?\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,3}0*)?)?)(Z|[+-]\d\d:?\d\d))?$/;
@@ -16,21 +19,24 @@ const isoTime =
 type Fields = ReadonlyMap<string, JsonNode>;
 type Tagged = { readonly tag: Tag; readonly content: JsonNode; readonly fields: Fields };
 
-/** The inverse of `valueToJson`. Does not check the size of the result. */
-export function valueFromJson(node: JsonNode): Value {
+/**
+ * The inverse of `valueToJson`. Does not check the size of the result. A server passes a `budget`. Its clients may have
+ * exact integers, so one that would read back with other digits is then refused too.
+ */
+export function valueFromJson(node: JsonNode, budget?: Budget): Value {
   const { tag, content, fields } = taggedOf(node) ?? {};
   if (tag === '$u64' && content) return { encoding: 'le64', bytes: content.parse(parseU64) };
   if (tag === '$bytes' && content && fields?.size === 1) {
     return { encoding: 'bytes', bytes: content.parse(parseHex) };
   }
-  return { encoding: 'v8', bytes: messageFromJson(node) };
+  return { encoding: 'v8', bytes: messageFromJson(node, budget) };
 }
 
 /** Like `valueFromJson`, for a queue message, which is always in V8's format. */
-export function messageFromJson(node: JsonNode): Uint8Array {
+export function messageFromJson(node: JsonNode, budget?: Budget): Uint8Array {
   const tagged = taggedOf(node);
   if (tagged?.tag === '$v8') return tagged.content.parse(parseHex);
-  return node.descend(() => serialize(new ValueReader().read(node, '')));
+  return node.descend(() => serialize(new ValueReader(budget).read(node, '')));
 }
 
 function taggedOf(node: JsonNode): Tagged | undefined {
@@ -47,8 +53,23 @@ function taggedBy(fields: Fields): Tagged | undefined {
 class ValueReader {
   /** The objects so far, by pointer. Each is added before its content is read, so that the content can refer to it. */
   readonly #objects = new Map<string, unknown>();
+  readonly #budget: Budget | undefined;
+
+  constructor(budget: Budget | undefined) {
+    this.#budget = budget;
+  }
 
   read(node: JsonNode, at: string): unknown {
+    const part = this.#part(node, at);
+    if (this.#budget === undefined) return part;
+    this.#budget.onPart(part);
+    if (node.type === 'number' && /^-?\d{16,}$/.test(node.source) && String(part) !== node.source) {
+      throw node.invalid('has too many digits for a JSON number; write it as a bigint or a string');
+    }
+    return part;
+  }
+
+  #part(node: JsonNode, at: string): unknown {
     if (node.type === 'array') return this.#array(node, at, this.#add(at, []));
     if (node.type !== 'object') return node.scalar();
     const fields = node.fields();
@@ -66,7 +87,8 @@ class ValueReader {
   }
 
   #add<T>(at: string, object: T): T {
-    this.#objects.set(at, object);
+    if (this.#budget === undefined || at.length <= pointerCharactersMax)
+      this.#objects.set(at, object);
     return object;
   }
 
@@ -83,7 +105,7 @@ class ValueReader {
       case '$date':
         return content.parse(parseDate);
       case '$regexp':
-        return content.parse(parseRegExp);
+        return content.parse((text) => parseRegExp(text, this.#budget));
       case '$boxed':
         return box(content, this.read(content, inner));
       case '$bytes':
@@ -109,6 +131,8 @@ class ValueReader {
   }
 
   #assign<T extends object>(fields: Fields, at: string, target: T): T {
+    if (!Array.isArray(target) && [...fields.keys()].some((name) => Number(name) > indexGapMax))
+      makeSparse(target);
     for (const [name, node] of fields) {
       const value = this.read(node, pointerTo(at, name));
       // An assignment to __proto__ would set the prototype.
@@ -123,13 +147,19 @@ class ValueReader {
   }
 
   #array(node: JsonNode, at: string, array: unknown[]): unknown[] {
+    let isSparse = false;
     for (const [position, item] of node.items().entries()) {
       const tagged = taggedOf(item);
       const count = tagged?.tag === '$holes' ? tagged.content.scalar() : 1;
       if (!isIndex(count) || array.length + count > arrayLengthMax) {
         throw item.invalid('does not fit in an array');
       }
-      if (tagged?.tag === '$holes') array.length += count;
+      const length = array.length + count;
+      if (count > indexGapMax && !isSparse) {
+        makeSparse(array);
+        isSparse = true;
+      }
+      if (tagged?.tag === '$holes') array.length = length;
       else array.push(this.read(item, pointerTo(at, position)));
     }
     return array;
@@ -154,6 +184,7 @@ class ValueReader {
         throw pair.invalid('must be a [key, value] pair');
       }
       const key = this.read(keyNode, `${at}/${position}/0`);
+      this.#budget?.onMember(key);
       if (map.has(key)) throw keyNode.invalid('is a duplicate key');
       map.set(key, this.read(valueNode, `${at}/${position}/1`));
     }
@@ -163,6 +194,7 @@ class ValueReader {
   #set(node: JsonNode, at: string, set: Set<unknown>): Set<unknown> {
     for (const [position, item] of node.items().entries()) {
       const member = this.read(item, pointerTo(at, position));
+      this.#budget?.onMember(member);
       if (set.has(member)) throw item.invalid('is a duplicate member');
       set.add(member);
     }
@@ -228,8 +260,9 @@ function parseDate(text: string): Date {
   throw new RangeError('is not a date, or a time with a zone such as 2030-01-31T18:00:00.000Z');
 }
 
-function parseRegExp(text: string): RegExp {
-  const [, source, flags] = /^\/(.+)\/([a-z]*)$/s.exec(text) ?? [];
+function parseRegExp(text: string, budget: Budget | undefined): RegExp {
+  const [, source, flags = ''] = /^\/(.+)\/([a-z]*)$/s.exec(text) ?? [];
+  budget?.onRegExp(source ?? '', flags);
   try {
     if (source !== undefined) return new RegExp(source, flags);
   } catch {

@@ -1,11 +1,13 @@
 /** Converts stored values to tagged JSON. Values are untrusted, so the depth and size of the result are bounded. */
 import { deserialize, serialize } from '../values/index.ts';
+import type { Budget } from '../values/index.ts';
 import type { Value } from '../model/index.ts';
 import { hexOf } from '../../base/byte-arrays.ts';
+import { countPlainFields, depthMax } from './plain.ts';
 import { findTag, namedViews, pointerTo } from './tags.ts';
 
-/** A deeper value is written as `$v8`. */
-const depthMax = 100;
+/** Of all pointers and views. A few stored bytes can repeat a long name or a whole buffer. */
+const repeatedCharactersMax = 1024 * 1024;
 /** Copies of shared objects can grow exponentially, and the value must still fit when it is read back. */
 const valueBytesMax = 65_536;
 /** The most bytes that V8 needs for a character of JSON: 9 for `1.5`. */
@@ -13,10 +15,10 @@ const bytesPerCharacter = 3;
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Converts a value for `JSON.stringify`. Never throws. */
-export function valueToJson(value: Value): unknown {
+/** Converts a value for `JSON.stringify`. Never throws: what is unreadable or exceeds `budget` becomes `$v8`. */
+export function valueToJson(value: Value, budget?: Budget): unknown {
   // Copies come first, because a program that knows no tags can read them.
-  return convert(value, [valueBytesMax - value.bytes.length, undefined]);
+  return convert(value, [valueBytesMax - value.bytes.length, undefined], budget);
 }
 
 /** Like `valueToJson`, but never copies an object that occurs twice, so that it reads back as one object. */
@@ -25,12 +27,17 @@ export function valueToJsonWithReferences(value: Value): unknown {
 }
 
 /** Tries a `ValueWriter` with each of `copyLimits`. */
-function convert({ encoding, bytes }: Value, copyLimits: readonly (number | undefined)[]): unknown {
+function convert(
+  { encoding, bytes }: Value,
+  copyLimits: readonly (number | undefined)[],
+  budget?: Budget,
+): unknown {
   if (encoding === 'le64' && bytes.length === 8) {
     return { $u64: String(new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(0, true)) };
   }
   if (encoding !== 'v8') return { $bytes: hexOf(bytes) };
-  const decoded = deserialize(bytes);
+  const decoded = deserialize(bytes, budget);
+  if (countPlainFields(decoded?.value, new Set()) >= 0) return decoded?.value;
   for (const copyBytesMax of decoded === undefined ? [] : copyLimits) {
     try {
       const writer = new ValueWriter(copyBytesMax);
@@ -53,6 +60,7 @@ class ValueWriter {
   /** `json` is missing while the object is being written. */
   readonly #seen = new Map<object, { readonly at: string; json?: object }>();
   #depth = 0;
+  #repeatedCharacters = 0;
   readonly #copyBytesMax: number | undefined;
 
   /** A repeated object is copied, up to `copyBytesMax`. Without that, it is written as a reference. */
@@ -79,11 +87,20 @@ class ValueWriter {
   }
 
   #repeat({ at, json }: { readonly at: string; readonly json?: object }): object {
-    if (this.#copyBytesMax === undefined) return { $same: at };
+    if (this.#copyBytesMax === undefined) {
+      this.#countRepeated(at.length);
+      return { $same: at };
+    }
     if (json === undefined) throw new RangeError('a cycle cannot be copied');
     this.copyBytes += bytesPerCharacter * JSON.stringify(json).length;
     if (this.copyBytes > this.#copyBytesMax) throw new RangeError('the copies are too large');
     return json;
+  }
+
+  #countRepeated(characters: number): void {
+    this.#repeatedCharacters += characters;
+    if (this.#repeatedCharacters > repeatedCharactersMax)
+      throw new RangeError('the JSON is too large');
   }
 
   #object(value: object, at: string): object {
@@ -165,6 +182,7 @@ class ValueWriter {
     const type = namedViews.find((each) => view instanceof each);
     if (type === undefined) throw new TypeError('the view has an unknown type');
     this.hasViews = true;
+    this.#countRepeated(2 * byteLength);
     const json = {
       $bytes: hexOfMemory(buffer, byteOffset, byteLength),
       ...(type !== Uint8Array && { $type: type.name }),

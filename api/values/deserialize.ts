@@ -2,8 +2,11 @@
  * Deserializes what any client wrote. The bytes are untrusted: memory is proportional to their length, which the caller
  * bounds, and what costs more than its bytes has a limit here.
  */
+import type { Budget } from './budget.ts';
 import {
-  arrayIndexMax,
+  indexGapMax,
+  makeSparse,
+  regExpCost,
   errorsByTag,
   isResizable,
   regExpFlags,
@@ -25,16 +28,16 @@ const resizableBuffersMax = 256;
 const reservedBytesMax = 2 ** 30;
 /** For all regular expressions of a value; see `regExpCost`. */
 const regExpCostMax = 128;
-const emojiPropertyCost = 64;
-/** How far an index may exceed the number of properties before it counts as sparse. */
-const indexGapMax = 16;
 
 const toNodeBuffer: ToBuffer = (memory) => new NodeBuffer(memory);
 
 /** Returns undefined where `deserializeOrThrow` throws. */
-export function deserialize(bytes: Uint8Array): { readonly value: unknown } | undefined {
+export function deserialize(
+  bytes: Uint8Array,
+  budget?: Budget,
+): { readonly value: unknown } | undefined {
   try {
-    return { value: deserializeOrThrow(bytes) };
+    return { value: deserializeOrThrow(bytes, toNodeBuffer, budget) };
   } catch {
     return undefined;
   }
@@ -46,9 +49,13 @@ export function deserialize(bytes: Uint8Array): { readonly value: unknown } | un
  * @throws TypeError for damage, an exceeded limit, a newer format, Deno's `Blob`, `File` and `CryptoKey`, and a
  * `Float16Array` or a syntax of regular expressions that this runtime lacks.
  */
-export function deserializeOrThrow(bytes: Uint8Array, toBuffer: ToBuffer = toNodeBuffer): unknown {
+export function deserializeOrThrow(
+  bytes: Uint8Array,
+  toBuffer: ToBuffer = toNodeBuffer,
+  budget?: Budget,
+): unknown {
   try {
-    return new Deserializer(bytes, toBuffer).readValue();
+    return new Deserializer(bytes, toBuffer, budget).readValue();
   } catch (error) {
     // The constructors of views, buffers and regular expressions check their own arguments.
     const reason = error instanceof Unreadable ? error.message : damaged;
@@ -58,6 +65,7 @@ export function deserializeOrThrow(bytes: Uint8Array, toBuffer: ToBuffer = toNod
 
 class Deserializer extends ScalarReader {
   readonly #toBuffer: ToBuffer;
+  readonly #budget: Budget | undefined;
   readonly #version: number;
   /** References count objects in the order in which they begin. */
   readonly #objects: (object | undefined)[] = [];
@@ -66,7 +74,7 @@ class Deserializer extends ScalarReader {
   #reservedBytes = 0;
   #regExpCost = 0;
 
-  constructor(bytes: Uint8Array, toBuffer: ToBuffer) {
+  constructor(bytes: Uint8Array, toBuffer: ToBuffer, budget: Budget | undefined) {
     super(bytes);
     const header = this.readRawBytes(2);
     const version = header[1] ?? 0;
@@ -78,6 +86,7 @@ class Deserializer extends ScalarReader {
     check(header[0] === tags.version.charCodeAt(0) && version >= versionMin);
     this.#version = version;
     this.#toBuffer = toBuffer;
+    this.#budget = budget;
   }
 
   readValue(): unknown {
@@ -85,6 +94,7 @@ class Deserializer extends ScalarReader {
     this.#depth += 1;
     const value = this.#content(this.readTag());
     this.#depth -= 1;
+    this.#budget?.onPart(value);
     // A view follows its buffer, or a reference to it.
     return value instanceof ArrayBuffer && this.accept(tags.view)
       ? this.#add(this.#view(value))
@@ -168,10 +178,12 @@ class Deserializer extends ScalarReader {
       // The second condition also protects an array's `length`.
       check((typeof key === 'string' || typeof key === 'number') && !Object.hasOwn(target, key));
       if (!isPrepared && Number(key) > count + indexGapMax) {
-        makeSparse(target);
+        this.#makeSparse(target);
         isPrepared = true;
       }
-      define(target, key, this.readValue(), true);
+      // An assignment is much faster, but an inherited property could intercept it.
+      if (key in target) define(target, key, this.readValue(), true);
+      else Reflect.set(target, key, this.readValue());
     }
     check(this.readUint32() === count);
     return target;
@@ -184,17 +196,28 @@ class Deserializer extends ScalarReader {
       if (this.accept(tags.hole)) array.length += 1;
       else array.push(this.readValue());
     }
-    if (length > array.length + indexGapMax) makeSparse(array);
+    if (length > array.length + indexGapMax) this.#makeSparse(array);
     array.length = length;
     this.#properties(array, isDense ? tags.denseArrayEnd : tags.sparseArrayEnd);
     check(this.readUint32() === length && array.length === length);
     return array;
   }
 
+  #makeSparse(target: object): void {
+    this.#budget?.spend(1);
+    makeSparse(target);
+  }
+
+  #member(): unknown {
+    const member = this.readValue();
+    this.#budget?.onMember(member);
+    return member;
+  }
+
   #map(): object {
     const map = this.#add(new Map<unknown, unknown>());
     let count = 0;
-    for (; !this.accept(tags.mapEnd); count += 2) map.set(this.readValue(), this.readValue());
+    for (; !this.accept(tags.mapEnd); count += 2) map.set(this.#member(), this.readValue());
     check(this.readUint32() === count);
     return map;
   }
@@ -202,7 +225,7 @@ class Deserializer extends ScalarReader {
   #set(): object {
     const set = this.#add(new Set<unknown>());
     let count = 0;
-    for (; !this.accept(tags.setEnd); count += 1) set.add(this.readValue());
+    for (; !this.accept(tags.setEnd); count += 1) set.add(this.#member());
     check(this.readUint32() === count);
     return set;
   }
@@ -212,7 +235,11 @@ class Deserializer extends ScalarReader {
     let tag = this.readTag();
     const Type = errorsByTag.get(tag);
     if (Type !== undefined) tag = this.readTag();
+    // Capturing a stack, which is discarded anyway, costs far more than the two bytes of an error.
+    const limit: unknown = Reflect.get(Error, 'stackTraceLimit');
+    Reflect.set(Error, 'stackTraceLimit', 0);
     const error = this.#add(new (Type ?? Error)());
+    Reflect.set(Error, 'stackTraceLimit', limit);
     Reflect.set(error, 'stack', undefined);
     for (; tag !== tags.errorEnd; tag = this.readTag()) {
       if (tag === tags.errorMessage) define(error, 'message', this.readString(), false);
@@ -227,6 +254,7 @@ class Deserializer extends ScalarReader {
     const [source, bits] = [this.readString(), this.readUint32()];
     check(bits >>> regExpFlags.length === 0);
     const flags = regExpFlags.filter((_, bit) => bits & (1 << bit)).join('');
+    this.#budget?.onRegExp(source, flags);
     this.#regExpCost += regExpCost(source, flags);
     check(
       this.#regExpCost <= regExpCostMax,
@@ -265,24 +293,4 @@ class Deserializer extends ScalarReader {
 /** An assignment to `__proto__` would set the prototype. */
 function define(target: object, key: string | number, value: unknown, enumerable: boolean): void {
   Object.defineProperty(target, key, { value, enumerable, writable: true, configurable: true });
-}
-
-/**
- * Makes the engine keep the items in a hash table, as it does once it has seen the highest index. Otherwise V8 allocates
- * every slot: 12 KB for the index 1,000, and 240 MB for a length of 30 million.
- */
-function makeSparse(target: object): void {
-  Reflect.set(target, arrayIndexMax, 0);
-  Reflect.deleteProperty(target, arrayIndexMax);
-}
-
-/**
- * Estimates the Unicode sets that the constructor builds, each in up to half a millisecond: one for a property, one for
- * a class that the flags `iv` fold, and many for a property of strings, such as `RGI_Emoji`.
- */
-function regExpCost(source: string, flags: string): number {
-  const count = (pattern: RegExp): number => source.match(pattern)?.length ?? 0;
-  if (!flags.includes('v')) return flags.includes('u') ? count(/\\p/gi) : 0;
-  const sets = count(flags.includes('i') ? /\\[pdsw]|\[|--|&&/gi : /\\p/gi);
-  return sets + emojiPropertyCost * count(/\\p\{(?:RGI|Basic)_/g);
 }

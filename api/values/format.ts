@@ -104,3 +104,27 @@ type Resizable = ArrayBuffer & { readonly maxByteLength: number; resize(length: 
 export function isResizable(buffer: ArrayBufferLike): buffer is Resizable {
   return Reflect.get(buffer, 'resizable') === true;
 }
+
+const emojiPropertyCost = 64;
+/** How far an index may exceed the number of properties before it counts as sparse. */
+export const indexGapMax = 16;
+
+/**
+ * Makes the engine keep the items in a hash table, as it does once it has seen the highest index. Otherwise V8 allocates
+ * every slot: 12 KB for the index 1,000, and 240 MB for a length of 30 million.
+ */
+export function makeSparse(target: object): void {
+  Reflect.set(target, arrayIndexMax, 0);
+  Reflect.deleteProperty(target, arrayIndexMax);
+}
+
+/**
+ * Estimates the Unicode sets that the constructor builds, each in up to half a millisecond: one for a property, one for
+ * a class that the flags `iv` fold, and many for a property of strings, such as `RGI_Emoji`.
+ */
+export function regExpCost(source: string, flags: string): number {
+  const count = (pattern: RegExp): number => source.match(pattern)?.length ?? 0;
+  if (!flags.includes('v')) return flags.includes('u') ? count(/\\p/gi) : 0;
+  const sets = count(flags.includes('i') ? /\\[pdsw]|\[|--|&&/gi : /\\p/gi);
+  return sets + emojiPropertyCost * count(/\\p\{(?:RGI|Basic)_/g);
+}

@@ -4,6 +4,8 @@ import { check } from './unreadable.ts';
 
 /** Arguments go on the stack. */
 const charactersPerCall = 1024;
+/** Up to here a loop is cheaper than a view, and V8 keeps the string flat. */
+const shortCharactersMax = 12;
 
 export class ScalarReader {
   readonly #bytes: Uint8Array;
@@ -58,7 +60,13 @@ export class ScalarReader {
   }
 
   readString(tag: string = this.readTag()): string {
-    const bytes = this.readRawBytes(this.readUint32());
+    let length = this.readUint32();
+    if (tag === tags.latin1 && length <= shortCharactersMax) {
+      let text = '';
+      for (; length > 0; length -= 1) text += String.fromCharCode(this.#readByte());
+      return text;
+    }
+    const bytes = this.readRawBytes(length);
     if (tag === tags.latin1) return fromCodeUnits(bytes);
     if (tag === tags.utf8) return new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes);
     check(tag === tags.utf16 && bytes.length % 2 === 0);

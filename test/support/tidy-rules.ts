@@ -30,6 +30,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   net: ['base'],
   service: ['api', 'storage', 'raft', 'base', 'api/model', 'storage/backup/continuous'],
   rpc: [
+    'api/values',
     'api/tagged-json',
     'storage/backup',
     'service',
