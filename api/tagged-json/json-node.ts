@@ -65,6 +65,11 @@ export class JsonNode {
     return this.type === 'null' ? null : undefined;
   }
 
+  /** The number of items or fields. */
+  get size(): number {
+    return this.#node.children?.length ?? 0;
+  }
+
   /** The items of an array. */
   items(): readonly JsonNode[] {
     return (this.#node.children ?? []).map((child) => new JsonNode(child, this.#text));
@@ -73,11 +78,11 @@ export class JsonNode {
   /** The fields of an object, in order. Throws if a name occurs twice. */
   fields(): Map<string, JsonNode> {
     const fields = new Map<string, JsonNode>();
-    for (const property of this.items()) {
-      const [name, value] = property.items();
+    for (const { children: [name, value] = [] } of this.#node.children ?? []) {
       if (name === undefined || value === undefined) continue;
-      if (fields.has(name.text)) throw name.invalid('is a duplicate field');
-      fields.set(name.text, value);
+      const text = String(name.value);
+      if (fields.has(text)) throw new JsonNode(name, this.#text).invalid('is a duplicate field');
+      fields.set(text, new JsonNode(value, this.#text));
     }
     return fields;
   }

@@ -149,7 +149,7 @@ class ValueReader {
   #array(node: JsonNode, at: string, array: unknown[]): unknown[] {
     let isSparse = false;
     for (const [position, item] of node.items().entries()) {
-      const tagged = taggedOf(item);
+      const tagged = item.size === 1 ? taggedOf(item) : undefined;
       const count = tagged?.tag === '$holes' ? tagged.content.scalar() : 1;
       if (!isIndex(count) || array.length + count > arrayLengthMax) {
         throw item.invalid('does not fit in an array');
@@ -252,6 +252,8 @@ function parseU64(text: string): Uint8Array {
 
 function parseDate(text: string): Date {
   if (text === 'invalid') return new Date(Number.NaN);
+  const printed = new Date(text.slice(0, 27));
+  if (printed.toJSON() === text) return printed;
   const [, day = '', clock = '00:00', zone = 'Z'] = isoTime.exec(text.toUpperCase()) ?? [];
   const date = new Date(`${day}T${clock}${zone.replace(/(?<=^.\d\d):?/, ':')}`);
   // `Date` checks every field, except that it lets 31 February run over into March.

@@ -78,12 +78,12 @@ class Deserializer extends ScalarReader {
     super(bytes);
     const header = this.readRawBytes(2);
     const version = header[1] ?? 0;
+    check(header[0] === tags.version.charCodeAt(0) && version >= versionMin);
     if (version > versionMax) {
       throw new Unreadable(
         `it has version ${version} of V8's format, and this runtime reads versions up to ${versionMax}`,
       );
     }
-    check(header[0] === tags.version.charCodeAt(0) && version >= versionMin);
     this.#version = version;
     this.#toBuffer = toBuffer;
     this.#budget = budget;
@@ -259,6 +259,11 @@ class Deserializer extends ScalarReader {
     check(
       this.#regExpCost <= regExpCostMax,
       'its regular expressions have too many Unicode classes',
+    );
+    // V8 compares each back reference with every open group.
+    check(
+      source.split('(').length * source.split(/\\[1-9k]/).length < 2 ** 22,
+      'a regular expression has too many groups',
     );
     return new RegExp(source, flags);
   }

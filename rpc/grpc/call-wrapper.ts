@@ -28,7 +28,7 @@ import type {
   RequestSink,
   ServerCall,
 } from '../../net/index.ts';
-import type { ListenSession, ListenCall } from './queue-listen.ts';
+import type { ListenCall } from './queue-listen.ts';
 import { describeFailure, encodeFailure, isReportable, readDetail } from '../../api/wire/index.ts';
 import { RequestMeter } from '../request-meter.ts';
 import { writeStream } from './stream-writer.ts';
@@ -39,6 +39,7 @@ import type {
   Action,
   Caller,
   DuplexRoute,
+  DuplexSession,
   LongLivedRoute,
   Route,
   RouteOf,
@@ -160,7 +161,12 @@ export class CallWrapper {
       (route.path === kvMethods.Atomic.path || route.path === kvMethods.AtomicOnce.path)
     ) {
       const { audit, clock, callerClock = clock } = this.#deps;
-      audit?.recordReadOnlyWrite(caller, bytes, access.database, callerClock.wall());
+      audit?.recordReadOnlyWrite(
+        caller,
+        route.toAudited?.(bytes) ?? bytes,
+        access.database,
+        callerClock.wall(),
+      );
     }
     const response = invoke(route, bytes, deadline, access, caller);
     if (!(response instanceof Promise) || !route.isRechecked) return response;
@@ -324,7 +330,7 @@ export class CallWrapper {
 
   /** Decodes no message before the client is authorized. */
   #duplex(route: DuplexRoute, call: ServerCall): RequestSink {
-    let session: ListenSession | undefined;
+    let session: DuplexSession | undefined;
     const begun = this.#openLongLived(route, call, (context, fail) => {
       const abort = new AbortController();
       session = route.handle({ ...context, signal: abort.signal });

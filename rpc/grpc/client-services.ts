@@ -13,6 +13,7 @@ import type { CatalogService } from './admin/catalog-service.ts';
 import { ChangesService } from './changes-service.ts';
 import { ContinuousBackupService } from './admin/continuous-backup-service.ts';
 import type { MethodHandler } from '../../net/index.ts';
+import { jsonRoutesOf } from './json/routes.ts';
 import { KvService } from './kv-service.ts';
 import { PipelineService } from './pipeline-service.ts';
 import { probe } from './probe-service.ts';
@@ -61,6 +62,7 @@ export class ClientServices {
     const routes = routesOf(services satisfies Complete<typeof services>);
     this.calls = new CallWrapper(deps);
     this.pipelines = new PipelineService(deps, this.calls, routes);
-    for (const [path, route] of routes) this.handlers.set(path, this.calls.wrap(route));
+    for (const [path, route] of [...routes, ...jsonRoutesOf(routes, deps.clock)])
+      this.handlers.set(path, this.calls.wrap(route));
   }
 }

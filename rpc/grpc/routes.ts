@@ -56,7 +56,8 @@ type Plain<Request, Result> = (
 ) => Result;
 type Audited<Request, Result> = (request: Request) => Action<Result>;
 type LongLived<Request> = (request: Request, call: LongLivedCall, to: Sink) => { close(): void };
-type Duplex = (call: ListenCall) => ListenSession;
+export type DuplexSession = Pick<ListenSession, 'take' | 'finish'> & { messages(): Stream };
+type Duplex = (call: ListenCall) => DuplexSession;
 
 /** A handler with a fast codec returns the bytes of its response. */
 type ResultOf<M, Response> = M extends { streams: 'none' }
@@ -87,7 +88,11 @@ export type Complete<Services extends readonly unknown[]> = Record<
 >;
 
 type Row = Omit<Method, 'response' | 'audit' | 'isLongLived'> &
-  Pick<Methods[Name], 'access' | 'metric'> & { readonly response: Codec<unknown, object> };
+  Pick<Methods[Name], 'access' | 'metric'> & {
+    readonly response: Codec<unknown, object>;
+    /** Converts a refused write that is not in the binary form, for the audit log. */
+    readonly toAudited?: (request: Uint8Array) => Uint8Array;
+  };
 export type RouteOf<Result> = Row &
   (
     | { readonly audit?: undefined; readonly handle: Plain<unknown, Result> }

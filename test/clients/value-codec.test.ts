@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { deserializeOrThrow, serialize } from '../../api/values/index.ts';
+import { decodeJsonMessage, encodeJsonValue } from '../../rpc/codec/json-codec.ts';
 import { observe, values } from '../api/values/samples.ts';
 import { denoPath } from './client-process.ts';
 
@@ -29,6 +30,19 @@ test('any value is the same after Deno has read and written it', () => {
   );
   expect(runInDeno(lines.join('\n')).map((value) => observe(value))).toEqual(
     samples.map((value) => observe(value)),
+  );
+});
+
+test('Deno reads what is written as JSON', () => {
+  const texts = fc
+    .sample(values, { seed: 4, numRuns: 100 })
+    .map((value) => encodeJsonValue({ encoding: 'v8', bytes: serialize(value) }));
+  const stored = [...texts, String.raw`{"__proto__":{"\ud800":1e300}}`].map((text) =>
+    decodeJsonMessage(text),
+  );
+  const lines = stored.map((bytes) => `write(read('${Buffer.from(bytes).toString('hex')}'));`);
+  expect(runInDeno(lines.join('\n')).map((value) => observe(value))).toEqual(
+    stored.map((bytes) => observe(deserializeOrThrow(bytes))),
   );
 });
 

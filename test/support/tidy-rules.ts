@@ -151,6 +151,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   deploy: [],
   examples: [],
   'examples/client': [],
+  'examples/grpc': [],
   scripts: anything,
   test: anything,
   '.': [],
@@ -190,6 +191,7 @@ const packages: Readonly<Record<string, Allowed>> = {
   bin: [],
   examples: [],
   'examples/client': ['kvorum'],
+  'examples/grpc': ['@grpc/grpc-js', '@grpc/proto-loader'],
   scripts: ['@grpc/proto-loader', 'commander', 'esbuild', 'protobufjs'],
   test: [
     'vitest',
@@ -248,6 +250,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   deploy: ['http', 'https'],
   examples: [],
   'examples/client': ['fs'],
+  'examples/grpc': ['url', 'util'],
   scripts: anything,
   test: anything,
   '.': ['fs'],

@@ -91,6 +91,8 @@ test('limits depth, resizable buffers and Unicode classes', () => {
   expect(() => read(`ff0f ${'5cffffffff0f'.repeat(9000)}`)).toThrow('levels deep');
   expect(() => read('ff0f 7e00 ffffffff0f')).toThrow('can grow beyond');
   expect(() => read(`ff0f 27 ${'7e0001'.repeat(257)}`)).toThrow('more than 256 resizable');
+  const groups = hexOf(serialize(`${'('.repeat(3000)}${'\\1)'.repeat(3000)}`)).slice(4);
+  expect(() => read(`ff0f 52 ${groups} 00`)).toThrow('too many groups');
   const letters = Array.from({ length: 129 }, () => /\p{L}/u);
   for (const value of [letters, new RegExp('\\p{RGI_Emoji}'.repeat(2), 'v')]) {
     expect(() => deserializeOrThrow(serialize(value))).toThrow('too many Unicode classes');

@@ -159,6 +159,8 @@ describe('reflection', () => {
           { name: 'kvorum.admin.v1.Admin' },
           { name: 'kvorum.backup.v1.Backup' },
           { name: 'grpc.health.v1.Health' },
+          { name: 'kvorum.kv.json.v1.KV' },
+          { name: 'kvorum.queue.json.v1.Queue' },
         ],
       },
     });

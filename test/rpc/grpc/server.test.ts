@@ -303,6 +303,8 @@ describe.each(['own', 'library'] as const)('the client port, served by %j', (kin
               { name: 'kvorum.admin.v1.Admin' },
               { name: 'kvorum.backup.v1.Backup' },
               { name: 'grpc.health.v1.Health' },
+              { name: 'kvorum.kv.json.v1.KV' },
+              { name: 'kvorum.queue.json.v1.Queue' },
             ],
           },
         },

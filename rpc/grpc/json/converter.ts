@@ -1,0 +1,79 @@
+/** Converts the messages of the JSON services in time slices, and bounds the memory of those that wait. */
+import { AnswerTooLargeError, limits, OverloadedError } from '../../../api/index.ts';
+import type { Clock } from '../../../base/clock.ts';
+import { invariant } from '../../../base/invariant.ts';
+import type { Codec } from '../../../protos/codec.ts';
+import { convertFields } from '../../codec/json-fields.ts';
+import { encodeResponse } from '../../codec/messages.ts';
+import { TimeSlices } from '../../time-slices.ts';
+import type { Route } from '../routes.ts';
+
+/** A method in its two forms. */
+export type Forms = {
+  readonly binary: Pick<Route, 'access' | 'response'>;
+  readonly json: { readonly response: Codec<unknown, object> };
+};
+
+/** Runs between steps, and throws if the result is no longer needed. */
+type Check = () => void;
+
+export class Converter {
+  readonly #slices: TimeSlices;
+  #heldBytes = 0;
+
+  constructor(clock: Clock) {
+    this.#slices = new TimeSlices(clock);
+  }
+
+  /** Converts a decoded request in place. */
+  async toBinary(request: unknown, check: Check): Promise<void> {
+    await this.#slices.run(stepsOf(request, check));
+  }
+
+  async toJson(forms: Forms, response: object, check?: Check): Promise<Uint8Array> {
+    const bytes = encodeResponse(forms.binary, response);
+    // A refusal would hide the outcome of a write, or lose a delivery.
+    const mayFail = forms.binary.access !== 'write';
+    let held = 0;
+    const hold = (more: number): void => {
+      held += more;
+      this.#heldBytes += more;
+      check?.();
+      if (!mayFail || held <= limits.smallResponseBytesMax) return;
+      if (held - bytes.length > limits.jsonMessageCharactersMax) {
+        throw new AnswerTooLargeError(
+          `the response has over ${limits.jsonMessageCharactersMax} characters of JSON; request fewer keys`,
+        );
+      }
+      if (this.#heldBytes > limits.callBytesInFlightMax) {
+        throw new OverloadedError('too many responses are being converted to JSON; retry later');
+      }
+    };
+    try {
+      hold(bytes.length);
+      return await this.#slices.run(recode(forms, bytes, hold));
+    } finally {
+      this.#heldBytes -= held;
+    }
+  }
+}
+
+function* recode(
+  { binary, json }: Forms,
+  bytes: Uint8Array,
+  onStep: (characters: number) => void,
+): Generator<void, Uint8Array, undefined> {
+  return encodeResponse(json, yield* stepsOf(binary.response.decode(bytes), onStep));
+}
+
+function* stepsOf(
+  message: unknown,
+  onStep: (characters: number) => void,
+): Generator<void, object, undefined> {
+  invariant(typeof message === 'object' && message !== null, 'a decoded message is an object');
+  for (const characters of convertFields(message)) {
+    onStep(characters);
+    yield;
+  }
+  return message;
+}

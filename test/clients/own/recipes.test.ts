@@ -1,0 +1,157 @@
+/** Runs examples/recipes from several clients at once, against a real node. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { openKv, type Kv } from '../../../client/index.ts';
+import { openKv as openWebKv } from '../../../client/web/open-kv.ts';
+import { countView } from '../../../examples/recipes/counters.mjs';
+import { changeFlag, isEnabled } from '../../../examples/recipes/flags.mjs';
+import { submit, work } from '../../../examples/recipes/jobs.mjs';
+import { tryLock } from '../../../examples/recipes/lock.mjs';
+import { admit } from '../../../examples/recipes/rate-limit.mjs';
+import { resume, signIn, signOut, signOutEverywhere } from '../../../examples/recipes/sessions.mjs';
+import { waitFor, type TestCluster } from '../../support/cluster/cluster-process.ts';
+import { clusterToken as token, startKvCluster } from '../../support/cluster/kv-cluster.ts';
+import { root } from '../client-process.ts';
+
+const callers = Array.from({ length: 12 }, (_, caller) => caller);
+const hourMs = 3_600_000;
+
+let cluster: TestCluster;
+beforeAll(async () => {
+  cluster = await startKvCluster({ count: 1 });
+});
+afterAll(async () => await cluster.close());
+
+test('the guide shows every recipe as it is', () => {
+  const folder = join(root, 'examples/recipes');
+  const page = readFileSync(join(root, 'docs/guide/recipes.md'), 'utf8');
+  const shown = [...page.matchAll(/```js\n([^]*?)```/g)].map(([, code]) => code);
+  const files = readdirSync(folder).map((file) => readFileSync(join(folder, file), 'utf8'));
+  expect(new Set(shown)).toEqual(new Set(files));
+});
+
+describe.each([
+  ['main', openKv, 'endpoint'],
+  ['small', openWebKv, 'httpUrl'],
+] as const)('with the %s client', (_, open, address) => {
+  let clients: Kv[];
+  let kv: Kv;
+  const all = <T>(act: (client: Kv, caller: number) => Promise<T>): Promise<T[]> =>
+    Promise.all(clients.map(act));
+  beforeAll(async () => {
+    const options = { endpoints: cluster.nodes.map((node) => node[address]), token };
+    kv = await open(options);
+    clients = await Promise.all(callers.map(() => open(options)));
+    await kv.deleteRange({ prefix: [] });
+  });
+  afterAll(async () => {
+    for (const client of [kv, ...clients]) await client[Symbol.asyncDispose]();
+  });
+
+  test('exactly the limit is admitted, and refused requests do not extend the window', async () => {
+    const results = await all((client) => admit(client, 'ada', { limit: 5, windowMs: hourMs }));
+    expect(results.filter(({ allowed }) => allowed)).toHaveLength(5);
+    expect(new Set(results.map(({ resetAt }) => resetAt)).size).toBe(1);
+    const brief = { limit: 1, windowMs: 200 };
+    expect(await admit(kv, 'bob', brief)).toMatchObject({ allowed: true, remaining: 0 });
+    await waitFor(
+      'the next window',
+      async () => (await admit(kv, 'bob', brief)).allowed || undefined,
+    );
+  });
+
+  test('every view is counted once', async () => {
+    const totals = await all((client, caller) =>
+      countView(client, '/', new Date((caller % 2) * 24 * hourMs)),
+    );
+    expect(new Set(totals)).toEqual(new Set(callers.map((caller) => caller + 1)));
+    expect((await kv.get(['views', '/', '1970-01-02'])).value).toBe(6);
+  });
+
+  test('no renewal brings back a session that has ended', async () => {
+    const other = await signIn(kv, 'adam', 'dark');
+    const cookies = await all((client, caller) => signIn(client, 'ada', caller));
+    const resumeAll = () => all((client, caller) => resume(client, cookies[caller]));
+    expect(await resumeAll()).toEqual(callers.map((data) => ({ user: 'ada', data })));
+    for (const forged of [undefined, 'ada', `${cookies[0]}m`])
+      expect(await resume(kv, forged)).toBeNull();
+    await Promise.all([resumeAll(), signOutEverywhere(kv, 'ada'), resumeAll()]);
+    expect(await resumeAll()).toEqual(callers.map(() => null));
+    expect(await resume(kv, other)).toEqual({ user: 'adam', data: 'dark' });
+    await Promise.all([all((client) => resume(client, other)), signOut(kv, other)]);
+    expect(await resume(kv, other)).toBeNull();
+  });
+
+  test('no edit of a flag is lost, and a rollout only adds users', async () => {
+    const enabled = (name: string) => all((client, caller) => isEnabled(client, name, caller));
+    expect(await enabled('beta')).not.toContain(true);
+    await all((client, caller) =>
+      changeFlag(client, 'beta', (flag: { users: number[] }) => ({
+        ...flag,
+        users: [...flag.users, caller],
+      })),
+    );
+    expect(await enabled('beta')).not.toContain(false);
+    let before: number[] = [];
+    for (const percent of [30, 60, 100]) {
+      await changeFlag(kv, 'search', () => ({ percent, users: [] }));
+      const now = (await enabled('search')).flatMap((isOn, caller) => (isOn ? [caller] : []));
+      expect(now).toEqual(expect.arrayContaining(before));
+      expect(now.length).toBeGreaterThan(before.length);
+      before = now;
+    }
+    expect(before).toEqual(callers);
+  });
+
+  test('a job is accepted once, and finishes although its first attempt fails', async () => {
+    const accepted = await all((client, caller) => submit(client, caller % 4, caller % 4));
+    expect(accepted.filter(Boolean)).toHaveLength(4);
+    const runs = [0, 0, 0, 0];
+    const run = (input: number): number => {
+      runs[input] = (runs[input] ?? 0) + 1;
+      if (input === 0 && runs[input] === 1) throw new Error('the first attempt fails');
+      return 2 * input;
+    };
+    const stop = new AbortController();
+    const workers = clients.slice(0, 3).map((client) => work(client, run, stop.signal));
+    for (const id of runs.keys()) {
+      expect(
+        await waitFor(
+          'a result',
+          async () => (await kv.get<{ result?: number }>(['jobs', id])).value?.result,
+        ),
+      ).toBe(2 * id);
+    }
+    stop.abort();
+    await Promise.all(workers);
+    expect(runs).toEqual([2, 1, 1, 1]);
+  });
+
+  const acquire = (client: Kv, leaseMs: number) =>
+    waitFor('the lock', async () => (await tryLock(client, 'report', leaseMs)) ?? undefined);
+
+  test('one caller holds a lock at a time, with a growing token', async () => {
+    await all(async (client) => {
+      const lock = await acquire(client, hourMs);
+      const { value } = await client.get<string[]>(['tokens']);
+      await lock
+        .atomic()
+        .set(['tokens'], [...(value ?? []), lock.token])
+        .commit();
+      await lock.release();
+    });
+    const { value: tokens } = await kv.get<string[]>(['tokens']);
+    expect(new Set(tokens).size).toBe(callers.length);
+    expect(tokens).toEqual(tokens?.toSorted());
+  });
+
+  test("a holder whose lease has expired can neither write nor release its successor's lock", async () => {
+    const paused = await acquire(kv, 1);
+    const next = await acquire(kv, hourMs);
+    expect(await paused.atomic().set(['report'], 1).commit()).toMatchObject({ ok: false });
+    await paused.release();
+    expect(await tryLock(kv, 'report', hourMs)).toBeNull();
+    expect(await next.release()).toMatchObject({ ok: true });
+  });
+});
