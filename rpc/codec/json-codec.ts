@@ -52,7 +52,11 @@ function decodeJson(text: string, readTagged: typeof valueFromJson): Value {
   requireAtMost(tokens, 2 * limits.valueBytesMax, 'tokens in a JSON value');
   const plain = parsePlain(text, fields);
   if (plain !== undefined) return toValue(plain);
-  requireAtMost(tokens, limits.taggedJsonTokensMax, 'tokens in a JSON value with tags');
+  requireAtMost(
+    tokens,
+    limits.taggedJsonTokensMax,
+    'tokens in a JSON value with tags, huge numbers or mistakes',
+  );
   const value = readTagged(parseJson(text), new Budget());
   requireValueSize(value.bytes);
   if (value.encoding !== 'v8') return value;
