@@ -5,7 +5,7 @@ import { invariant } from '../../../base/invariant.ts';
 import type { Codec } from '../../../protos/codec.ts';
 import { convertFields } from '../../codec/json-fields.ts';
 import { encodeResponse } from '../../codec/messages.ts';
-import { TimeSlices } from '../../time-slices.ts';
+import { Pacer, type Steps } from '../../json/pacer.ts';
 import type { Route } from '../routes.ts';
 
 /** A method in its two forms. */
@@ -18,16 +18,16 @@ export type Forms = {
 type Check = () => void;
 
 export class Converter {
-  readonly #slices: TimeSlices;
+  readonly #pacer: Pacer;
   #heldBytes = 0;
 
   constructor(clock: Clock) {
-    this.#slices = new TimeSlices(clock);
+    this.#pacer = new Pacer(clock);
   }
 
   /** Converts a decoded request in place. */
   async toBinary(request: unknown, check: Check): Promise<void> {
-    await this.#slices.run(stepsOf(request, check));
+    await this.#pacer.run(stepsOf(request, check));
   }
 
   async toJson(forms: Forms, response: object, check?: Check): Promise<Uint8Array> {
@@ -51,7 +51,7 @@ export class Converter {
     };
     try {
       hold(bytes.length);
-      return await this.#slices.run(recode(forms, bytes, hold));
+      return await this.#pacer.run(recode(forms, bytes, hold));
     } finally {
       this.#heldBytes -= held;
     }
@@ -62,14 +62,11 @@ function* recode(
   { binary, json }: Forms,
   bytes: Uint8Array,
   onStep: (characters: number) => void,
-): Generator<void, Uint8Array, undefined> {
+): Steps<Uint8Array> {
   return encodeResponse(json, yield* stepsOf(binary.response.decode(bytes), onStep));
 }
 
-function* stepsOf(
-  message: unknown,
-  onStep: (characters: number) => void,
-): Generator<void, object, undefined> {
+function* stepsOf(message: unknown, onStep: (characters: number) => void): Steps<object> {
   invariant(typeof message === 'object' && message !== null, 'a decoded message is an object');
   for (const characters of convertFields(message)) {
     onStep(characters);
