@@ -2,6 +2,7 @@
  * Bounds the time that one value may take on a server. Strings, numbers, dates, arrays and plain objects are free,
  * because their size bounds their cost. A unit is about 5 µs at worst.
  */
+import { isA } from './built-ins.ts';
 import { regExpCost } from './format.ts';
 import { check } from './unreadable.ts';
 
@@ -22,11 +23,12 @@ export class Budget {
   /** Called after each part of the value, and for each reference to it. */
   onPart(part: unknown): void {
     // Decimal digits take more than linear time.
-    if (typeof part === 'bigint' || part instanceof BigInt)
-      this.spend(8 * (part.toString(16).length >> 7));
+    if (typeof part === 'bigint') this.spend(8 * (part.toString(16).length >> 7));
     if (typeof part !== 'object' || part === null || Array.isArray(part) || part instanceof Date)
       return;
-    if (Object.getPrototypeOf(part) !== Object.prototype) this.spend(part instanceof Error ? 4 : 1);
+    if (Object.getPrototypeOf(part) === Object.prototype) return;
+    this.spend(part instanceof Error ? 4 : 1);
+    if (isA(part, BigInt)) this.onPart(part.valueOf());
   }
 
   /** Called for a member of a set or a key of a map. V8 hashes numbers without a seed, so they can all collide. */

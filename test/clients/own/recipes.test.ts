@@ -17,6 +17,9 @@ import { root } from '../client-process.ts';
 const callers = Array.from({ length: 12 }, (_, caller) => caller);
 const hourMs = 3_600_000;
 
+const acquire = (client: Kv, leaseMs: number) =>
+  waitFor('the lock', async () => (await tryLock(client, 'report', leaseMs)) ?? undefined);
+
 let cluster: TestCluster;
 beforeAll(async () => {
   cluster = await startKvCluster({ count: 1 });
@@ -71,7 +74,7 @@ describe.each([
 
   test('no renewal brings back a session that has ended', async () => {
     const other = await signIn(kv, 'adam', 'dark');
-    const cookies = await all((client, caller) => signIn(client, 'ada', caller));
+    const cookies = await all<string>((client, caller) => signIn(client, 'ada', caller));
     const resumeAll = () => all((client, caller) => resume(client, cookies[caller]));
     expect(await resumeAll()).toEqual(callers.map((data) => ({ user: 'ada', data })));
     for (const forged of [undefined, 'ada', `${cookies[0]}m`])
@@ -127,9 +130,6 @@ describe.each([
     await Promise.all(workers);
     expect(runs).toEqual([2, 1, 1, 1]);
   });
-
-  const acquire = (client: Kv, leaseMs: number) =>
-    waitFor('the lock', async () => (await tryLock(client, 'report', leaseMs)) ?? undefined);
 
   test('one caller holds a lock at a time, with a growing token', async () => {
     await all(async (client) => {
