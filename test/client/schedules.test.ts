@@ -26,5 +26,5 @@ test('a received message has the time of its tick', async () => {
   const { nextTick } = await kv.schedule('often', '* * * * * *', 'hello');
   const message = await kv.queue().receive();
   expect(message).toMatchObject({ value: 'hello', tick: nextTick });
-  await message?.accept();
+  await message.accept();
 }, 30_000);

@@ -63,13 +63,15 @@ export const simMutants: readonly SimMutant[] = [
     find: `Math.min(now + 1, old?.fromMs ?? Infinity)`,
     replace: `now + 1`,
     seedsMax: 100,
+    knownSeed: 10,
   },
   {
     rule: 'N-8: ticks are enqueued although the schedule has moved on',
     file: 'storage/kv/schedule/schedules',
     find: `old?.fromMs === time && hasSameTiming(old, command)`,
     replace: `old !== undefined`,
-    seedsMax: 400,
+    seedsMax: 100,
+    knownSeed: 10,
   },
   {
     rule: 'E-6: logs are compared by length only',

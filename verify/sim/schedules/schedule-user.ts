@@ -25,7 +25,7 @@ export class ScheduleUser {
   isDone = true;
 
   constructor(seed: number, deps: Deps) {
-    this.#random = streamOf(seed, 'schedules');
+    this.#random = streamOf(seed, 'schedule calls');
     this.#deps = deps;
   }
 
