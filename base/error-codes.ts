@@ -181,7 +181,13 @@ const peerErrors = {
   SNAPSHOT_REJECTED: ['not-applied', 'retry'],
 } as const satisfies Record<string, Row>;
 
-export const errorCodes = { ...requestErrors, ...clientErrors, ...fatalErrors, ...peerErrors };
+// Marked as pure, so that a client's bundle does not hold the table.
+export const errorCodes = /* @__PURE__ */ (() => ({
+  ...requestErrors,
+  ...clientErrors,
+  ...fatalErrors,
+  ...peerErrors,
+}))();
 
 export type ErrorCode = keyof typeof errorCodes;
 
@@ -195,7 +201,9 @@ type Statuses = {
   readonly nodeExit?: Exit;
 };
 
-const rows = new Map<string, Row | FatalRow | ClientRow | RequestRow>(Object.entries(errorCodes));
+const rows = /* @__PURE__ */ new Map<string, Row | FatalRow | ClientRow | RequestRow>(
+  /* @__PURE__ */ Object.entries(errorCodes),
+);
 
 /** Empty for an unknown code, which a newer node may send. */
 export function statusesOf(code: string): Statuses {

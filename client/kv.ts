@@ -80,12 +80,11 @@ export class Kv {
 
   /** Reads one entry. If the key is absent, `value` and `versionstamp` are `null`. */
   async get<T = unknown>(key: KvKey, options?: KvReadOptions): Promise<KvEntryMaybe<T>> {
-    const given = options ?? undefined;
-    if (given === undefined) {
-      const { entries, position } = this.#calls.batchGet(encodeReadKey(key));
-      return toEntryMaybe(this.#codec, (await entries)[position], key);
-    }
-    const [entry] = await this.#calls.get([encodeReadKey(key)], given);
+    const encoded = encodeReadKey(key);
+    this.#calls.checkOpen();
+    const batched = options ? undefined : this.#calls.sender.batching?.get(encoded);
+    if (batched) return toEntryMaybe(this.#codec, (await batched.entries)[batched.position], key);
+    const [entry] = await this.#calls.get([encoded], options ?? {});
     return toEntryMaybe(this.#codec, entry, key);
   }
 
@@ -392,7 +391,8 @@ export class Kv {
   #mutate(planned: PlannedMutation, options: KvCallOptions | undefined): Promise<KvCommitResult> {
     this.#calls.checkOpen();
     const mutation = encodeOnlyMutation(planned);
-    const batched = options === undefined ? this.#calls.batchWrite(mutation) : undefined;
+    const batched =
+      options === undefined ? this.#calls.sender.batching?.write(mutation) : undefined;
     if (batched !== undefined) {
       const { versionstamps, position } = batched;
       return versionstamps.then((all) => ({ ok: true, versionstamp: all[position] ?? '' }));

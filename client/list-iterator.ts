@@ -1,7 +1,7 @@
 import { encodeCursor, resolveSelector } from '../api/model/index.ts';
 import type { Calls, RangeRead } from './internal/calls.ts';
 import { inheritFromDeno } from './internal/deno-runtime.ts';
-import { checkBoundary, describe, encodeParts, kindOf, partsOf } from './internal/keys.ts';
+import { checkBoundary, describe, encodeParts, wrongType, partsOf } from './internal/keys.ts';
 import type { KvKey, KvListOptions, KvListSelector } from './types.ts';
 import type { ClientEntry } from './core/codec/kv-codec.ts';
 
@@ -171,7 +171,7 @@ export function resolveRange(
   { cursor, reverse }: { readonly cursor: string; readonly reverse: boolean },
 ): ResolvedRange {
   if (typeof (cursor as unknown) !== 'string') {
-    throw new TypeError(`serde_v8 error: invalid type; expected: string, got: ${kindOf(cursor)}`);
+    throw wrongType('string', cursor);
   }
   const range = resolveSelector({
     ...(prefix !== undefined && { prefix: encodeParts(partsOf(prefix)) }),

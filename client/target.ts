@@ -1,5 +1,6 @@
 /** Parses and validates the argument of `openKv`. */
 import { findCaProblem, type TlsTrust } from '../net/index.ts';
+import { headerValue } from './internal/header-value.ts';
 
 export const memoryPath = ':memory:';
 const grpcForm = /^(https?:\/\/)?([^/:[\]]+|\[[^\]]+\]):(\d+)\/?$/;
@@ -101,14 +102,6 @@ function noTarget(): TypeError {
   return new TypeError(
     "openKv needs the address of a node, like '127.0.0.1:4513', a directory, like './data', or { endpoints: ['127.0.0.1:4513'] }; there is no default database",
   );
-}
-
-/** Validates an HTTP header value. Trims it, because a token read from a file ends in a newline. Blank means absent. */
-export function headerValue(name: string, value: unknown): string | undefined {
-  const text = typeof value === 'string' ? value.trim() : value;
-  if (text === undefined || text === '') return undefined;
-  if (typeof text === 'string' && /^[\x21-\x7e]+$/.test(text)) return text;
-  throw new TypeError(`${name} must be ASCII characters without spaces`);
 }
 
 /** A path starts with `./`, `../`, a slash or a drive letter. A bare word could also be a host name. */

@@ -58,5 +58,9 @@ await runScenario('bench', {
     'time and memory of backups, and their cost to writers',
     () => import('./bench/scenarios/backup.ts'),
   ],
+  'cold-start': [
+    'CPU to import a client and do a first get, compared with @deno/kv',
+    () => import('./bench/scenarios/cold-start.ts'),
+  ],
   profile: ['CPU profile of the busiest node', () => import('./bench/scenarios/profile.ts')],
 });

@@ -11,6 +11,8 @@ const folders = ['bundle', 'protos', 'tools/console/public'];
 const entries = [
   // The exports.
   ...['index', 'deno', 'preload'].flatMap((name) => [`client/${name}.js`, `client/${name}.d.ts`]),
+  'client/web.d.ts',
+  'web/index.js',
   // Scripts and the Helm chart use these by their paths.
   'base/system.js',
   'cmd/init/chart-secrets-main.js',
@@ -43,9 +45,33 @@ write('rpc/client/index.js', "export * from '../../client/core/index.js';");
 write('cmd/kvorum.js', '#!/usr/bin/env node', "import '../bundle/kvorum.js';");
 chmodSync(join(dist, 'cmd/kvorum.js'), 0o755);
 
-const shipped = new Set(entries);
-// The iteration includes the paths that are added during it.
-for (const path of shipped) for (const next of importsOf(path)) shipped.add(next);
+function withImports(paths) {
+  const all = new Set(paths);
+  // The iteration includes the paths that are added during it.
+  for (const path of all) for (const next of importsOf(path)) all.add(next);
+  return all;
+}
+
+// dist/web is also a package of its own.
+for (const path of withImports(['client/web.d.ts']))
+  cpSync(join(dist, path), join(dist, 'web/types', path));
+cpSync(join(root, 'LICENSE'), join(dist, 'web/LICENSE'));
+cpSync(join(root, 'docs/guide/web.md'), join(dist, 'web/README.md'));
+const { version, license } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+const types = './types/client/web.d.ts';
+const manifest = {
+  name: 'kvorum-web',
+  version,
+  description: 'The client of Kvorum for any runtime that has fetch',
+  license,
+  type: 'module',
+  types,
+  exports: { types, default: './index.js' },
+  files: ['index.js', 'types'],
+};
+write('web/package.json', JSON.stringify(manifest, undefined, 2));
+
+const shipped = withImports(entries);
 
 // One list for each folder, because npm matches every file against every line above it.
 const outside = [...shipped].filter((path) => !folders.some((name) => path.startsWith(`${name}/`)));

@@ -112,7 +112,8 @@ export function encodeMutation(mutation: Mutation): IMutation {
 }
 
 function addExpiry(wire: IMutation, expiry: Expiry | undefined): IMutation {
-  if (expiry !== undefined) wire[expiry.kind === 'at' ? 'expireAtMs' : 'expireInMs'] = expiry.ms;
+  if (expiry?.kind === 'at') wire.expireAtMs = expiry.ms;
+  else if (expiry) wire.expireInMs = expiry.ms;
   return wire;
 }
 

@@ -16,18 +16,25 @@ import { ScalarWriter } from './scalar-writer.ts';
 
 /**
  * The caller checks the size of the result. Unlike V8, it cannot recognize a `Proxy`, and writes what that exposes.
+ * `views` limits the types of typed arrays.
  *
  * @throws TypeError for a value that would lose its contents, such as a function or a `URL`.
  * @throws RangeError if the value is too deep for the stack, as V8 does.
  */
-export function serialize(value: unknown): Uint8Array {
-  const serializer = new Serializer();
+export function serialize(value: unknown, views?: readonly unknown[]): Uint8Array {
+  const serializer = new Serializer(views);
   serializer.writeTag(tags.version, commonVersion).writeValue(value);
   return serializer.finish();
 }
 
 class Serializer extends ScalarWriter {
   readonly #ids = new Map<object, number>();
+  readonly #views: readonly unknown[] | undefined;
+
+  constructor(views?: readonly unknown[]) {
+    super();
+    this.#views = views;
+  }
 
   writeValue(value: unknown): void {
     if (typeof value === 'string') this.writeString(value);
@@ -140,7 +147,7 @@ class Serializer extends ScalarWriter {
     } else {
       const name = classOf(view);
       const [tag, View] = [...viewsByTag].find(([, Type]) => Type.name === name) ?? [];
-      if (tag === undefined || !isInBounds(view))
+      if (tag === undefined || this.#views?.includes(View) === false || !isInBounds(view))
         throw new TypeError(`#<${name}> could not be cloned.`);
       const flags = flagsOf(view, View?.BYTES_PER_ELEMENT ?? 1);
       const length = flags & viewFlags.tracksLength ? 0 : byteLength;

@@ -21,21 +21,24 @@ export function isNonGrpcServer({ httpStatus }: Pick<KvorumCallError, 'httpStatu
   return httpStatus !== undefined && !transientStatuses.has(httpStatus);
 }
 
+export function statusError(
+  end: Extract<CallEnd, { kind: 'responded' }>,
+  endpoint: string,
+): KvorumCallError {
+  const { code: grpcCode, message, details } = end;
+  return new KvorumCallError(message, {
+    code: grpcCode === grpcCodes.DEADLINE_EXCEEDED ? 'DEADLINE_EXCEEDED' : 'GRPC',
+    retryable: grpcCode === grpcCodes.UNAVAILABLE,
+    outcome: preHandlerCodes.has(grpcCode) ? 'not-applied' : 'unknown',
+    grpcCode,
+    endpoint,
+    ...(details && decodeFailureDetail(details)),
+  });
+}
+
 export function toCallError(end: CallEnd, endpoint: string): KvorumCallError {
+  if (end.kind === 'responded') return statusError(end, endpoint);
   const { message } = end;
-  if (end.kind === 'responded') {
-    const { code: grpcCode } = end;
-    const detail = end.details && decodeFailureDetail(end.details);
-    if (detail !== undefined)
-      return new KvorumCallError(message, { ...detail, grpcCode, endpoint });
-    return new KvorumCallError(message, {
-      code: grpcCode === grpcCodes.DEADLINE_EXCEEDED ? 'DEADLINE_EXCEEDED' : 'GRPC',
-      retryable: grpcCode === grpcCodes.UNAVAILABLE,
-      outcome: preHandlerCodes.has(grpcCode) ? 'not-applied' : 'unknown',
-      grpcCode,
-      endpoint,
-    });
-  }
   const httpStatus = end.kind === 'unknown' ? end.httpStatus : undefined;
   return new KvorumCallError(message, {
     code: 'GRPC',

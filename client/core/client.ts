@@ -1,6 +1,7 @@
 /**
  * The low-level KV client. A call tries the endpoints in turn until its deadline. A read is retried after any transient
- * failure, and a write only if it is known not to be applied. Only a session resends a write whose outcome is unknown.
+ * failure, and a write only if it is known not to be applied. A write whose outcome is unknown is resent only in a
+ * session or with an idempotency key.
  */
 import type { Method } from '../../api/methods.ts';
 import { kvMethods } from '../../api/methods.ts';
@@ -15,11 +16,14 @@ import {
   type AtomicWrite,
   type ClientEntry,
   type GetResult,
+  type Idempotency,
   type ListPage,
   type ListSelector,
   type WatchState,
 } from './codec/kv-codec.ts';
 import { KvorumCallError, notApplied } from './errors.ts';
+import { deadlineError } from './call-failures.ts';
+import { explainUnknownMethod } from './older-nodes.ts';
 import { Reads, type ListOptions, type ReadOptions } from './reads.ts';
 import { Router, type CallOptions, type RetryPolicy, type RouterDeps } from './router.ts';
 import { SeenCommits } from './streams/seen-commits.ts';
@@ -32,8 +36,11 @@ import type { ListenOptions } from './queue/queue-handlers.ts';
 
 /** A large request gets more time, as on a link this slow, and twice that on each retry. */
 const slowBytesPerMs = 256;
-
-const { Atomic, OpenSession, CloseSession } = kvMethods;
+/** An idempotency key outlives its call's timeout by this much, which allows for a client's clock that is behind. */
+const keyMarginMs = 120_000;
+const keyMsMax = 3_600_000;
+/** The cluster remembers a key for twice as long at least. */
+const keyMsMin = 30_000;
 
 const policies: Readonly<Record<'read' | 'write', RetryPolicy>> = {
   read: { purpose: 'strong', mayRetry: ({ retryable }) => retryable },
@@ -60,6 +67,8 @@ export class CoreClient {
   readonly #reads: Reads;
   protected readonly seen: SeenCommits;
   readonly #writeTimeout = new WriteTimeout();
+  /** The leader's clock minus ours, once it has mattered. */
+  #skewMs = 0;
   readonly #decodeOutcome = (response: Uint8Array): AtomicOutcome => {
     const outcome = decodeAtomicResponse(response);
     if (outcome.kind === 'committed') this.seen.add(outcome.versionstamp);
@@ -100,9 +109,14 @@ export class CoreClient {
     const { path, retry, response } = method;
     const bytes = method.request.encode(request).finish();
     if (retry === 'idempotent') return this.#callIdempotent(path, bytes, options, response.decode);
-    return this.router
-      .call(options, policies[retry], (channel, timing) => channel.unary(path, bytes, timing))
-      .then(response.decode);
+    const { router } = this;
+    const send = (): Promise<Response> =>
+      router
+        .call(options, policies[retry], (channel, timing) => channel.unary(path, bytes, timing))
+        .then(response.decode);
+    // These calls would not leave a node that is dead or hangs, so an empty read finds a live one first.
+    const mustProbe = router.current().hidesConnections && router.channels.length > 1;
+    return mustProbe ? this.read([], options).then(send) : send();
   }
 
   /** Returns one entry per key, from one snapshot. Like all calls, rejects with `KvorumCallError`. */
@@ -163,22 +177,60 @@ export class CoreClient {
   async atomic(write: AtomicWrite, options: CallOptions = {}): Promise<AtomicOutcome> {
     const request = this.#encodeWrite(write);
     const response = await this.router.call(options, policies.write, (channel, timing) =>
-      channel.unary(Atomic.path, request, timing),
+      channel.unary(kvMethods.Atomic.path, request, timing),
     );
     return this.#decodeOutcome(response);
+  }
+
+  /** Like `atomic`, but resends the write after an unknown outcome too. `key` must be new. */
+  async atomicOnce(
+    write: AtomicWrite,
+    key: Uint8Array,
+    options: CallOptions,
+  ): Promise<AtomicOutcome> {
+    const { clock } = this.#deps;
+    const { timeoutMs = this.#timeoutMs, signal } = options;
+    const { path, response } = kvMethods.AtomicOnce;
+    const attempts = new SessionAttempts();
+    const startedAt = clock.wall();
+    for (let tookMs = 0; ;) {
+      const deadlineMs = startedAt + this.#skewMs + Math.min(timeoutMs + keyMarginMs, keyMsMax);
+      const request = this.#encodeWrite(write, undefined, { key, deadlineMs });
+      const limits = { timeoutMs: timeoutMs - tookMs, signal };
+      const bytes = await this.#callIdempotent(
+        path,
+        request,
+        limits,
+        (same) => same,
+        attempts,
+      ).catch((error: unknown) => {
+        throw attempts.mayBeApplied ? error : explainUnknownMethod(error, 'serve this client');
+      });
+      const { outOfWindow } = response.decode(bytes);
+      if (!outOfWindow) return this.#decodeOutcome(bytes);
+      this.#skewMs = outOfWindow.nowMs - clock.wall();
+      tookMs = Math.abs(clock.wall() - startedAt);
+      // The cluster may have applied the write and forgotten the key; see OutOfWindow in kv.proto.
+      if (attempts.mayBeApplied || tookMs > keyMsMin) throw deadlineError('', true);
+    }
   }
 
   /** Opens a session, which deduplicates resent writes. A failure to open one is always "not-applied". */
   async openSession(ttlMs: number, options: CallOptions = {}): Promise<ClientSession<CallOptions>> {
     const calls: SessionCalls<CallOptions> = {
-      open: async (ttl, limits) => (await this.call(OpenSession, { ttlMs: ttl }, limits)).session,
-      close: (session, limits) => this.call(CloseSession, { session }, limits),
+      open: async (ttl, limits) =>
+        (await this.call(kvMethods.OpenSession, { ttlMs: ttl }, limits)).session,
+      close: (session, limits) => this.call(kvMethods.CloseSession, { session }, limits),
       atomic: (write, session, limits) => {
         const request = this.#encodeWrite(write, session);
-        return this.#callIdempotent(Atomic.path, request, limits, this.#decodeOutcome);
+        return this.#callIdempotent(kvMethods.Atomic.path, request, limits, this.#decodeOutcome);
       },
     };
-    return await ClientSession.open(ttlMs, calls, options);
+    try {
+      return await ClientSession.open(ttlMs, calls, options);
+    } catch (error) {
+      throw error instanceof KvorumCallError ? error.withOutcome('not-applied') : error;
+    }
   }
 
   /** Makes an idempotent call, which is retried even after an unknown outcome. */
@@ -187,8 +239,8 @@ export class CoreClient {
     request: Uint8Array,
     options: CallOptions,
     decode: (response: Uint8Array) => Result,
+    attempts = new SessionAttempts(),
   ): Promise<Result> {
-    const attempts = new SessionAttempts();
     let transferMs = Math.floor(request.length / slowBytesPerMs);
     const { clock } = this.#deps;
     let attemptMs = this.#writeTimeout.firstMs;
@@ -212,10 +264,7 @@ export class CoreClient {
         return channel.unary(path, request, { deadline, signal: timing.signal });
       })
       .then(onResponse, (error: unknown) => {
-        if (!(error instanceof KvorumCallError)) throw error;
-        throw path === OpenSession.path
-          ? error.withOutcome('not-applied')
-          : attempts.conclude(error);
+        throw error instanceof KvorumCallError ? attempts.conclude(error) : error;
       });
   }
 
@@ -225,8 +274,8 @@ export class CoreClient {
   }
 
   /** Rejects an oversized request locally: gRPC's own error has no details, so the outcome would be unknown. */
-  #encodeWrite(write: AtomicWrite, session?: SessionRequest): Uint8Array {
-    const request = encodeAtomicRequest(write, session);
+  #encodeWrite(write: AtomicWrite, session?: SessionRequest, once?: Idempotency): Uint8Array {
+    const request = encodeAtomicRequest(write, session, once);
     if (request.length <= requestBytesMax) return request;
     throw notApplied(
       'TOO_LARGE',

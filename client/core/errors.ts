@@ -45,9 +45,7 @@ export class KvorumCallError extends KvorumError {
 
   /** Returns a copy with another outcome, for a caller that knows about the other attempts. */
   withOutcome(outcome: WriteOutcome): KvorumCallError {
-    const { code, retryable, grpcCode, endpoint, leader, httpStatus } = this;
-    const fields = { code, retryable, outcome, grpcCode, endpoint, leader, httpStatus };
-    return new KvorumCallError(this.message, { ...fields, cause: this });
+    return new KvorumCallError(this.message, Object.assign({}, this, { outcome, cause: this }));
   }
 }
 

@@ -140,10 +140,9 @@ class ReadAttempts implements RetryPolicy {
     if (cause === undefined || !(error instanceof KvorumCallError)) return error;
     if (error !== cause && error.code !== 'DEADLINE_EXCEEDED') return error;
     if (this.#deps.seen.boundOf(this.#read) === this.#read.atLeastVersionstamp) return cause;
-    const { code, retryable, outcome, grpcCode, endpoint, leader } = cause;
     return new KvorumCallError(
       `${cause.message}; to accept a state older than this client has seen, read with monotonic: false`,
-      { code, retryable, outcome, grpcCode, endpoint, leader, cause },
+      Object.assign({}, cause, { cause }),
     );
   }
 }

@@ -16,7 +16,7 @@ import {
 import type { KvorumCallError } from './errors.ts';
 import { explainUnknownMutation } from './older-nodes.ts';
 import type { ResumableDeps } from './streams/resumable-stream.ts';
-import { StreamRoute } from './streams/stream-route.ts';
+import { inTurn, StreamRoute, type StreamRouteDeps } from './streams/stream-route.ts';
 import type { CallTiming, ClientChannel, LeaderHints, NodeRanking } from './transport.ts';
 
 export type CallOptions = {
@@ -72,7 +72,9 @@ export class Router {
 
   /** Returns how long the first attempt of a read may take: a node may hang, lag, or wait for a leader. */
   patienceMs(channel: ClientChannel, isEventual: boolean): number {
-    if (this.nearest === undefined) return isEventual ? Infinity : idempotentAttemptMs;
+    if (this.nearest === undefined) {
+      return isEventual && !channel.hidesConnections ? Infinity : idempotentAttemptMs;
+    }
     return this.nearest.patienceMs(channel, isEventual) ?? idempotentAttemptMs;
   }
 
@@ -138,7 +140,7 @@ export class Router {
   /** Returns the route of one new stream. */
   streamDeps(): ResumableDeps {
     const { clock } = this.#deps;
-    const endpoints = new StreamRoute({
+    const route: StreamRouteDeps = {
       clock,
       nearest: this.nearest,
       endpoints: () => [
@@ -146,8 +148,11 @@ export class Router {
         ...this.channels.slice(0, this.#position),
       ],
       onLeave: (channel) => this.#leave(channel),
-    });
-    return { endpoints, clock };
+    };
+    return {
+      endpoints: this.current().hidesConnections ? inTurn(route) : new StreamRoute(route),
+      clock,
+    };
   }
 
   close(): void {

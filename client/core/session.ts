@@ -96,6 +96,10 @@ const sessionErrorCodes: ReadonlySet<string> = new Set([
 export class SessionAttempts {
   #mayBeApplied = false;
 
+  get mayBeApplied(): boolean {
+    return this.#mayBeApplied;
+  }
+
   /** Records a failed attempt, and returns whether the write may be resent. */
   mayRetry(error: KvorumCallError): boolean {
     if (sessionErrorCodes.has(error.code)) return false;

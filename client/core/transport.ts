@@ -13,6 +13,8 @@ export interface ClientChannel {
   readonly nodeState?: NodeState | undefined;
   /** If true, the caller can skip `connect`. */
   readonly isConnected?: boolean;
+  /** As with `fetch`: no ping finds a hung node, and a dead one cannot be told from a lost response. */
+  readonly hidesConnections?: boolean;
   /** Why the last `connect` failed, if the cause needs the user's attention. */
   readonly connectError?: { readonly code: string; readonly message: string } | undefined;
   /** Returns false if the connection fails or is not established by `deadline` (wall clock). */

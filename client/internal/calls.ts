@@ -1,15 +1,10 @@
 /** Runs the reads and commits of a `Kv`: applies timeouts and signals, and maps failures to Deno KV's errors. */
 import type { Clock } from '../../base/clock.ts';
 import { InFlight } from '../../base/in-flight.ts';
-import type { Mutation } from '../../api/model/index.ts';
 import { BadResource, OutcomeUnknownError } from '../errors.ts';
-import { bytesOfEntries, bytesOfWrite, SizeEstimate } from './call-sizes.ts';
-import { Pacer } from './pacer.ts';
-import { GetBatcher, type BatchedGet } from './get-batcher.ts';
-import { WriteBatcher, type BatchedWrite } from './write-batcher.ts';
-import { kindOf, versionstampOf } from './keys.ts';
+import type { Sender } from './sender.ts';
+import { wrongType, versionstampOf } from './keys.ts';
 import type { KvReadOptions } from '../types.ts';
-import { Writer } from './writer.ts';
 import { retry } from '../core/attempt.ts';
 import type { ValueCodec } from './values.ts';
 import { KvorumCallError } from '../core/errors.ts';
@@ -22,8 +17,7 @@ export type CallsDeps = {
   readonly client: CoreClient;
   readonly codec: ValueCodec;
   readonly clock: Clock;
-  /** Runs `task` when the calls of this tick have been made, to send them together. Default: in a microtask. */
-  readonly defer?: (task: () => void) => void;
+  readonly sender: (calls: Calls) => Sender;
   /** Lets any number of calls listen to a signal, in a runtime that would warn of a leak. */
   readonly shareSignal?: (signal: AbortSignal) => void;
   /** Keeps the process alive while calls are pending. */
@@ -55,18 +49,12 @@ export class Calls {
   readonly codec: ValueCodec;
   readonly clock: Clock;
   readonly #timeoutMs: number;
-  readonly #writer: Writer;
-  /** Separate, so that eventual reads go on while the others wait for a quorum. */
-  readonly #pacers: Readonly<Record<'commit' | 'strong' | 'eventual', Pacer>>;
-  readonly #entrySize = new SizeEstimate(2 * 1024);
-  readonly #rangeSize = new SizeEstimate(8 * 1024);
+  readonly sender: Sender;
   readonly #deps: CallsDeps;
   readonly #closing = new AbortController();
   /** Rejects each call in flight. Unbounded: the program decides how many there are. */
   readonly #pending = new InFlight<(reason: Error) => void>();
   #callCount = 0;
-  readonly #gets: GetBatcher;
-  readonly #writes: WriteBatcher;
   /** Queue consumers, which must still settle their messages when the database closes. */
   readonly #consumers = new Set<Promise<void>>();
   #closed: Promise<void> | undefined;
@@ -77,15 +65,7 @@ export class Calls {
     this.codec = deps.codec;
     this.client = deps.client;
     this.clock = deps.clock;
-    this.#writer = new Writer(deps.client, deps);
-    const { clock, defer = (task) => queueMicrotask(task) } = deps;
-    this.#gets = new GetBatcher((keys) => this.get(keys, {}), defer);
-    this.#writes = new WriteBatcher((write) => this.commit(write, {}), defer);
-    this.#pacers = {
-      commit: new Pacer(clock),
-      strong: new Pacer(clock),
-      eventual: new Pacer(clock),
-    };
+    this.sender = deps.sender(this);
     // Every watch, change feed and consumer listens to this signal.
     this.share(this.closing);
   }
@@ -125,12 +105,11 @@ export class Calls {
   }
 
   async #close(): Promise<void> {
-    this.#writes.flush();
+    this.sender.batching?.flush();
     this.#closing.abort();
-    const inOrder = this.#pending.entries().toSorted(([a], [b]) => a - b);
+    const inOrder = [...this.#pending.entries()].toSorted(([a], [b]) => a - b);
     for (const [, reject] of inOrder) reject(new BadResource());
-    for (const pacer of Object.values(this.#pacers)) pacer.failWaiting(new BadResource());
-    const closed = this.#writer.close().then(() => this.client.close());
+    const closed = Promise.resolve(this.sender.pacing?.close()).then(() => this.client.close());
     const last = Promise.all([closed, this.#drainConsumers()]).then(() => undefined);
     await (this.#deps.closeNode?.(last) ?? last);
   }
@@ -146,22 +125,16 @@ export class Calls {
     });
   }
 
-  /** Adds a strong read with the default timeout to this tick's batch. */
-  batchGet(key: Uint8Array): BatchedGet {
-    this.checkOpen();
-    return this.#gets.add(key);
-  }
-
   /** Returns one entry per key. Up to 1000 keys with up to 8 MiB of values come from one snapshot. */
   async get(keys: readonly Uint8Array[], options: KvReadOptions): Promise<readonly ClientEntry[]> {
-    const bytes = (): number => Math.min(keys.length, keysPerReadMax) * this.#entrySize.bytes;
-    return await this.#runRead(options, bytes, async (readOptions, deadline) => {
+    const keyCount = Math.min(keys.length, keysPerReadMax);
+    return await this.#runRead(options, keyCount, async (readOptions, deadline) => {
       const entries: ClientEntry[] = [];
       for (let from = 0; from < keys.length; from += keysPerReadMax) {
         const part = keys.slice(from, from + keysPerReadMax);
         entries.push(...(await this.#getOrSplit(part, readOptions, deadline)));
       }
-      this.#entrySize.record(bytesOfEntries(entries) / Math.max(1, entries.length));
+      this.sender.pacing?.onEntries(entries);
       return entries;
     });
   }
@@ -169,7 +142,7 @@ export class Calls {
   /** Runs a read when it is its turn. Its time limit starts then, unless it has one of its own. */
   #runRead<T>(
     options: KvReadOptions,
-    bytes: () => number,
+    keyCount: number | undefined,
     read: (readOptions: ReadOptions, deadline: number) => Promise<T>,
   ): Promise<T> {
     this.checkOpen();
@@ -178,8 +151,11 @@ export class Calls {
     const start = (leftMs: number): Promise<T> =>
       read(readOptions, this.clock.monotonic() + leftMs);
     const excludesQueueTime = options.timeoutMs === undefined;
-    const call = { bytes, timeoutMs, excludesQueueTime, signal, start };
-    return this.#run(() => this.#pacers[consistency].run(call), signal);
+    const limits = { timeoutMs, excludesQueueTime, signal };
+    return this.#run(
+      () => this.sender.pacing?.read(consistency, keyCount, limits, start) ?? start(timeoutMs),
+      signal,
+    );
   }
 
   /** Reads the keys in one request, and splits it in half if the response would be too large. */
@@ -213,18 +189,17 @@ export class Calls {
     options: KvReadOptions,
     begin: () => (entries: readonly ClientEntry[]) => void,
   ): Promise<void> {
-    const bytes = (): number => this.#rangeSize.bytes;
-    await this.#runRead(options, bytes, async (readOptions, deadline) => {
+    await this.#runRead(options, undefined, async (readOptions, deadline) => {
       const leftMs = (): number => deadline - this.clock.monotonic();
       const attempt = async (): Promise<void> => {
         const onEntries = begin();
-        let readBytes = 0;
+        const measure = this.sender.pacing?.onRange();
         const left = { ...readOptions, timeoutMs: Math.max(0, leftMs()) };
         for await (const { entries } of this.client.list({ ...readOptions, ...range }, left)) {
-          readBytes += bytesOfEntries(entries);
+          measure?.(entries);
           onEntries(entries);
         }
-        this.#rangeSize.record(readBytes);
+        measure?.();
       };
       const onFailure = (error: KvorumCallError, backoffMs: number): number => {
         const isOver = this.closing.aborted || leftMs() - backoffMs < retryMsMin;
@@ -235,14 +210,9 @@ export class Calls {
     });
   }
 
-  /** Adds a commit with the default timeout to this tick's batch. Returns undefined if it cannot be batched. */
-  batchWrite(mutation: Mutation): BatchedWrite | undefined {
-    return this.#writes.add(mutation);
-  }
-
   /** Commits at most once. Rejects with `OutcomeUnknownError` if that is the outcome. Throws if it cannot start. */
   commit(write: AtomicWrite, options: CallOptions): Promise<AtomicOutcome> {
-    this.#writes.flush();
+    this.sender.batching?.flush();
     const { signal } = options;
     const timeoutMs = this.#timeoutOf(options);
     const excludesQueueTime = options.timeoutMs === undefined;
@@ -250,11 +220,8 @@ export class Calls {
     const onSent = (): void => {
       isSent = true;
     };
-    const start = (leftMs: number): Promise<AtomicOutcome> =>
-      this.#writer.commit(write, { timeoutMs: leftMs, excludesQueueTime, signal }, onSent);
-    const call = { bytes: () => bytesOfWrite(write), timeoutMs, excludesQueueTime, signal, start };
     return this.#run(
-      () => this.#pacers.commit.run(call),
+      () => this.sender.commit(write, { timeoutMs, excludesQueueTime, signal }, onSent),
       signal,
       (error) => explainCommitFailure(error, isSent),
     );
@@ -368,5 +335,5 @@ function checkConsistency(consistency: unknown): 'strong' | 'eventual' {
   if (typeof consistency === 'string') {
     throw new TypeError(`unknown variant \`${consistency}\`, expected \`strong\` or \`eventual\``);
   }
-  throw new TypeError(`serde_v8 error: invalid type; expected: enum, got: ${kindOf(consistency)}`);
+  throw wrongType('enum', consistency);
 }

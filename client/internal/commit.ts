@@ -6,9 +6,10 @@ import {
   checkWrittenKey,
   commitVersionstampPart,
   encodeParts,
-  kindOf,
+  wrongType,
   partsOf,
   versionstampOf,
+  tooLarge,
 } from './keys.ts';
 import { checkPayloadSize, encodeEnqueue, enqueuedBytes, undeliveredParts } from './enqueue.ts';
 import type { PlannedEnqueue } from './enqueue.ts';
@@ -58,9 +59,7 @@ export function encodeCommit(plan: CommitPlan): AtomicWrite {
     const parts = partsOf(key);
     const given: unknown = versionstamp;
     if (typeof given !== 'string' && given !== null && given !== undefined) {
-      throw new TypeError(
-        `serde_v8 error: invalid type; expected: string, got: ${kindOf(versionstamp)}`,
-      );
+      throw wrongType('string', versionstamp);
     }
     return parts;
   });
@@ -188,9 +187,9 @@ function checkSizes({ checks, mutations, enqueues = [] }: AtomicWrite): void {
   }
   for (const { payload } of enqueues) checkPayloadSize(payload);
   if (totalBytes > atomicBytesMax) {
-    throw new TypeError(`Total mutation size too large (max ${atomicBytesMax} bytes)`);
+    throw tooLarge('Total mutation size too large', atomicBytesMax);
   }
   if (valuedKeyBytes > valuedKeyBytesMax) {
-    throw new TypeError(`Total key size too large (max ${valuedKeyBytesMax} bytes)`);
+    throw tooLarge('Total key size too large', valuedKeyBytesMax);
   }
 }

@@ -43,7 +43,7 @@ export type Inspect = (value: unknown, options: object) => string;
 export const deno = typeof Deno === 'undefined' ? undefined : Deno;
 
 /** Undefined in Node.js, and in a Deno that hides it: it is not a public API. */
-export const denoSerializer = findSerializer();
+export const denoSerializer = /* @__PURE__ */ findSerializer();
 
 function findSerializer(): DenoSerializer | undefined {
   const { serialize, deserialize, getCloneableDeserializers } = deno?.[deno.internal]?.core ?? {};

@@ -2,7 +2,7 @@
 import { valueBytesMax } from '../../api/limits.ts';
 import { encodeUtf8 } from '../../base/byte-arrays.ts';
 import type { KeyPart } from '../../api/model/index.ts';
-import { describe, encodeParts, kindOf, notAnArray, partsOf } from './keys.ts';
+import { describe, encodeParts, wrongType, notAnArray, partsOf, tooLarge } from './keys.ts';
 import type { KvEnqueueOptions } from '../types.ts';
 import type { ValueCodec } from './values.ts';
 import type { EnqueueRequest } from '../core/codec/kv-codec.ts';
@@ -52,7 +52,7 @@ function checkBackoff(schedule: readonly number[]): void {
 export function undeliveredParts({ options }: PlannedEnqueue): readonly (readonly KeyPart[])[] {
   const delay: unknown = options.delay ?? 0;
   if (typeof delay !== 'number') {
-    throw new TypeError(`serde_v8 error: invalid type; expected: integer, got: ${kindOf(delay)}`);
+    throw wrongType('integer', delay);
   }
   const keys: unknown = options.keysIfUndelivered ?? [];
   if (!Array.isArray(keys)) throw notAnArray(keys);
@@ -81,7 +81,7 @@ export function encodeEnqueue(
 
 export function checkPayloadSize(payload: Uint8Array): void {
   if (payload.length > valueBytesMax) {
-    throw new TypeError(`enqueue payload too large (max ${valueBytesMax} bytes)`);
+    throw tooLarge('enqueue payload too large', valueBytesMax);
   }
 }
 

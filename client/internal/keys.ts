@@ -38,8 +38,18 @@ function isPart(part: unknown): part is KeyPart {
   );
 }
 
+export function wrongType(expected: string, value: unknown): TypeError {
+  return new TypeError(
+    `serde_v8 error: invalid type; expected: ${expected}, got: ${kindOf(value)}`,
+  );
+}
+
+export function tooLarge(message: string, bytesMax: number): TypeError {
+  return new TypeError(`${message} (max ${bytesMax} bytes)`);
+}
+
 export function notAnArray(value: unknown): TypeError {
-  return new TypeError(`serde_v8 error: invalid type; expected: array, got: ${kindOf(value)}`);
+  return wrongType('array', value);
 }
 
 function toPart(part: unknown): KeyPart {
@@ -58,7 +68,7 @@ export function isShared({ buffer }: ArrayBufferView): boolean {
 
 /** Returns the error for shared memory, which could change while it is read. */
 export function sharedBytes(): TypeError {
-  return new TypeError('serde_v8 error: invalid type; expected: buffer, got: Uint8Array');
+  return wrongType('buffer', new Uint8Array());
 }
 
 /** Returns the type name that Deno uses in its error messages. */
@@ -97,14 +107,14 @@ export function encodeReadKey(key: KvKey): Uint8Array {
 
 export function checkBoundary(length: number): void {
   if (length > readBoundaryBytesMax) {
-    throw new TypeError(`Key too large for read (max ${readBoundaryBytesMax} bytes)`);
+    throw tooLarge('Key too large for read', readBoundaryBytesMax);
   }
 }
 
 export function checkWrittenKey(bytes: Uint8Array): void {
   if (bytes.length === 0) throw new TypeError('key cannot be empty');
   if (bytes.length > writtenKeyBytesMax) {
-    throw new TypeError(`Key too large for write (max ${writtenKeyBytesMax} bytes)`);
+    throw tooLarge('Key too large for write', writtenKeyBytesMax);
   }
 }
 

@@ -1,7 +1,7 @@
 /** Serializes values in Deno KV's three encodings: a `Uint8Array` as raw bytes, a `KvU64` as 8 bytes, the rest by V8. */
 import { valueBytesMax } from '../../api/limits.ts';
 import type { Value } from '../../api/model/index.ts';
-import { sharedBytes, isShared } from './keys.ts';
+import { sharedBytes, isShared, tooLarge } from './keys.ts';
 import { KvU64, toKvU64 } from '../kv-u64.ts';
 
 /** V8's serialization format. Both throw `TypeError` for what they cannot convert, and share no memory with their input. */
@@ -26,7 +26,7 @@ export function serializeValue(codec: ValueCodec, value: unknown): Value {
 
 export function checkValueSize({ bytes }: Value): void {
   if (bytes.length > valueBytesMax) {
-    throw new TypeError(`Value too large (max ${valueBytesMax} bytes)`);
+    throw tooLarge('Value too large', valueBytesMax);
   }
 }
 

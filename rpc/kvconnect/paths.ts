@@ -73,7 +73,17 @@ export function isJsonCall(head: HttpHead): boolean {
   );
 }
 
+/** A call may follow a database's URL, because a client cannot tell a name in it from a proxy's prefix. */
+const webCallPath =
+  /^(?:\/v2\/eventual)?(?:(?:\/db)?\/([^/]{1,128}))?\/v2(\/kvorum\.(?:kv|queue)\..*)/;
+
+/** Returns the gRPC path of a gRPC-Web call, and the database that its URL names. */
+export function parseWebCall(path: string): { method: string; database: string | undefined } {
+  const [, database, method = ''] = webCallPath.exec(path) ?? [];
+  return { method, database };
+}
+
 /** Returns true for a gRPC-Web call of the KV or Queue service. */
 export function isWebCall({ method, path }: HttpHead): boolean {
-  return method === 'POST' && /^\/v2\/kvorum\.(?:kv|queue)\./.test(path);
+  return method === 'POST' && webCallPath.test(path);
 }

@@ -12,7 +12,7 @@ import type { HttpRequest, HttpResponse } from '../http/http-port.ts';
 import { failureResponse, unframe, WebCall } from '../http/web-call.ts';
 import type { OperationMeter } from '../request-meter.ts';
 import { bearerToken } from './admission.ts';
-import { dataPath } from './paths.ts';
+import { parseWebCall } from './paths.ts';
 import type { TokenCheck } from './token-check.ts';
 
 export type WebServices = Pick<ClientServices, 'handlers'> & {
@@ -32,10 +32,14 @@ export async function serveWebCall(
   rejected: OperationMeter,
 ): Promise<HttpResponse> {
   try {
-    const handler = services.handlers.get(request.path.slice(dataPath.length));
-    const name = request.header('kvorum-database');
+    const { method, database } = parseWebCall(request.path);
+    const handler = services.handlers.get(method);
+    const name = request.header('kvorum-database') ?? database;
+    if (name !== (database ?? name)) {
+      throw new InvalidRequestError('The URL names one database, and the options name another.');
+    }
     await tokens.open(bearerToken(request), name === undefined ? undefined : { name });
-    return handler?.kind === 'single' ? await serve(request, handler) : notServed;
+    return handler?.kind === 'single' ? await serve(request, handler, name) : notServed;
   } catch (error) {
     rejected.reject(error);
     return failureResponse(services.calls.toFailure(error));
@@ -45,6 +49,7 @@ export async function serveWebCall(
 function serve(
   { header, body, signal, remoteAddress }: HttpRequest,
   handler: Extract<MethodHandler, { readonly kind: 'single' }>,
+  database: string | undefined,
 ): Promise<HttpResponse> {
   const message = unframe(body);
   if (message === undefined) {
@@ -54,7 +59,7 @@ function serve(
   if (timeoutMs === 'malformed') throw new InvalidRequestError('grpc-timeout is malformed');
   const head = {
     authorization: header('authorization'),
-    database: header('kvorum-database'),
+    database,
     cluster: header('kvorum-cluster'),
   };
   return new Promise((respond) => {

@@ -147,3 +147,39 @@ function decodeField(field) {
   const choice = partOf && !partOf.isProto3Optional ? ` m.${partOf.name} = '${name}';` : '';
   return `m.${name} = ${value};${choice}`;
 }
+
+const tableTypes = { uint32: '32', int32: '0', int64: '0', uint64: '0' };
+
+/** Returns JavaScript with the values that `moduleOf` exports, as tables for protos/table-codec.ts. */
+export function tablesOf(schema, retryOf = () => '') {
+  const { root, package: name } = protobuf.parse(schema);
+  const declared = new Map();
+  const visit = (part) => {
+    if (!declared.has(part)) declared.set(part, `export const ${nameOf(part)} = ${valueOf(part)};`);
+    return nameOf(part);
+  };
+  const rowOf = (field) => {
+    const scalar = scalars[field.type]?.[1] ?? tableTypes[scalarOf(field)];
+    const type = isMessage(field) ? visit(field.resolvedType) : scalar;
+    if (type === undefined || field.map) throw new Error(`a table cannot hold ${field.fullName}`);
+    const label = field.repeated ? 2 : mayBeAbsent(field) && !isMessage(field) ? 1 : '';
+    const row =
+      label === '' && field.type === 'bytes'
+        ? field.id
+        : `[${field.id}, ${type === '0' && !label ? '' : `${type}, ${label}`}]`;
+    return `${field.name}: ${row},`;
+  };
+  const methodOf = ({ name: method, parent, resolvedRequestType, resolvedResponseType }) =>
+    `${method}: /* @__PURE__ */ method${parent.name}('/${method}', ${visit(resolvedRequestType)}, ${visit(resolvedResponseType)}, '${retryOf(method)}'),`;
+  const valueOf = (part) => {
+    if (part instanceof Enum) return JSON.stringify(part.values).replaceAll('"', '');
+    if (part instanceof Type)
+      return `/* @__PURE__ */ $.tableCodec({${lines(part.fieldsArray, rowOf)}})`;
+    return `{${lines(part.methodsArray, methodOf)}};
+function method${part.name}(name, request, response, retry) {
+  return { path: '/${part.fullName.slice(1)}' + name, request, response, retry };
+}`;
+  };
+  root.resolveAll().lookup(name).nestedArray.forEach(visit);
+  return `import * as $ from '../table-codec.ts';\n${[...declared.values()].join('\n')}`;
+}

@@ -192,7 +192,7 @@ const packages: Readonly<Record<string, Allowed>> = {
   examples: [],
   'examples/client': ['kvorum'],
   'examples/grpc': ['@grpc/grpc-js', '@grpc/proto-loader'],
-  scripts: ['@grpc/proto-loader', 'commander', 'esbuild', 'protobufjs'],
+  scripts: ['@grpc/proto-loader', 'commander', 'esbuild', 'oxc-parser', 'protobufjs', 'terser'],
   test: [
     'vitest',
     'hono',
@@ -393,11 +393,7 @@ export function eagerServerImports(tree: Tree): readonly string[] {
   });
 }
 
-const portableEntries = [
-  'client/kv.ts',
-  'client/core/client.ts',
-  'client/core/queue/queue-calls.ts',
-];
+const portableEntries = ['client/kv.ts', 'client/web.ts', 'client/core/queue/queue-calls.ts'];
 const portableFile = /^(?:base|protos|api|client(?!\/(?:transport|native|core\/admin)\/))\//;
 const nodeGlobal = /\b(?:Buffer|process|NodeJS)\.\w|: Buffer\b|\bsetImmediate\(/;
 

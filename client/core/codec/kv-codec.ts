@@ -162,14 +162,19 @@ export function decodeWatchResponse(bytes: Uint8Array): WatchMessage {
   };
 }
 
+export type Idempotency = { readonly key: Uint8Array; readonly deadlineMs: number };
+
 export function encodeAtomicRequest(
   { checks, mutations, enqueues, acknowledge, returnsValues, areSeparate }: AtomicWrite,
   session?: SessionRequest,
+  once?: Idempotency,
 ): Uint8Array {
   return kvWire.AtomicRequest.encode({
     checks,
     mutations: mutations.map(encodeMutation),
     session,
+    idempotencyKey: once?.key,
+    idempotencyDeadlineMs: once?.deadlineMs,
     enqueues: enqueues?.map(encodeEnqueue),
     acknowledge,
     ...(returnsValues === true && { returnValues: true }),

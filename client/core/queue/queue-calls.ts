@@ -123,7 +123,8 @@ export class QueueCalls {
     topic: string,
     numbers: readonly number[],
   ): Promise<number> {
-    const method = queueMethods[change === 'retry' ? 'RetryDeadLetters' : 'PurgeDeadLetters'];
+    const method =
+      change === 'retry' ? queueMethods.RetryDeadLetters : queueMethods.PurgeDeadLetters;
     let count = 0;
     for (let start = 0; start < numbers.length; start += pageSize) {
       const request = { topic, numbers: numbers.slice(start, start + pageSize) };

@@ -7,6 +7,7 @@ import { errorBytesMax } from '../../../api/queue-limits.ts';
 import { ListenCall } from './listen-call.ts';
 import type {
   ConsumerCall,
+  ConsumerHandlers,
   Delivered,
   ListenCallDeps,
   QueueMessage,
@@ -99,13 +100,16 @@ export class QueueHandlers {
 
   /** Resolves when `isDone`. Rejects with `KvorumCallError` if the node fails. */
   async listenAt(channel: ClientChannel, deps: ListenCallDeps): Promise<void> {
-    const Call = channel.openBidi === undefined ? PollCall : ListenCall;
-    const listenCall: ConsumerCall = new Call(channel, {
+    const handlers: ListenCallDeps & ConsumerHandlers = {
       ...deps,
       subscription: () => this.#subscribe(),
       onSubscribed: () => this.#begin(listenCall),
       onDelivered: (message) => this.#take(message),
-    });
+    };
+    const listenCall: ConsumerCall =
+      channel.openBidi === undefined
+        ? new PollCall(channel, handlers)
+        : new ListenCall(channel, handlers);
     const onAbort = (): void => void this.#stop(listenCall);
     this.signal.addEventListener('abort', onAbort);
     try {

@@ -9,13 +9,30 @@ import type { ClientChannel, NodeRanking } from '../transport.ts';
 /** How long a stream prefers any other node to one that it has left. */
 const leftMsMax = 30_000;
 
-type StreamRouteDeps = {
+export type StreamRouteDeps = {
   readonly clock: Clock;
   readonly nearest: NodeRanking | undefined;
   /** The configured endpoints, starting with the one in use. */
   readonly endpoints: () => readonly ClientChannel[];
   readonly onLeave: (channel: ClientChannel) => void;
 };
+
+/** The route of a client that knows nothing about its nodes. */
+export function inTurn({ endpoints, onLeave }: StreamRouteDeps): Omit<StreamRoute, 'hasNearer'> {
+  const channels = endpoints();
+  const count = channels.length;
+  let turn = 0;
+  const current = (): ClientChannel => {
+    const channel = channels[turn % count];
+    invariant(channel !== undefined, 'a client needs at least one endpoint');
+    return channel;
+  };
+  const moveOn = (): void => {
+    onLeave(current());
+    turn += 1;
+  };
+  return { count, current, moveOn };
+}
 
 export class StreamRoute {
   readonly #deps: StreamRouteDeps;

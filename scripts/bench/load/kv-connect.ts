@@ -95,11 +95,15 @@ function isCommitted(response: Uint8Array): boolean {
   return response[0] === 0x08 && response[1] === 1;
 }
 
-/** Creates a token for the default database and performs the metadata exchange. Returns the headers of a request. */
-export async function openConnectAccess(grpcAddress: string): Promise<readonly Field[]> {
+/** Returns a new token for the default database. */
+export async function createToken(grpcAddress: string): Promise<string> {
   const args = [kvorumProgram, 'token', 'create', '--output', 'raw', '--endpoint', grpcAddress];
-  const { stdout } = await run(process.execPath, args);
-  const authorization = `Bearer ${stdout.trim()}`;
+  return (await run(process.execPath, args)).stdout.trim();
+}
+
+/** Creates a token and performs the metadata exchange. Returns the headers of a request. */
+export async function openConnectAccess(grpcAddress: string): Promise<readonly Field[]> {
+  const authorization = `Bearer ${await createToken(grpcAddress)}`;
   const response = await fetch(`http://${httpEndpointOf(grpcAddress)}/`, {
     method: 'POST',
     headers: { authorization },

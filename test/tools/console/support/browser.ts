@@ -21,7 +21,7 @@ const flags = [
 ];
 const waitMs = 30_000;
 
-function launchChromium(): Promise<Browser> {
+export function launchChromium(): Promise<Browser> {
   const directories = (process.env['PATH'] ?? '').split(delimiter);
   const executablePath = programs
     .flatMap((name) => directories.map((directory) => join(directory, name)))

@@ -1,0 +1,57 @@
+/** The sender of a long-lived process: it batches and paces calls, and commits in sessions. */
+import { BadResource } from '../errors.ts';
+import { bytesOfEntries, bytesOfWrite, SizeEstimate } from './call-sizes.ts';
+import type { Calls } from './calls.ts';
+import { GetBatcher } from './get-batcher.ts';
+import { Pacer } from './pacer.ts';
+import type { Sender } from './sender.ts';
+import { WriteBatcher } from './write-batcher.ts';
+import { Writer } from './writer.ts';
+
+/** `defer` runs a task when the calls of this tick have been made. */
+export function sessionSender(calls: Calls, defer: (task: () => void) => void): Sender {
+  const { client, clock } = calls;
+  const writer = new Writer(client, { clock });
+  const gets = new GetBatcher((keys) => calls.get(keys, {}), defer);
+  const writes = new WriteBatcher((write) => calls.commit(write, {}), defer);
+  // Separate, so that eventual reads go on while the others wait for a quorum.
+  const pacers = { commit: new Pacer(clock), strong: new Pacer(clock), eventual: new Pacer(clock) };
+  const entrySize = new SizeEstimate(2 * 1024);
+  const rangeSize = new SizeEstimate(8 * 1024);
+  return {
+    commit: (write, { timeoutMs, excludesQueueTime, signal }, onSent) =>
+      pacers.commit.run({
+        bytes: () => bytesOfWrite(write),
+        timeoutMs,
+        excludesQueueTime,
+        signal,
+        start: (leftMs) =>
+          writer.commit(write, { timeoutMs: leftMs, excludesQueueTime, signal }, onSent),
+      }),
+    batching: {
+      get: (key) => gets.add(key),
+      write: (mutation) => writes.add(mutation),
+      flush: () => writes.flush(),
+    },
+    pacing: {
+      read(consistency, keyCount, { timeoutMs, excludesQueueTime, signal }, start) {
+        const bytes = (): number =>
+          keyCount === undefined ? rangeSize.bytes : keyCount * entrySize.bytes;
+        return pacers[consistency].run({ bytes, timeoutMs, excludesQueueTime, signal, start });
+      },
+      onEntries: (entries) =>
+        entrySize.record(bytesOfEntries(entries) / Math.max(1, entries.length)),
+      onRange() {
+        let bytes = 0;
+        return (page) => {
+          if (page === undefined) rangeSize.record(bytes);
+          else bytes += bytesOfEntries(page);
+        };
+      },
+      close() {
+        for (const pacer of Object.values(pacers)) pacer.failWaiting(new BadResource());
+        return writer.close();
+      },
+    },
+  };
+}

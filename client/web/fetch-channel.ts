@@ -1,0 +1,129 @@
+/** gRPC-Web calls to one URL, each a single `fetch`. Calls share nothing, so each may belong to another request of a worker. */
+import type { Clock } from '../../base/clock.ts';
+import { grpcCodes } from '../../base/error-codes.ts';
+import { reasonOf } from '../../base/errors.ts';
+import { cancelledError, deadlineError, statusError } from '../core/call-failures.ts';
+import { KvorumCallError, notApplied } from '../core/errors.ts';
+import type { CallTiming, ClientChannel } from '../core/transport.ts';
+import { frameOf, readFrames } from './frames.ts';
+
+const contentType = 'application/grpc-web';
+/** `grpc-timeout` has at most eight digits. */
+const timeoutMsMax = 1e7;
+/** With these a server refuses a request unprocessed. Any other status may follow a write. */
+const refusals = [400, 403, 404, 405, 413, 415];
+
+type Messages = AsyncGenerator<Uint8Array, void, undefined>;
+
+/** With `hasOthers`, a refusal is retried at another URL. */
+export function fetchChannel(
+  endpoint: string,
+  fields: readonly [string, string][],
+  hasOthers: boolean,
+  clock: Clock,
+): ClientChannel {
+  const failure = (what: string, httpStatus?: number, cause?: unknown): KvorumCallError => {
+    const isRefusal = refusals.includes(httpStatus ?? 0);
+    return new KvorumCallError(`${endpoint} ${what}`, {
+      code: 'GRPC',
+      retryable: hasOthers || !isRefusal,
+      outcome: isRefusal ? 'not-applied' : 'unknown',
+      grpcCode: grpcCodes.UNAVAILABLE,
+      endpoint,
+      httpStatus,
+      cause,
+    });
+  };
+
+  async function* call(
+    path: string,
+    request: Uint8Array,
+    { deadline, signal }: CallTiming,
+  ): Messages {
+    const timeoutMs = Math.ceil(deadline - clock.wall());
+    if (signal?.aborted) throw cancelledError(endpoint, false);
+    if (timeoutMs <= 0) throw deadlineError(endpoint, false);
+    const end = new AbortController();
+    const cancel = (): void => end.abort(cancelledError(endpoint, true));
+    const headers: [string, string][] = [...fields, ['content-type', contentType]];
+    let timer, status;
+    if (timeoutMs < timeoutMsMax) {
+      headers.push(['grpc-timeout', `${timeoutMs}m`]);
+      timer = clock.after(timeoutMs, () => end.abort(deadlineError(endpoint, true)));
+    }
+    signal?.addEventListener('abort', cancel);
+    try {
+      const response = await fetch(`${endpoint}/v2${path}`, {
+        method: 'POST',
+        headers,
+        body: frameOf(request),
+        // The token and the data go to no other URL.
+        redirect: 'manual',
+        signal: end.signal,
+      });
+      const { status: httpStatus, body } = response;
+      if (httpStatus === 401)
+        throw notApplied('UNAUTHENTICATED', 'Invalid access token.', endpoint);
+      if (!body || !response.headers.get('content-type')?.startsWith(contentType)) {
+        throw failure(
+          `responded with HTTP status ${httpStatus}, not as a Kvorum database`,
+          httpStatus,
+        );
+      }
+      status = yield* readFrames(body);
+    } catch (error) {
+      if (error instanceof KvorumCallError) throw error;
+      // `fetch` does not say whether it sent the request.
+      throw end.signal.reason ?? failure(`did not respond: ${reasonOf(error)}`, undefined, error);
+    } finally {
+      timer?.cancel();
+      signal?.removeEventListener('abort', cancel);
+      // After the status, an abort would only cost the connection.
+      if (!status) end.abort();
+    }
+    if (status.code !== grpcCodes.OK) throw statusError(status, endpoint);
+  }
+
+  return {
+    endpoint,
+    isConnected: true,
+    hidesConnections: true,
+    connect: () => Promise.resolve(true),
+    async unary(...request) {
+      let response;
+      for await (const message of call(...request)) response = message;
+      if (!response) throw failure('sent no response');
+      return response;
+    },
+    stream(path, request, timing) {
+      const messages = call(path, request, timing);
+      return timing.isNewest ? newestOf(messages, timing.isNewest) : messages;
+    },
+    // Calls end by their own deadlines and signals.
+    close() {},
+  };
+}
+
+/** Reads ahead and keeps one message; see `StreamReadOptions`. */
+async function* newestOf(messages: Messages, isNewest: (message: Uint8Array) => boolean): Messages {
+  const kept: Uint8Array[] = [];
+  let wake: (() => void) | undefined;
+  let ended: Promise<void> | undefined;
+  const reading = (async () => {
+    for await (const message of messages) {
+      if (!kept[0] || isNewest(message)) kept[0] = message;
+      wake?.();
+    }
+  })();
+  const onEnd = (): void => {
+    ended = reading;
+    wake?.();
+  };
+  reading.then(onEnd, onEnd);
+  for (;;) {
+    const message = kept.pop();
+    if (message) yield message;
+    else if (ended) return await ended;
+    else await new Promise<void>((resolve) => (wake = resolve));
+  }
+}

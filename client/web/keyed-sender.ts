@@ -1,0 +1,13 @@
+import type { Calls } from '../internal/calls.ts';
+import type { Sender } from '../internal/sender.ts';
+
+/** Gives each commit a random idempotency key, so that it needs no session and shares nothing with other calls. */
+export function keyedSender({ client }: Calls): Sender {
+  return {
+    commit(write, limits, onSent) {
+      const key = crypto.getRandomValues(new Uint8Array(16));
+      onSent();
+      return client.atomicOnce(write, key, limits);
+    },
+  };
+}

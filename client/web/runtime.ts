@@ -1,0 +1,40 @@
+/** What a `Kv` takes from a runtime that has only the web's APIs. */
+import { deserializeOrThrow, serialize, viewTypes } from '../../api/values/index.ts';
+import { asMonotonicMs, asWallMs } from '../../base/brand.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { ValueCodec } from '../internal/values.ts';
+
+/** A longer timer would fire at once. */
+const delayMsMax = 2 ** 31 - 1;
+
+export const clock: Clock = {
+  monotonic: () => asMonotonicMs(performance.now()),
+  wall: () => asWallMs(Date.now()),
+  after(delayMs, callback) {
+    const timer = setTimeout(callback, Math.min(Math.ceil(delayMs), delayMsMax));
+    return { cancel: () => clearTimeout(timer) };
+  },
+  soon: (callback) => void setTimeout(callback),
+};
+
+/** Refuses to write what this or another runtime could not read. */
+export const codec: ValueCodec = {
+  serialize(value) {
+    const bytes = serialize(value, viewTypes);
+    deserializeOrThrow(bytes);
+    return bytes;
+  },
+  deserialize: deserializeOrThrow,
+};
+
+type Events = { setMaxListeners(count: number, signal: AbortSignal): void };
+const runtime: { process?: { getBuiltinModule?(name: 'events'): Events | undefined } } = globalThis;
+
+/** Node.js 20 warns of a leak from the eleventh listener on. */
+export function shareSignal(signal: AbortSignal): void {
+  try {
+    runtime.process?.getBuiltinModule?.('events')?.setMaxListeners(0, signal);
+  } catch {
+    // An imitation of Node.js that has no such limit.
+  }
+}

@@ -1,0 +1,64 @@
+// Turns internal classes into closures. A minifier can shorten and inline a variable, but not `this.#field`.
+import { edit, parse, walk } from './syntax.mjs';
+
+/** Converts each class that has no base and is used only with `new`. No name may hide a top-level one, as in esbuild's output. */
+export function withClosures(code) {
+  const program = parse(code);
+  const classes = new Map();
+  const usedOtherwise = new Set();
+  walk(program, (node, parent) => {
+    if (node.init?.type === 'ClassExpression' && isPlain(node.init))
+      classes.set(node.id.name, node.init);
+    const isConstructed = parent?.type === 'NewExpression' && parent.callee === node;
+    if (node.type === 'Identifier' && parent.id !== node && !isConstructed)
+      usedOtherwise.add(node.name);
+  });
+  for (const name of usedOtherwise) classes.delete(name);
+  const converted = edit(
+    code,
+    program,
+    (node, parent, put) =>
+      classes.get(parent?.id?.name) !== node || put(node, closureOf(code, node)),
+  );
+  return converted.replaceAll(
+    new RegExp(`\\bnew (${[...classes.keys()].join('|')})\\(`, 'g'),
+    '$1(',
+  );
+}
+
+const isPrivate = ({ key }) => key.type === 'PrivateIdentifier';
+
+function isPlain({ id, superClass, body }) {
+  const isSimple = (member) =>
+    member.key && !member.static && !member.computed && member.kind !== 'set';
+  return !id && !superClass && body.body.every(isSimple);
+}
+
+function closureOf(code, { body: { body: members } }) {
+  const isGetter = (name) =>
+    members.some((it) => it.kind === 'get' && isPrivate(it) && it.key.name === name);
+  const textOf = (part) =>
+    edit(code, part, (node, _, put) => {
+      const { type, object, property } = node;
+      if (type === 'ThisExpression') return put(node, '$this');
+      // Another instance's field is left as it is, and fails the next parse.
+      if (object?.type !== 'ThisExpression' || property.type !== 'PrivateIdentifier') return true;
+      return put(node, `$${property.name}${isGetter(property.name) ? '()' : ''}`);
+    });
+  const [functions, methods, fields] = [[], [], []];
+  let [params, body] = ['', ''];
+  for (const member of members) {
+    const { type, kind, key, value } = member;
+    if (kind === 'constructor')
+      [params, body] = [value.params.map(textOf).join(), textOf(value.body)];
+    else if (type === 'MethodDefinition' && isPrivate(member)) {
+      functions.push(
+        `${value.async ? 'async ' : ''}function${value.generator ? '*' : ''} $${key.name}${textOf(value)}`,
+      );
+    } else if (type === 'MethodDefinition') methods.push(textOf(member));
+    else if (isPrivate(member))
+      fields.push(`let $${key.name}${value ? ` = ${textOf(value)}` : ''};`);
+    else if (value) fields.push(`$this.${key.name} = ${textOf(value)};`);
+  }
+  return `(${params}) => { ${functions.join('\n')} let $this = { ${methods.join()} }; ${fields.join('')} ${body} return $this; }`;
+}

@@ -1,0 +1,76 @@
+/** Installs the package `kvorum-web` from its tarball, outside the checkout. */
+import { execFile } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { build } from 'esbuild';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { clusterToken, startKvCluster } from '../../support/cluster/kv-cluster.ts';
+import { root } from '../client-process.ts';
+import { npm } from '../install/tarball.ts';
+
+const cwd = mkdtempSync(join(tmpdir(), 'kvorum-web-package-'));
+const run = (command: string, ...args: string[]) => promisify(execFile)(command, args, { cwd });
+const [, example = ''] =
+  /^```js\n(.*?)^```/ms.exec(readFileSync(join(root, 'docs/guide/web.md'), 'utf8')) ?? [];
+
+beforeAll(async () => {
+  writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
+  await npm(
+    cwd,
+    'install',
+    '--offline',
+    `./${await npm(cwd, 'pack', '--silent', join(root, 'dist/web'))}`,
+  );
+});
+afterAll(() => rmSync(cwd, { recursive: true }));
+
+test('it is one package of under 2 MB', () => {
+  const modules = join(cwd, 'node_modules');
+  expect(readdirSync(modules)).toEqual(['.package-lock.json', 'kvorum-web']);
+  const files = readdirSync(modules, { recursive: true, encoding: 'utf8' });
+  expect(files.reduce((sum, path) => sum + statSync(join(modules, path)).size, 0)).toBeLessThan(
+    2e6,
+  );
+});
+
+test('a minified bundle of the whole client has under 65 KB', async () => {
+  const stdin = { contents: "export { openKv } from 'kvorum/web'", resolveDir: root };
+  const { outputFiles } = await build({
+    stdin,
+    bundle: true,
+    minify: true,
+    format: 'esm',
+    write: false,
+  });
+  expect(outputFiles[0]?.contents.length).toBeLessThan(65_000);
+});
+
+test("it type-checks without Node's types", async () => {
+  writeFileSync(join(cwd, 'typed.ts'), `${example}await kv.get(1);`);
+  const compilerOptions = {
+    strict: true,
+    noEmit: true,
+    module: 'nodenext',
+    lib: ['es2022', 'dom'],
+    types: [],
+  };
+  writeFileSync(join(cwd, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
+  const { stdout } = await run(join(root, 'node_modules/.bin/tsc')).catch(
+    (error: { stdout: string }) => error,
+  );
+  // Only the deliberate mistake.
+  expect(stdout.trim()).toMatch(
+    /^typed\.ts.*'number' is not assignable to parameter of type 'KvKey'\.$/,
+  );
+});
+
+test('the first program of the guide runs', async () => {
+  await using cluster = await startKvCluster({ count: 1 });
+  const source = example
+    .replaceAll(/http:[\d/.:]+/g, cluster.node('n1').httpUrl)
+    .replace('...', clusterToken);
+  writeFileSync(join(cwd, 'first.js'), source);
+  expect((await run(process.execPath, 'first.js')).stdout).toMatch(/^{ name: 'Ada'/);
+});

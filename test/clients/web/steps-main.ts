@@ -1,0 +1,81 @@
+/** What conformance.test.ts runs in each runtime. It bundles this with the shipped file in place of client/web.ts. */
+import { KvU64, openKv } from '../../../client/web.ts';
+import type { Kv, OpenKvOptions } from '../../../client/web.ts';
+import { failureOf, runScenarios } from './scenarios.ts';
+import { refusedValues, sampleValues, show } from './values.ts';
+
+export type Settings = OpenKvOptions & { readonly faulty: Readonly<Record<string, string>> };
+declare const settings: Settings;
+declare const Deno: { openKv(url: string): Promise<Kv>; KvU64: typeof KvU64 };
+
+// In the global scope, and never closed: the program must still end.
+const shared = await openKv(settings);
+const [healthy = ''] = settings.endpoints;
+
+async function write(kv: Kv, U64: typeof KvU64, writer: string) {
+  for (const [name, value] of Object.entries(sampleValues((n) => new U64(n))))
+    await kv.set(['values', writer, name], value);
+}
+
+async function read(kv: Kv) {
+  const seen: Record<string, Record<string, string>> = {};
+  for await (const { key, value } of kv.list({ prefix: ['values'] }))
+    (seen[String(key[1])] ??= {})[String(key[2])] = show(value);
+  return seen;
+}
+
+export const steps = {
+  scenarios: (runtime: string) => runScenarios(shared, runtime),
+  /** Returns the values that should have been refused. */
+  async write(runtime: string) {
+    await write(shared, KvU64, runtime);
+    const accepted = [];
+    for (const [name, value] of Object.entries(refusedValues())) {
+      if (
+        !(
+          (await shared.set(['refused'], value).catch((error: unknown) => error)) instanceof
+          TypeError
+        )
+      )
+        accepted.push(name);
+    }
+    return accepted;
+  },
+  read: () => read(shared),
+  writeUnmodified: async () => await write(await Deno.openKv(healthy), Deno.KvU64, 'unmodified'),
+  readUnmodified: async () => await read(await Deno.openKv(healthy)),
+  /** Each kind of call starts at each faulty URL. */
+  async failover(runtime: string) {
+    const results = Object.entries(settings.faulty).map(async ([fault, url]) => {
+      const open = () => openKv({ ...settings, endpoints: [url, healthy] });
+      const key = [runtime, fault];
+      await (await open()).increment(key);
+      const watch = (await open()).watch([key]).getReader();
+      const [eventual, watched] = await Promise.all([
+        (await open()).get(key, { consistency: 'eventual' }),
+        watch.read(),
+        (await open()).queue('empty').purge(),
+      ]);
+      await watch.cancel();
+      return [fault, [eventual.value, watched.value?.[0]?.value]] as const;
+    });
+    return Object.fromEntries(await Promise.all(results));
+  },
+  async failures() {
+    const set = async (options: object) =>
+      await failureOf((await openKv({ ...settings, ...options })).set(['a'], 1));
+    return [
+      await set({ token: 'wrong' }),
+      await set({ endpoints: `${healthy}/missing` }),
+      await set({ endpoints: settings.faulty['notFound'] }),
+      await set({ endpoints: settings.faulty['dead'], timeoutMs: 200 }),
+    ];
+  },
+  async count() {
+    const { value } = await shared.increment(['requests']);
+    for await (const [entry] of shared.watch<[number]>([['requests']]))
+      if (entry.value === 20) break;
+    await shared.get(['requests']);
+    return value;
+  },
+};
