@@ -4,8 +4,7 @@ import type { Inspect } from './internal/deno-runtime.ts';
 import { describeCommit } from './internal/describe-commit.ts';
 import { planEnqueue } from './internal/enqueue.ts';
 import type { PlannedEnqueue } from './internal/enqueue.ts';
-import { planExpiry } from './internal/expiry.ts';
-import { describe } from './internal/keys.ts';
+import { checkCount, planExpiry } from './internal/expiry.ts';
 import { KvU64 } from './kv-u64.ts';
 import { copySelector, resolveRange } from './list-iterator.ts';
 import type {
@@ -165,16 +164,9 @@ export function planSet(
   value: unknown,
   options?: KvSetOptions,
 ): Extract<PlannedMutation, { value: unknown; expireIn: unknown }> {
-  const expireIn: unknown = options?.expireIn;
-  checkExpireIn(expireIn);
+  const expireIn = options?.expireIn;
+  if (expireIn !== undefined) checkCount('expireIn', expireIn);
   return { type: 'set', key, value: serializeValue(codec, value), expireIn };
-}
-
-function checkExpireIn(expireIn: unknown): asserts expireIn is number | undefined {
-  if (expireIn === undefined) return;
-  if (typeof expireIn !== 'number' || !Number.isInteger(expireIn) || expireIn < 0) {
-    throw new TypeError(`expireIn must be a non-negative integer: received ${describe(expireIn)}`);
-  }
 }
 
 function planMutation(codec: ValueCodec, mutation: KvMutation): PlannedMutation {

@@ -86,11 +86,7 @@ export class ClientSession<Options> {
   }
 }
 
-const sessionErrorCodes: ReadonlySet<string> = new Set([
-  'SESSION_EXPIRED',
-  'SESSION_STALE',
-  'SESSION_MISUSE',
-]);
+const isSessionError = ({ code }: KvorumCallError): boolean => code.startsWith('SESSION_');
 
 /** Combines the outcomes of one write's attempts. */
 export class SessionAttempts {
@@ -102,7 +98,7 @@ export class SessionAttempts {
 
   /** Records a failed attempt, and returns whether the write may be resent. */
   mayRetry(error: KvorumCallError): boolean {
-    if (sessionErrorCodes.has(error.code)) return false;
+    if (isSessionError(error)) return false;
     if (error.outcome === 'unknown') this.#mayBeApplied = true;
     // A write that timed out unsent was queued behind a node that is not reading.
     const isStuck = error.code === 'DEADLINE_EXCEEDED';
@@ -116,8 +112,7 @@ export class SessionAttempts {
    */
   conclude(error: KvorumCallError): KvorumCallError {
     if (error.code === 'MUTATION_REJECTED') return error;
-    const isUnknown =
-      this.#mayBeApplied || (error.outcome === 'unknown' && !sessionErrorCodes.has(error.code));
+    const isUnknown = this.#mayBeApplied || (error.outcome === 'unknown' && !isSessionError(error));
     const outcome = isUnknown ? 'unknown' : 'not-applied';
     return error.outcome === outcome ? error : error.withOutcome(outcome);
   }

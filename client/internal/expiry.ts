@@ -28,10 +28,14 @@ export function planExpiry(
   return { kind: 'at', ms };
 }
 
-function checkMs(name: string, ms: unknown): number {
-  if (typeof ms !== 'number' || !Number.isInteger(ms) || ms < 0) {
-    throw new TypeError(`${name} must be a non-negative integer: received ${describe(ms)}`);
+export function checkCount(name: string, count: unknown): asserts count is number {
+  if (typeof count !== 'number' || !Number.isInteger(count) || count < 0) {
+    throw new TypeError(`${name} must be a non-negative integer: received ${describe(count)}`);
   }
+}
+
+function checkMs(name: string, ms: unknown): number {
+  checkCount(name, ms);
   if (ms > expiryMsMax) throw new TypeError(`${name} is too large: ${ms}`);
   return ms;
 }

@@ -1,25 +1,23 @@
 // Turns internal classes into closures. A minifier can shorten and inline a variable, but not `this.#field`.
 import { edit, parse, walk } from './syntax.mjs';
 
-/** Converts each class that has no base and is used only with `new`. No name may hide a top-level one, as in esbuild's output. */
+/** Converts each class that is used only with `new`. No name may hide a top-level one, as in esbuild's output. */
 export function withClosures(code) {
   const program = parse(code);
   const classes = new Map();
   const usedOtherwise = new Set();
   walk(program, (node, parent) => {
-    if (node.init?.type === 'ClassExpression' && isPlain(node.init))
-      classes.set(node.id.name, node.init);
+    const members = node.init?.type === 'ClassExpression' && membersOf(node.init, classes);
+    if (members) classes.set(node.id.name, members);
     const isConstructed = parent?.type === 'NewExpression' && parent.callee === node;
     if (node.type === 'Identifier' && parent.id !== node && !isConstructed)
       usedOtherwise.add(node.name);
   });
   for (const name of usedOtherwise) classes.delete(name);
-  const converted = edit(
-    code,
-    program,
-    (node, parent, put) =>
-      classes.get(parent?.id?.name) !== node || put(node, closureOf(code, node)),
-  );
+  const converted = edit(code, program, (node, parent, put) => {
+    const members = parent?.init === node && classes.get(parent.id?.name);
+    return !members || put(node, closureOf(code, members));
+  });
   return converted.replaceAll(
     new RegExp(`\\bnew (${[...classes.keys()].join('|')})\\(`, 'g'),
     '$1(',
@@ -28,19 +26,28 @@ export function withClosures(code) {
 
 const isPrivate = ({ key }) => key.type === 'PrivateIdentifier';
 
-function isPlain({ id, superClass, body }) {
-  const isSimple = (member) =>
-    member.key && !member.static && !member.computed && member.kind !== 'set';
-  return !id && !superClass && body.body.every(isSimple);
+/** Includes those of the base, whose constructor becomes `#super`. Returns false for a class that must stay one. */
+function membersOf({ id, superClass, body: { body: own } }, classes) {
+  const isConstructor = ({ kind }) => kind === 'constructor';
+  const base = superClass ? own.some(isConstructor) && classes.get(superClass.name) : [];
+  if (id || !base) return false;
+  const asSuper = { kind: 'method', key: { type: 'PrivateIdentifier', name: 'super' } };
+  const members = [...base.map((it) => (isConstructor(it) ? { ...it, ...asSuper } : it)), ...own];
+  const isSimple = (it) => it.key && !it.static && !it.computed && it.kind !== 'set';
+  const isDistinct = () =>
+    new Set(members.map(({ key }) => key.type + key.name)).size === members.length;
+  return members.every(isSimple) && isDistinct() && members;
 }
 
-function closureOf(code, { body: { body: members } }) {
+function closureOf(code, members) {
   const isGetter = (name) =>
     members.some((it) => it.kind === 'get' && isPrivate(it) && it.key.name === name);
   const textOf = (part) =>
     edit(code, part, (node, _, put) => {
       const { type, object, property } = node;
       if (type === 'ThisExpression') return put(node, '$this');
+      if (type === 'Super')
+        return put(node, members.some(({ key }) => key.name === 'super') ? '$super' : '(() => {})');
       // Another instance's field is left as it is, and fails the next parse.
       if (object?.type !== 'ThisExpression' || property.type !== 'PrivateIdentifier') return true;
       return put(node, `$${property.name}${isGetter(property.name) ? '()' : ''}`);

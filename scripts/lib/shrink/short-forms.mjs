@@ -41,6 +41,25 @@ export function withArrows(code, root = parse(code)) {
   });
 }
 
+/** Declares an arrow function's variables as parameters, if that makes its body an expression. */
+export function withParameters(code) {
+  const isSimple = ({ id, init }) => id.type === 'Identifier' && init !== null;
+  return edit(code, parse(code), ({ type, params, body }, _, put) => {
+    if (type !== 'ArrowFunctionExpression' || body.body?.length !== 2) return;
+    const [{ kind, declarations, start }, result] = body.body;
+    if (kind !== 'let' || !declarations.every(isSimple) || result.type !== 'ReturnStatement')
+      return;
+    if (!params.every((param) => param.type === 'Identifier')) return;
+    const names = [...params, ...declarations.map(({ id }) => id)].map(({ name }) => name).join();
+    const end = body.start - '=>'.length;
+    put(
+      { start: code[end - 1] === ')' ? code.lastIndexOf('(', end) : params[0].start, end },
+      `(${names})`,
+    );
+    put({ start, end: start + kind.length }, '');
+  });
+}
+
 /** Gives `this` a short name in each method that uses it often. */
 export function withSelf(code) {
   return edit(code, parse(code), ({ type, kind, value }, _, put) => {
@@ -106,7 +125,7 @@ function useOf(code, node, parent) {
   const { type, name, start, end } = node;
   const asName = (range, form) => ({ value: JSON.stringify(name), range, form });
   if (parent?.key === node && !parent.computed) {
-    const isPair = parent.type === 'Property' && !parent.shorthand && type === 'Identifier';
+    const isPair = parent.kind !== 'constructor' && !parent.shorthand && type === 'Identifier';
     return isPair ? asName(node, (alias) => `[${alias}]`) : undefined;
   }
   if (parent?.property === node && !parent.computed) {

@@ -61,18 +61,24 @@ export async function shrink(bundle, { kept, constants }) {
     module: true,
     ecma: 2022,
     compress: {
-      passes: 3,
+      passes: 2,
+      // Deeply inlined functions use up the short names.
+      inline: 1,
+      reduce_funcs: false,
       pure_getters: true,
       keep_fargs: false,
       unsafe_arrows: true,
     },
     mangle: { reserved: exported },
   });
-  (await import('node:fs')).writeFileSync('/tmp/x53/web-s/pre.js', minified.code); //DBG
+  const forms = [withArrows, withParameters, withTypeTests, withSelf, withAliases];
   // Node.js prints the whole line of an uncaught error.
-  return transformSync(withAliases(withSelf(withTypeTests(withArrows(minified.code)))), {
-    minifyWhitespace: true,
-    minifySyntax: true,
-    lineLimit: 200,
-  }).code;
+  return transformSync(
+    forms.reduce((text, form) => form(text), minified.code),
+    {
+      minifyWhitespace: true,
+      minifySyntax: true,
+      lineLimit: 200,
+    },
+  ).code;
 }

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import * as sockets from '../../../client/index.ts';
 import * as web from '../../../client/web.ts';
 
 const url = 'http://127.0.0.1:4512';
@@ -14,8 +13,4 @@ test.each([
   [{ endpoints: [`${url}/?db=a`], token: 'a' }, 'not a URL'],
 ])('openKv(%j) is refused', async (options, message) => {
   await expect(web.openKv(options as web.OpenKvOptions)).rejects.toThrow(message);
-});
-
-test('both entries export the same names', () => {
-  expect(Object.keys(web).toSorted()).toEqual(Object.keys(sockets).toSorted());
 });

@@ -1,0 +1,49 @@
+/** What `kvorum` and `kvorum/web` both export. */
+export { AtomicOperation } from './atomic-operation.ts';
+export { BadResource, OutcomeUnknownError, UnreadableChangeError } from './errors.ts';
+export { Kv } from './kv.ts';
+export { KvListIterator } from './list-iterator.ts';
+export { KvU64 } from './kv-u64.ts';
+export { KvQueue } from './queue.ts';
+export type {
+  KvDeadLetter,
+  KvLeasedMessage,
+  KvQueuedMessage,
+  KvReceiveOptions,
+} from './queue-requests.ts';
+export type { KvReceivedMessage } from './queue.ts';
+export type { KvMessage, KvQueueHandler } from './queue-listener.ts';
+export type { KvSchedule, KvScheduleOptions } from './schedules.ts';
+export { KvorumCallError } from './core/errors.ts';
+export type {
+  AtomicCheck,
+  KvBlobSource,
+  KvBlobStreamEntry,
+  KvCallOptions,
+  KvChange,
+  KvChangesEvent,
+  KvChangesOptions,
+  KvCommitError,
+  KvCommitOptions,
+  KvCommitResult,
+  KvConsistencyLevel,
+  KvCounter,
+  KvCounterValue,
+  KvCountOptions,
+  KvDeletedRange,
+  KvEntry,
+  KvEntryMaybe,
+  KvEnqueueOptions,
+  KvEnqueueResult,
+  KvExpiry,
+  KvKey,
+  KvKeyEntry,
+  KvKeyPart,
+  KvListOptions,
+  KvListSelector,
+  KvListenOptions,
+  KvMutation,
+  KvReadOptions,
+  KvSetOptions,
+  KvWatchOptions,
+} from './types.ts';
