@@ -8,6 +8,7 @@ import { withClosures } from './closures.mjs';
 import {
   withAliases,
   withArrows,
+  withParameters,
   withoutKeywords,
   withSelf,
   withTypeTests,

@@ -1,16 +1,18 @@
 import { expect, test } from 'vitest';
 import { GetBatcher } from '../../../client/internal/get-batcher.ts';
-import { nativeRuntime } from '../../../client/native/runtime.ts';
 
 function open(failure?: Error) {
   const reads: number[][] = [];
-  const gets = new GetBatcher(async (keys) => {
-    reads.push(keys.map((key) => key[0] ?? 0));
-    if (failure !== undefined) throw failure;
-    return await Promise.resolve(
-      keys.map((key) => ({ key, value: undefined, versionstamp: undefined })),
-    );
-  }, nativeRuntime.defer);
+  const gets = new GetBatcher(
+    async (keys) => {
+      reads.push(keys.map((key) => key[0] ?? 0));
+      if (failure !== undefined) throw failure;
+      return await Promise.resolve(
+        keys.map((key) => ({ key, value: undefined, versionstamp: undefined })),
+      );
+    },
+    (task) => process.nextTick(task),
+  );
   const get = async (number: number): Promise<number | undefined> => {
     const { entries, position } = gets.add(Uint8Array.of(number));
     return (await entries)[position]?.key[0];
@@ -28,11 +30,14 @@ test('the gets of one tick are batched, up to 64 keys per read', async () => {
 test('a get never joins a read that has started, which could be stale for it', async () => {
   let late: ReturnType<GetBatcher['add']> | undefined;
   const lengths: number[] = [];
-  const gets = new GetBatcher(async (keys) => {
-    late ??= gets.add(Uint8Array.of(2));
-    lengths.push(keys.length);
-    return await Promise.resolve([]);
-  }, nativeRuntime.defer);
+  const gets = new GetBatcher(
+    async (keys) => {
+      late ??= gets.add(Uint8Array.of(2));
+      lengths.push(keys.length);
+      return await Promise.resolve([]);
+    },
+    (task) => process.nextTick(task),
+  );
   await gets.add(Uint8Array.of(1)).entries;
   await late?.entries;
   expect(lengths).toEqual([1, 1]);

@@ -3,7 +3,6 @@ import { asLogIndex } from '../../../base/brand.ts';
 import { WriteBatcher } from '../../../client/internal/write-batcher.ts';
 import type { AtomicOutcome, AtomicWrite } from '../../../client/core/codec/kv-codec.ts';
 import { encodeKey, versionstampAt, type Mutation } from '../../../api/model/index.ts';
-import { nativeRuntime } from '../../../client/native/runtime.ts';
 
 type Respond = (write: AtomicWrite, versionstamp: Uint8Array) => Promise<AtomicOutcome>;
 
@@ -18,7 +17,7 @@ function open(respond = separately) {
   const sent: AtomicWrite[] = [];
   const writes = new WriteBatcher(
     async (write) => await respond(write, versionstampAt(asLogIndex(0x10 + sent.push(write)))),
-    nativeRuntime.defer,
+    (task) => process.nextTick(task),
   );
   const commit = async (mutation: Mutation): Promise<string | undefined> => {
     const batched = writes.add(mutation);
