@@ -79,7 +79,9 @@ export async function startRuntimes(
   // Intercepting requests would also bypass CORS, so it ends once the program is loaded.
   await page.route('**/steps.mjs', (route) => route.fulfill({ path: join(cwd, 'steps.mjs') }));
   await page.goto(pageUrl);
-  await page.evaluate("import('/steps.mjs').then(({ steps }) => { globalThis.steps = steps; })");
+  await page.evaluate(
+    "import(origin + '/steps.mjs').then(({ steps }) => { globalThis.steps = steps; })",
+  );
   await page.unrouteAll();
 
   const commands = {
