@@ -89,6 +89,7 @@ export function tableCodec(
         const end = (wireType === 2 ? readVarint() : wireType === 1 ? 8 : wireType && 4) + at;
         if (end < at || end > bytes.length) throw new RangeError('the response is malformed');
         const contents = bytes.subarray(at, end);
+        // oxlint-disable-next-line no-unmodified-loop-condition -- `readVarint` advances
         if (typeof type === 'number') while (end > at) add(readVarint());
         else if (wireType)
           add(isCodec(type) ? type.decode(contents) : type ? contents : decodeUtf8(contents));

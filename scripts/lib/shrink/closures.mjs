@@ -26,14 +26,16 @@ export function withClosures(code) {
 
 const isPrivate = ({ key }) => key.type === 'PrivateIdentifier';
 
+const isSimple = (it) => it.key && !it.static && !it.computed && it.kind !== 'set';
+
+const isConstructor = ({ kind }) => kind === 'constructor';
+
 /** Includes those of the base, whose constructor becomes `#super`. Returns false for a class that must stay one. */
 function membersOf({ id, superClass, body: { body: own } }, classes) {
-  const isConstructor = ({ kind }) => kind === 'constructor';
   const base = superClass ? own.some(isConstructor) && classes.get(superClass.name) : [];
   if (id || !base) return false;
   const asSuper = { kind: 'method', key: { type: 'PrivateIdentifier', name: 'super' } };
   const members = [...base.map((it) => (isConstructor(it) ? { ...it, ...asSuper } : it)), ...own];
-  const isSimple = (it) => it.key && !it.static && !it.computed && it.kind !== 'set';
   const isDistinct = () =>
     new Set(members.map(({ key }) => key.type + key.name)).size === members.length;
   return members.every(isSimple) && isDistinct() && members;

@@ -25,9 +25,10 @@ export function withoutKeywords(code) {
   });
 }
 
+const isPlain = (node) => node.type === 'FunctionDeclaration' && !node.generator;
+
 /** Turns function declarations into arrow functions at the top of their blocks. None may use `this` or `arguments`. */
 export function withArrows(code, root = parse(code)) {
-  const isPlain = (node) => node.type === 'FunctionDeclaration' && !node.generator;
   return edit(code, root, (node, _, put) => {
     if (isPlain(node)) return put(node, '');
     const arrows = (Array.isArray(node.body) ? node.body : [])
@@ -41,9 +42,10 @@ export function withArrows(code, root = parse(code)) {
   });
 }
 
+const isSimple = ({ id, init }) => id.type === 'Identifier' && init !== null;
+
 /** Declares an arrow function's variables as parameters, if that makes its body an expression. */
 export function withParameters(code) {
-  const isSimple = ({ id, init }) => id.type === 'Identifier' && init !== null;
   return edit(code, parse(code), ({ type, params, body }, _, put) => {
     if (type !== 'ArrowFunctionExpression' || body.body?.length !== 2) return;
     const [{ kind, declarations, start }, result] = body.body;

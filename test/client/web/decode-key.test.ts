@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decodeKey as decodeFast, encodeKey } from '../../../api/model/index.ts';
 import { decodeKey } from '../../../client/web/decode-key.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { frameOf, readFrames } from '../../../client/web/frames.ts';
 import { failureResponse } from '../../../rpc/http/web-call.ts';

@@ -129,6 +129,9 @@ test("the cases of Deno's API pass, except those that mostly wait", async () => 
   expect(results.length).toBeGreaterThan(50);
 });
 
+const get = async (at: string, database: string) =>
+  await (await web.openKv({ endpoints: at, token: admin, database })).get(['cold']);
+
 test('a cold commit or get is one request, at any URL of a database', async () => {
   proxy.paths.length = 0;
   await (await open(`${proxy.url}/kv/shop`)).set(['cold'], 1);
@@ -136,8 +139,6 @@ test('a cold commit or get is one request, at any URL of a database', async () =
   expect((await (await open(`${proxy.url}/kv`)).get(['cold'])).value).toBeNull();
   expect(proxy.paths.map((path) => path.split('/').at(-1))).toEqual(['AtomicOnce', 'Get', 'Get']);
 
-  const get = async (at: string, database: string) =>
-    await (await web.openKv({ endpoints: at, token: admin, database })).get(['cold']);
   expect((await get(endpoints.join(', '), 'shop')).value).toBe(1);
   await expect(get(`${url}/shop`, 'other')).rejects.toThrow('the options name another');
 });

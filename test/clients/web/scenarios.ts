@@ -108,7 +108,7 @@ const scenarios: Record<string, Scenario> = {
     const message = await queue.receive();
     yield message;
     message.reject(new Error('no good'));
-    for await (const [entry] of kv.watch([[topic]])) if (entry?.value === 1n) break;
+    for await (const [entry] of kv.watch([[topic]])) if (entry.value === 1n) break;
     yield queue.deadLetters();
     yield queue.retryDeadLetters();
     yield (await queue.receive()).accept();

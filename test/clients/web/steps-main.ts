@@ -24,7 +24,7 @@ async function read(kv: Kv) {
   return seen;
 }
 
-export const steps = {
+export const steps: Record<string, (runtime: string) => Promise<unknown>> = {
   scenarios: (runtime: string) => runScenarios(shared, runtime),
   /** Returns the values that should have been refused. */
   async write(runtime: string) {
