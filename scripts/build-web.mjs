@@ -42,8 +42,10 @@ const replacements = new Map([
   ],
 ]);
 
-/** What only a client with sockets sets otherwise. */
+/** What only a server, or a client with sockets, sets otherwise. */
 const constants = {
+  '#budget': undefined,
+  '#isPaused': false,
   areSeparate: undefined,
   batching: undefined,
   closeNode: undefined,

@@ -14,7 +14,7 @@ import {
   withTypeTests,
 } from './short-forms.mjs';
 import { parse } from './syntax.mjs';
-import { usesOf, withConstants, withoutUnused } from './unused.mjs';
+import { usesOf, withConstants, withEnumsInlined, withoutUnused } from './unused.mjs';
 
 const words = (text) => text.split(/\s+/);
 
@@ -38,7 +38,7 @@ export async function shrink(bundle, { kept, constants }) {
     ...runtimeNames,
     ...domprops.filter((name) => !ownNames.includes(name)),
   ]);
-  let code = withConstants(bundle, constants);
+  let code = withEnumsInlined(withConstants(bundle, constants));
   for (let before; code !== before;) {
     before = code;
     const simplified = transformSync(code, {

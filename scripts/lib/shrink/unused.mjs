@@ -6,7 +6,7 @@ export function withConstants(code, constants) {
   return edit(code, parse(code), (node, parent, put) => {
     const isTarget = parent?.type === 'AssignmentExpression' && parent.left === node;
     const isOperand = parent?.object === node || parent?.type === 'BinaryExpression';
-    const name = isNamedMember(node) ? node.property.name : isOperand && node.name;
+    const name = node.property && !node.computed ? nameOf(node.property) : isOperand && node.name;
     return (
       isTarget ||
       !Object.hasOwn(constants, name) ||
@@ -56,4 +56,31 @@ function hasEffects(code, value) {
     return !type.includes('Function');
   });
   return found;
+}
+
+/** Inlines the members of top-level objects that hold only literals and are only read by name, such as enums. */
+export function withEnumsInlined(code) {
+  const program = parse(code);
+  const enums = new Map(
+    program.body
+      .flatMap(({ declarations = [] }) => declarations)
+      .filter(
+        ({ id, init }) =>
+          id.name && init?.properties?.every(({ computed, value }) => !computed && value?.raw),
+      )
+      .map(({ id, init }) => [
+        id.name,
+        new Map(init.properties.map(({ key, value }) => [key.name, value.raw])),
+      ]),
+  );
+  walk(program, (node, parent) => {
+    const isRead = isNamedMember(node) && !/^(?:Assignment|Update)/.test(parent.type);
+    if (isRead && enums.get(node.object.name)?.has(node.property.name)) return false;
+    if (node.type === 'Identifier' && parent.id !== node) enums.delete(node.name);
+    return true;
+  });
+  return edit(code, program, (node, _, put) => {
+    const value = enums.get(node.object?.name)?.get(node.property.name);
+    return value === undefined || put(node, `(${value})`);
+  });
 }
