@@ -2,7 +2,6 @@
 import { queueMethods } from '../api/methods.ts';
 import { queuePageDefault, receiveWaitMsDefault, receiveWaitMsMin } from '../api/queue-limits.ts';
 import { hexOf } from '../base/byte-arrays.ts';
-import type * as wire from '../protos/gen/queue.ts';
 import { messageIdPattern, QueueCalls } from './core/queue/queue-calls.ts';
 import { failedWith } from './core/queue/queue-handlers.ts';
 import type { Calls } from './internal/calls.ts';
@@ -54,6 +53,8 @@ export type KvReceiveOptions = KvCallOptions & {
 type ListOptions = KvCallOptions & { limit?: number };
 /** Dead letters or their numbers. */
 type Letters = readonly (number | { readonly number: number })[];
+
+type Received = ReturnType<typeof queueMethods.Receive.response.decode>['messages'][number];
 
 export type QueueDeps = { readonly calls: Calls; readonly begin: BeginCommit };
 
@@ -168,7 +169,7 @@ export class QueueRequests<T> {
     return leased;
   }
 
-  #toLeased({ id, attempt, payload, delivery, tickMs }: wire.Message): KvLeasedMessage<T> {
+  #toLeased({ id, attempt, payload, delivery, tickMs }: Received): KvLeasedMessage<T> {
     const atomic: KvMessage['atomic'] = () =>
       this.#begin(delivery, { begun: ignore, ended: ignore });
     return {
