@@ -210,7 +210,8 @@ export class QueueRequests<T> {
   ): Promise<number> {
     const chosen: Letters =
       letters ?? (await this.#run(options, (queues) => queues.deadLetters(this.#topic)));
-    if (!Array.isArray(chosen as unknown)) throw new TypeError('Pass an array of dead letters');
+    const given: unknown = chosen;
+    if (!Array.isArray(given)) throw new TypeError('Pass an array of dead letters');
     const numbers = chosen.map((letter) =>
       within(
         "A dead letter's number",

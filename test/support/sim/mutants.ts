@@ -485,6 +485,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `stale[0] !== undefined`,
     replace: `false`,
     seedsMax: 100,
+    knownSeed: 20,
   },
   {
     rule: 'N-4: a dead letter loses its error',
@@ -492,6 +493,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `id, message, error }`,
     replace: `id, message }`,
     seedsMax: 100,
+    knownSeed: 34,
   },
   {
     rule: 'N-4: a lost consumer keeps its claims',
