@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { InvalidRequestError } from '../../../api/index.ts';
 import { membersOf } from '../../../rpc/json/body.ts';
