@@ -72,7 +72,7 @@ export function sharedBytes(): TypeError {
 }
 
 /** Returns the type name that Deno uses in its error messages. */
-export function kindOf(value: unknown): string {
+function kindOf(value: unknown): string {
   if (value === null) return 'null';
   if (typeof value === 'number') return 'Number';
   if (typeof value === 'boolean') return 'Boolean';

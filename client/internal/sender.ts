@@ -4,7 +4,7 @@ import type { BatchedGet } from './get-batcher.ts';
 import type { PacedCall } from './pacer.ts';
 import type { BatchedWrite } from './write-batcher.ts';
 
-export type SendLimits = Omit<PacedCall<unknown>, 'bytes' | 'start'>;
+type SendLimits = Omit<PacedCall<unknown>, 'bytes' | 'start'>;
 
 /** How the calls of a `Kv` reach the core client. Without the optional parts, each is a request that starts at once. */
 export type Sender = {
