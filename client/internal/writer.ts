@@ -13,7 +13,7 @@ import type { CoreClient } from '../core/client.ts';
 
 /** Longer than an election, so that a session outlives the failures that lose responses. */
 const sessionTtlMs = 120_000;
-/** A session idle for this long is dropped, because it may be about to expire. */
+/** A session without a completed commit for this long takes no new ones, because it may be about to expire. */
 const idleMsMax = sessionTtlMs / 2;
 /** Allows 4096 commits in flight. Further ones wait. */
 const sessionsMax = 64;
@@ -32,7 +32,11 @@ const openMsMax = 60_000;
 const openMsMin = 100;
 const openPauseMs = 20;
 
-type PooledSession = { readonly session: ClientSession<CallOptions>; usedAt: number };
+type PooledSession = {
+  readonly session: ClientSession<CallOptions>;
+  /** When the last request that succeeded was sent. Wall time, because a suspended machine's monotonic clock stops. */
+  usedAt: number;
+};
 
 type CommitOptions = CallOptions & {
   readonly timeoutMs: number;
@@ -79,9 +83,10 @@ export class Writer {
     const { timeoutMs, signal, excludesQueueTime = false } = options;
     const deadline = this.#clock.monotonic() + timeoutMs;
     let taken: PooledSession | undefined;
+    let sentAt = 0;
     const send = (pooled: PooledSession): Promise<AtomicOutcome> => {
       const now = this.#clock.monotonic();
-      pooled.usedAt = now;
+      sentAt = this.#clock.wall();
       taken = pooled;
       onSent();
       const leftMs = excludesQueueTime ? timeoutMs : Math.max(0, deadline - now);
@@ -93,6 +98,7 @@ export class Writer {
       try {
         const outcome = await this.#sendOrQueue(send, waitsUntil, signal);
         this.#progressAt = this.#clock.monotonic();
+        if (taken !== undefined) taken.usedAt = sentAt;
         return outcome;
       } catch (error) {
         if (!isExpired(error)) throw error;
@@ -184,11 +190,11 @@ export class Writer {
 
   /** Returns the first session that is not busy, so that later ones go idle as load drops; else the least busy. */
   #pickSession(): PooledSession | undefined {
-    const idleSince = this.#clock.monotonic() - idleMsMax;
+    const idleSince = this.#clock.wall() - idleMsMax;
     let best: PooledSession | undefined;
     for (const pooled of this.#sessions) {
       const { outstanding } = pooled.session;
-      if (outstanding === 0 && pooled.usedAt < idleSince) this.#sessions.delete(pooled);
+      if (pooled.usedAt < idleSince) this.#sessions.delete(pooled);
       else if (outstanding < busyFrom) return pooled;
       else if (best === undefined || outstanding < best.session.outstanding) best = pooled;
     }
@@ -219,8 +225,9 @@ export class Writer {
 
   async #tryOpen(timeoutMs = Math.min(this.#waitingMs(), openMsMax)): Promise<boolean> {
     try {
+      const usedAt = this.#clock.wall();
       const session = await this.#client.openSession(sessionTtlMs, { timeoutMs });
-      this.#sessions.add({ session, usedAt: this.#clock.monotonic() });
+      this.#sessions.add({ session, usedAt });
       return true;
     } catch (error) {
       if (isTransient(error)) this.#openFailure = error;

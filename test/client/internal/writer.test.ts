@@ -1,4 +1,5 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import { asWallMs } from '../../../base/brand.ts';
 import { Writer } from '../../../client/internal/writer.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import { ClientSession } from '../../../client/core/session.ts';
@@ -96,6 +97,33 @@ describe('commits', () => {
     await clock.advance(61_000);
     await writer.commit(write, options, noop);
     expect(sessions()).toBe(2);
+  });
+
+  test.each([
+    ['one long freeze', [140_000]],
+    ['several short ones', [50_000, 50_000, 50_000]],
+  ])('leave a session whose writes were in flight during %s', async (_, freezes) => {
+    const used: number[] = [];
+    const { writer, clock } = writerOn(async (session) => {
+      used.push(session);
+      return await new Promise(noop);
+    });
+    const wall = vi.spyOn(clock, 'wall');
+    for (const ms of [0, ...freezes]) {
+      wall.mockReturnValue(asWallMs(clock.wall() + ms));
+      void writer.commit(write, options, noop);
+      await clock.run();
+    }
+    expect([used.at(0), used.at(-1)]).toEqual([1, 2]);
+  });
+
+  test('keep a session for as long as they complete', async () => {
+    const { writer, clock, sessions } = writerOn(async () => await Promise.resolve(committed));
+    for (let turn = 0; turn < 5; turn += 1) {
+      await writer.commit(write, options, noop);
+      await clock.advance(50_000);
+    }
+    expect(sessions()).toBe(1);
   });
 
   test('that are aborted beforehand are not sent', async () => {
