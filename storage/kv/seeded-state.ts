@@ -33,6 +33,7 @@ export async function writeState(
   const engine = new CheckedEngine(stored, metaAppliedKey);
   if (clusterVersion >= format5ClusterVersion) engine.advanceTo('checked');
   for await (const records of batches) {
+    if (records.length === 0) continue;
     await engine.write(records.map(([key, value]) => ({ kind: 'put', key, value })));
   }
   await engine.write(putMark(engine, mark));

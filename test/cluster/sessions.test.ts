@@ -107,7 +107,7 @@ test('an idempotency key gets one result from all nodes at once, and after the l
     [{ session: { id: 1, seq: 1 } }, 'INVALID_REQUEST'],
     [{ idempotencyKey: Buffer.alloc(257) }, 'LIMIT_EXCEEDED'],
   ] as const) {
-    await expect(once(followers[0]!, fields, method)).rejects.toMatchObject({ code });
+    await expect(once(followers[0] ?? leader, fields, method)).rejects.toMatchObject({ code });
   }
   await leader.kill();
   await cluster.waitForLeader();

@@ -47,6 +47,7 @@ export async function shiftDeadlines(stored: Engine, { now, byMs, signal }: Shif
         );
         records.set(dataKey, engine.format === 'plain' ? changed : inRawForm(dataKey, changed));
       }
+      if (records.size === 0) continue;
       await engine.write(
         [...expiries.track(records)].map(([key, value]): EngineWrite =>
           value === undefined ? { kind: 'delete', key } : { kind: 'put', key, value },
