@@ -8,6 +8,7 @@ export const counterMutants: readonly SimMutant[] = [
     find: `stored !== undefined`,
     replace: `false`,
     seedsMax: 100,
+    knownSeed: 24,
   },
   {
     rule: 'X-9: an attempt is executed after its deadline',
@@ -15,6 +16,7 @@ export const counterMutants: readonly SimMutant[] = [
     find: `leftMs <= 0 ||`,
     replace: ``,
     seedsMax: 100,
+    knownSeed: 24,
   },
   {
     rule: 'counters: an increment renews the expiry',
@@ -22,5 +24,6 @@ export const counterMutants: readonly SimMutant[] = [
     find: `: stored.expiresAt`,
     replace: `: deadlineOf(mutation.expiry, now)`,
     seedsMax: 100,
+    knownSeed: 24,
   },
 ];
