@@ -24,7 +24,6 @@ import type { OperationResult, Call, Operation, Read } from '../workload/operati
 import type { Findings } from '../world/findings.ts';
 import { AccessModel } from './model/access-model.ts';
 import { CatalogModel } from './model/catalog-model.ts';
-import { IdempotencyModel } from './model/idempotency-model.ts';
 import { KvModel } from './model/kv-model.ts';
 import { modelKey, modelValue, splitModelKey, textOf } from './model/model-key.ts';
 import type { CommitOutcome } from './model/commit-model.ts';
@@ -61,7 +60,6 @@ export class ClientOracle {
   readonly sessions = new SessionModel();
   readonly catalog = new CatalogModel();
   readonly access = new AccessModel();
-  readonly #idempotency = new IdempotencyModel();
   readonly #tokens = new TokenModel();
   readonly queues: QueueChecker;
   readonly schedules: ScheduleChecker;
@@ -157,7 +155,7 @@ export class ClientOracle {
     this.schedules.onApplied(command, at, this.#gate.version);
     if (command?.kind === 'expireEntries') this.#checkExpired(where, entry, { command, result });
     const ofSession = this.sessions.apply(entry, command);
-    const verdict = this.#idempotency.apply(logged, at, result) ?? ofSession;
+    const verdict = this.model.idempotency.apply(logged, at, result) ?? ofSession;
     if (verdict.kind === 'handled') {
       this.#findings.require(
         result === verdict.result,
@@ -244,7 +242,7 @@ export class ClientOracle {
     const expired = expiries.expire(command, { term, now });
     const change = { kind: 'expired' } as const;
     changes.add({ index, ranges: [], changes: new Map(expired.map((key) => [key, change])) });
-    const count = expired.length + this.#idempotency.expire(command, { term, now });
+    const count = expired.length + this.model.idempotency.expire(command, { term, now });
     const hiddenCount = expiries.expireHidden(command, { term, now });
     const allowed = Array.from({ length: hiddenCount + 1 }, (_, more) =>
       describeExpired(count + more),

@@ -5,12 +5,14 @@ import type { KvModel } from './model/kv-model.ts';
 type KeySpace = { readonly name: string; readonly prefix: string; readonly expected: number };
 
 /** The prefixes are those of docs/internals/formats.md. */
-function keySpacesOf(model: KvModel): readonly KeySpace[] {
+function keySpacesOf(model: KvModel, index: number): readonly KeySpace[] {
   const { owned } = model.blobs;
   const live = model.keys.filter((key) => model.latest(key).value !== undefined);
+  const remembered = model.idempotency.countAt(index);
   return [
     { name: 'entries', prefix: 'd', expected: live.length },
-    { name: 'expiry index keys', prefix: 'e', expected: 0 },
+    { name: 'expiry index keys', prefix: 'e', expected: remembered },
+    { name: 'idempotency keys', prefix: 'i', expected: remembered },
     { name: 'range tombstones', prefix: 'r', expected: 0 },
     { name: 'blobs', prefix: 'bb', expected: owned.length },
     { name: 'blob chunks', prefix: 'bc', expected: owned.flat().length },
@@ -27,7 +29,7 @@ export async function findLeftovers(
   const view = machine.openView();
   const found: string[] = [];
   try {
-    for (const { name, prefix, expected } of keySpacesOf(model)) {
+    for (const { name, prefix, expected } of keySpacesOf(model, view.appliedIndex)) {
       const scan = view.scanStored({ start: prefix, end: `${prefix}\xff` });
       const { length } = await scan.next({ countMax: Infinity, bytesMax: Infinity });
       await scan.close();

@@ -12,13 +12,21 @@ type Position = { readonly index: number; readonly term: number; readonly now: n
 export class IdempotencyModel {
   readonly #first = new Map<string, { readonly request: string; readonly result: string }>();
   readonly #expiries = new ExpiryModel();
+  /** By log index. Keys still expire while a run ends, so a node may be a sweep behind. */
+  readonly #counts: number[] = [];
 
-  /** Returns undefined if the command has no key. `result` is the node's, and is kept if the command is executed. */
+  /** Returns how many keys are remembered after the entry at `index`. */
+  countAt(index: number): number {
+    return this.#counts[index] ?? 0;
+  }
+
+  /** Call it for every entry, after `expire`. Returns undefined without a key. The node's `result` is kept for repeats. */
   apply(
     command: Command | undefined,
     { index, now }: Position,
     result: string,
   ): SessionVerdict | undefined {
+    this.#counts[index] = this.#first.size;
     if (command?.kind !== 'atomic' || command.idempotency === undefined) return undefined;
     const name = nameOf(command, command.idempotency.key);
     const request = identityOf(command);
@@ -30,6 +38,7 @@ export class IdempotencyModel {
     if (now >= deadline || now + dayMs < deadline) return handled(`out of window at ${now}`);
     this.#first.set(name, { request, result });
     this.#expiries.onWritten(name, index, Math.max(deadline, now + keptMsMin));
+    this.#counts[index] = this.#first.size;
     return { kind: 'executed' };
   }
 

@@ -10,6 +10,7 @@ import type { ModelChange } from './change-model.ts';
 import { CommitModel } from './commit-model.ts';
 import type { CommitOutcome, Content } from './commit-model.ts';
 import { ExpiryModel } from './expiry-model.ts';
+import { IdempotencyModel } from './idempotency-model.ts';
 import { indexOfVersionstamp, modelKey, orderOf, textOf } from './model-key.ts';
 
 /** A key's content from `index` until its next version. It has no `value` if the key is absent. */
@@ -23,6 +24,7 @@ const absent: Version = { index: 0 };
 
 export class KvModel {
   readonly expiries = new ExpiryModel();
+  readonly idempotency = new IdempotencyModel();
   readonly changes = new ChangeModel();
   readonly blobs = new BlobModel();
   readonly #versions = new Map<string, Version[]>();
