@@ -2,6 +2,7 @@
  * An open database does not keep the process alive: its timers and sockets are unreferenced, and `ProcessHold` keeps
  * the process running only while a call is pending.
  */
+import { claimMsMax, claimMsMin } from '../api/queue-limits.ts';
 import { grpcCodes } from '../base/error-codes.ts';
 import { ProcessHold, SystemClock, SystemRandom } from '../base/system.ts';
 import { Calls } from './internal/calls.ts';
@@ -10,13 +11,13 @@ import { headerValue } from './internal/header-value.ts';
 import { memoryPath, parseEndpoint, resolveTarget, urlsOf } from './target.ts';
 import type { KvTarget, OpenKvOptions, OpenPathOptions } from './target.ts';
 import { notApplied, KvorumCallError } from './core/errors.ts';
-import { nativeRuntime } from './native/runtime.ts';
+import { nativeRuntime, requireSockets, requireSupportedRuntime } from './native/runtime.ts';
 import { Channel } from './transport/channel.ts';
 import { ClusterPin } from './transport/cluster-pin.ts';
 import { findRoute } from './transport/url-route.ts';
 import { isNonGrpcServer } from './core/call-failures.ts';
 import { isWebEndpoint } from './transport/web-connection.ts';
-import { KvorumClient } from './transport/client.ts';
+import { ThreadedClient } from './consumer-thread/client.ts';
 import type { NoRoute, Route } from './transport/url-route.ts';
 
 const timeoutMsDefault = 10_000;
@@ -63,6 +64,7 @@ class NotGrpcError extends TypeError {
  * @throws Error with `code` `LOCKED` if another process has the directory open. See docs/reference/errors.md for others.
  */
 export async function openKv(target: KvTarget): Promise<Kv> {
+  requireSupportedRuntime();
   const options = resolveTarget(target);
   const hold = new ProcessHold();
   return await hold.until(
@@ -78,6 +80,7 @@ export async function openKv(target: KvTarget): Promise<Kv> {
  */
 export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv | undefined> {
   const { env, timeoutMs = timeoutMsDefault } = options;
+  requireSockets();
   const urls = urlsOf(url);
   // No token of Kvorum has other characters.
   if (urls === undefined || /[^!-~]/.test(options.token?.trim() ?? '')) return undefined;
@@ -97,7 +100,7 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
   const route = await hold.until(findRoute(wanted, new SystemClock({ isBackground: true })));
   if (route.kind !== 'route') return undefined;
   const monotonic = !/^\s*(?:false|0)\s*$/i.test(env('KVORUM_MONOTONIC') ?? '');
-  const claims = { timeoutMs, monotonic, ...(token !== undefined && { token }) };
+  const claims = { timeoutMs, monotonic, ...leaseFrom(env), ...(token !== undefined && { token }) };
   try {
     return await hold.until(followRoute(route, claims, { hold, openMs: timeoutMsDefault }));
   } catch (error) {
@@ -112,12 +115,24 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
   }
 }
 
+function leaseFrom(env: OpenUrlOptions['env']): { readonly leaseMs?: number } {
+  const text = env('KVORUM_QUEUE_LEASE_MS')?.trim() ?? '';
+  if (text === '') return {};
+  const leaseMs = Number(text.replaceAll('_', ''));
+  if (Number.isInteger(leaseMs) && leaseMs >= claimMsMin && leaseMs <= claimMsMax)
+    return { leaseMs };
+  throw new TypeError(
+    `KVORUM_QUEUE_LEASE_MS must be a number of milliseconds, ${claimMsMin} to ${claimMsMax}: received ${JSON.stringify(text)}`,
+  );
+}
+
 /** `scheme://host:port` is a gRPC listener, unless it responds in plain HTTP. */
 async function openCluster(
   options: OpenKvOptions,
   urls: readonly URL[] | undefined,
   hold: ProcessHold,
 ): Promise<Kv> {
+  requireSockets();
   if (urls === undefined) return await connect(options, { hold });
   if (!options.endpoints.some(isWebEndpoint)) {
     try {
@@ -200,7 +215,7 @@ async function connect(target: OpenKvOptions, deps: ConnectDeps): Promise<Kv> {
     if (!opening.isOver) client.close();
   };
   const { pin = new ClusterPin(endpoints, { onWebServer }), openMs = timeoutMs } = deps;
-  const client: KvorumClient = new KvorumClient(options, { clock, pin, ...deps });
+  const client: ThreadedClient = new ThreadedClient(options, { clock, pin, ...deps });
   try {
     // Checks that a node is reachable and accepts the token.
     await client.get([], { consistency: 'eventual', timeoutMs: openMs });

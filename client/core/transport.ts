@@ -15,6 +15,8 @@ export interface ClientChannel {
   readonly isConnected?: boolean;
   /** As with `fetch`: no ping finds a hung node, and a dead one cannot be told from a lost response. */
   readonly hidesConnections?: boolean;
+  /** The node shares this thread, so its silence means only that the thread was blocked. */
+  readonly isInProcess?: boolean;
   /** Why the last `connect` failed, if the cause needs the user's attention. */
   readonly connectError?: { readonly code: string; readonly message: string } | undefined;
   /** Returns false if the connection fails or is not established by `deadline` (wall clock). */

@@ -25,6 +25,7 @@ export type DenoKvApi = {
 
 export type DenoRuntime = Partial<DenoKvApi> & {
   readonly KvU64?: new (value: bigint) => never;
+  readonly version: { readonly deno: string };
   readonly env: { readonly get: (name: string) => string | undefined };
   readonly errors: { readonly BadResource: ErrorConstructor };
   readonly permissions: { readonly querySync: (permission: object) => { readonly state: string } };

@@ -28,6 +28,6 @@ class Reader extends Deserializer {
   }
 }
 
-function toBuffer(memory: ArrayBuffer): Buffer {
+export function toBuffer(memory: ArrayBuffer): Buffer {
   return Buffer.from(memory);
 }

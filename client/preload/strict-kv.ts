@@ -4,6 +4,7 @@
  */
 import { SystemClock } from '../../base/system.ts';
 import type { AtomicOperation } from '../atomic-operation.ts';
+import { ConsumerThread } from '../consumer-thread/thread.ts';
 import { BadResource } from '../errors.ts';
 import { denoInspect } from '../internal/deno-runtime.ts';
 import type { Inspect } from '../internal/deno-runtime.ts';
@@ -116,7 +117,10 @@ export class StrictKv {
     this.#open();
     this.#writeCount += 1;
     try {
-      return await start();
+      const result = await start();
+      // Programs expect a message soon after `enqueue` resolves, even if they have only just begun to listen.
+      if (ConsumerThread.started !== undefined) await ConsumerThread.started;
+      return result;
     } finally {
       this.#writeCount -= 1;
       if (this.#writeCount === 0) this.#onWritten?.();

@@ -1,5 +1,5 @@
 /** Deno runs a preload in the main thread only, so a Worker is started from a module that imports the preload first. */
-import { resolveObjectURL } from 'node:buffer';
+import * as buffer from 'node:buffer';
 import type { DenoRuntime } from '../internal/deno-runtime.ts';
 
 type WorkerOptions = {
@@ -13,6 +13,8 @@ declare let Worker: new (...args: WorkerArgs) => object;
 declare const location: { readonly href: string } | undefined;
 
 export function preloadInWorkers(runtime: DenoRuntime, entry: string): void {
+  // In a bundle, `entry` is the whole program, which a Worker must not run again.
+  if (import.meta.url === entry || !/\/preload\/workers\.[jt]s$/.test(import.meta.url)) return;
   Worker = new Proxy(Worker, {
     construct(DenoWorker, args: WorkerArgs, newTarget: typeof Worker): object {
       const start = (given: WorkerArgs): object => Reflect.construct(DenoWorker, given, newTarget);
@@ -42,7 +44,7 @@ function mainModuleFor(runtime: DenoRuntime, entry: string, specifier: unknown):
   const preload = `import ${JSON.stringify(entry)};`;
   if (url.protocol === 'blob:') {
     // Inlined, because the program may revoke its URL before the Worker has imported it.
-    const blob = resolveObjectURL(url.href);
+    const blob = 'resolveObjectURL' in buffer ? buffer.resolveObjectURL(url.href) : undefined;
     return blob && new Blob([preload, blob], { type: blob.type });
   }
   if (url.protocol === 'file:' && !(mayRead(url) && mayBeImported(runtime, url))) return undefined;

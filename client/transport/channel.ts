@@ -44,6 +44,7 @@ type ConnectionState = {
 
 export class Channel implements ClientChannel {
   readonly endpoint: string;
+  readonly isInProcess: boolean;
   readonly openBidi: ClientChannel['openBidi'];
   readonly #link: Link;
   readonly #clock: Clock;
@@ -59,7 +60,7 @@ export class Channel implements ClientChannel {
       pin,
     }: {
       readonly clock: Clock;
-      /** Default: dials `endpoint` over the network. */
+      /** Connects to an embedded node. Default: dials `endpoint` over the network. */
       readonly dial?: Dial;
       /** Without a pin, any server at `endpoint` receives the token and the calls. */
       readonly pin?: ClusterPin;
@@ -67,6 +68,7 @@ export class Channel implements ClientChannel {
   ) {
     this.endpoint = endpoint;
     this.openBidi = isWebEndpoint(endpoint) ? undefined : this.#openBidi.bind(this);
+    this.isInProcess = dial !== undefined;
     this.#clock = clock;
     const { tls, isBackground } = options;
     this.#link = new Link(

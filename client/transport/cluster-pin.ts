@@ -34,6 +34,8 @@ type PinOptions = {
   readonly onWebServer?: () => void;
 };
 
+export type KnownCluster = Pick<PinOptions, 'known' | 'mayHaveOldMembers'>;
+
 export class ClusterPin {
   readonly #options: PinOptions;
   readonly #configured: ReadonlySet<string>;
@@ -46,6 +48,15 @@ export class ClusterPin {
     this.#options = options;
     this.#pinned = options.known;
     this.#allMembersIdentify = options.known !== undefined && options.mayHaveOldMembers !== true;
+  }
+
+  /** The options that pin another thread to the same cluster, once a node has reported it. */
+  get cluster(): KnownCluster | undefined {
+    return this.#pinned && { known: this.#pinned, mayHaveOldMembers: this.#mayHaveOldMembers };
+  }
+
+  get #mayHaveOldMembers(): boolean {
+    return (this.#options.accepts?.({}) ?? true) && !this.#allMembersIdentify;
   }
 
   /** Adds the cluster id, which each node checks: a proxy may route each call to another node. */
@@ -105,8 +116,7 @@ export class ClusterPin {
 
   /** An unidentified server is used only if the user configured it and the cluster may still have 0.1.0 members. */
   #mayTrust(endpoint: string): boolean {
-    const isAccepted = this.#options.accepts?.({}) ?? true;
-    return isAccepted && this.#configured.has(endpoint) && !this.#allMembersIdentify;
+    return this.#mayHaveOldMembers && this.#configured.has(endpoint);
   }
 
   #check(endpoint: string, identity: Identity | undefined): void {

@@ -50,7 +50,7 @@ const disconnected = 'the consumer disconnected';
 type Claim = Delivery & {
   /** Undefined while the message's rejection is pending. */
   consumer: Consumer | undefined;
-  /** The expiry, on the monotonic clock. */
+  /** The expiry, in `#leaseTime`. */
   until: number;
   /** What the dead letter says if the claim is forfeited. */
   error: string;
@@ -115,6 +115,7 @@ export class Dispatcher {
   #opensAt = 0;
   /** An entry of the latest applied term, at or before its first message. */
   #termStart = { term: asTerm(0), index: Infinity };
+  #tickCount = 0;
   #isTurnDue = false;
   readonly #due = new Set<DispatchedQueue>();
 
@@ -277,7 +278,7 @@ export class Dispatcher {
 
   /** Starts the grace period in which the consumer's client may reclaim its deliveries through another node. */
   #orphan(consumer: Consumer): void {
-    const until = this.#deps.clock.monotonic() + orphanGraceMs;
+    const until = this.#leaseTime() + orphanGraceMs;
     for (const claim of consumer.claims) {
       claim.until = Math.min(claim.until, until);
       claim.error = disconnected;
@@ -315,7 +316,7 @@ export class Dispatcher {
   }
 
   #extend(database: number, deliveries: readonly Uint8Array[]): readonly number[] {
-    const now = this.#deps.clock.monotonic();
+    const now = this.#leaseTime();
     return deliveries.flatMap((bytes, position) => {
       const delivery = decodeDelivery(database, bytes);
       const claim = delivery && this.#claims.get(delivery.key);
@@ -331,7 +332,7 @@ export class Dispatcher {
   }
 
   #claim(consumer: Consumer, { key, attempts }: Delivery): void {
-    const until = this.#deps.clock.monotonic() + consumer.claimMs;
+    const until = this.#leaseTime() + consumer.claimMs;
     const claim = { key, attempts, consumer, until, error: leaseExpired };
     this.#claims.set(key, claim);
     consumer.claims.add(claim);
@@ -390,11 +391,17 @@ export class Dispatcher {
     );
   }
 
+  /** An embedded node shares its thread with its consumers, so time in which that was blocked does not count. */
+  #leaseTime(): number {
+    return this.#deps.isEmbedded === true ? this.#tickCount * tickMs : this.#deps.clock.monotonic();
+  }
+
   #tickLater(): void {
     this.#timer = this.#deps.clock.after(tickMs, () => {
       this.check();
       if (this.#term === 0) return;
-      const now = this.#deps.clock.monotonic();
+      this.#tickCount += 1;
+      const now = this.#leaseTime();
       for (const { consumers } of this.#queues.values()) {
         for (const { claims } of consumers) this.#forfeit(expiredOf(claims, now));
       }

@@ -156,3 +156,22 @@ test('a database that has just been opened delivers without waiting for earlier 
   await using queue = kv.queue();
   expect((await queue.receive()).value).toBe('at once');
 });
+
+test.each([0, 999, 1000.5, Infinity])('a lease of %d ms is rejected', async (leaseMs) => {
+  await using kv = await openKv(':memory:');
+  const message = 'leaseMs must be 1000 to 3600000';
+  await expect(kv.listenQueue(() => undefined, { leaseMs })).rejects.toThrow(message);
+  expect(() => kv.queue({ leaseMs })).toThrow(message);
+});
+
+test('an embedded node does not count the time in which its thread was blocked', async () => {
+  await using kv = await openKv(':memory:');
+  await using queue = kv.queue();
+  await kv.enqueue('long');
+  const message = await queue.receive();
+  const now = performance.now.bind(performance);
+  vi.spyOn(performance, 'now').mockImplementation(() => now() + 40_000);
+  await kv.enqueue('later', { delay: 300 });
+  expect((await queue.receive()).value).toBe('later');
+  expect(await message.accept()).toBe(true);
+});

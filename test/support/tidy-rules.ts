@@ -245,7 +245,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   'tools/console/server': anything,
   cmd: anything,
   'client/transport': ['crypto', 'http2', 'net'],
-  client: ['buffer', 'events', 'v8'],
+  client: ['buffer', 'events', 'v8', 'worker_threads'],
   bin: ['fs', 'module', 'path'],
   deploy: ['http', 'https'],
   examples: [],
@@ -361,7 +361,7 @@ export function indexBypasses(tree: Tree): readonly string[] {
     if (kind !== 'relative' || folder === 'test' || folder === 'scripts') return [];
     const isInside = componentOf(file) === componentOf(target);
     const isPublic =
-      /^base\/|^protos\/|^api\/(?:(?:queue-)?limits|methods|wire\/status)\.|\/index\.ts$/.test(
+      /^client\/web\.ts$|^base\/|^protos\/|^api\/(?:(?:queue-)?limits|methods|wire\/status)\.|\/index\.ts$/.test(
         target,
       );
     const isOwnIndex = isInside && target === `${componentOf(target)}/index.ts`;

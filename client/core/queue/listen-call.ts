@@ -84,8 +84,9 @@ export class ListenCall {
       this.#write({ subscribe: { topic, maxInFlight, held: [...held], ...rest } });
       this.#deps.onSubscribed();
       const source = { channel: this.#channel, clock: this.#deps.clock };
+      const silenceMs = this.#channel.isInProcess === true ? Infinity : silenceMsMax;
       for (;;) {
-        const next = await withIdleTimeout(messages.next(), silenceMsMax, source);
+        const next = await withIdleTimeout(messages.next(), silenceMs, source);
         if (next.done === true) break;
         this.#deps.onServed();
         this.#take(wire.ListenResponse.decode(next.value));

@@ -22,14 +22,17 @@ type ConsumerDeps = {
  * are settled; it stops settling after 5 s without a node. Rejects if the request is rejected or no node serves it
  * for the client's timeout.
  */
-export async function listenToQueue(params: ListenOptions, deps: ConsumerDeps): Promise<void> {
+export function listenToQueue(params: ListenOptions, deps: ConsumerDeps): Promise<void> {
+  return consume(new QueueHandlers(params), deps);
+}
+
+export async function consume(handlers: QueueHandlers, deps: ConsumerDeps): Promise<void> {
   const { endpoints, timeoutMs, clock, openChannel } = deps;
   const channels = endpoints.map((endpoint) => openChannel(endpoint));
   let servedAt = clock.monotonic();
   let beganAt = servedAt;
   let wasServed = false;
   let turn = 0;
-  const handlers = new QueueHandlers(params);
   const onServed = (): void => {
     servedAt = clock.monotonic();
     wasServed = true;

@@ -85,6 +85,7 @@ export class QueueHandlers {
   #hasStoppedDelivery = false;
   /** The node sends only as many messages as `want` requests. */
   #usesWant = false;
+  #isPaused = false;
   /** Aborts when no further handler may start. */
   readonly signal: AbortSignal;
 
@@ -130,14 +131,25 @@ export class QueueHandlers {
     if (this.#failure !== undefined) throw this.#failure.error;
   }
 
+  /** A paused consumer keeps its messages, and takes no new ones. */
+  setPaused(isPaused: boolean): void {
+    this.#isPaused = isPaused;
+    const { inFlightMax, wanted = inFlightMax } = this.#subscribe();
+    this.#usesWant = this.#options.pull === undefined;
+    this.#call?.want(wanted);
+  }
+
+  get #takesNone(): boolean {
+    return this.signal.aborted || this.#isPaused;
+  }
+
   #subscribe(): Subscription {
     const { topic, inFlightMax, leaseMs, pull } = this.#options;
-    const isStopping = this.signal.aborted;
     // With no deliveries carried over, push mode works, and it is cheaper.
-    this.#usesWant = pull === undefined && (this.#unsettled.size > 0 || isStopping);
+    this.#usesWant = pull === undefined && (this.#unsettled.size > 0 || this.#takesNone);
     const capacity = Math.max(0, inFlightMax - this.#unsettled.size);
     const count = pull?.count() ?? (this.#usesWant ? capacity : undefined);
-    const wanted = isStopping ? 0 : count;
+    const wanted = this.#takesNone ? 0 : count;
     return {
       topic,
       inFlightMax,
@@ -153,7 +165,7 @@ export class QueueHandlers {
     for (const entry of this.#unsettled)
       if (entry.outcome !== undefined) void this.#settle(call, entry);
     this.#options.pull?.onNode((count) => {
-      if (!this.signal.aborted) call.want(count);
+      if (!this.#takesNone) call.want(count);
     });
     if (this.signal.aborted) void this.#stop(call);
   }
@@ -201,7 +213,7 @@ export class QueueHandlers {
     earlier: Unsettled | undefined,
   ): Promise<MessageOutcome> {
     if (earlier !== undefined && (await earlier.handled) === 'done') return 'done';
-    if (this.signal.aborted) return 'released';
+    if (this.#takesNone) return 'released';
     try {
       return await this.#options.handle(message, delivery);
     } catch (error) {
@@ -222,7 +234,7 @@ export class QueueHandlers {
     }
     if (!this.#unsettled.delete(entry)) return;
     if (this.#latest.get(entry.id) === entry) this.#latest.delete(entry.id);
-    if (this.#usesWant && !this.signal.aborted) this.#call?.want(1);
+    if (this.#usesWant && !this.#takesNone) this.#call?.want(1);
     if (this.#call !== undefined) this.#endIfDone(this.#call);
   }
 }

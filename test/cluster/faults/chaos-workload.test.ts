@@ -1,6 +1,11 @@
 /** Runs the workload of `kvorum chaos` on a real cluster: killing the leader must fail none of its checks. */
+import { randomFillSync } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
-import { expect, onTestFailed, test } from 'vitest';
+import { expect, onTestFailed, onTestFinished, test, vi } from 'vitest';
+import { openKv } from '../../../client/index.ts';
+import { AtomicRequest } from '../../../protos/gen/kv.ts';
+import { CounterWorkload } from '../../../verify/chaos/workload/counter.ts';
+import { jsonAdder, webAdder } from '../../../verify/chaos/workload/keyed-adders.ts';
 import type { CallSample } from '../../../verify/chaos/record.ts';
 import { startWorkload } from '../../../verify/chaos/workload/workload.ts';
 import { waitFor } from '../../support/cluster/cluster-process.ts';
@@ -58,6 +63,8 @@ test('a cluster that loses its leader passes every workload check', async () => 
     'durability',
     'bank',
     'exactly once',
+    'exactly once, small client',
+    'exactly once, JSON',
     'queue',
     'changes',
     'watch',
@@ -65,4 +72,42 @@ test('a cluster that loses its leader passes every workload check', async () => 
     'bulk data',
   ]);
   expect(load.histories.map(({ space }) => space)).toContain('registers-0');
+});
+
+/** The small client's method requires a key, so each of its attempts gets another. */
+function dropKey(request: RequestInit): RequestInit {
+  const headers = new Headers(request.headers);
+  headers.delete('idempotency-key');
+  if (!(request.body instanceof Uint8Array)) return { ...request, headers };
+  const body = Buffer.from(request.body);
+  const { idempotencyKey } = AtomicRequest.decode(body.subarray(5));
+  return {
+    ...request,
+    body: randomFillSync(body, body.indexOf(idempotencyKey), idempotencyKey.length),
+  };
+}
+
+test('when responses are lost, the counter catches a client that drops its idempotency key', async () => {
+  await using cluster = await startKvCluster({ count: 1 });
+  const { endpoint, httpUrl } = cluster.node('n1');
+  await using kv = await openKv({ endpoints: [endpoint], token });
+  const send = fetch;
+  const spy = vi.spyOn(globalThis, 'fetch');
+  onTestFinished(() => spy.mockRestore());
+  for (const adder of [webAdder, jsonAdder]) {
+    for (const keepsKey of [true, false]) {
+      let responses = 0;
+      spy.mockImplementation(async (url, request = {}) => {
+        const response = await send(url, keepsKey ? request : dropKey(request));
+        if (responses++ % 2 === 1) return response;
+        await response.arrayBuffer();
+        throw new TypeError('fetch failed');
+      });
+      const counter = new CounterWorkload(`${adder.name}-${keepsKey}`, [adder([httpUrl], token)]);
+      await expect.poll(() => responses).toBeGreaterThan(5);
+      await counter.stop();
+      const { passed, text } = await counter.check(kv);
+      expect([passed, text.includes('applied twice')]).toEqual([keepsKey, !keepsKey]);
+    }
+  }
 });

@@ -8,7 +8,7 @@ import { openKv } from '../../../client/index.ts';
 import { checkQueue } from '../../../verify/chaos/checks/queue.ts';
 import type { CallSample, CheckResult } from '../../../verify/chaos/record.ts';
 import { ChangesWorkload } from '../../../verify/chaos/workload/changes.ts';
-import { CounterWorkload } from '../../../verify/chaos/workload/counter.ts';
+import { CounterWorkload, sessionAdders } from '../../../verify/chaos/workload/counter.ts';
 import { drainQueue, readEffects } from '../../../verify/chaos/workload/queue.ts';
 import { listWithRetry, rangeOf } from '../../../verify/chaos/workload/store.ts';
 import { rotations } from '../../../verify/chaos/workload/workload.ts';
@@ -94,7 +94,10 @@ export async function runChanges(
   };
   const load = new ChangesWorkload({ kvs, since: '0', seed, pauseMs: 0 }, { now, onCall });
   // Commits that the feeds must leave out.
-  const others = new CounterWorkload(kvs, { now, onCall: () => undefined });
+  const others = new CounterWorkload(
+    'counter',
+    sessionAdders(kvs, { now, onCall: () => undefined }),
+  );
   try {
     for (let step = 1; step <= kills + 1; step++) {
       const goal = (step * resumes) / (kills + 1);

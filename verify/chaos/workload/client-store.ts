@@ -56,7 +56,7 @@ export async function commitAndRecord(
 }
 
 /** Never rejects. */
-async function commit(operation: AtomicOperation): Promise<WriteResult> {
+export async function commit(operation: AtomicOperation): Promise<WriteResult> {
   try {
     const result = await operation.commit();
     if (result.ok) return { kind: 'committed', versionstamp: result.versionstamp };

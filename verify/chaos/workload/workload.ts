@@ -16,8 +16,9 @@ import { BulkWorkload } from './bulk.ts';
 import { ChangesWorkload } from './changes.ts';
 import { ClientStore } from './client-store.ts';
 import { ConnectStore } from './connect-store.ts';
-import { CounterWorkload } from './counter.ts';
+import { CounterWorkload, sessionAdders } from './counter.ts';
 import { FreshReadsWorkload } from './fresh-reads.ts';
+import { jsonAdder, webAdder } from './keyed-adders.ts';
 import { NodeStore } from './node-store.ts';
 import { Backoff, retryPauseMs } from './pacing.ts';
 import { startProbes } from './probes.ts';
@@ -89,13 +90,32 @@ export async function startWorkload(options: WorkloadOptions): Promise<Workload>
   const since = (await kvs[0]?.set(['began'], true))?.versionstamp ?? '';
   const registers = new RegisterWorkload({ clients, stores, nodes, seed, now });
   const bank = new BankWorkload({ stores, seed });
-  const counter = new CounterWorkload(kvs, observer);
+  const counter = new CounterWorkload('counter', sessionAdders(kvs, observer));
+  const web = new CounterWorkload(
+    'counter-web',
+    rotations(httpUrls).map((urls) => webAdder(urls, token)),
+  );
+  const json = new CounterWorkload(
+    'counter-json',
+    rotations(httpUrls).map((urls) => jsonAdder(urls, token)),
+  );
   const queue = new QueueWorkload({ kvs, stores, endpoints, token }, observer);
   const changes = new ChangesWorkload({ kvs, since, seed }, observer);
   const watches = new WatchWorkload(kvs, observer);
   const bulk = new BulkWorkload(bulkNodes, bulkMiB);
   const fresh = replicas.length === 0 ? undefined : new FreshReadsWorkload(nodes, seed);
-  const writers = [registers, bank, counter, queue, changes, bulk, fresh, startProbes(stores)];
+  const writers = [
+    registers,
+    bank,
+    counter,
+    web,
+    json,
+    queue,
+    changes,
+    bulk,
+    fresh,
+    startProbes(stores),
+  ];
   return {
     histories: registers.histories,
     violations: () => [bank, watches, bulk, fresh].flatMap((part) => part?.violations ?? []),
@@ -105,7 +125,9 @@ export async function startWorkload(options: WorkloadOptions): Promise<Workload>
       const results = [
         await runCheck('durability', registers.readLast()),
         await runCheck('bank', bank.check()),
-        await runCheck('exactly once', counter.check()),
+        await runCheck('exactly once', counter.check(kvs[0])),
+        await runCheck('exactly once, small client', web.check(kvs[0])),
+        await runCheck('exactly once, JSON', json.check(kvs[0])),
         await runCheck('queue', queue.check()),
         await runCheck('changes', changes.check()),
         await runCheck('watch', watches.check()),
@@ -123,7 +145,7 @@ export async function startWorkload(options: WorkloadOptions): Promise<Workload>
 /** Turns an error in a checker into a failed check. */
 async function runCheck(name: string, check: Promise<CheckResult>): Promise<CheckResult> {
   try {
-    return await check;
+    return { ...(await check), name };
   } catch (error) {
     return { name, passed: false, text: `the check could not run: ${String(error)}` };
   }

@@ -1,0 +1,37 @@
+/** The consumer thread's program. `npm run gen` bundles it into a string, so that it needs no file and no permission. */
+import { parentPort } from 'node:worker_threads';
+import { SystemClock } from '../../base/system.ts';
+import { KvorumCallError } from '../core/errors.ts';
+import { consume } from '../core/queue/listen.ts';
+import { Channel } from '../transport/channel.ts';
+import { ClusterPin } from '../transport/cluster-pin.ts';
+import type { Addressed, Report, Request, Start } from './messages.ts';
+import { Relay } from './relay.ts';
+
+const clock = new SystemClock();
+const relays = new Map<number, Relay>();
+
+async function run(consumer: number, { target, ...start }: Start): Promise<void> {
+  const report = (body: Report): void => parentPort?.postMessage([consumer, body], []);
+  const { endpoints, cluster } = target;
+  const pin = new ClusterPin(endpoints, cluster);
+  const openChannel = (endpoint: string): Channel => new Channel(endpoint, target, { clock, pin });
+  const relay = new Relay(start, { clock, report });
+  relays.set(consumer, relay);
+  try {
+    await consume(relay.handlers, { endpoints, timeoutMs: Infinity, clock, openChannel });
+    report({ kind: 'ended' });
+  } catch (error) {
+    if (!(error instanceof KvorumCallError)) throw error;
+    // oxlint-disable-next-line typescript/no-misused-spread -- a cloned error loses its fields
+    report({ kind: 'ended', failure: [error.message, { ...error }] });
+  } finally {
+    relays.delete(consumer);
+  }
+}
+
+parentPort?.on('message', ([consumer, body]: Addressed<Start | Request>) => {
+  if (body.kind === 'start') void run(consumer, body);
+  else relays.get(consumer)?.take(body);
+});
+parentPort?.postMessage('ready', []);

@@ -1,0 +1,41 @@
+/** What a program's thread and its consumer thread send each other. */
+import type { KvorumCallError } from '../core/errors.ts';
+import type { QueueMessage } from '../core/queue/listen-call.ts';
+import type { ListenOptions, MessageOutcome } from '../core/queue/queue-handlers.ts';
+import type { ChannelOptions } from '../transport/channel.ts';
+import type { KnownCluster } from '../transport/cluster-pin.ts';
+
+export type Target = ChannelOptions & {
+  readonly endpoints: readonly string[];
+  readonly cluster: KnownCluster;
+};
+
+export type Start = {
+  readonly kind: 'start';
+  readonly target: Target;
+  readonly options: Pick<ListenOptions, 'topic' | 'inFlightMax' | 'leaseMs'>;
+  /** How many messages a pull consumer awaits. */
+  readonly awaited: number | undefined;
+  /**
+   * Shared memory with the number of the next offer. The program advances it to take that offer, and the consumer thread
+   * to withdraw all that are open, so an offer is never both taken and withdrawn.
+   */
+  readonly nextOffer: BigInt64Array;
+};
+
+export type Request =
+  | { readonly kind: 'settle'; readonly offer: bigint; readonly outcome: MessageOutcome }
+  | { readonly kind: 'want' | 'resume'; readonly count: number }
+  | { readonly kind: 'stop' };
+
+export type Report =
+  | {
+      readonly kind: 'offer';
+      readonly offer: bigint;
+      readonly message: QueueMessage;
+      readonly delivery: Uint8Array;
+    }
+  | { readonly kind: 'paused' }
+  | { readonly kind: 'ended'; readonly failure?: ConstructorParameters<typeof KvorumCallError> };
+
+export type Addressed<Body> = readonly [consumer: number, body: Body];

@@ -1,0 +1,95 @@
+/**
+ * One consumer, inside the consumer thread. It offers each message to the program. While that is blocked, the messages
+ * that it has not started go to other consumers.
+ */
+import { claimMsDefault } from '../../api/queue-limits.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { QueueMessage } from '../core/queue/listen-call.ts';
+import { QueueHandlers, type MessageOutcome } from '../core/queue/queue-handlers.ts';
+import type { Report, Request, Start } from './messages.ts';
+
+/** A program that takes no offer for this share of the lease is blocked. */
+const blockedShare = 1 / 6;
+
+type RelayDeps = { readonly clock: Clock; readonly report: (report: Report) => void };
+
+export class Relay {
+  readonly handlers: QueueHandlers;
+  readonly #deps: RelayDeps;
+  readonly #nextOffer: BigInt64Array;
+  readonly #blockedMs: number;
+  readonly #stopping = new AbortController();
+  readonly #unsettled = new Map<bigint, (outcome: MessageOutcome) => void>();
+  #offerCount = 0n;
+  #awaited: number;
+  #want: ((count: number) => void) | undefined;
+  #isChecking = false;
+  /** Since the last settlement. Each doubles the wait, so that a program whose every turn is slow still gets messages. */
+  #withdrawals = 0;
+
+  constructor({ options, awaited, nextOffer }: Omit<Start, 'kind' | 'target'>, deps: RelayDeps) {
+    this.#deps = deps;
+    this.#nextOffer = nextOffer;
+    this.#blockedMs = blockedShare * (options.leaseMs ?? claimMsDefault);
+    this.#awaited = awaited ?? 0;
+    const onNode = (want: (count: number) => void): void => {
+      this.#want = want;
+    };
+    this.handlers = new QueueHandlers({
+      ...options,
+      ...(awaited !== undefined && { pull: { count: () => this.#awaited, onNode } }),
+      signal: this.#stopping.signal,
+      handle: (message, delivery) => this.#offer(message, delivery),
+    });
+  }
+
+  take(request: Request): void {
+    if (request.kind === 'stop') this.#stopping.abort();
+    else if (request.kind === 'settle') {
+      this.#withdrawals = 0;
+      this.#settle(request.offer, request.outcome);
+    } else if (request.kind === 'want') {
+      this.#awaited = request.count === 0 ? 0 : this.#awaited + request.count;
+      this.#want?.(request.count);
+    } else {
+      this.#awaited = request.count;
+      this.handlers.setPaused(false);
+    }
+  }
+
+  #offer(
+    { id, attempt, payload, dueMs }: QueueMessage,
+    delivery: Uint8Array,
+  ): Promise<MessageOutcome> {
+    const offer = this.#offerCount++;
+    this.#awaited = Math.max(0, this.#awaited - 1);
+    // Copies, because a view is cloned with its whole buffer.
+    const message = { id, attempt, dueMs, payload: new Uint8Array(payload) };
+    this.#deps.report({ kind: 'offer', offer, message, delivery: new Uint8Array(delivery) });
+    if (!this.#isChecking) this.#checkLater(offer);
+    return new Promise((resolve) => {
+      this.#unsettled.set(offer, resolve);
+    });
+  }
+
+  /** Withdraws the open offers if the program does not take the `first` of them in time. */
+  #checkLater(first: bigint): void {
+    this.#isChecking = true;
+    this.#deps.clock.after(this.#blockedMs * 2 ** this.#withdrawals, () => {
+      const end = this.#offerCount;
+      const next = Atomics.compareExchange(this.#nextOffer, 0, first, end);
+      this.#isChecking = false;
+      if (next !== first && next !== end) this.#checkLater(next);
+      if (next !== first) return;
+      this.#withdrawals += 1;
+      this.handlers.setPaused(true);
+      for (let offer = first; offer < end; offer += 1n) this.#settle(offer, 'released');
+      this.#deps.report({ kind: 'paused' });
+    });
+  }
+
+  #settle(offer: bigint, outcome: MessageOutcome): void {
+    this.#unsettled.get(offer)?.(outcome);
+    this.#unsettled.delete(offer);
+  }
+}

@@ -1,0 +1,93 @@
+/**
+ * All queue consumers of a program have their connections in one worker thread. It renews leases, responds to pings and
+ * fails over even while a handler blocks the program's own thread, and it dies with the process.
+ */
+import type { Worker } from 'node:worker_threads';
+import { KvorumCallError } from '../core/errors.ts';
+import { failedWith, type ListenOptions } from '../core/queue/queue-handlers.ts';
+import { deno } from '../internal/deno-runtime.ts';
+import type { Addressed, Report, Request, Start, Target } from './messages.ts';
+
+type Consumer = { readonly take: (report: Report) => void; readonly fail: (error: Error) => void };
+
+export class ConsumerThread {
+  /** Undefined until the first consumer. Resolves to undefined if the runtime allows no thread. */
+  static started: Promise<ConsumerThread | undefined> | undefined;
+  readonly #worker: Worker;
+  readonly #consumers = new Map<number, Consumer>();
+  #consumerCount = 0;
+
+  static get(): Promise<ConsumerThread | undefined> {
+    return (this.started ??= startWorker().then(
+      (worker) => new ConsumerThread(worker),
+      (error: unknown) => {
+        process.emitWarning(
+          `kvorum cannot start a thread, so a queue handler that blocks for its lease loses its message: ${String(error)}`,
+        );
+        return undefined;
+      },
+    ));
+  }
+
+  private constructor(worker: Worker) {
+    this.#worker = worker;
+    worker.on('message', ([id, report]: Addressed<Report>) =>
+      this.#consumers.get(id)?.take(report),
+    );
+    worker.on('error', (error) => {
+      ConsumerThread.started = undefined;
+      for (const { fail } of this.#consumers.values()) fail(error);
+    });
+    worker.unref();
+  }
+
+  /** Like `CoreClient.listen`, except that a `handle` that throws only fails its message. */
+  async listen(target: Target, { signal, pull, handle, ...options }: ListenOptions): Promise<void> {
+    if (signal.aborted) return;
+    const id = this.#consumerCount++;
+    const send = (body: Start | Request): void => this.#worker.postMessage([id, body], []);
+    const stop = (): void => send({ kind: 'stop' });
+    const nextOffer = new BigInt64Array(new SharedArrayBuffer(8));
+    const onOffer = async ({
+      offer,
+      message,
+      delivery,
+    }: Report & { kind: 'offer' }): Promise<void> => {
+      if (Atomics.compareExchange(nextOffer, 0, offer, offer + 1n) !== offer) return;
+      const outcome = signal.aborted
+        ? 'released'
+        : await handle(message, delivery).catch(failedWith);
+      send({ kind: 'settle', offer, outcome });
+    };
+    send({ kind: 'start', target, options, awaited: pull?.count(), nextOffer });
+    pull?.onNode((count) => send({ kind: 'want', count }));
+    signal.addEventListener('abort', stop);
+    try {
+      await new Promise<void>((resolve, reject) => {
+        const take = (report: Report): void => {
+          if (report.kind === 'offer') void onOffer(report);
+          else if (report.kind === 'paused') send({ kind: 'resume', count: pull?.count() ?? 0 });
+          else if (report.failure === undefined) resolve();
+          else reject(new KvorumCallError(...report.failure));
+        };
+        this.#consumers.set(id, { take, fail: reject });
+      });
+    } finally {
+      signal.removeEventListener('abort', stop);
+      this.#consumers.delete(id);
+    }
+  }
+}
+
+async function startWorker(): Promise<Worker> {
+  const threads = await import('node:worker_threads');
+  const { source } = await import('./gen/source.ts');
+  // The program's preloads must not run again. In Deno, a copy of the environment would need a permission.
+  // oxlint-disable-next-line node/no-process-env -- only passed on
+  const env = deno === undefined ? { ...process.env, NODE_OPTIONS: '' } : {};
+  const worker = new threads.Worker(source, { eval: true, env, execArgv: [] });
+  await new Promise((resolve, reject) => {
+    worker.once('message', resolve).once('error', reject);
+  });
+  return worker;
+}
