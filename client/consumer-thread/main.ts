@@ -3,19 +3,23 @@ import { parentPort } from 'node:worker_threads';
 import { SystemClock } from '../../base/system.ts';
 import { KvorumCallError } from '../core/errors.ts';
 import { consume } from '../core/queue/listen.ts';
-import { Channel } from '../transport/channel.ts';
-import { ClusterPin } from '../transport/cluster-pin.ts';
-import type { Addressed, Report, Request, Start } from './messages.ts';
+import type { Addressed, Probe, Report, Request, Start } from './messages.ts';
 import { Relay } from './relay.ts';
+import { channelsTo, reaches } from './target.ts';
 
 const clock = new SystemClock();
 const relays = new Map<number, Relay>();
 
+const send = (report: Addressed<Report>): void => parentPort?.postMessage(report, []);
+
+async function probe(id: number, { target }: Probe): Promise<void> {
+  send([id, { kind: 'probed', isReached: await reaches(target, clock) }]);
+}
+
 async function run(consumer: number, { target, ...start }: Start): Promise<void> {
-  const report = (body: Report): void => parentPort?.postMessage([consumer, body], []);
-  const { endpoints, cluster } = target;
-  const pin = new ClusterPin(endpoints, cluster);
-  const openChannel = (endpoint: string): Channel => new Channel(endpoint, target, { clock, pin });
+  const report = (body: Report): void => send([consumer, body]);
+  const { endpoints } = target;
+  const openChannel = channelsTo(target, clock);
   const relay = new Relay(start, { clock, report });
   relays.set(consumer, relay);
   try {
@@ -30,8 +34,9 @@ async function run(consumer: number, { target, ...start }: Start): Promise<void>
   }
 }
 
-parentPort?.on('message', ([consumer, body]: Addressed<Start | Request>) => {
+parentPort?.on('message', ([consumer, body]: Addressed<Probe | Start | Request>) => {
   if (body.kind === 'start') void run(consumer, body);
+  else if (body.kind === 'probe') void probe(consumer, body);
   else relays.get(consumer)?.take(body);
 });
 parentPort?.postMessage('ready', []);

@@ -2,13 +2,10 @@
 import type { KvorumCallError } from '../core/errors.ts';
 import type { QueueMessage } from '../core/queue/listen-call.ts';
 import type { ListenOptions, MessageOutcome } from '../core/queue/queue-handlers.ts';
-import type { ChannelOptions } from '../transport/channel.ts';
-import type { KnownCluster } from '../transport/cluster-pin.ts';
+import type { Target } from './target.ts';
 
-export type Target = ChannelOptions & {
-  readonly endpoints: readonly string[];
-  readonly cluster: KnownCluster;
-};
+/** Asks whether the thread reaches a node. */
+export type Probe = { readonly kind: 'probe'; readonly target: Target };
 
 export type Start = {
   readonly kind: 'start';
@@ -36,6 +33,7 @@ export type Report =
       readonly delivery: Uint8Array;
     }
   | { readonly kind: 'paused' }
+  | { readonly kind: 'probed'; readonly isReached: boolean }
   | { readonly kind: 'ended'; readonly failure?: ConstructorParameters<typeof KvorumCallError> };
 
 export type Addressed<Body> = readonly [consumer: number, body: Body];

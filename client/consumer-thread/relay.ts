@@ -57,14 +57,11 @@ export class Relay {
     }
   }
 
-  #offer(
-    { id, attempt, payload, dueMs }: QueueMessage,
-    delivery: Uint8Array,
-  ): Promise<MessageOutcome> {
+  #offer({ payload, ...fields }: QueueMessage, delivery: Uint8Array): Promise<MessageOutcome> {
     const offer = this.#offerCount++;
     this.#awaited = Math.max(0, this.#awaited - 1);
     // Copies, because a view is cloned with its whole buffer.
-    const message = { id, attempt, dueMs, payload: new Uint8Array(payload) };
+    const message = { ...fields, payload: new Uint8Array(payload) };
     this.#deps.report({ kind: 'offer', offer, message, delivery: new Uint8Array(delivery) });
     if (!this.#isChecking) this.#checkLater(offer);
     return new Promise((resolve) => {

@@ -6,7 +6,8 @@ import type { Worker } from 'node:worker_threads';
 import { KvorumCallError } from '../core/errors.ts';
 import { failedWith, type ListenOptions } from '../core/queue/queue-handlers.ts';
 import { deno } from '../internal/deno-runtime.ts';
-import type { Addressed, Report, Request, Start, Target } from './messages.ts';
+import type { Addressed, Report, Request, Start } from './messages.ts';
+import type { Target } from './target.ts';
 
 type Consumer = { readonly take: (report: Report) => void; readonly fail: (error: Error) => void };
 
@@ -20,12 +21,7 @@ export class ConsumerThread {
   static get(): Promise<ConsumerThread | undefined> {
     return (this.started ??= startWorker().then(
       (worker) => new ConsumerThread(worker),
-      (error: unknown) => {
-        process.emitWarning(
-          `kvorum cannot start a thread, so a queue handler that blocks for its lease loses its message: ${String(error)}`,
-        );
-        return undefined;
-      },
+      warnOfNoThread,
     ));
   }
 
@@ -39,6 +35,16 @@ export class ConsumerThread {
       for (const { fail } of this.#consumers.values()) fail(error);
     });
     worker.unref();
+  }
+
+  async reaches(target: Target): Promise<boolean> {
+    const id = this.#consumerCount++;
+    this.#worker.postMessage([id, { kind: 'probe', target }], []);
+    const report = await new Promise<Report | undefined>((resolve) => {
+      this.#consumers.set(id, { take: resolve, fail: () => resolve(undefined) });
+    });
+    this.#consumers.delete(id);
+    return report?.kind === 'probed' && report.isReached;
   }
 
   /** Like `CoreClient.listen`, except that a `handle` that throws only fails its message. */
@@ -67,8 +73,9 @@ export class ConsumerThread {
         const take = (report: Report): void => {
           if (report.kind === 'offer') void onOffer(report);
           else if (report.kind === 'paused') send({ kind: 'resume', count: pull?.count() ?? 0 });
-          else if (report.failure === undefined) resolve();
-          else reject(new KvorumCallError(...report.failure));
+          else if (report.kind === 'ended' && report.failure)
+            reject(new KvorumCallError(...report.failure));
+          else resolve();
         };
         this.#consumers.set(id, { take, fail: reject });
       });
@@ -77,6 +84,12 @@ export class ConsumerThread {
       this.#consumers.delete(id);
     }
   }
+}
+
+export function warnOfNoThread(reason: unknown): undefined {
+  process.emitWarning(
+    `kvorum cannot use a thread, so a queue handler that blocks for its lease loses its message: ${String(reason)}`,
+  );
 }
 
 async function startWorker(): Promise<Worker> {

@@ -1,14 +1,17 @@
 /** Queue handlers that block their event loop for longer than the lease, in bundled programs. */
 import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { KvorumCallError, openKv } from '../../../client/index.ts';
 import type { TestCluster } from '../../support/cluster/cluster-process.ts';
 import {
+  certificateFile,
   clusterToken as token,
   slowElections,
   startKvCluster,
+  startTlsNode,
 } from '../../support/cluster/kv-cluster.ts';
 import { bunEnv, findBun } from '../../support/runtimes.ts';
 import { denoPath, root } from '../client-process.ts';
@@ -99,7 +102,31 @@ test('a program that may start no thread is warned, and gets its messages', asyn
   await using kv = await openKv({ endpoints, token });
   await kv.enqueue('plain', { topic: 'plain' });
   await expect.poll(output).toContain('plain;');
-  await expect.poll(output).toContain('cannot start a thread');
+  await expect.poll(output).toContain('cannot use a thread');
+});
+
+test('so is a program that trusts its node through a change to node:tls', async () => {
+  await using secure = (await startTlsNode()).cluster;
+  const target = { endpoints: [secure.node('n1').endpoint.replace(/^(?=\d)/, 'https://')], token };
+  const ca = readFileSync(certificateFile, 'utf8');
+  const program = `import tls from 'node:tls';
+    import { openKv } from 'kvorum';
+    const create = tls.createSecureContext;
+    tls.createSecureContext = (options) => create({ ...options, ca: ${JSON.stringify(ca)} });
+    await (await openKv(${JSON.stringify(target)})).listenQueue(${handler});`;
+  const { output } = await launch([process.execPath], program);
+  await using kv = await openKv({ ...target, tls: { ca } });
+  await kv.enqueue('own');
+  await expect.poll(output).toContain('own;');
+  await expect.poll(output).toContain('cannot use a thread');
+});
+
+test('the tick of a scheduled message crosses the thread', async () => {
+  await using kv = await openKv({ endpoints, token });
+  await using queue = kv.queue('ticks');
+  const { nextTick } = await kv.schedule('often', '* * * * * *', 1, { topic: 'ticks' });
+  expect((await queue.receive()).tick).toEqual(nextTick);
+  await kv.unschedule('often');
 });
 
 test('under the preload, with permission for the URL alone, until the process freezes', async () => {
