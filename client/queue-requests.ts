@@ -152,8 +152,8 @@ export class QueueRequests<T> {
     do {
       // Short requests, so that a dead node is soon left, and an abandoned request takes few messages.
       const leftMs = Math.min(Math.ceil(until - clock.monotonic()), receiveWaitMsDefault);
-      const { messages } = await this.#calls.withClient(options, (client) =>
-        client.call(queueMethods.Receive, {
+      const { messages } = await this.#run(options, (queues) =>
+        queues.receive({
           waitMs: Math.max(leftMs, receiveWaitMsMin),
           ...request,
         }),

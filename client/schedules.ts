@@ -1,5 +1,4 @@
 /** Implements the methods of `Kv` for schedules. The node checks the fields. */
-import { explainUnknownMethod } from './core/older-nodes.ts';
 import { QueueCalls } from './core/queue/queue-calls.ts';
 import type { Calls } from './internal/calls.ts';
 import { planEnqueue } from './internal/enqueue.ts';
@@ -30,6 +29,8 @@ export async function setSchedule(
 ): Promise<Pick<KvSchedule, 'nextTick'>> {
   const { timeZone = '', topic = '', skipIfQueued, backoffSchedule: intervalsMs } = options;
   requireStrings(name, cron, timeZone, topic);
+  // Other cron libraries spell it so, and the schedule would silently run in UTC.
+  if ('timezone' in options || 'tz' in options) throw new TypeError('The option is timeZone');
   const { payload } = planEnqueue(calls.codec, value, options);
   const backoffSchedule = intervalsMs && { intervalsMs };
   const schedule = { name, cron, timeZone, topic, skipIfQueued, payload, backoffSchedule };
@@ -77,12 +78,5 @@ function run<T>(
   work: (queues: QueueCalls) => Promise<T>,
   isWrite = true,
 ): Promise<T> {
-  return calls.withClient(
-    options,
-    (client) =>
-      work(new QueueCalls(client)).catch((error: unknown) => {
-        throw explainUnknownMethod(error, 'schedule messages');
-      }),
-    isWrite,
-  );
+  return calls.withClient(options, (client) => work(new QueueCalls(client)), isWrite);
 }

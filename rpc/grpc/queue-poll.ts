@@ -13,18 +13,23 @@ import { requireServing, takeMessages } from './queue-listen.ts';
 import type { ListenDeps } from './queue-listen.ts';
 import { requireValid } from '../../api/wire/index.ts';
 import { requireDeliveries } from '../codec/enqueue-codec.ts';
+import type { Caller } from './routes.ts';
 
 /** Short, because a client that stops must wait for its last poll: cancelling it could lose a delivery. */
 const waitMsMax = 1000;
 /** How long the renewal of the leases may wait for a leader. */
 const extendMsMax = 2000;
 
-type PollCall = { readonly database: number; readonly deadline: MonotonicMs };
+type PollCall = {
+  readonly database: number;
+  readonly deadline: MonotonicMs;
+  readonly caller: Caller | undefined;
+};
 type PollDeps = Omit<ListenDeps, 'settle'> & { readonly gateway: Pick<Gateway, 'readBarrier'> };
 
 export async function poll(
   request: wire.PollRequest,
-  { database, deadline }: PollCall,
+  { database, deadline, caller }: PollCall,
   deps: PollDeps,
 ): Promise<wire.IPollResponse> {
   const { clock, gateway } = deps;
@@ -39,20 +44,20 @@ export async function poll(
     if (given.length > 0) void keepLeases(given, database, deps);
   };
   const options = { ...subscription, database, held };
-  return { messages: await consumeOnce(options, { until, giveBack, onEnd }, deps) };
+  return { messages: await consumeOnce(options, { until, caller, giveBack, onEnd }, deps) };
 }
 
 /** Responds only once the leader has confirmed the leases, so that they outlive this node. */
 export async function receive(
   request: wire.ReceiveRequest,
-  { database, deadline }: PollCall,
+  { database, deadline, caller }: PollCall,
   deps: PollDeps,
 ): Promise<wire.IPollResponse> {
   const { waitMs, ...subscription } = toReceive(request);
   const now = deps.clock.monotonic();
   // Leaves time for the confirmation.
   const until = now + Math.min(waitMs, 0.9 * (deadline - now));
-  const messages = await consumeOnce({ database, ...subscription }, { until }, deps);
+  const messages = await consumeOnce({ database, ...subscription }, { until, caller }, deps);
   if (messages.length === 0) {
     // A node that is cut off must fail instead of reporting an empty queue.
     await deps.gateway.readBarrier({ deadline });
@@ -68,19 +73,24 @@ async function consumeOnce(
   options: Subscription & { readonly database: number },
   call: {
     readonly until: number;
+    readonly caller: Caller | undefined;
     readonly giveBack?: readonly Uint8Array[];
     readonly onEnd?: (given: readonly Uint8Array[]) => void;
   },
   deps: PollDeps,
 ): Promise<wire.IMessage[]> {
   const { clock, hub } = deps;
-  const { until, giveBack = [], onEnd } = call;
+  const { until, caller, giveBack = [], onEnd } = call;
   requireServing(deps);
   let wake: (() => void) | undefined;
   const consumer = hub.begin({ onUpdate: () => wake?.(), ...options });
+  // A message that is taken for a client that has left would wait out its lease, and lose an attempt.
+  const hasLeft = (): boolean => caller?.isCancelled === true;
+  if (caller !== undefined) caller.onCancelled = () => wake?.();
   let timer: Timer | undefined;
   try {
     hub.giveBack(consumer, giveBack);
+    if (hasLeft()) return [];
     let messages = takeMessages(consumer, deps);
     while (messages.length === 0 && options.wanted > 0 && clock.monotonic() < until) {
       await new Promise<void>((resolve) => {
@@ -88,6 +98,7 @@ async function consumeOnce(
         timer?.cancel();
         timer = clock.after(Math.max(1, until - clock.monotonic()), resolve);
       });
+      if (hasLeft()) break;
       requireServing(deps);
       messages = takeMessages(consumer, deps);
     }

@@ -53,7 +53,7 @@ import type { ListenCall } from './queue-listen.ts';
 import { poll, receive } from './queue-poll.ts';
 import { requireDeliveries, requireTopic, requireAtMost } from '../codec/enqueue-codec.ts';
 import { requireValid } from '../../api/wire/index.ts';
-import type { Action } from './routes.ts';
+import type { Action, Caller } from './routes.ts';
 
 export type QueueServiceDeps = {
   readonly clock: Clock;
@@ -100,9 +100,10 @@ export class QueueService {
     request: wire.PollRequest,
     deadline: MonotonicMs,
     access: CallAccess,
+    caller?: Caller,
   ): Promise<wire.IPollResponse> {
     const slot = this.#deps.slots().of(access.database);
-    const response = await poll(request, { database: slot, deadline }, this.#deps);
+    const response = await poll(request, { database: slot, deadline, caller }, this.#deps);
     this.#requireSlot(access.database, slot);
     return response;
   }
@@ -111,9 +112,10 @@ export class QueueService {
     request: wire.ReceiveRequest,
     deadline: MonotonicMs,
     { database }: CallAccess,
+    caller?: Caller,
   ): Promise<wire.IPollResponse> {
     const slot = this.#deps.slots().of(database);
-    const response = await receive(request, { database: slot, deadline }, this.#deps);
+    const response = await receive(request, { database: slot, deadline, caller }, this.#deps);
     this.#requireSlot(database, slot);
     return response;
   }

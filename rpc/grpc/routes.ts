@@ -21,7 +21,8 @@ import type { StreamedMessage } from './stream-writer.ts';
 const methods = { ...kvMethods, ...queueMethods, ...adminMethods, ...backupMethods };
 type Methods = typeof methods;
 
-export type Caller = Pick<ServerCall, 'head' | 'remoteAddress'>;
+export type Caller = Pick<ServerCall, 'head' | 'remoteAddress'> &
+  Partial<Pick<ServerCall, 'isCancelled' | 'onCancelled'>>;
 
 export type LongLivedCall = Omit<WatchParams, 'keys'> & {
   /** Absent: no deadline. */

@@ -283,8 +283,14 @@ export class RequestGateway implements Gateway {
       );
     }
     const { fullDisks } = this.#requireNode();
-    if (fullDisks.length === 0 || !storesMore(command)) return undefined;
+    if (fullDisks.length === 0 || !storesMore(command) || this.#isRepeat(command)) return undefined;
     return DiskFullError.of(fullDisks.map((id) => this.#deps.nameOf(id)));
+  }
+
+  /** A repeat stores nothing, and a final refusal would tell its client that an applied write was not. */
+  #isRepeat(command: ClientCommand): boolean {
+    if (command.kind !== 'atomic' || command.idempotency === undefined) return false;
+    return this.state.hasIdempotencyKey(command.database, command.idempotency.key);
   }
 
   /** Returns undefined if the node has no ticket by `deadline`: it may know the read index and never apply it. */

@@ -25,6 +25,7 @@ export function readsOf(
     },
     isLive: (database) => database === 0 || machine.catalog.find(database) !== undefined,
     get: (database, key) => machine.get(database, key),
+    hasIdempotencyKey: (database, key) => machine.hasIdempotencyKey(database, key),
     findBlob: (database, key) => machine.findBlob(database, key),
     readBlobChunk: (database, blob, chunk) => machine.readBlobChunk(database, blob, chunk),
     findList: (range, limit) => machine.findList(range, limit),

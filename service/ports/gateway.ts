@@ -70,6 +70,7 @@ export interface KvReads extends KeyReads {
   readonly now: number;
   /** So many deleted ranges are still being reclaimed that further ones should wait. */
   readonly isReclaimBehind: boolean;
+  readonly hasIdempotencyKey: (database: number, key: Uint8Array) => boolean;
   /** Some stored entry has a deadline. */
   readonly hasDeadlines: boolean;
   /** Returns false for a database that is dropped, still being loaded, or unknown. */

@@ -131,6 +131,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     this.queueChanges = stateDeps.queueChanges;
     this.watchedRanges = stateDeps.watchedRanges;
     this.sweeps = new SweepSearches(options, {
+      logger: deps.logger,
       state: () => this.state,
       isEnding: () => (this.#installing ?? this.#closing) !== undefined,
     });

@@ -1,5 +1,6 @@
 /** Finds the next work of each sweeper (sweepers.ts) in the applied state. A search changes nothing. */
 import type { Term, WallMs } from '../../base/brand.ts';
+import type { Logger } from '../../base/logger.ts';
 import { isUnderRepair, ViewEndedError } from '../errors.ts';
 import type { AppliedState } from './applied-state.ts';
 import { laterOf } from './applied-state.ts';
@@ -18,8 +19,10 @@ import type { SweepWork } from './sweeper.ts';
 
 /** Each takes a command, and evaluating it blocks the event loop. */
 const schedulesPerStepMax = 16;
+const warningIntervalMs = 60_000;
 
 type Deps = {
+  readonly logger: Logger;
   /** Returns the current state, which installing a snapshot replaces. */
   readonly state: () => AppliedState;
   /** Returns true while the state is being replaced or closed. */
@@ -33,6 +36,7 @@ export class SweepSearches {
   /** Who had the last turn. */
   #lastRange: KeyText = '';
   #lastDropped = 0;
+  #warnedAt = -Infinity;
 
   constructor(options: { readonly reclaimKeysMax: number }, deps: Deps) {
     this.#reclaimKeysMax = options.reclaimKeysMax;
@@ -100,7 +104,8 @@ export class SweepSearches {
           if (!isScheduleKey(decodeTimerKey(timer).key)) ended.push(timer);
           else if (!isDiskFull && commands.length < schedulesPerStepMax) {
             const ticks = planTicks(timer, { now, term }, this.#executor);
-            if (ticks !== undefined) commands.push(ticks);
+            if (typeof ticks === 'string') this.#warnOfSchedule(ticks, now);
+            else if (ticks !== undefined) commands.push(ticks);
           }
         }
         const count = commands.length + ended.length;
@@ -114,6 +119,12 @@ export class SweepSearches {
       }
       return undefined;
     });
+  }
+
+  #warnOfSchedule(problem: string, now: number): void {
+    if (now < this.#warnedAt + warningIntervalMs) return;
+    this.#warnedAt = now;
+    this.#deps.logger.warn({ problem }, 'a schedule cannot tick on this leader');
   }
 
   /** Finds the next blobs that are due for removal at `wall`. Their count is in bytes. */

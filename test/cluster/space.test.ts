@@ -9,7 +9,8 @@ import { TestCluster, TestProcess, waitFor } from '../support/cluster/cluster-pr
 test('a node on a disk that fills at once serves reads, restarts, resumes and compacts', async ({
   skip,
 }) => {
-  await using cluster = await TestCluster.prepare(1);
+  const token = 'a-token-for-tests';
+  await using cluster = await TestCluster.prepare(1, { token });
   const node = cluster.node('n1');
   const disk = node.dataDirectory;
   mkdirSync(disk, { recursive: true });
@@ -43,9 +44,17 @@ test('a node on a disk that fills at once serves reads, restarts, resumes and co
     };
     const refusal = { code: 'DISK_FULL', outcome: 'not-applied' };
     for (let number = 0; number < 100; number += 1) await write();
+    const increment = async (key: string) => {
+      const headers = { authorization: `Bearer ${token}`, 'idempotency-key': key };
+      const request = { method: 'POST', headers, body: '1' };
+      return await (await fetch(`${node.httpUrl}/v2/json/increment/n`, request)).json();
+    };
+    const applied = await increment('applied');
 
     fill('first');
     await expect(writeUntilRefused()).rejects.toMatchObject(refusal);
+    expect(await increment('applied')).toEqual(applied);
+    expect(await increment('new')).toMatchObject({ error: refusal });
     await expectAll();
     rmSync(`${disk}/first`);
     await waitFor('writes to resume', write);

@@ -190,7 +190,7 @@ async function* readMessages(
     );
   }
   const { length } = await queues.schedules().catch((error: unknown) => {
-    if (isUnknownMethod(error)) return [];
+    if (error instanceof Error && isUnknownMethod(error.cause)) return [];
     throw error;
   });
   if (length > 0) notes.add(`schedules were left out: ${length}; kvorum backup save includes them`);

@@ -4,6 +4,7 @@ import { bytesOfHex, hexOf } from '../../../base/byte-arrays.ts';
 import type * as wire from '../../../protos/gen/queue.ts';
 import type { CoreClient } from '../client.ts';
 import { KvorumCallError } from '../errors.ts';
+import { explainUnknownMethod } from '../older-nodes.ts';
 import { collect, paginate } from '../pages.ts';
 import type { QueueMessage } from './listen-call.ts';
 
@@ -27,7 +28,16 @@ export class QueueCalls {
   readonly #client: Pick<CoreClient, 'call'>;
 
   constructor(client: Pick<CoreClient, 'call'>) {
-    this.#client = client;
+    this.#client = {
+      call: (method, request) =>
+        client.call(method, request).catch((error: unknown) => {
+          throw explainUnknownMethod(error, `serve ${method.path}`);
+        }),
+    };
+  }
+
+  receive(request: wire.IReceiveRequest): Promise<wire.PollResponse> {
+    return this.#client.call(queueMethods.Receive, request);
   }
 
   /** Returns the versionstamp of the commit. */

@@ -15,6 +15,7 @@ import type { QueuedMessage } from '../queue/queued-message.ts';
 import { attemptsOfMessage, decodeQueuedMessage, rejectionSize } from '../queue/queued-message.ts';
 import type { EncodedRange } from './reader.ts';
 import type { StoredEntry } from '../model/record.ts';
+import { idempotencyKey } from '../session/idempotency.ts';
 import { findSnapshotMarker } from '../snapshot/snapshot-marker.ts';
 import type { Touches } from '../touches/touches.ts';
 import { touchesOf } from '../touches/entry-touches.ts';
@@ -102,6 +103,10 @@ export abstract class StateQueries {
   /** If true, further range deletions should wait. */
   get isReclaimBehind(): boolean {
     return this.state.executor.deletedRanges.isBehind;
+  }
+
+  hasIdempotencyKey(database: number, key: Uint8Array): boolean {
+    return this.state.executor.find(idempotencyKey(database, key)) !== undefined;
   }
 
   /** The number of uploaded blobs, including unfinished ones and those that await removal. */

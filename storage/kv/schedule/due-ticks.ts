@@ -13,20 +13,20 @@ const catchUpMs = 3_600_000;
 const ticksMax = 16;
 
 /**
- * Returns undefined if the schedule must wait: its database is being loaded or was dropped, or this node does not know
- * its time zone.
+ * Returns undefined while its database is being loaded or was dropped, and the problem if this node cannot evaluate the
+ * schedule: its Node.js may not know the time zone.
  */
 export function planTicks(
   timer: KeyText,
   { now, term }: { readonly now: number; readonly term: Term },
   { catalog, find }: Executor,
-): EnqueueTicksCommand | undefined {
+): EnqueueTicksCommand | string | undefined {
   const { time, key } = decodeTimerKey(timer);
   const record = catalog.isLive(catalog.slots.ownerOf(slotOfSchedule(key))) ? find(key) : undefined;
   if (record === undefined) return undefined;
-  const { cron, timeZone, skipIfQueued } = decodeSchedule(key, record);
+  const { name, cron, timeZone, skipIfQueued } = decodeSchedule(key, record);
   const tickFrom = parseTiming({ cron, timeZone });
-  if (typeof tickFrom === 'string') return undefined;
+  if (typeof tickFrom === 'string') return `${name}: ${tickFrom}`;
   // With `skipIfQueued`, the first tick's message would have held back the others.
   const oldestMs = skipIfQueued ? now + 1 : now - catchUpMs;
   const ticksMs: number[] = [];

@@ -21,6 +21,10 @@ const keptMsMax = 86_400_000;
 /** So a prompt `outOfWindow` proves that no copy of the request was executed just before its deadline. */
 const keptMsMin = 60_000;
 
+export function idempotencyKey(database: number, key: Uint8Array): string {
+  return idempotencyPrefix + textOfWord(database) + textOfBytes(key);
+}
+
 /** Calls `run` unless the request is a repeat or is refused. Neither changes anything. */
 export function executeIdempotent(
   command: AtomicCommand & { readonly idempotency: Idempotency },
@@ -29,7 +33,7 @@ export function executeIdempotent(
   run: () => Effects & { readonly result: AtomicResult },
 ): Effects {
   const { key, deadlineMs } = command.idempotency;
-  const dataKey = idempotencyPrefix + textOfWord(command.database) + textOfBytes(key);
+  const dataKey = idempotencyKey(command.database, key);
   const digest = digestRequest(command);
   const stored = find(dataKey);
   if (stored !== undefined) {

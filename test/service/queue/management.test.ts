@@ -2,7 +2,7 @@
 import { beforeEach, expect, test, vi } from 'vitest';
 import { queueMethods } from '../../../api/index.ts';
 import { asMonotonicMs } from '../../../base/brand.ts';
-import { invoke, routesOf } from '../../../rpc/grpc/routes.ts';
+import { invoke, routesOf, type Caller } from '../../../rpc/grpc/routes.ts';
 import { defaultAccess } from '../../../service/admin/access.ts';
 import { raiseVersion } from '../../support/rpc/kv-node.ts';
 import { QueueNode } from '../../support/rpc/queue-node.ts';
@@ -83,6 +83,19 @@ test('a received message is kept for its whole lease, without its node', async (
   expect(other.texts).toEqual([]);
   await node.kv.clock.advance(2000);
   expect(other.messages).toMatchObject([{ attempt: 2 }]);
+});
+
+test('a receive whose client has left takes no message', async () => {
+  const { clock } = node.kv;
+  const caller = { isCancelled: false } as Caller;
+  const request = { topic: '', limit: 1, leaseMs: 0, waitMs: 20_000 };
+  const deadline = asMonotonicMs(clock.monotonic() + 30_000);
+  const abandoned = node.service.receive(request, deadline, defaultAccess, caller);
+  await clock.advance(500);
+  Object.assign(caller, { isCancelled: true }).onCancelled?.();
+  await node.enqueue(['job']);
+  expect((await call('Receive')).messages).toMatchObject([{ attempt: 1 }]);
+  expect(await abandoned).toEqual({ messages: [] });
 });
 
 test.each([

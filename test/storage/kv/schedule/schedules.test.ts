@@ -1,6 +1,7 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { LoadAction } from '../../../../api/model/index.ts';
 import { asTerm, asWallMs } from '../../../../base/brand.ts';
+import { silentLogger } from '../../../../base/logger.ts';
 import {
   clusterVersionOf,
   decodeQueuedMessage,
@@ -156,6 +157,15 @@ test('a database has at most 100 schedules, and a deleted one leaves nothing', a
     { existed: true },
     { existed: false },
   ]);
+});
+
+test('a leader that does not know a time zone says so once a minute', async () => {
+  const { plan } = await open({ timeZone: 'Mars/Olympus' });
+  const warn = vi.spyOn(silentLogger, 'warn');
+  onTestFinished(() => warn.mockRestore());
+  for (const time of [101, 101.5, 102]) await plan(time);
+  const fields = { problem: expect.stringMatching(/^é: .*Mars\/Olympus/) };
+  expect(warn.mock.calls.map(([each]) => each)).toEqual([fields, fields]);
 });
 
 test('schedules that must wait hold up no other, and go with their database', async () => {
