@@ -114,13 +114,13 @@ test('a malformed response is an error', async () => {
   await expect(clientOf(bytes).client.tokens()).rejects.toThrow('an unknown kind of token: 0');
 });
 
-test.each([
-  ['createDatabase', { name: 'shop', id: uuidOf(1) }],
-  ['dropDatabase', uuidOf(1)],
-  ['createToken', token],
-  ['revokeToken', tokenIdOf(1)],
-])('%s keeps an unknown outcome when its retry is refused', async (method, argument) => {
+test.each<[string, (client: CatalogClient) => Promise<unknown>]>([
+  ['createDatabase', (client) => client.createDatabase({ name: 'shop', id: uuidOf(1) })],
+  ['dropDatabase', (client) => client.dropDatabase(uuidOf(1))],
+  ['createToken', (client) => client.createToken(token)],
+  ['revokeToken', (client) => client.revokeToken(tokenIdOf(1))],
+])('%s keeps an unknown outcome when its retry is refused', async (_name, send) => {
   const lost = failure('OUTCOME_UNKNOWN', 'unknown');
   const { client } = clientOf(lost, failure('DISK_FULL', 'not-applied'));
-  await expect(client[method](argument)).rejects.toBe(lost);
+  await expect(send(client)).rejects.toBe(lost);
 });

@@ -57,7 +57,7 @@ test.each<[string, Partial<AtomicCommand>]>([
   ['rejected', {}],
 ])('a later repeat gets the first result, %s, and applies nothing', async (kind, parts) => {
   driven.commit(setOf(['n'], bytesValue(9)));
-  const send = () => encodeCommandResult(driven.apply(once(parts)) ?? expect.unreachable());
+  const send = () => encodeCommandResult(driven.apply(once(parts)));
   const first = send();
   expect(decodeCommandResult(first).kind).toBe(kind);
   driven.commit({ kind: 'delete', key });
