@@ -6,7 +6,7 @@ import { planEnqueue } from './internal/enqueue.ts';
 import type { PlannedEnqueue } from './internal/enqueue.ts';
 import { checkCount, planExpiry } from './internal/expiry.ts';
 import { KvU64 } from './kv-u64.ts';
-import { copySelector, resolveRange } from './list-iterator.ts';
+import { rangeOf } from './list-iterator.ts';
 import type {
   AtomicCheck,
   KvCommitError,
@@ -98,7 +98,7 @@ export class AtomicOperation {
 
   /** Deletes all entries that `list` would return for `selector`, including those set earlier in this commit. */
   deleteRange(selector: KvListSelector): this {
-    const { start, end } = resolveRange(copySelector(selector), { cursor: '', reverse: false });
+    const { start, end } = rangeOf(selector);
     this.#mutations.push({ type: 'deleteRange', start, end });
     return this;
   }
@@ -123,8 +123,8 @@ export class AtomicOperation {
    * @throws OutcomeUnknownError if the commit may or may not have been applied.
    * @throws KvorumCallError for any other failed request. Nothing was written.
    */
-  async commit(options?: KvCommitOptions): Promise<KvCommitResult | KvCommitError> {
-    return await this.#commit(this.#plan(), options ?? {});
+  commit(options?: KvCommitOptions): Promise<KvCommitResult | KvCommitError> {
+    return this.#commit(this.#plan(), options ?? {});
   }
 
   /** Always throws, to catch an `await kv.atomic()…` that lacks `commit()`. */
@@ -140,7 +140,7 @@ export class AtomicOperation {
   }
 
   [Symbol.for('nodejs.util.inspect.custom')](_: number, options: object, inspect: Inspect): string {
-    return describeCommit(this.#codec, this.#plan(), (value) => inspect(value, options));
+    return this[denoInspect](inspect, options);
   }
 
   #plan(): CommitPlan {

@@ -3,7 +3,7 @@ import { blobBytesMax } from '../api/limits.ts';
 import { formatVersionstamp } from '../api/model/index.ts';
 import { BadResource } from './errors.ts';
 import type { Calls } from './internal/calls.ts';
-import { decodeStoredKey, describe, encodeReadKey } from './internal/keys.ts';
+import { decodeStoredKey, badArgument, encodeReadKey } from './internal/keys.ts';
 import type {
   KvBlobSource,
   KvBlobStreamEntry,
@@ -118,7 +118,7 @@ function openSource(source: KvBlobSource): {
   }
   if (source instanceof ReadableStream) {
     const reader = source.getReader();
-    const values = { [Symbol.asyncIterator]: () => ({ next: async () => await reader.read() }) };
+    const values = { [Symbol.asyncIterator]: () => ({ next: () => reader.read() }) };
     const cancel = (reason: unknown): void => {
       reader.cancel(reason).catch(() => undefined);
     };
@@ -132,8 +132,8 @@ async function* checkPieces(pieces: AsyncIterable<unknown>): AsyncGenerator<Uint
   let size = 0;
   for await (const piece of pieces) {
     if (!(piece instanceof Uint8Array)) {
-      const received = typeof piece === 'string' ? 'a string' : describe(piece);
-      throw new TypeError(`the source of a blob must yield Uint8Arrays: received ${received}`);
+      const received = typeof piece === 'string' ? 'a string' : piece;
+      throw badArgument('the source of a blob must yield Uint8Arrays', received);
     }
     size += piece.length;
     checkSize(size);

@@ -7,7 +7,7 @@ import { UnreadableChangeError } from './errors.ts';
 import { longLivedStream } from './internal/long-lived-stream.ts';
 import { formatVersionstamp, selectorOfRange } from '../api/model/index.ts';
 import { decodeStoredKey, encodeParts, partsOf } from './internal/keys.ts';
-import { copySelector, resolveRange } from './list-iterator.ts';
+import { rangeOf } from './list-iterator.ts';
 import type {
   KvChange,
   KvChangesEvent,
@@ -24,7 +24,7 @@ export function changesOf<T>(
   selector: KvListSelector,
   { since, rangeDeletes = false, signal, timeoutMs = Infinity }: KvChangesOptions,
 ): AsyncIterableIterator<KvChangesEvent<T>, void> {
-  const { start, end } = resolveRange(copySelector(selector), { cursor: '', reverse: false });
+  const { start, end } = rangeOf(selector);
   const options = {
     timeoutMs,
     rangeDeletes,

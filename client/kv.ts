@@ -18,8 +18,8 @@ import {
   toEntryMaybe,
   toKeyEntry,
 } from './internal/entries.ts';
-import { commitVersionstampPart, encodeReadKey, notAnArray } from './internal/keys.ts';
-import { checkPositive, copySelector, KvListIterator, resolveRange } from './list-iterator.ts';
+import { commitVersionstampPart, encodeReadKey, checkArray } from './internal/keys.ts';
+import { checkPositive, KvListIterator, rangeOf } from './list-iterator.ts';
 import { KvQueue } from './queue.ts';
 import { listenToQueue } from './queue-listener.ts';
 import type { BeginCommit, KvQueueHandler } from './queue-listener.ts';
@@ -96,10 +96,9 @@ export class Kv {
     keys: KvKeys<T>,
     options?: KvReadOptions,
   ): Promise<KvEntriesMaybe<T>> {
-    const given: unknown = keys;
-    if (!Array.isArray(given)) throw notAnArray(given);
+    checkArray(keys);
     const requested: readonly KvKey[] = [...keys];
-    const encoded = requested.map((key) => encodeReadKey(key));
+    const encoded = requested.map(encodeReadKey);
     const entries = await this.#calls.get(encoded, options ?? {});
     return toEntriesMaybe<T>(this.#codec, entries, requested);
   }
@@ -169,7 +168,7 @@ export class Kv {
 
   /** Counts the entries of a range in one snapshot. Reads every key, so the cost grows with the count. */
   async count(selector: KvListSelector, options?: KvCountOptions): Promise<number> {
-    const range = resolveRange(copySelector(selector), { cursor: '', reverse: false });
+    const range = rangeOf(selector);
     const { limit } = options ?? {};
     checkPositive('Limit', limit);
     const read = {
@@ -192,24 +191,24 @@ export class Kv {
    * Stores up to 256 MiB under `key`. The blob appears whole or not at all. `timeoutMs` applies to each chunk. Use
    * `getBlob` and `deleteBlob` on such a key: `delete` leaves the chunks of a small `Uint8Array` behind.
    */
-  async setBlob(
+  setBlob(
     key: KvKey,
     source: KvBlobSource,
     options: KvSetOptions & KvCallOptions = {},
   ): Promise<KvCommitResult> {
-    return await setBlob(this.#calls, { key, source, options }, async (mutations) =>
+    return setBlob(this.#calls, { key, source, options }, async (mutations) =>
       committed(await this.#commit({ ...emptyPlan, mutations }, options)),
     );
   }
 
   /** Reads one version of a blob into memory. Rejects with `TypeError` if `setBlob` did not write the entry. */
-  async getBlob(key: KvKey, options?: KvReadOptions): Promise<KvEntryMaybe<Uint8Array>> {
-    return await getBlob(this.#calls, key, options ?? {});
+  getBlob(key: KvKey, options?: KvReadOptions): Promise<KvEntryMaybe<Uint8Array>> {
+    return getBlob(this.#calls, key, options ?? {});
   }
 
   /** Like `getBlob`, but fetches the bytes as you read them, and resumes on another node if its node fails. */
-  async getBlobStream(key: KvKey, options?: KvReadOptions): Promise<KvBlobStreamEntry> {
-    return await getBlobStream(this.#calls, key, options ?? {});
+  getBlobStream(key: KvKey, options?: KvReadOptions): Promise<KvBlobStreamEntry> {
+    return getBlobStream(this.#calls, key, options ?? {});
   }
 
   /** Deletes a blob and all its chunks atomically. */
@@ -219,10 +218,7 @@ export class Kv {
 
   /** Starts an atomic operation. Chain checks and mutations, then call `commit()`. */
   atomic(): AtomicOperation {
-    return new AtomicOperation(
-      this.#codec,
-      async (plan, options) => await this.#commit(plan, options),
-    );
+    return new AtomicOperation(this.#codec, (plan, options) => this.#commit(plan, options));
   }
 
   /**
@@ -234,11 +230,10 @@ export class Kv {
     keys: KvKeys<T>,
     options: KvWatchOptions = {},
   ): ReadableStream<KvEntriesMaybe<T>> {
-    const given: unknown = keys;
-    if (!Array.isArray(given)) throw notAnArray(given);
+    checkArray(keys);
     this.#calls.checkOpen();
     const requested: readonly KvKey[] = [...keys];
-    const encoded = requested.map((key) => encodeReadKey(key));
+    const encoded = requested.map(encodeReadKey);
     if (encoded.length === 0) {
       return new ReadableStream({ start: (controller) => controller.close() });
     }

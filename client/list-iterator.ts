@@ -142,7 +142,7 @@ export type CopiedSelector = {
 };
 
 /** Returns a defensive copy. Throws `TypeError` unless there is a prefix with at most one bound, or both bounds. */
-export function copySelector(selector: KvListSelector): CopiedSelector {
+function copySelector(selector: KvListSelector): CopiedSelector {
   const { prefix, start, end }: CopiedSelector = selector;
   if (prefix !== undefined && start !== undefined && end !== undefined) {
     throw new TypeError(
@@ -152,10 +152,17 @@ export function copySelector(selector: KvListSelector): CopiedSelector {
   if (prefix === undefined && (start === undefined || end === undefined)) {
     throw new TypeError("Selector must specify either 'prefix' or both 'start' and 'end' key");
   }
+  return mapBounds(selector, (key) => [...key]);
+}
+
+function mapBounds<T>(
+  { prefix, start, end }: CopiedSelector,
+  map: (key: KvKey) => T,
+): { prefix?: T; start?: T; end?: T } {
   return {
-    ...(prefix !== undefined && { prefix: [...prefix] }),
-    ...(start !== undefined && { start: [...start] }),
-    ...(end !== undefined && { end: [...end] }),
+    ...(prefix !== undefined && { prefix: map(prefix) }),
+    ...(start !== undefined && { start: map(start) }),
+    ...(end !== undefined && { end: map(end) }),
   };
 }
 
@@ -165,18 +172,21 @@ type ResolvedRange = {
   readonly commonPrefix: Uint8Array;
 };
 
+/** Throws `TypeError` for an invalid selector. */
+export function rangeOf(selector: KvListSelector): ResolvedRange {
+  return resolveRange(copySelector(selector), { cursor: '', reverse: false });
+}
+
 /** Throws `TypeError` if the bounds or the cursor are inconsistent. */
-export function resolveRange(
-  { prefix, start, end }: CopiedSelector,
+function resolveRange(
+  selector: CopiedSelector,
   { cursor, reverse }: { readonly cursor: string; readonly reverse: boolean },
 ): ResolvedRange {
   if (typeof (cursor as unknown) !== 'string') {
     throw wrongType('string', cursor);
   }
   const range = resolveSelector({
-    ...(prefix !== undefined && { prefix: encodeParts(partsOf(prefix)) }),
-    ...(start !== undefined && { start: encodeParts(partsOf(start)) }),
-    ...(end !== undefined && { end: encodeParts(partsOf(end)) }),
+    ...mapBounds(selector, (key) => encodeParts(partsOf(key))),
     reverse,
     cursor,
   });

@@ -86,8 +86,8 @@ export async function listenToQueue<T>(
       inFlightMax: concurrencyOf(options),
       ...leaseOf(options),
       signal,
-      handle: async (message, delivery) =>
-        await new Promise((settle) => {
+      handle: (message, delivery) =>
+        new Promise((settle) => {
           running.add(settle);
           void runHandler(codec, handler, message, (on) => begin(delivery, on)).then((outcome) => {
             running.delete(settle);

@@ -112,8 +112,8 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
     await this.close();
   }
 
-  async #next({ signal, timeoutMs = Infinity }: KvCallOptions): Promise<Arrived> {
-    return await new Promise<Arrived>((resolve, reject) => {
+  #next({ signal, timeoutMs = Infinity }: KvCallOptions): Promise<Arrived> {
+    return new Promise<Arrived>((resolve, reject) => {
       let timer: Timer | undefined;
       const release = (): void => {
         this.#waiting.delete(waiting);
@@ -159,10 +159,8 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
           this.#request = request;
         },
       },
-      handle: async (message, delivery) =>
-        await new Promise((settle) =>
-          this.#onArrived({ message, delivery, settle, commitCount: 0 }),
-        ),
+      handle: (message, delivery) =>
+        new Promise((settle) => this.#onArrived({ message, delivery, settle, commitCount: 0 })),
     });
     this.#listening = this.#calls.trackConsumer(listening).catch((error: unknown) => {
       // The next `receive` reconnects.

@@ -34,6 +34,10 @@ const replacements = new Map([
   overriding('base/brand.ts', identities('asLogIndex', 'asMonotonicMs', 'asWallMs')),
   overriding('base/in-flight.ts', 'export const InFlight = Map;'),
   overriding('base/invariant.ts', 'export function invariant() {}'),
+  overriding(
+    'client/internal/describe-commit.ts',
+    "export const describeCommit = () => 'AtomicOperation';",
+  ),
   // Release 0.1.0 serves no gRPC-Web.
   overriding('client/core/older-nodes.ts', identities('explainUnknownMutation', 'requireExpiries')),
   [
@@ -55,9 +59,11 @@ const constants = {
   hints: undefined,
   hold: undefined,
   isConnected: true,
+  mayBeImpossible: undefined,
   nearest: undefined,
   openBidi: undefined,
   pacing: undefined,
+  separate: false,
   timeoutOf: 'list',
 };
 

@@ -1,4 +1,5 @@
 /** Reads tags, numbers and strings. Every length is checked against the input before anything is allocated. */
+import { decodeUtf8 } from '../../base/byte-arrays.ts';
 import { tags } from './format.ts';
 import { check } from './unreadable.ts';
 
@@ -68,7 +69,7 @@ export class ScalarReader {
     }
     const bytes = this.readRawBytes(length);
     if (tag === tags.latin1) return fromCodeUnits(bytes);
-    if (tag === tags.utf8) return new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes);
+    if (tag === tags.utf8) return decodeUtf8(bytes);
     check(tag === tags.utf16 && bytes.length % 2 === 0);
     return fromCodeUnits(new Uint16Array(bytes.slice().buffer));
   }

@@ -71,7 +71,7 @@ class Serializer extends ScalarWriter {
     else if (isA(value, BigInt)) this.writeTag(tags.boxedBigint).writeBigint(value.valueOf());
     else if (isA(value, String)) this.writeTag(tags.boxedString).writeString(value.valueOf());
     else if (hidesContents(value)) {
-      throw new TypeError(`${classOf(value)} objects cannot be stored: convert them to plain data`);
+      throw new TypeError(`#<${classOf(value)}> could not be cloned: convert it to plain data`);
     } else if (isError(value)) this.#error(value);
     else this.#plain(value);
   }

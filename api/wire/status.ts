@@ -90,7 +90,7 @@ export function readDetail(detail: wire.IErrorDetail): FailureDetail {
     code: detail.code ?? '',
     outcome: detail.outcome === notApplied ? 'not-applied' : 'unknown',
     retryable: detail.retryable ?? false,
-    leader: detail.leader === '' ? undefined : (detail.leader ?? undefined),
+    leader: detail.leader === '' ? undefined : detail.leader,
   };
 }
 

@@ -1,12 +1,11 @@
 /** Uploads and reads blobs. Every call is idempotent or resumable, so a transfer survives the loss of a node. */
 import { kvMethods, type Method } from '../../api/methods.ts';
 import * as wire from '../../protos/gen/kv.ts';
-import { grpcCodes } from '../../base/error-codes.ts';
 import { uploadBlob, type BlobChunk, type BlobPieces, type UploadedBlob } from './blob-upload.ts';
 import { cancelledError } from './call-failures.ts';
 import { encodeConsistency, type ReadConsistency } from './codec/kv-codec.ts';
 import { KvorumCallError } from './errors.ts';
-import { explainOlderNode } from './older-nodes.ts';
+import { explainUnknownMethod } from './older-nodes.ts';
 import { resumableStream, type ResumableDeps } from './streams/resumable-stream.ts';
 import type { SeenCommits } from './streams/seen-commits.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -46,12 +45,12 @@ export class BlobClient {
    * Uploads `source`, then calls `commit`, which sends the `setBlob` mutation. Rejects with what either throws, with the
    * signal's reason, or with `KvorumCallError`, and removes the upload then.
    */
-  async upload<Result>(
+  upload<Result>(
     source: BlobPieces,
     commit: (uploaded: UploadedBlob) => Promise<Result>,
     options: BlobOptions = {},
   ): Promise<Result> {
-    return await uploadBlob({ source, commit }, options, { calls: this, clock: this.#deps.clock });
+    return uploadBlob({ source, commit }, options, { calls: this, clock: this.#deps.clock });
   }
 
   /** Returns the upload's id. An upload whose response was lost expires on its own. */
@@ -121,9 +120,8 @@ export class BlobClient {
 
 /** None of these calls changes an entry, whatever became of it. */
 function explainBlobFailure(error: unknown): unknown {
-  if (!(error instanceof KvorumCallError)) return error;
-  if (error.grpcCode === grpcCodes.UNIMPLEMENTED) return explainOlderNode(error, 'stream blobs');
-  return error.outcome === 'not-applied' ? error : error.withOutcome('not-applied');
+  const isUnknown = error instanceof KvorumCallError && error.outcome === 'unknown';
+  return explainUnknownMethod(isUnknown ? error.withOutcome('not-applied') : error, 'stream blobs');
 }
 
 function decodeHead({

@@ -43,7 +43,7 @@ export async function uploadBlob<Result>(
   const callOptions = { ...options, signal: end.signal };
   let begun: Promise<number> | undefined;
   // On demand, so that the source is read at once: an error of an unread Node.js stream would end the process.
-  const begin = async (): Promise<number> => await (begun ??= calls.begin(callOptions));
+  const begin = (): Promise<number> => (begun ??= calls.begin(callOptions));
   const write = async (chunk: number, data: Uint8Array): Promise<void> => {
     await calls.write({ blob: await begin(), chunk, data }, callOptions);
   };
@@ -66,7 +66,7 @@ export async function uploadBlob<Result>(
   } catch (error) {
     end.abort(error);
     await begun
-      ?.then(async (blob) => await calls.abort(blob, { timeoutMs: abortTimeoutMs }))
+      ?.then((blob) => calls.abort(blob, { timeoutMs: abortTimeoutMs }))
       .catch(() => undefined);
     throw error;
   } finally {

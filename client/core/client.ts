@@ -124,8 +124,7 @@ export class CoreClient {
     keys: readonly Uint8Array[],
     options: ReadOptions = {},
   ): Promise<readonly ClientEntry[]> {
-    const { entries } = await this.read(keys, options);
-    return entries;
+    return (await this.read(keys, options)).entries;
   }
 
   /** Like `get`, but also returns the snapshot's versionstamp and staleness. */

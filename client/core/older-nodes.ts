@@ -6,10 +6,7 @@ import { KvorumCallError, notApplied } from './errors.ts';
 /** Its whole response to a newer mutation. This client sends no other unknown kind. */
 const unknownKind = /^Invalid mutation kind or arguments: the kind \d+ is unknown\./;
 
-export function explainOlderNode(
-  cause: KvorumCallError | undefined,
-  what: string,
-): KvorumCallError {
+function explainOlderNode(cause: KvorumCallError | undefined, what: string): KvorumCallError {
   const endpoint = cause?.endpoint ?? '';
   return notApplied(
     'UPGRADE_REQUIRED',

@@ -3,7 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 import { InFlight } from '../../base/in-flight.ts';
 import { BadResource, OutcomeUnknownError } from '../errors.ts';
 import type { Sender } from './sender.ts';
-import { wrongType, versionstampOf } from './keys.ts';
+import { badArgument, wrongType, versionstampOf } from './keys.ts';
 import type { KvReadOptions } from '../types.ts';
 import { retry } from '../core/attempt.ts';
 import type { ValueCodec } from './values.ts';
@@ -89,19 +89,14 @@ export class Calls {
   }
 
   /** Makes `close` wait up to `consumerDrainMsMax` for `work`, which must end by itself on `closing`. */
-  async trackConsumer(work: Promise<void>): Promise<void> {
+  trackConsumer(work: Promise<void>): Promise<void> {
     this.#consumers.add(work);
-    try {
-      await work;
-    } finally {
-      this.#consumers.delete(work);
-    }
+    return work.finally(() => this.#consumers.delete(work));
   }
 
   /** Fails the calls in flight and closes the transport. Consumers still settle their messages. Idempotent. */
-  async close(): Promise<void> {
-    this.#closed ??= this.holdProcess(this.#close());
-    await this.#closed;
+  close(): Promise<void> {
+    return (this.#closed ??= this.holdProcess(this.#close()));
   }
 
   async #close(): Promise<void> {
@@ -283,9 +278,7 @@ export class Calls {
 
   #timeoutOf({ timeoutMs = this.#timeoutMs }: CallOptions): number {
     if (typeof timeoutMs === 'number' && timeoutMs >= 0) return Math.min(timeoutMs, timeoutMsMax);
-    throw new TypeError(
-      `timeoutMs must be a number of milliseconds: received ${String(timeoutMs)}`,
-    );
+    throw badArgument('timeoutMs must be a number of milliseconds', timeoutMs);
   }
 
   readOptionsOf(options: KvReadOptions): ReadOptions & { readonly timeoutMs: number } {

@@ -63,8 +63,8 @@ export function encodeCommit(plan: CommitPlan): AtomicWrite {
     }
     return parts;
   });
-  const targets = mutations.map((mutation) => targetOf(mutation));
-  const undelivered = enqueues.map((enqueue) => undeliveredParts(enqueue));
+  const targets = mutations.map(targetOf);
+  const undelivered = enqueues.map(undeliveredParts);
   if (checks.length > checksMax) throw new TypeError(`Too many checks (max ${checksMax})`);
   if (mutations.length + enqueues.length > mutationsMax) {
     throw new TypeError(`Too many mutations (max ${mutationsMax})`);

@@ -2,7 +2,7 @@
 import { valueBytesMax } from '../../api/limits.ts';
 import { encodeUtf8 } from '../../base/byte-arrays.ts';
 import type { KeyPart } from '../../api/model/index.ts';
-import { describe, encodeParts, wrongType, notAnArray, partsOf, tooLarge } from './keys.ts';
+import { badArgument, encodeParts, wrongType, checkArray, partsOf, tooLarge } from './keys.ts';
 import type { KvEnqueueOptions } from '../types.ts';
 import type { ValueCodec } from './values.ts';
 import type { EnqueueRequest } from '../core/codec/kv-codec.ts';
@@ -31,9 +31,9 @@ export function planEnqueue(
 }
 
 function checkDelay(delay: number): void {
-  if (delay < 0) throw new TypeError(`Delay must be >= 0: received ${delay}`);
+  if (delay < 0) throw badArgument('Delay must be >= 0', delay);
   if (delay > delayMsMax) {
-    throw new TypeError(`Delay cannot be greater than 30 days: received ${delay}`);
+    throw badArgument('Delay cannot be greater than 30 days', delay);
   }
   if (Number.isNaN(delay)) throw new TypeError('Delay cannot be NaN');
 }
@@ -55,10 +55,9 @@ export function undeliveredParts({ options }: PlannedEnqueue): readonly (readonl
     throw wrongType('integer', delay);
   }
   const keys: unknown = options.keysIfUndelivered ?? [];
-  if (!Array.isArray(keys)) throw notAnArray(keys);
-  const schedule: unknown = options.backoffSchedule ?? [];
-  if (!Array.isArray(schedule)) throw notAnArray(schedule);
-  return keys.map((key) => partsOf(key));
+  checkArray(keys);
+  checkArray(options.backoffSchedule ?? []);
+  return keys.map(partsOf);
 }
 
 export function encodeEnqueue(
@@ -67,13 +66,13 @@ export function encodeEnqueue(
 ): EnqueueRequest {
   const { delay, backoffSchedule, topic = '', deduplicationKey = '' } = options;
   if (typeof (topic as unknown) !== 'string') {
-    throw new TypeError(`topic must be a string: received ${describe(topic)}`);
+    throw badArgument('topic must be a string', topic);
   }
   return {
     payload,
     delayMs: Math.trunc(delay ?? 0),
     keysIfUndelivered: keys.map((parts) => encodeParts(parts)),
-    backoffMs: backoffSchedule?.map((interval) => Math.trunc(interval)),
+    backoffMs: backoffSchedule?.map(Math.trunc),
     topic,
     deduplicationKey: encodeUtf8(deduplicationKey),
   };

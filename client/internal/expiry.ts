@@ -1,6 +1,6 @@
 /** Validates the expiry given to `setExpiry`. */
 import type { Expiry } from '../../api/model/index.ts';
-import { describe } from './keys.ts';
+import { badArgument } from './keys.ts';
 
 /** March 1973. A smaller time is almost surely in seconds, and would delete the entry at once. */
 const expireAtMsMin = 1e11;
@@ -23,14 +23,14 @@ export function planExpiry(
   }
   const ms = checkMs('expireAt', expireAt);
   if (ms < expireAtMsMin) {
-    throw new TypeError(`expireAt counts milliseconds since 1970, not seconds: received ${ms}`);
+    throw badArgument('expireAt counts milliseconds since 1970, not seconds', ms);
   }
   return { kind: 'at', ms };
 }
 
 export function checkCount(name: string, count: unknown): asserts count is number {
   if (typeof count !== 'number' || !Number.isInteger(count) || count < 0) {
-    throw new TypeError(`${name} must be a non-negative integer: received ${describe(count)}`);
+    throw badArgument(`${name} must be a non-negative integer`, count);
   }
 }
 

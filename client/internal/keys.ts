@@ -15,9 +15,8 @@ export const commitVersionstampPart = Symbol('KvCommitVersionstamp');
  * lose the sign of a NaN, which distinguishes two keys.
  */
 export function partsOf(key: unknown): readonly KeyPart[] {
-  if (!Array.isArray(key)) throw notAnArray(key);
-  const parts: readonly unknown[] = key;
-  return areParts(parts) ? parts : Array.from(parts, toPart);
+  checkArray(key);
+  return areParts(key) ? key : Array.from(key, toPart);
 }
 
 function areParts(parts: readonly unknown[]): parts is readonly KeyPart[] {
@@ -48,8 +47,12 @@ export function tooLarge(message: string, bytesMax: number): TypeError {
   return new TypeError(`${message} (max ${bytesMax} bytes)`);
 }
 
-export function notAnArray(value: unknown): TypeError {
-  return wrongType('array', value);
+export function checkArray(value: unknown): asserts value is readonly unknown[] {
+  if (!Array.isArray(value)) throw wrongType('array', value);
+}
+
+export function badArgument(rule: string, value: unknown): TypeError {
+  return new TypeError(`${rule}: received ${describe(value)}`);
 }
 
 function toPart(part: unknown): KeyPart {
@@ -77,7 +80,7 @@ function kindOf(value: unknown): string {
   if (typeof value === 'number') return 'Number';
   if (typeof value === 'boolean') return 'Boolean';
   if (typeof value !== 'object') return typeof value;
-  const name = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  const name = describe(value).slice('[object '.length, -1);
   return ['Object', 'String', 'Number', 'Boolean'].includes(name) ? 'unknown' : name;
 }
 

@@ -154,9 +154,14 @@ const tableTypes = { uint32: '32', int32: '0', int64: '0', uint64: '0' };
 export function tablesOf(schema, retryOf = () => '') {
   const { root, package: name } = protobuf.parse(schema);
   const declared = new Map();
+  // Messages with the same fields share a table.
+  const names = new Map();
   const visit = (part) => {
-    if (!declared.has(part)) declared.set(part, `export const ${nameOf(part)} = ${valueOf(part)};`);
-    return nameOf(part);
+    const value = valueOf(part);
+    if (!declared.has(part))
+      declared.set(part, `export const ${nameOf(part)} = ${names.get(value) ?? value};`);
+    if (!names.has(value)) names.set(value, nameOf(part));
+    return names.get(value);
   };
   const rowOf = (field) => {
     const scalar = scalars[field.type]?.[1] ?? tableTypes[scalarOf(field)];

@@ -115,7 +115,7 @@ export function encodeGetRequest(
   return kvWire.GetRequest.encode({
     keys,
     ...encodeConsistency(options, atLeast),
-    ...(options.withExpiry === true && { withExpiry: true }),
+    withExpiry: options.withExpiry,
   }).finish();
 }
 
@@ -177,7 +177,7 @@ export function encodeAtomicRequest(
     idempotencyDeadlineMs: once?.deadlineMs,
     enqueues: enqueues?.map(encodeEnqueue),
     acknowledge,
-    ...(returnsValues === true && { returnValues: true }),
+    returnValues: returnsValues,
     ...(areSeparate === true && { separate: true }),
   }).finish();
 }

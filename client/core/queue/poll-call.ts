@@ -44,8 +44,8 @@ export class PollCall implements ConsumerCall {
     this.#wake?.();
   }
 
-  async stopDeliveries(): Promise<void> {
-    await new Promise<void>((resolve) => {
+  stopDeliveries(): Promise<void> {
+    return new Promise<void>((resolve) => {
       if (this.#afterPoll === undefined) resolve();
       else this.#afterPoll.push(resolve);
     });

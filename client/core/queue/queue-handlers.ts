@@ -126,7 +126,7 @@ export class QueueHandlers {
     this.#failed.abort();
     // A pull consumer settles its messages at its own pace.
     if (this.#options.pull === undefined) {
-      await Promise.all([...this.#unsettled].map(async ({ handled }) => await handled));
+      await Promise.all([...this.#unsettled].map(({ handled }) => handled));
     }
     if (this.#failure !== undefined) throw this.#failure.error;
   }
@@ -190,9 +190,7 @@ export class QueueHandlers {
     // A pull consumer handles redeliveries itself.
     const earlier = this.#options.pull === undefined ? this.#latest.get(id) : undefined;
     // Deferred by a microtask, so that it sees if an earlier handler has stopped the consumer.
-    const handled = Promise.resolve().then(
-      async () => await this.#handle(message, delivery, earlier),
-    );
+    const handled = Promise.resolve().then(() => this.#handle(message, delivery, earlier));
     const entry: Unsettled = { id, delivery, outcome: undefined, handled };
     this.#unsettled.add(entry);
     this.#latest.set(id, entry);

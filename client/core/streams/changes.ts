@@ -76,14 +76,14 @@ export function followChanges(
   { range, since, rangeDeletes, timeoutMs, signal, seen }: ChangesOptions,
   deps: ResumableDeps,
 ): AsyncGenerator<ChangesEvent, void, undefined> {
-  const fixed = { ...range, ...(rangeDeletes === true && { rangeDeletes }) };
   let position = since;
   let hasDiverged = false;
   let miss: Error | undefined;
   return resumableStream<ChangesEvent>(
     {
       path: kvMethods.Changes.path,
-      request: () => wire.ChangesRequest.encode({ ...fixed, since: position }).finish(),
+      request: () =>
+        wire.ChangesRequest.encode({ ...range, rangeDeletes, since: position }).finish(),
       timeoutMs,
       signal,
       read: (message, node) => {

@@ -152,12 +152,12 @@ async function* messagesOf(
 }
 
 /** Settles like `next`, or rejects with a retryable error after `timeoutMs`. */
-export async function withIdleTimeout<T>(
+export function withIdleTimeout<T>(
   next: Promise<T>,
   timeoutMs: number,
   { channel, clock }: Source,
 ): Promise<T> {
-  return await new Promise((resolve, reject) => {
+  return new Promise((resolve, reject) => {
     const timer = clock.after(timeoutMs, () =>
       reject(failureAt(channel, `was silent for ${Math.round(timeoutMs)} ms`)),
     );

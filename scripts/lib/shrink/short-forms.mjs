@@ -1,36 +1,21 @@
 // Shorter forms of the same code, which minifiers leave out.
 import { edit, isNamedMember, parse, walk } from './syntax.mjs';
 
-/** Drops the `await` of a returned value outside `try` and loops, and the `new` of a built-in error. */
-export function withoutKeywords(code) {
-  const [guarded, returned] = [new Set(), new Set()];
-  return edit(code, parse(code), (node, parent, put) => {
-    const { type, start, callee } = node;
-    if (/^(?:Try|ForOf)/.test(type) || (guarded.has(parent) && !type.includes('Function')))
-      guarded.add(node);
-    const isLast =
-      parent?.type === 'SequenceExpression'
-        ? parent.expressions.at(-1) === node
-        : parent?.type === 'ConditionalExpression' && parent.test !== node;
-    if (
-      parent?.type === 'ReturnStatement' ||
-      parent?.body === node ||
-      (isLast && returned.has(parent))
-    )
-      returned.add(node);
-    if (type === 'AwaitExpression' && returned.has(node) && !guarded.has(node))
-      put({ start, end: start + 'await'.length }, '');
-    if (type === 'NewExpression' && /^(?:Type|Range)?Error$/.test(callee.name))
-      put({ start, end: callee.start }, '');
-  });
-}
-
 const isPlain = (node) => node.type === 'FunctionDeclaration' && !node.generator;
 
-/** Turns function declarations into arrow functions at the top of their blocks. None may use `this` or `arguments`. */
+function checkUnbound(declaration) {
+  walk(declaration.body, ({ type, name }) => {
+    if (type === 'ThisExpression' || name === 'arguments')
+      throw new Error('a function declaration in the web client uses `this` or `arguments`');
+    return !/^(?:Function|Class)/.test(type);
+  });
+  return declaration;
+}
+
+/** Turns function declarations into arrow functions at the top of their blocks. */
 export function withArrows(code, root = parse(code)) {
   return edit(code, root, (node, _, put) => {
-    if (isPlain(node)) return put(node, '');
+    if (isPlain(node)) return put(checkUnbound(node), '');
     const arrows = (Array.isArray(node.body) ? node.body : [])
       .filter(isPlain)
       .map(
@@ -42,38 +27,14 @@ export function withArrows(code, root = parse(code)) {
   });
 }
 
-const isSimple = ({ id, init }) => id.type === 'Identifier' && init !== null;
+export const thrower = 'var $throw=(it)=>{throw it};';
 
-/** Declares an arrow function's variables as parameters, if that makes its body an expression. */
-export function withParameters(code) {
-  return edit(code, parse(code), ({ type, params, body }, _, put) => {
-    if (type !== 'ArrowFunctionExpression' || body.body?.length !== 2) return;
-    const [{ kind, declarations, start }, result] = body.body;
-    if (kind !== 'let' || !declarations.every(isSimple) || result.type !== 'ReturnStatement')
-      return;
-    if (!params.every((param) => param.type === 'Identifier')) return;
-    const names = [...params, ...declarations.map(({ id }) => id)].map(({ name }) => name).join();
-    const end = body.start - '=>'.length;
-    put(
-      { start: code[end - 1] === ')' ? code.lastIndexOf('(', end) : params[0].start, end },
-      `(${names})`,
-    );
-    put({ start, end: start + kind.length }, '');
-  });
-}
-
-/** Gives `this` a short name in each method that uses it often. */
-export function withSelf(code) {
-  return edit(code, parse(code), ({ type, kind, value }, _, put) => {
-    if (type !== 'MethodDefinition' || kind === 'constructor') return;
-    const uses = [];
-    walk(value.body, (node) => {
-      if (node.type === 'ThisExpression') uses.push(node);
-      return !/^(?:Function|Class)/.test(node.type);
-    });
-    if (uses.length < 4) return;
-    put({ start: value.body.start + 1 }, 'let $this=this;');
-    for (const use of uses) put(use, '$this');
+/** Calls `thrower` in place of `throw`. A call is an expression, so a minifier can join it with others. */
+export function withThrower(code) {
+  return edit(code, parse(code), ({ type, start, end }, _, put) => {
+    if (type !== 'ThrowStatement') return;
+    put({ start, end: start + 'throw'.length }, '$throw((');
+    put({ start: code[end - 1] === ';' ? end - 1 : end }, '))');
   });
 }
 
@@ -110,16 +71,17 @@ export function withAliases(code) {
   const savings = new Map();
   walk(program, (node, parent) => {
     const { value, range, form } = useOf(code, node, parent) ?? {};
-    if (value === undefined) return;
+    if (value === undefined) return true;
     const saved = range.end - range.start - form('').trim().length - nameLength;
     savings.set(value, (savings.get(value) ?? -(value.length + nameLength + 2)) + saved);
+    return false;
   });
   const values = [...savings.keys()].filter((value) => savings.get(value) > 0);
   const body = edit(code, program, (node, parent, put) => {
     const { value, range, form } = useOf(code, node, parent) ?? {};
     return !values.includes(value) || put(range, form(`alias${values.indexOf(value)}`));
   });
-  return `var ${values.map((value, at) => `alias${at}=${value}`).join()};${body}`;
+  return values.map((value, at) => `var alias${at}=${value};`).join('') + body;
 }
 
 /** If a variable can stand for the node, returns its value, and what to replace with which form. */

@@ -5,14 +5,7 @@
 import { transformSync } from 'esbuild';
 import { minify } from 'terser';
 import { withClosures } from './closures.mjs';
-import {
-  withAliases,
-  withArrows,
-  withParameters,
-  withoutKeywords,
-  withSelf,
-  withTypeTests,
-} from './short-forms.mjs';
+import { thrower, withAliases, withArrows, withThrower, withTypeTests } from './short-forms.mjs';
 import { parse } from './syntax.mjs';
 import { usesOf, withConstants, withEnumsInlined, withoutUnused } from './unused.mjs';
 
@@ -54,7 +47,7 @@ export async function shrink(bundle, { kept, constants }) {
   const internal = [...new Set(code.match(/\w+/g))].filter(
     (name) => !reserved.has(name) && (!strings.has(name) || ownNames.includes(name)),
   );
-  const renamed = transformSync(withoutKeywords(withClosures(code)), {
+  const renamed = transformSync(withThrower(withClosures(code)), {
     minifySyntax: true,
     mangleProps: new RegExp(`^(?:${internal.join('|')})$`),
   });
@@ -63,8 +56,6 @@ export async function shrink(bundle, { kept, constants }) {
     ecma: 2022,
     compress: {
       passes: 2,
-      // Deeply inlined functions use up the short names.
-      inline: 1,
       reduce_funcs: false,
       pure_getters: true,
       keep_fargs: false,
@@ -72,14 +63,10 @@ export async function shrink(bundle, { kept, constants }) {
     },
     mangle: { reserved: exported },
   });
-  const forms = [withArrows, withParameters, withTypeTests, withSelf, withAliases];
   // Node.js prints the whole line of an uncaught error.
-  return transformSync(
-    forms.reduce((text, form) => form(text), minified.code),
-    {
-      minifyWhitespace: true,
-      minifySyntax: true,
-      lineLimit: 200,
-    },
-  ).code;
+  return transformSync(withAliases(thrower + withTypeTests(withArrows(minified.code))), {
+    minifyWhitespace: true,
+    minifySyntax: true,
+    lineLimit: 200,
+  }).code;
 }

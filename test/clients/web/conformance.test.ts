@@ -23,6 +23,8 @@ const web = (await import(join(root, 'dist/web/index.js'))) as typeof Web;
 const timeoutMs = 60_000;
 const closers: (() => unknown)[] = [];
 let cluster: TestCluster, proxy: FaultyProxy, run: Run;
+/** Found before the admin token exists, which a status then needs. */
+let leader: TestCluster['nodes'][number];
 let endpoints: string[], url: string, admin: string;
 
 const node = (args: string[], env = {}) => promisify(execFile)(process.execPath, args, { env });
@@ -41,7 +43,7 @@ beforeAll(async () => {
     nodeOptions: ['--cors-origins', proxy.url, '--election-timeout', '2s'],
   });
   closers.push(() => cluster.close());
-  const leader = await cluster.waitForLeader();
+  leader = await cluster.waitForLeader();
   url = leader.httpUrl;
   endpoints = [...new Set([url, ...cluster.nodes.map(({ httpUrl }) => httpUrl)])];
   const kvorum = (...args: string[]) => node([program, ...args, '--endpoint', leader.endpoint]);
@@ -73,8 +75,7 @@ describe('in every runtime', () => {
     const headers = { authorization: `Bearer ${token}` };
     for (const name of Object.keys(shown)) {
       const at = (writer: string) => `${url}/v2/json/keys/values/${writer}/${name}`;
-      const entry = await (await fetch(at('bun'), { headers })).text();
-      const body = JSON.stringify((JSON.parse(entry) as { value: unknown }).value);
+      const body = await (await fetch(at('bun'), { headers })).text();
       const response = await fetch(at('json'), { method: 'PUT', headers, body });
       expect([name, response.status]).toEqual([name, 200]);
     }
@@ -109,9 +110,12 @@ test("concurrent requests share the client in a worker's global scope", async ()
   );
 });
 
-test("the cases of Deno's API pass, except those that mostly wait", async () => {
+test("the cases of Deno's API pass, except those that wait or make thousands of calls", async () => {
   const only = catalog
-    .filter((it) => 'run' in it && !it.waits && it.only === undefined)
+    .filter(
+      (it) =>
+        'run' in it && !it.waits && it.only === undefined && !/\bscaled\b/.test(String(it.run)),
+    )
     .map(({ number }) => number);
   const args = [
     join(root, 'dist/test/clients/web/cases-main.js'),
@@ -182,8 +186,7 @@ test('a process that was frozen beyond the deadline of a commit goes on', async 
 });
 
 test('sums and a feed are exact across the death of the leader', async () => {
-  const leader = await cluster.waitForLeader();
-  const kv = await open(...new Set([leader.httpUrl, ...endpoints]));
+  const kv = await open(...endpoints);
   const feed = kv.changes({ prefix: ['sums'] });
   await feed.next();
   const writers = Array.from({ length: 10 }, async () => {

@@ -36,7 +36,7 @@ test('it is one package of under 2 MB', () => {
 });
 
 test('a minified bundle of the whole client has under 65 KB', async () => {
-  const stdin = { contents: "export { openKv } from 'kvorum/web'", resolveDir: root };
+  const stdin = { contents: "export * from 'kvorum-web'", resolveDir: cwd };
   const { outputFiles } = await build({
     stdin,
     bundle: true,
