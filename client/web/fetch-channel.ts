@@ -1,7 +1,6 @@
 /** gRPC-Web calls to one URL, each a single `fetch`. Calls share nothing, so each may belong to another request of a worker. */
 import type { Clock } from '../../base/clock.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
-import { reasonOf } from '../../base/errors.ts';
 import { cancelledError, deadlineError, statusError } from '../core/call-failures.ts';
 import { KvorumCallError, notApplied } from '../core/errors.ts';
 import type { CallTiming, ClientChannel } from '../core/transport.ts';
@@ -73,8 +72,12 @@ export function fetchChannel(
       status = yield* readFrames(body);
     } catch (error) {
       if (error instanceof KvorumCallError) throw error;
+      // Node.js says only "fetch failed", and has the reason in the cause.
+      const reason = String(
+        error instanceof Error && error.cause instanceof Error ? error.cause : error,
+      );
       // `fetch` does not say whether it sent the request.
-      throw end.signal.reason ?? failure(`did not respond: ${reasonOf(error)}`, undefined, error);
+      throw end.signal.reason ?? failure(`did not respond: ${reason}`, undefined, error);
     } finally {
       timer?.cancel();
       signal?.removeEventListener('abort', cancel);

@@ -27,7 +27,7 @@ test.each([
   ],
   [
     'a throw still leaves its block',
-    /throw.*throw/s,
+    /throw .*throw /s,
     `function run(n) { let log = [];
       try { switch (n) { case 2: throw log.push(1), () => { throw n; }; default: log.push(0); } log.push(0); }
       catch (inner) { try { inner(); } catch (error) { log.push(error); } } finally { log.push(3); }
@@ -35,7 +35,7 @@ test.each([
   ],
   [
     'functions are still hoisted',
-    /function/,
+    /(?:^|[;}])(?:async )?function/,
     `var early = sum(3);
     function sum(n) { return n && n + sum(n - 1); }
     async function run(n) { return [early, await late(n)]; async function late(m) { return m ? late(m - 1) : sum(n); } }`,

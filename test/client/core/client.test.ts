@@ -23,7 +23,7 @@ import {
   stamp,
 } from '../../rpc/grpc/fake-gateway.ts';
 import { respond, serveHttp2, serveTcp } from '../../net/http2/support.ts';
-import { ScriptedChannel } from './scripted-channel.ts';
+import { failure as nodeFailure, ScriptedChannel } from './scripted-channel.ts';
 import type { ClientChannel } from '../../../client/core/transport.ts';
 import { KvorumClient } from '../../../client/transport/client.ts';
 
@@ -68,6 +68,24 @@ async function failureOf(call: Promise<unknown>): Promise<unknown> {
     () => 'a response',
     (error: unknown) => error,
   );
+}
+
+/** Fails each attempt until the timeout. On a real clock, a stall would let the last attempt time out instead. */
+async function failureAtTimeout(
+  error: KvorumCallError,
+  call: (client: KvorumClient) => Promise<unknown>,
+): Promise<unknown> {
+  const clock = new ManualClock();
+  const node = new ScriptedChannel('n1', []);
+  const unary = vi.spyOn(node, 'unary').mockRejectedValue(error);
+  const failed = failureOf(
+    call(
+      new KvorumClient({ endpoints: ['n1'], timeoutMs: 600 }, { clock, openChannel: () => node }),
+    ),
+  );
+  await clock.advance(600);
+  expect(unary.mock.calls.length).toBeGreaterThan(1);
+  return await failed;
 }
 
 describe('calls', () => {
@@ -120,7 +138,7 @@ describe('calls', () => {
     });
     const tooLarge = { code: 'TOO_LARGE', outcome: 'not-applied', retryable: false };
     const large = { checks: [], mutations };
-    const client = open([endpoint], 1000);
+    const client = open([endpoint]);
     expect(await failureOf(client.atomic(large))).toMatchObject(tooLarge);
     expect(gateway.writes).toEqual([]);
     serveSession(gateway, async () => await Promise.reject(new Error('not to be sent')));
@@ -362,11 +380,10 @@ describe('failures', () => {
   });
 
   test('the last failure is reported on timeout', async () => {
-    const { gateway, endpoint } = await startNode();
-    failWrites(gateway, new NoLeaderError());
-    const failure = await failureOf(open([endpoint], 600).atomic(write));
+    const failure = await failureAtTimeout(nodeFailure('NO_LEADER'), (client) =>
+      client.atomic(write),
+    );
     expect(failure).toMatchObject({ code: 'NO_LEADER', outcome: 'not-applied' });
-    expect(gateway.writes.length).toBeGreaterThan(1);
   });
 
   test('an endpoint that accepts connections but stays silent is unreachable', async () => {
@@ -489,11 +506,9 @@ describe('a session', () => {
   });
 
   test('that fails to open reports not-applied', async () => {
-    const { gateway, endpoint } = await startNode();
-    failWrites(gateway, new OutcomeUnknownError('lost'));
-    const failure = await failureOf(open([endpoint], 300).openSession(1000));
+    const lost = nodeFailure('OUTCOME_UNKNOWN', { retryable: false, outcome: 'unknown' });
+    const failure = await failureAtTimeout(lost, (client) => client.openSession(1000));
     expect(failure).toMatchObject({ code: 'OUTCOME_UNKNOWN', outcome: 'not-applied' });
-    expect(gateway.writes.length).toBeGreaterThan(1);
   });
 
   test('that has expired leaves the outcome of an earlier attempt unknown', async () => {

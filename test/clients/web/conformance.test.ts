@@ -147,6 +147,13 @@ test('a cold commit or get is one request, at any URL of a database', async () =
   await expect(get(`${url}/shop`, 'other')).rejects.toThrow('the options name another');
 });
 
+test('a network error names its reason', async () => {
+  const kv = await open(`http://127.0.0.1:${(await freePorts(1))[0]}`);
+  await expect(kv.queue().purge()).rejects.toMatchObject({
+    cause: { message: expect.stringContaining('ECONNREFUSED') as unknown },
+  });
+});
+
 function shiftClock(ms: number): void {
   const now = Date.now.bind(Date);
   const spy = vi.spyOn(Date, 'now').mockImplementation(() => now() + ms);
