@@ -26,7 +26,8 @@ const methods = new Set(['GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'OPTIONS', 'TRA
 
 /** Control characters, and line ends that are not CR LF. */
 const invalidText = /[^\t\r\n -~\u0080-\u00ff]|\r(?!\n)|(?<!\r)\n/;
-const requestLine = /^([A-Z]+) ([!-~]+) HTTP\/1\.([01])$/;
+/** The target may have the bytes of UTF-8, because curl sends a query as it was typed. */
+const requestLine = /^([A-Z]+) ([!-~\u0080-\u00f4]+) HTTP\/1\.([01])$/;
 const validTarget = /^(?:\/|https?:\/\/[^/?]|\*$)/i;
 const fieldName = /^[\w!#$%&'*+.^`|~-]+$/;
 const validHost = /^[\w.~%!$&'()*+;=:[\]-]*$/;

@@ -155,6 +155,7 @@ export function object(fields: Inputs<Record<string, unknown>>): Input<unknown> 
       );
       const found: Record<string, unknown> = {};
       for (const member of membersOf(json.trim(), name)) {
+        requireValid(member !== '', () => `${name} has an extra comma.`);
         const [start = '', quoted = ''] = /^("[^"]*")\s*:\s*(?=\S)/.exec(member) ?? [];
         const field = stringOf(quoted);
         requireValid(

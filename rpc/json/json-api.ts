@@ -15,7 +15,7 @@ import type {
   HttpResponse,
   HttpRoutes,
 } from '../http/http-port.ts';
-import { isJsonCall } from '../kvconnect/paths.ts';
+import { isJsonCall, parseJsonPath } from '../kvconnect/paths.ts';
 import { TokenCheck } from '../kvconnect/token-check.ts';
 import type { WebServices } from '../kvconnect/web-calls.ts';
 import type { RequestMeter } from '../request-meter.ts';
@@ -23,7 +23,7 @@ import { Failure } from './failure.ts';
 import { JsonCall, type Held } from './json-call.ts';
 import { describeApi } from './openapi.ts';
 import { Pacer } from './pacer.ts';
-import { documentPath, findRoute, readMessage, readQuery, tokenOf, wrongVerb } from './request.ts';
+import { findRoute, readMessage, readQuery, tokenOf, wrongVerb } from './request.ts';
 import { refuse, respondOnce, respondWithEvents } from './response.ts';
 
 export type JsonApiDeps = {
@@ -105,8 +105,9 @@ class JsonApi {
   }
 
   async handle(request: HttpRequest, isBodyDropped = false): Promise<HttpResponse> {
-    if (request.path === documentPath) return this.#describe(request);
-    const route = findRoute(request);
+    const target = parseJsonPath(request.path);
+    if (target.name === 'openapi.json') return this.#describe(request);
+    const route = findRoute(request, target);
     if ('status' in route) return route;
     const { services, requests, clock } = this.#deps;
     try {
@@ -117,7 +118,7 @@ class JsonApi {
       if (opened instanceof Promise) await opened;
       if (isBodyDropped)
         throw new OverloadedError('This node had not applied the token yet. Try again.');
-      const query = readQuery(route, request);
+      const query = readQuery(route, request, target);
       const { database, timeout } = query;
       if (database !== undefined) await this.#tokens.open(token, { name: database });
       const toEvents = route.events?.(request, clock);

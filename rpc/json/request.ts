@@ -3,15 +3,13 @@ import { InvalidRequestError, kvMethods } from '../../api/index.ts';
 import { requireValid } from '../../api/wire/index.ts';
 import { bearerOf } from '../../service/index.ts';
 import type { BufferedResponse, HttpHead, HttpRequest } from '../http/http-port.ts';
-import { jsonRoot } from '../kvconnect/paths.ts';
+import { jsonRoot, type JsonPath } from '../kvconnect/paths.ts';
 import { textOf } from './body.ts';
 import { Failure } from './failure.ts';
 import { readParameters } from './inputs.ts';
 import type { Steps } from './pacer.ts';
 import { takesIdempotencyKey, type CommonQuery, type Route } from './route.ts';
 import { routes } from './routes/table.ts';
-
-export const documentPath = `${jsonRoot}/openapi.json`;
 
 const routesByPath = new Map<string, Route[]>();
 for (const route of Object.values(routes)) {
@@ -23,11 +21,8 @@ const noRoute = new Failure(
   `There is no such route. ${jsonRoot}/ has openapi.json, ${[...routesByPath.keys()].join(', ')}.`,
 ).toResponse();
 
-export function findRoute({ method, path }: HttpHead): Route | BufferedResponse {
-  const end = path.indexOf('/', jsonRoot.length + 1);
-  const candidates = routesByPath.get(
-    path.slice(jsonRoot.length + 1, end === -1 ? undefined : end),
-  );
+export function findRoute({ method }: HttpHead, { name }: JsonPath): Route | BufferedResponse {
+  const candidates = routesByPath.get(name);
   if (candidates === undefined) return noRoute;
   const wanted = method === 'HEAD' ? 'GET' : method;
   return (
@@ -49,12 +44,12 @@ export function tokenOf({ header, query }: HttpHead): string | undefined {
   return new URLSearchParams(query).get('access_token')?.replaceAll(' ', '+');
 }
 
-export function readQuery(route: Route, { path, query, header }: HttpHead): CommonQuery {
+export function readQuery(route: Route, { query, header }: HttpHead, path: JsonPath): CommonQuery {
   const given = new Map<string, string[]>();
   const add = (name: string, text: string): void => {
     if (given.get(name)?.push(text) === undefined) given.set(name, [text]);
   };
-  const rest = escapeBytes(path.slice(jsonRoot.length + route.path.length + 2));
+  const rest = escapeBytes(path.rest);
   if (rest !== '') {
     requireValid(route.rest !== undefined, () => `Nothing may follow /${route.path} in this path.`);
     requireValid(
@@ -71,8 +66,10 @@ export function readQuery(route: Route, { path, query, header }: HttpHead): Comm
     const [name = ''] = pair.split('=', 1);
     if (pair !== '') add(unescape(name), unescape(pair.slice(name.length + 1)));
   }
-  const database = header('kvorum-database');
-  if (database !== undefined && given.get('database')?.[0] !== database) add('database', database);
+  for (const database of [path.database, header('kvorum-database')]) {
+    if (database !== undefined && given.get('database')?.[0] !== database)
+      add('database', database);
+  }
   return readParameters(route.query, given);
 }
 

@@ -65,12 +65,24 @@ export function locateDataPath(path: string, prefix: string | undefined, target:
   return '../'.repeat(path.split('/').length - 2) + target.slice(1);
 }
 
+/** The JSON API may follow a database's URL too, with or without its final slash. */
+const jsonPath = /^(?:(?:\/db)?\/([^/]{1,128}))??\/?\/v2\/json(?:$|\/([^/]*)\/?(.*))/;
+
+export type JsonPath = {
+  readonly database: string | undefined;
+  /** The first segment beneath `jsonRoot`. */
+  readonly name: string;
+  readonly rest: string;
+};
+
+export function parseJsonPath(path: string): JsonPath {
+  const [, database, name = '', rest = ''] = jsonPath.exec(path) ?? [];
+  return { database, name, rest };
+}
+
 /** Returns true for a request to the JSON API. */
 export function isJsonCall(head: HttpHead): boolean {
-  const { path } = head;
-  return (
-    path.startsWith(jsonRoot) && (path[jsonRoot.length] ?? '/') === '/' && !hasIgnoredPath(head)
-  );
+  return jsonPath.test(head.path) && !hasIgnoredPath(head);
 }
 
 /** A call may follow a database's URL, because a client cannot tell a name in it from a proxy's prefix. */

@@ -9,6 +9,7 @@ import { generate } from 'openapi-typescript-codegen';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { encodeKey } from '../../api/model/index.ts';
 import { KvorumClient } from '../../client/transport/client.ts';
+import { routes } from '../../rpc/json/routes/table.ts';
 import { denoPath, root } from '../clients/client-process.ts';
 import { program, waitFor, type TestCluster } from '../support/cluster/cluster-process.ts';
 import { clusterToken, startKvCluster } from '../support/cluster/kv-cluster.ts';
@@ -180,6 +181,7 @@ test.each([
   ['POST key/bad', '1', 404, 'no such route'],
   ['POST purge', '{"topic":"mail"}', 400, 'takes no body'],
   ['POST atomic', '{"check":[]}', 400, 'cannot have "check"'],
+  ['POST atomic', '{"checks":[],}', 400, 'extra comma'],
   ['POST atomic', '{"checks":[],"checks":[]}', 400, 'more than once'],
   ['POST atomic', '{"checks":[{"key":"bad"}]}', 400, 'body.checks[0] needs "versionstamp"'],
   ['POST atomic', '{"mutations":[{"type":"set","key":"bad"}]}', 400, 'needs a value'],
@@ -202,24 +204,75 @@ test.each([
   expect(await statusOf('GET keys/bad')).toBe(404);
 });
 
-test('a token opens only its database, whatever that is called', async () => {
-  await kvorum('db', 'create', 'json');
-  const token = await kvorum('token', 'create', '--database', 'json', '--read-only');
-  const reader = { authorization: `Bearer ${token}` };
-  expect(await bodyOf('GET list?database=json', undefined, reader)).toMatchObject({ entries: [] });
-  expect(
-    (
-      await post(`${url}/json`, '{"supportedVersions":[3]}', {
-        'content-type': 'application/json',
-        ...reader,
-      })
-    ).status,
-  ).toBe(200);
-  expect(await statusOf('PUT keys/a', 1, reader)).toBe(403);
-  expect(await statusOf('GET list?database=json')).toBe(404);
-  expect(await statusOf('GET list', undefined, { 'kvorum-database': 'json' })).toBe(404);
-  expect((await fetch(`${url}/v2/json/list`)).status).toBe(401);
+async function createToken(
+  database: string,
+  ...flags: string[]
+): Promise<{ id: string; token: string }> {
+  const text = await kvorum('token', 'create', '--db', database, '--output=json', ...flags);
+  return JSON.parse(text) as { id: string; token: string };
+}
+
+test.each(['json', 'v2'])(
+  'a database named %s keeps its URLs, and has JSON beneath them',
+  async (name) => {
+    await kvorum('db', 'create', name);
+    const own = { authorization: `Bearer ${(await createToken(name)).token}` };
+    await call('PUT keys/v2/json', [name], own);
+    for (const base of [`${url}/${name}`, `${url}/db/${name}/`, `${url}/`]) {
+      const fields = { 'content-type': 'application/json', ...own };
+      expect((await post(base, '{"supportedVersions":[3]}', fields)).status).toBe(200);
+      expect(await bodyOf('GET keys/v2/json', undefined, own, base)).toEqual([name]);
+    }
+    expect(await statusOf('GET keys/v2/json')).toBe(404);
+    expect(await statusOf('GET list', undefined, {}, `${url}/${name}`)).toBe(404);
+    expect(await statusOf('GET list', undefined, { 'kvorum-database': name })).toBe(404);
+    expect(await statusOf('GET list?database=default', undefined, own, `${url}/${name}`)).toBe(400);
+  },
+);
+
+test('every route checks the token, its database and its right to write', async () => {
+  await kvorum('db', 'create', 'openapi');
+  const { token } = await createToken('openapi', '--read-only');
+  const required = { key: 'a', id: '0'.repeat(24), numbers: '1', name: 'a' };
+  const bodies: Fields = {
+    extend: '{"deliveries":[]}',
+    schedule: '{"cron":"0 0 * * *","value":1}',
+  };
+  for (const [name, { verb: method, path, query }] of Object.entries(routes)) {
+    const given = new URLSearchParams(Object.entries(required).filter(([each]) => each in query));
+    const body = method === 'GET' ? null : (bodies[name] ?? '{}');
+    const statuses = [];
+    for (const bearer of ['', 'a-mistyped-token', clusterToken, token]) {
+      const response = await fetch(`${url}/v2/json/${path}?database=openapi&${given.toString()}`, {
+        method,
+        body,
+        headers: bearer === '' ? {} : { authorization: `Bearer ${bearer}` },
+      });
+      statuses.push(response.status);
+      await response.body?.cancel();
+    }
+    const allowed = name === 'get' ? 404 : 200;
+    expect([name, ...statuses]).toEqual([name, 401, 401, 404, method === 'GET' ? allowed : 403]);
+  }
   expect((await fetch(`${url}/v2/json/list?access_token=${token}`)).status).toBe(400);
+});
+
+test('a revocation ends the streams and the waiting receive of its token', async () => {
+  const { id, token } = await createToken('default');
+  const own = { authorization: `Bearer ${token}` };
+  const receiving = statusOf('POST receive/revoked?waitMs=20000', undefined, own);
+  await using watch = await listen(`watch/revoked/a?access_token=${token}`, {});
+  await using feed = await listen('changes/revoked', own);
+  await watch.next();
+  await kvorum('token', 'revoke', id);
+  await call('PUT keys/revoked/a', 1);
+  await call('POST enqueue/revoked', 1);
+  const failure = { event: 'failure', data: { error: { code: 'UNAUTHENTICATED' } } };
+  expect([await watch.next(), await feed.next(), await receiving]).toMatchObject([
+    failure,
+    failure,
+    401,
+  ]);
 });
 
 test('a message is received, extended, rejected, retried and acknowledged', async () => {
@@ -318,6 +371,8 @@ test.each(['/v2/json/atomic', '/v2/kvorum.kv.v1.KV/Get'])(
 
 test('the OpenAPI document is valid, and a client generated from it runs', async () => {
   const text = await (await fetch(`${url}/v2/json/openapi.json`)).text();
+  // Without a token, HTTP/2 holds little beyond the client's first flow-control window.
+  expect(Buffer.byteLength(text)).toBeLessThan(65_535);
   await SwaggerParser.validate(JSON.parse(text) as never);
   const output = join(cluster.directory, 'generated');
   await generate({ input: JSON.parse(text) as object, output, useOptions: true });
@@ -374,7 +429,7 @@ describe.skipIf(isMissing('curl', 'sh', ['-c', 'curl --version | grep HTTP2']))(
           ...headers,
           '--data-binary',
           '@-',
-          `${url}/v2/json/keys/file`,
+          `${url}/v2/json/keys?key=voilà`,
         ];
         const text = String((await run('curl', args, { input })).stdout);
         expect(text).toContain(`access-control-allow-origin: ${origin}`);
@@ -384,7 +439,7 @@ describe.skipIf(isMissing('curl', 'sh', ['-c', 'curl --version | grep HTTP2']))(
         expect(await put(Buffer.from(`\uFEFF["é ${encoding}"]\r\n`, encoding))).toContain(
           'etag: "',
         );
-        expect(await bodyOf('GET keys/file')).toEqual([`é ${encoding}`]);
+        expect(await bodyOf('GET keys/voilà')).toEqual([`é ${encoding}`]);
       }
       expect(await put(' '.repeat(3e6))).toMatch(/ 413 .*2097152 bytes/s);
       expect(await put(' '.repeat(1e5), 'a-mistyped-token')).toMatch(/ 401 .*UNAUTHENTICATED/s);

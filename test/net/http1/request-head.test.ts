@@ -54,6 +54,7 @@ test.each([
   'GET http://a/b HTTP/1.1',
   'GET HTTPS://a HTTP/1.1',
   'GET // HTTP/1.1',
+  'GET /?a=\u00c3\u00a0 HTTP/1.1',
 ])('%s is a request', (line) => {
   expect(parse(line, 'Host: a')).toMatchObject({ contentLength: 0 });
 });
@@ -67,7 +68,7 @@ test.each([
   ['a host alone', 'GET a:1 HTTP/1.1'],
   ['another scheme', 'GET ftp://a/ HTTP/1.1'],
   ['no origin', 'GET http:/// HTTP/1.1'],
-  ['letters that are not ASCII', 'GET /\u00e4 HTTP/1.1'],
+  ['a byte that UTF-8 never has', 'GET /\u00ff HTTP/1.1'],
   ['an unknown method', 'BREW / HTTP/1.1'],
   ['a method in lower case', 'get / HTTP/1.1'],
   ['HTTP/1.2', 'GET / HTTP/1.2'],
