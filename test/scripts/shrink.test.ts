@@ -1,11 +1,12 @@
 /** Each program must give the same result before and after the passes that build the web client. */
+/* oxlint-disable typescript/no-unsafe-call -- the build scripts have no types */
 import { expect, test } from 'vitest';
 import { shrink } from '../../scripts/lib/shrink/shrink.mjs';
 import { withArrows } from '../../scripts/lib/shrink/short-forms.mjs';
 
 async function resultOf(code: string): Promise<unknown> {
   const { run } = (await import(`data:text/javascript;base64,${btoa(code)}`)) as {
-    run(input: number): unknown;
+    run: (input: number) => unknown;
   };
   return await run(2);
 }
@@ -29,7 +30,7 @@ test.each([
     'a throw still leaves its block',
     /throw .*throw /s,
     `function run(n) { let log = [];
-      try { switch (n) { case 2: throw log.push(1), () => { throw n; }; default: log.push(0); } log.push(0); }
+      try { switch (n) { case 2: throw log.push(1), () => { throw new TypeError(n); }; default: log.push(0); } log.push(0); }
       catch (inner) { try { inner(); } catch (error) { log.push(error); } } finally { log.push(3); }
       return log; }`,
   ],

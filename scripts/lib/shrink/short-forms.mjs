@@ -31,7 +31,10 @@ export const thrower = 'var $throw=(it)=>{throw it};';
 
 /** Calls `thrower` in place of `throw`. A call is an expression, so a minifier can join it with others. */
 export function withThrower(code) {
-  return edit(code, parse(code), ({ type, start, end }, _, put) => {
+  return edit(code, parse(code), ({ type, callee, start, end }, _, put) => {
+    // The language defines the call and the construction of a built-in error as the same.
+    if (type === 'NewExpression' && callee.name === 'TypeError' && code[callee.end] === '(')
+      put({ start, end: callee.start }, '');
     if (type !== 'ThrowStatement') return;
     put({ start, end: start + 'throw'.length }, '$throw((');
     put({ start: code[end - 1] === ';' ? end - 1 : end }, '))');
