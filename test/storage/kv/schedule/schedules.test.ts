@@ -164,7 +164,7 @@ test('a leader that does not know a time zone says so once a minute', async () =
   const warn = vi.spyOn(silentLogger, 'warn');
   onTestFinished(() => warn.mockRestore());
   for (const time of [101, 101.5, 102]) await plan(time);
-  const fields = { problem: expect.stringMatching(/^é: .*Mars\/Olympus/) };
+  const fields = { problem: expect.stringMatching(/^é: .*Mars\/Olympus/) as unknown };
   expect(warn.mock.calls.map(([each]) => each)).toEqual([fields, fields]);
 });
 
