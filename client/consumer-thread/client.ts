@@ -1,4 +1,5 @@
 import type { ListenOptions } from '../core/queue/queue-handlers.ts';
+import type { Sender } from '../internal/sender.ts';
 import { KvorumClient } from '../transport/client.ts';
 import type { KvorumClientDeps, KvorumClientOptions } from '../transport/client.ts';
 import type { ClusterPin } from '../transport/cluster-pin.ts';
@@ -7,6 +8,25 @@ import { ConsumerThread, warnOfNoThread } from './thread.ts';
 
 type Options = KvorumClientOptions & Pick<ListenOptions, 'leaseMs'>;
 type Deps = KvorumClientDeps & { readonly pin: ClusterPin };
+
+/** One for each client whose consumers wait for the thread. */
+const starting = new Set<Promise<unknown>>();
+
+/**
+ * Programs expect a message soon after `enqueue` resolves, even if they have only just begun to listen. So it resolves
+ * after the thread has started, unless it has a time limit of its own.
+ */
+export function awaitingConsumers(sender: Sender): Sender {
+  return {
+    ...sender,
+    commit(write, limits, onSent) {
+      const outcome = sender.commit(write, limits, onSent);
+      const waits =
+        starting.size > 0 && limits.excludesQueueTime && (write.enqueues?.length ?? 0) > 0;
+      return waits ? Promise.allSettled([outcome, ...starting]).then(() => outcome) : outcome;
+    },
+  };
+}
 
 /** The client of `openKv`, whose consumers use the consumer thread. */
 export class ThreadedClient extends KvorumClient {
@@ -25,19 +45,21 @@ export class ThreadedClient extends KvorumClient {
     const options = { ...(leaseMs !== undefined && { leaseMs }), ...given };
     // An embedded node has none. It needs no thread, because it is blocked together with the handler.
     const { cluster } = this.#deps.pin;
-    const thread = cluster && (await ConsumerThread.get());
-    if (!cluster || !thread) return await super.listen(options);
+    if (cluster === undefined) return await super.listen(options);
     // Other properties of `tls` are unused, and may not be cloneable.
     const trust = tls && { ...(tls.ca !== undefined && { ca: tls.ca }) };
     const target = { endpoints, token, database, tls: trust, cluster };
-    this.#usesThread ??= this.#isUsable(thread, target);
-    return await ((await this.#usesThread)
-      ? thread.listen(target, options)
-      : super.listen(options));
+    const check = (this.#usesThread ??= this.#canUseThread(target));
+    starting.add(check);
+    const usesThread = await check.finally(() => starting.delete(check));
+    const thread = usesThread ? await ConsumerThread.get() : undefined;
+    return await (thread?.listen(target, options) ?? super.listen(options));
   }
 
   /** The thread does not see what the program has changed in `node:dns`, `node:tls` or Deno's permissions. */
-  async #isUsable(thread: ConsumerThread, target: Target): Promise<boolean> {
+  async #canUseThread(target: Target): Promise<boolean> {
+    const thread = await ConsumerThread.get();
+    if (thread === undefined) return false;
     if (await thread.reaches(target)) return true;
     // An outage affects both threads, but may end between their attempts.
     if (!(await reaches(target, this.#deps.clock)) || (await thread.reaches(target))) return true;

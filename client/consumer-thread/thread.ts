@@ -13,13 +13,13 @@ type Consumer = { readonly take: (report: Report) => void; readonly fail: (error
 
 export class ConsumerThread {
   /** Undefined until the first consumer. Resolves to undefined if the runtime allows no thread. */
-  static started: Promise<ConsumerThread | undefined> | undefined;
+  static #started: Promise<ConsumerThread | undefined> | undefined;
   readonly #worker: Worker;
   readonly #consumers = new Map<number, Consumer>();
   #consumerCount = 0;
 
   static get(): Promise<ConsumerThread | undefined> {
-    return (this.started ??= startWorker().then(
+    return (this.#started ??= startWorker().then(
       (worker) => new ConsumerThread(worker),
       warnOfNoThread,
     ));
@@ -31,7 +31,7 @@ export class ConsumerThread {
       this.#consumers.get(id)?.take(report),
     );
     worker.on('error', (error) => {
-      ConsumerThread.started = undefined;
+      ConsumerThread.#started = undefined;
       for (const { fail } of this.#consumers.values()) fail(error);
     });
     worker.unref();

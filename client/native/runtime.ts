@@ -1,6 +1,7 @@
 /** What a `Kv` takes from Node.js, Deno or Bun. */
 import { setMaxListeners } from 'node:events';
 import { deserializeOrThrow, serialize } from '../../api/values/index.ts';
+import { awaitingConsumers } from '../consumer-thread/client.ts';
 import type { CallsDeps } from '../internal/calls.ts';
 import { deno } from '../internal/deno-runtime.ts';
 import { sessionSender } from '../internal/session-sender.ts';
@@ -33,6 +34,6 @@ export const nativeRuntime: Required<Pick<CallsDeps, 'codec' | 'sender' | 'share
     'Bun' in globalThis
       ? { serialize, deserialize: (bytes) => deserializeOrThrow(bytes, toBuffer) }
       : { serialize: serializeV8, deserialize: deserializeV8 },
-  sender: (calls) => sessionSender(calls, (task) => process.nextTick(task)),
+  sender: (calls) => awaitingConsumers(sessionSender(calls, (task) => process.nextTick(task))),
   shareSignal: (signal) => setMaxListeners(0, signal),
 };

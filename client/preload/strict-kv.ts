@@ -4,7 +4,6 @@
  */
 import { SystemClock } from '../../base/system.ts';
 import type { AtomicOperation } from '../atomic-operation.ts';
-import { ConsumerThread } from '../consumer-thread/thread.ts';
 import { BadResource } from '../errors.ts';
 import { denoInspect } from '../internal/deno-runtime.ts';
 import type { Inspect } from '../internal/deno-runtime.ts';
@@ -117,10 +116,7 @@ export class StrictKv {
     this.#open();
     this.#writeCount += 1;
     try {
-      const result = await start();
-      // Programs expect a message soon after `enqueue` resolves, even if they have only just begun to listen.
-      if (ConsumerThread.started !== undefined) await ConsumerThread.started;
-      return result;
+      return await start();
     } finally {
       this.#writeCount -= 1;
       if (this.#writeCount === 0) this.#onWritten?.();

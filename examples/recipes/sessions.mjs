@@ -8,7 +8,8 @@ export async function signIn(kv, user, data) {
 }
 
 /** Renews a session, and returns it or null. */
-export async function resume(kv, cookie = '') {
+export async function resume(kv, cookie) {
+  if (!cookie || cookie.length > 500) return null;
   const key = keyOf(cookie);
   // Unlike a set, this cannot bring back a session that has just ended.
   const { ok } = await kv.setExpiry(key, idle);

@@ -77,7 +77,7 @@ describe.each([
     const cookies = await all<string>((client, caller) => signIn(client, 'ada', caller));
     const resumeAll = () => all((client, caller) => resume(client, cookies[caller]));
     expect(await resumeAll()).toEqual(callers.map((data) => ({ user: 'ada', data })));
-    for (const forged of [undefined, 'ada', `${cookies[0]}m`])
+    for (const forged of [undefined, null, 'x'.repeat(4000), 'ada', `${cookies[0]}m`])
       expect(await resume(kv, forged)).toBeNull();
     await Promise.all([resumeAll(), signOutEverywhere(kv, 'ada'), resumeAll()]);
     expect(await resumeAll()).toEqual(callers.map(() => null));

@@ -109,6 +109,19 @@ test('under deno serve, a program that imports the preload has queues', async ()
   );
 });
 
+test("a listener passes Deno.test's leak checks", async () => {
+  const program = `import 'kvorum/preload';
+    for (const name of ['starts the thread', 'reuses it']) {
+      Deno.test({ name, sanitizeOps: true, sanitizeResources: true }, async () => {
+        const kv = await Deno.openKv();
+        await kv.enqueue(name);
+        await kv.listenQueue(() => kv.close());
+      });
+    }`;
+  const args = ['test', '--no-check', ...denoFlags, save('leaks.js', program)];
+  expect(await run(denoPath, args)).toContain('2 passed');
+});
+
 test.each(['preload', 'deno'])('a Worker does not rerun a bundle with kvorum/%s', async (name) => {
   save('worker.js', 'postMessage(1);');
   const program = `import 'kvorum/${name}';
