@@ -213,7 +213,7 @@ describe('KVORUM_ENDPOINT', () => {
   test('is not used if it is another cluster with the same token', async () => {
     await using other = await startKvCluster({ count: 1 });
     const env = (name: string) =>
-      name === 'KVORUM_ENDPOINT' ? other.node('n1').endpoint : proxied;
+      ({ KVORUM_ENDPOINT: other.node('n1').endpoint, DENO_KV_DEFAULT_PATH: proxied })[name];
     await using kv = await openUrl(proxied, { token: clusterToken, env });
     await kv?.set(['ours'], 1);
     expect(await valueIn('default', 'ours')).toBe(1);

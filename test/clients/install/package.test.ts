@@ -247,7 +247,13 @@ test('the programs in docs/guide/client.md run', async () => {
   writeFileSync(join(project, 'page.js'), all);
   const output = await run(process.execPath, ['page.js']);
   expect(blocks.length).toBeGreaterThan(8);
-  expect(output.split('\n').slice(1, 5)).toEqual(['true', 'ada true', 'true 2n', '1']);
+  expect(output.split('\n').slice(1, 6)).toEqual([
+    'true',
+    'ada true',
+    'true 2n',
+    '[ { value: -2, expireAt: null }, { value: 2, expireAt: null } ]',
+    '1',
+  ]);
 });
 
 test("the package's Kv type is assignable to Deno.Kv", async () => {
