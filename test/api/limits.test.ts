@@ -38,6 +38,7 @@ test('docs/reference/limits.md has the limits of the code', () => {
     'Pipelined requests in flight': count(limits.pipelinedOnNodeMax),
     'Writes in flight': count(limits.writesInFlightMax),
     'Bytes of requests in flight': mib(limits.arrivingBytesMax),
+    'Results that the JSON API has yet to convert': mib(limits.callBytesInFlightMax),
     'Bytes of unread responses': mib(limits.callBytesInFlightMax),
     'Open lists': count(limits.listStreamsMax),
     Watches: count(limits.watchesMax),

@@ -61,11 +61,10 @@ test.each([
 
 test('the path of a silent default URL never falls back to the default database', async () => {
   const url = `http://${host}:${before}/shop`;
-  const env = (name: string) => (name === 'KVORUM_ENDPOINT' ? single.endpoint : url);
   await using link = await DroppingProxy.open(single.config.grpc);
-  const viaLink = (name: string) => (name === 'KVORUM_ENDPOINT' ? `${host}:${link.port}` : url);
-  for (const each of [env, viaLink]) {
-    await expect(openUrl(url, { token: undefined, env: each })).rejects.toMatchObject({
+  for (const endpoint of [single.endpoint, `${host}:${link.port}`]) {
+    const env = (name: string) => ({ KVORUM_ENDPOINT: endpoint, DENO_KV_DEFAULT_PATH: url })[name];
+    await expect(openUrl(url, { token: undefined, env })).rejects.toMatchObject({
       code: 'DATABASE_NOT_FOUND',
     });
   }
