@@ -1,14 +1,19 @@
 /** Evaluates cron expressions, and checks schedules. Apply must never call this (N-8). */
-import { Cron } from 'croner';
+import { Cron, CronPattern } from 'croner';
 import type { Schedule, Timing } from '../model/schedule.ts';
+import { inZone, type TickFrom } from './time-zone.ts';
 
 const nameBytesMax = 100;
 const cronLengthMax = 256;
 /** So that all schedules of a database fit in one response. */
 const payloadBytesMax = 8192;
 
-/** Returns the first tick at or after `fromMs`, if there is one. */
-export type TickFrom = (fromMs: number) => number | undefined;
+const dialect = {
+  // "5/15", which Deno.cron accepts.
+  sloppyRanges: true,
+  // "30 2,14 * * *" then ticks twice a day, also when daylight saving begins or ends.
+  fixedTimeRule: 'no-wildcard',
+} as const;
 
 /** Returns what is wrong instead, if anything. */
 export function parseTiming({ cron, timeZone }: Timing): TickFrom | string {
@@ -22,14 +27,10 @@ export function parseTiming({ cron, timeZone }: Timing): TickFrom | string {
     return `The time zone ${JSON.stringify(timeZone.slice(0, 64))} is unknown. Give an IANA name, such as "Europe/Berlin".`;
   }
   try {
-    const parsed = new Cron(cron, {
-      ...(timeZone === 'UTC' ? { utcOffset: 0 } : { timezone: timeZone }),
-      // "5/15", which Deno.cron accepts.
-      sloppyRanges: true,
-      // "30 2,14 * * *" then ticks twice a day, also when daylight saving begins or ends.
-      fixedTimeRule: 'no-wildcard',
-    });
-    return (fromMs) => parsed.nextRun(new Date(fromMs - 1))?.getTime();
+    const parsed = new Cron(cron, { utcOffset: 0, ...dialect });
+    const localFrom: TickFrom = (fromMs) => parsed.nextRun(new Date(fromMs - 1))?.getTime();
+    if (timeZone === 'UTC') return localFrom;
+    return inZone(localFrom, timeZone, new CronPattern(cron, undefined, dialect).isFixedTime);
   } catch (error) {
     if (!(error instanceof Error)) throw error;
     return `The cron expression "${cron}" is invalid: ${error.message.replace('CronPattern: ', '')}`;

@@ -29,6 +29,8 @@ test.each([
   ['30 2,14 * * *', berlin, '03-28T00:00', '03-28T01:00 03-28T12:30'],
   ['30 2 * * *', berlin, '10-30T12:00', '10-31T00:30 11-01T01:30'],
   ['30 2 * * *', berlin, '10-31T01:10', '11-01T01:30'],
+  // The skipped hour is the last of its day.
+  ['30 23 * * *', 'America/Nuuk', '03-27T12:00', '03-28T01:00 03-29T00:30'],
   ['30 * * * *', berlin, '03-28T00:00', '03-28T00:30 03-28T01:30'],
   ['30 * * * *', berlin, '10-31T00:00', '10-31T00:30 10-31T01:30 10-31T02:30'],
 ])('%s in %s from %s ticks at %s', (cron, zone, from, times) => {
@@ -78,6 +80,8 @@ const valid = {
 test.each([
   [{ cron: '0 0 30 2 *' }, 'matches no date'],
   [{ cron: '0 0 31 2,4 *', timeZone: berlin }, 'matches no date'],
+  // Only in the skipped hour. A search of each second would take minutes.
+  [{ cron: '* * 2 * 3 SUN#L', timeZone: berlin }, 'matches no date'],
   [{ cron: '* * * *' }, 'not a cron expression'],
   [{ cron: '0 0 0 1 1 * 2030' }, 'not a cron expression'],
   [{ cron: '2030-01-01T00:00:00' }, 'not a cron expression'],
