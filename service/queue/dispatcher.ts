@@ -117,6 +117,7 @@ export class Dispatcher {
   #termStart = { term: asTerm(0), index: Infinity };
   #tickCount = 0;
   #isTurnDue = false;
+  #isStopped = false;
   readonly #due = new Set<DispatchedQueue>();
 
   constructor(deps: DispatcherDeps) {
@@ -142,7 +143,7 @@ export class Dispatcher {
   /** Call when this node may have gained or lost leadership. */
   check(): void {
     const { clock, state, leaderTerm, isEmbedded = false } = this.#deps;
-    const leading = leaderTerm();
+    const leading = this.#isStopped ? undefined : leaderTerm();
     const term = leading !== undefined && state.appliedTerm === leading ? leading : asTerm(0);
     if (term === this.#term) return;
     this.#reset();
@@ -167,10 +168,10 @@ export class Dispatcher {
     }
   }
 
-  /** Drops all sessions and claims. */
+  /** Drops all sessions and claims for good: peers can still connect while the state machine closes. */
   stop(): void {
-    this.#reset();
-    this.#term = asTerm(0);
+    this.#isStopped = true;
+    this.check();
   }
 
   #reset(): void {

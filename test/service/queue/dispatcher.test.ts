@@ -1,5 +1,5 @@
 /** Message dispatch on a leader with a manual clock. */
-import { beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
 import { QueueNode } from '../../support/rpc/queue-node.ts';
 
 let node: QueueNode;
@@ -157,10 +157,17 @@ test("a new leader's own messages do not wait for its grace period", async () =>
 
 test('a message that may have been delivered waits for the grace period', async () => {
   await node.enqueue(['old']);
-  node.dispatcher.stop();
+  const follower = { ...node.kv.raft.leadership(), role: 'follower' } as const;
+  vi.spyOn(node.kv.raft, 'leadership').mockReturnValueOnce(follower);
+  node.dispatcher.check();
   const consumer = await node.listen();
   await node.enqueue(['new']);
   expect(consumer.texts).toEqual([]);
   await node.kv.clock.advance(400);
   expect(consumer.texts).toEqual(['old', 'new']);
+});
+
+test('a peer cannot reopen the dispatcher of a leader that is stopping', () => {
+  node.hub.close();
+  expect(node.dispatcher.open({ onEvent: () => {}, onEnd: () => {} })).toBeUndefined();
 });
