@@ -63,10 +63,12 @@ export async function shrink(bundle, { kept, constants }) {
     },
     mangle: { reserved: exported },
   });
-  // Node.js prints the whole line of an uncaught error.
-  return transformSync(withAliases(thrower + withTypeTests(withArrows(minified.code))), {
-    minifyWhitespace: true,
-    minifySyntax: true,
-    lineLimit: 200,
-  }).code;
+  const shortened = await minify(withAliases(thrower + withTypeTests(withArrows(minified.code))), {
+    module: true,
+    compress: false,
+    mangle: { reserved: exported },
+    // Node.js prints the whole line of an uncaught error.
+    format: { max_line_len: 500 },
+  });
+  return shortened.code;
 }
