@@ -4,6 +4,8 @@ export type * from './backup.ts';
 export * from './blob.ts';
 export type * from './catalog.ts';
 export * from './database-id.ts';
+export * from './index-definition.ts';
+export * from './index-limits.ts';
 export * from './key-codec.ts';
 export * from './load.ts';
 export * from './selector.ts';

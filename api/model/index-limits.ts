@@ -1,0 +1,19 @@
+/** The limits of indexes (Y-11). Apply enforces them, so changing one needs a new cluster version. */
+
+/** Indexes in one database. */
+export const indexesMax = 64;
+export const indexNameCharactersMax = 64;
+/** Fields of one index, and the characters and names in the path of one. */
+export const indexFieldsMax = 8;
+export const fieldCharactersMax = 256;
+export const fieldNamesMax = 8;
+/** Encoded bytes of an index key, with the name: the longest key that a client can read. */
+export const indexKeyBytesMax = 2048;
+/** Elements of an indexed array or Set, and so the keys that one entry has in one index. */
+export const indexedElementsMax = 256;
+/** Index entries that one commit adds or removes. A commit that changes one entry always fits. */
+export const indexEntriesPerCommitMax = 32_768;
+/** Bytes of the index entries that one commit adds: their keys and their primary keys. */
+export const indexBytesPerCommitMax = 4_194_304;
+/** Keys that a failed build or a verification reports. */
+export const indexReportedKeysMax = 10;
