@@ -33,6 +33,14 @@ export class MutationRejectedError extends defineError(
   'MUTATION_REJECTED',
 ) {}
 
+export class UniqueViolationError extends defineError('UniqueViolationError', 'UNIQUE_VIOLATION') {}
+
+export class IndexNotReadyError extends defineError('IndexNotReadyError', 'INDEX_NOT_READY') {}
+
+export class IndexNotFoundError extends defineError('IndexNotFoundError', 'INDEX_NOT_FOUND') {}
+
+export class IndexConflictError extends defineError('IndexConflictError', 'INDEX_CONFLICT') {}
+
 /** No leader was reached, or confirmed its leadership, in time. Retry on any node. */
 export class NoLeaderError extends defineError('NoLeaderError', 'NO_LEADER') {
   /** Why this node is not ready, if a missing leader does not explain it. */

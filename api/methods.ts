@@ -5,6 +5,7 @@
 import type { Codec } from '../protos/codec.ts';
 import { Admin } from '../protos/gen/admin.ts';
 import { Backup } from '../protos/gen/backup.ts';
+import { Indexes } from '../protos/gen/index.ts';
 import { KV } from '../protos/gen/kv.ts';
 import { Queue } from '../protos/gen/queue.ts';
 
@@ -95,6 +96,13 @@ export const queueMethods = /* @__PURE__ */ withPolicies(Queue, {
   SetSchedule: { access: 'write', retry: 'idempotent', metric: 'queue_write' },
   DeleteSchedule: { access: 'write', retry: 'idempotent', metric: 'queue_write' },
   ListSchedules: { access: 'read', retry: 'read', metric: 'queue_read' },
+});
+
+export const indexMethods = /* @__PURE__ */ withPolicies(Indexes, {
+  CreateIndex: { access: 'write', retry: 'idempotent', metric: 'admin', audit: 'index.create' },
+  ListIndexes: { access: 'read', retry: 'read', metric: 'admin', isRechecked: true },
+  DropIndex: { access: 'write', retry: 'idempotent', metric: 'admin', audit: 'index.drop' },
+  VerifyIndex: { access: 'read', retry: 'read', metric: 'admin', isRechecked: true },
 });
 
 const cluster = { access: 'admin', retry: 'write', metric: 'admin' } as const;

@@ -56,8 +56,16 @@ const requestErrors = {
   INVALID_REQUEST: ['not-applied', 'final', 'usage', 'INVALID_ARGUMENT', 400, 400],
   /** It exceeds a limit. */
   LIMIT_EXCEEDED: ['not-applied', 'final', 'limit', 'INVALID_ARGUMENT', 400, 413],
-  /** A mutation does not fit the stored value, or the database was just dropped. */
+  /** A mutation does not fit the stored value or an index, or the database was just dropped. */
   MUTATION_REJECTED: ['not-applied', 'final', 'otherError', 'INVALID_ARGUMENT', 400, 400],
+  /** Another entry has that value in the unique index that the message names. */
+  UNIQUE_VIOLATION: ['not-applied', 'final', 'otherError', 'ALREADY_EXISTS', 400, 409],
+  /** The index is still building, or its build failed. See `kvorum index list`. */
+  INDEX_NOT_READY: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 400, 409],
+  /** No index has that name. */
+  INDEX_NOT_FOUND: ['not-applied', 'final', 'notFound', 'NOT_FOUND', 404, 404],
+  /** The index cannot be created or built, because of other indexes or of entries. Follow the message. */
+  INDEX_CONFLICT: ['not-applied', 'final', 'otherError', 'FAILED_PRECONDITION', 400, 409],
   /** No leader responded in time, also to verify an unknown token. Try any node; if it persists, see the runbook. */
   NO_LEADER: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503],
   /** The node is stopping or was removed. Use another. */

@@ -1,6 +1,7 @@
 /** What `kvorum` and `kvorum/web` both export. */
 export { AtomicOperation } from './atomic-operation.ts';
 export { BadResource, OutcomeUnknownError, UnreadableChangeError } from './errors.ts';
+export type { KvIndex, KvIndexOptions } from './indexes.ts';
 export { Kv } from './kv.ts';
 export { KvListIterator } from './list-iterator.ts';
 export { KvU64 } from './kv-u64.ts';

@@ -5,6 +5,8 @@ import { planDeleteBlob } from './blob-entries.ts';
 import { getBlob, getBlobStream, setBlob } from './blobs.ts';
 import type { Calls } from './internal/calls.ts';
 import { changesOf } from './changes.ts';
+import { createIndex, listIndexes, withIndexes } from './indexes.ts';
+import type { KvIndex, KvIndexOptions } from './indexes.ts';
 import { encodeCommit, encodeOnlyMutation } from './internal/commit.ts';
 import type { CommitPlan, PlannedMutation } from './internal/commit.ts';
 import { inheritFromDeno } from './internal/deno-runtime.ts';
@@ -321,6 +323,33 @@ export class Kv {
   /** Lists the schedules by name. */
   schedules(options: KvCallOptions = {}): Promise<KvSchedule[]> {
     return listSchedules(this.#calls, options);
+  }
+
+  /**
+   * Creates an index, which is read under the prefix `[name]`. Resolves when it is ready, and rejects if its build fails.
+   * `timeoutMs` applies to each request; `signal` ends the wait, but not the build. An index with the same definition
+   * is kept, so every instance of a program may call this when it starts.
+   */
+  createIndex(name: string, options: KvIndexOptions & KvCallOptions): Promise<void> {
+    return createIndex(this.#calls, name, options);
+  }
+
+  /** Lists the indexes by name. */
+  indexes(options: KvCallOptions = {}): Promise<KvIndex[]> {
+    return listIndexes(this.#calls, options);
+  }
+
+  /** Compares an index with its entries. Returns how many entries it checked, and the first differences. */
+  verifyIndex(
+    name: string,
+    options: KvCallOptions = {},
+  ): Promise<{ checked: number; problems: string[] }> {
+    return withIndexes(this.#calls, [name], options, (all) => all.verify(name));
+  }
+
+  /** Drops an index, but not the indexed entries. Returns false if there was none, or if a retry found it dropped. */
+  dropIndex(name: string, options: KvCallOptions = {}): Promise<boolean> {
+    return withIndexes(this.#calls, [name], options, (all) => all.drop(name), true);
   }
 
   /** Returns a placeholder for the last part of a key passed to `set`. The commit replaces it with its versionstamp. */

@@ -17,6 +17,8 @@ export type KvEntry<T> = {
   versionstamp: string;
   /** Only with `withExpiry`: when the entry expires, in milliseconds since 1970, or `null` for never. */
   expireAt?: number | null;
+  /** Only with `withPrimaryKey`, for an entry of an index: the key under which it is stored. */
+  primaryKey?: KvKey;
 };
 /** An entry, or `null` as value and versionstamp if the key is absent. */
 export type KvEntryMaybe<T> = KvEntry<T> | { key: KvKey; value: null; versionstamp: null };
@@ -55,6 +57,8 @@ export type KvReadOptions = KvCallOptions & {
   monotonic?: boolean;
   /** Adds `expireAt` to each entry that exists. */
   withExpiry?: boolean;
+  /** Adds `primaryKey` to each entry of an index. */
+  withPrimaryKey?: boolean;
 };
 
 export type KvListOptions = KvReadOptions & {

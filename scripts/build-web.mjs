@@ -25,6 +25,7 @@ const replacements = new Map([
   overriding(
     'api/methods.ts',
     `export { KV as kvMethods } from '../protos/gen/kv.ts';
+    export { Indexes as indexMethods } from '../protos/gen/index.ts';
     export { Queue as queueMethods } from '../protos/gen/queue.ts';`,
   ),
   overriding(
@@ -73,7 +74,7 @@ function retryOf(method) {
 }
 
 function setup(bundler) {
-  bundler.onLoad({ filter: /[\\/]gen[\\/](?:kv|queue)\.ts$/ }, ({ path }) => ({
+  bundler.onLoad({ filter: /[\\/]gen[\\/](?:kv|index|queue)\.ts$/ }, ({ path }) => ({
     contents: tablesOf(read(`protos/${basename(path, '.ts')}.proto`), retryOf),
   }));
   bundler.onLoad({ filter: /\.ts$/ }, ({ path, suffix }) => {

@@ -7,7 +7,7 @@ import { jsonSchemaOf } from './lib/json-protos.mjs';
 import { moduleOf } from './lib/proto-module.mjs';
 
 const protos = join(import.meta.dirname, '..', 'protos');
-const publicNames = ['kv', 'queue', 'admin', 'backup', 'health', 'gen/kv_json', 'gen/queue_json'];
+const publicNames = ['kv', 'queue', 'index', 'admin', 'backup', 'health', 'gen/kv_json', 'gen/queue_json'];
 
 const formByField = {};
 for (const name of ['kv', 'queue']) {

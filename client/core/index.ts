@@ -42,6 +42,8 @@ export type {
   WatchState,
 } from './codec/kv-codec.ts';
 export { KvorumCallError } from './errors.ts';
+export { IndexCalls } from './index-calls.ts';
+export type { IndexInfo } from './index-calls.ts';
 export { messageIdPattern, QueueCalls } from './queue/queue-calls.ts';
 export { QueueClient } from './admin/queue-client.ts';
 export type { MessageOutcome } from './queue/queue-handlers.ts';

@@ -1,4 +1,5 @@
 /** Recognizes the responses of a node of release 0.1.0 to requests that it does not know. */
+import type { Method } from '../../api/methods.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import type { ClientEntry } from './codec/kv-codec.ts';
 import { KvorumCallError, notApplied } from './errors.ts';
@@ -23,6 +24,22 @@ export function isUnknownMethod(error: unknown): error is KvorumCallError {
 /** Returns any other error unchanged. */
 export function explainUnknownMethod(error: unknown, what: string): unknown {
   return isUnknownMethod(error) ? explainOlderNode(error, what) : error;
+}
+
+type Caller = {
+  call<Request, Response>(
+    method: Method<Request, Response>,
+    request: NoInfer<Request>,
+  ): Promise<Response>;
+};
+
+export function explainingUnknownMethods(client: Caller): Caller {
+  return {
+    call: (method, request) =>
+      client.call(method, request).catch((error: unknown) => {
+        throw explainUnknownMethod(error, `serve ${method.path}`);
+      }),
+  };
 }
 
 /** Returns any other error unchanged. */

@@ -289,6 +289,7 @@ export class Calls {
       timeoutMs,
       ...(signal !== undefined && { signal }),
       ...(options.withExpiry === true && { withExpiry: true }),
+      withPrimaryKey: options.withPrimaryKey,
       ...(typeof monotonic === 'boolean' && { monotonic }),
       ...(maxStalenessMs !== undefined && { maxStalenessMs }),
       ...(atLeastVersionstamp !== undefined && {

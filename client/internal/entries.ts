@@ -17,17 +17,14 @@ import { deserializeValue } from './values.ts';
 import type { ValueCodec } from './values.ts';
 import type { AtomicOutcome, ClientEntry } from '../core/codec/kv-codec.ts';
 
-export function toEntry<T>(
-  codec: ValueCodec,
-  { key, value, versionstamp, expireAtMs }: ClientEntry,
-): KvEntry<T> {
+export function toEntry<T>(codec: ValueCodec, read: ClientEntry): KvEntry<T> {
+  const { key, value, versionstamp } = read;
   const entry: KvEntry<T> = {
     key: decodeStoredKey(key),
     value: (value === undefined ? undefined : deserializeValue(codec, value)) as T,
     versionstamp: formatVersionstamp(versionstamp ?? noBytes),
   };
-  if (expireAtMs !== undefined) entry.expireAt = expireAtMs;
-  return entry;
+  return addRequested(entry, read);
 }
 
 /** An absent entry carries the key that the caller passed. */
@@ -51,12 +48,18 @@ export function toEntriesMaybe<T extends readonly unknown[]>(
   ) as KvEntriesMaybe<T>;
 }
 
-export function toKeyEntry({ key, versionstamp, expireAtMs }: ClientEntry): KvKeyEntry {
+export function toKeyEntry(read: ClientEntry): KvKeyEntry {
+  const { key, versionstamp } = read;
   const entry: KvKeyEntry = {
     key: decodeStoredKey(key),
     versionstamp: formatVersionstamp(versionstamp ?? noBytes),
   };
+  return addRequested(entry, read);
+}
+
+function addRequested<T extends KvKeyEntry>(entry: T, { expireAtMs, primaryKey }: ClientEntry): T {
   if (expireAtMs !== undefined) entry.expireAt = expireAtMs;
+  if (primaryKey) entry.primaryKey = decodeStoredKey(primaryKey);
   return entry;
 }
 

@@ -10,6 +10,9 @@ const messageCharactersMax = 400;
 
 /** Where HTTP has a better status than the one that KV Connect's clients need. */
 const statuses: Readonly<Record<string, number>> = {
+  UNIQUE_VIOLATION: 409,
+  INDEX_NOT_READY: 409,
+  INDEX_CONFLICT: 409,
   LIMIT_EXCEEDED: 413,
   IDEMPOTENCY_KEY_REUSED: 422,
   DEADLINE_EXCEEDED: 503,

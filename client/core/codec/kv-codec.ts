@@ -12,6 +12,8 @@ export type ClientEntry = {
   readonly versionstamp: Uint8Array | undefined;
   /** Only with `withExpiry`, if the entry exists: a Unix time, or null for never. */
   readonly expireAtMs?: number | null;
+  /** Only with `withPrimaryKey`, for an entry of an index. */
+  readonly primaryKey?: Uint8Array;
 };
 
 type ClientConsistency = 'strong' | 'eventual';
@@ -26,6 +28,7 @@ export type ReadConsistency = {
   readonly monotonic?: boolean;
   /** Requests each entry's `expireAtMs`. */
   readonly withExpiry?: boolean;
+  readonly withPrimaryKey?: boolean | undefined;
 };
 
 /** The snapshot that a read used; see GetResponse. */
@@ -116,6 +119,7 @@ export function encodeGetRequest(
     keys,
     ...encodeConsistency(options, atLeast),
     withExpiry: options.withExpiry,
+    withPrimaryKey: options.withPrimaryKey,
   }).finish();
 }
 
@@ -242,12 +246,13 @@ function decodeReadAt({
 }
 
 export function decodeEntry(wire: kvWire.IEntry): ClientEntry {
-  const { key, value, versionstamp, expireAtMs } = wire;
+  const { key, value, versionstamp, expireAtMs, primaryKey } = wire;
   const entry = {
     key: key ?? emptyBytes,
     value: value ? decodeValue(value) : undefined,
     versionstamp: versionstamp?.length ? versionstamp : undefined,
   };
+  if (primaryKey?.length) Object.assign(entry, { primaryKey });
   if (typeof expireAtMs !== 'number') return entry;
   return Object.assign(entry, { expireAtMs: expireAtMs === 0 ? null : expireAtMs });
 }

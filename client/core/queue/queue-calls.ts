@@ -4,7 +4,7 @@ import { bytesOfHex, hexOf } from '../../../base/byte-arrays.ts';
 import type * as wire from '../../../protos/gen/queue.ts';
 import type { CoreClient } from '../client.ts';
 import { KvorumCallError } from '../errors.ts';
-import { explainUnknownMethod } from '../older-nodes.ts';
+import { explainingUnknownMethods } from '../older-nodes.ts';
 import { collect, paginate } from '../pages.ts';
 import type { QueueMessage } from './listen-call.ts';
 
@@ -28,12 +28,7 @@ export class QueueCalls {
   readonly #client: Pick<CoreClient, 'call'>;
 
   constructor(client: Pick<CoreClient, 'call'>) {
-    this.#client = {
-      call: (method, request) =>
-        client.call(method, request).catch((error: unknown) => {
-          throw explainUnknownMethod(error, `serve ${method.path}`);
-        }),
-    };
+    this.#client = explainingUnknownMethods(client);
   }
 
   receive(request: wire.IReceiveRequest): Promise<wire.PollResponse> {
