@@ -8,7 +8,7 @@ import { check } from './unreadable.ts';
 /** Node's host objects begin with an index into these tags of views, and Deno's with `denoRecord`. */
 const nodeViewTags = 'bBCwWdDfF?BqQh';
 export const nodeBufferIndex = 10;
-const denoRecord = 2 ** 32 - 1;
+export const denoRecord = 2 ** 32 - 1;
 
 /** A stored Buffer of Node.js. It is serialized as one again, because the program that wrote it expects its methods. */
 export class NodeBuffer extends Uint8Array {

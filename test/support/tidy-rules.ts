@@ -21,7 +21,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   'storage/disk': ['storage', 'base'],
   'storage/wal': ['storage', 'storage/disk', 'raft', 'base'],
   'storage/engine': ['storage', 'storage/disk', 'base'],
-  'storage/kv': ['storage', 'storage/engine', 'raft', 'base', 'protos/gen', 'api/model'],
+  'storage/kv': ['storage', 'storage/engine', 'raft', 'base', 'protos/gen', 'api/model', 'api/values'],
   'storage/backup': ['storage', 'raft', 'base', 'api/model'],
   'storage/backup/continuous': ['storage/backup', 'base', 'api', 'api/model', 'storage', 'raft'],
   api: ['protos', 'protos/gen', 'base', 'api/model'],

@@ -1,6 +1,16 @@
-/** Reads the indexed fields of a value as key parts (Y-2, Y-3). */
-import type { IndexDefinition, Value } from '../../../api/model/index.ts';
+/**
+ * Reads the indexed fields of a value as key parts (Y-2, Y-3). Sessions and failed builds store the reasons, so their
+ * text belongs to the cluster version too.
+ */
+import { indexedElementsMax, indexKeyBytesMax, parseField } from '../../../api/model/index.ts';
+import type { FieldPath, IndexDefinition, KeyPart, Value } from '../../../api/model/index.ts';
+import { Unreadable } from '../../../api/values/index.ts';
+import { invariant } from '../../../base/invariant.ts';
 import type { KeyText } from '../model/keyspace.ts';
+import { readU64 } from '../model/value-codec.ts';
+import { encodeField } from './fields-encoding.ts';
+import { Container, parseValue } from './fields-parser.ts';
+import type { Parsed } from './fields-parser.ts';
 
 export type FieldsOutcome =
   /** The encoded field values of each key that the entry has in the index. They are distinct, and there may be none. */
@@ -8,13 +18,114 @@ export type FieldsOutcome =
   /** `reason` is a clause such as "the value is damaged". It does not name the index. */
   | { readonly kind: 'refused'; readonly reason: string };
 
+type Field = FieldPath & { readonly text: string };
+
+/** Views can share their bytes. Those of one field may total this many times the size of the value. */
+const overlapMax = 8;
+
+const absent: FieldsOutcome = { kind: 'parts', parts: [] };
+const unreadable = refused(
+  'the value is damaged, or in a V8 format that this cluster version cannot read',
+);
+const parsedFields = new WeakMap<readonly string[], readonly Field[]>();
+
 /**
  * Returns an outcome for each of the valid `definitions`, which does not depend on the others. It parses the value
  * once. The caller checks the length of the whole index key.
  */
 export function readFields(
-  _value: Value,
+  { bytes, encoding }: Value,
   definitions: readonly Pick<IndexDefinition, 'fields'>[],
 ): readonly FieldsOutcome[] {
-  return definitions.map(() => ({ kind: 'refused', reason: 'fields cannot be read yet' }));
+  const indexes = definitions.map(({ fields }) => fieldsOf(fields));
+  let root: Parsed = encoding === 'le64' ? readU64(bytes) : bytes;
+  if (root === undefined) return indexes.map(() => unreadable);
+  try {
+    if (encoding === 'v8') root = parseValue(bytes, namesIn(indexes));
+  } catch (error) {
+    // Any other error is this node's own, and must not become replicated state.
+    if (!(error instanceof Unreadable)) throw error;
+    return indexes.map(() => unreadable);
+  }
+  return indexes.map((fields) => partsOf(root, fields, bytes.length));
+}
+
+function fieldsOf(texts: readonly string[]): readonly Field[] {
+  const known = parsedFields.get(texts);
+  if (known !== undefined) return known;
+  const fields = texts.map((text) => {
+    const path = parseField(text);
+    invariant(path !== undefined, () => `not a field: ${text}`);
+    return { text, ...path };
+  });
+  parsedFields.set(texts, fields);
+  return fields;
+}
+
+function namesIn(indexes: readonly (readonly Field[])[]): ReadonlySet<string> {
+  const all = new Set<string>();
+  for (const fields of indexes) {
+    for (const { names, elementNames = [] } of fields) {
+      for (const name of names) all.add(name);
+      for (const name of elementNames) all.add(name);
+    }
+  }
+  return all;
+}
+
+function partsOf(root: Parsed, fields: readonly Field[], valueBytes: number): FieldsOutcome {
+  const found = fields.map((field) => ({ text: field.text, values: valuesOf(root, field) }));
+  // No limit applies to an entry that is not in the index.
+  if (found.some(({ values }) => values?.length === 0)) return absent;
+  let parts = [''];
+  for (const { text, values } of found) {
+    if (values === undefined)
+      return refused(`field "${text}" has more than ${indexedElementsMax} elements`);
+    let viewBytes = 0;
+    const encoded: KeyText[] = [];
+    for (const value of values) {
+      if (typeof value === 'object') viewBytes += value.length;
+      if (viewBytes > overlapMax * valueBytes)
+        return refused(`field "${text}" has too many typed arrays that share their bytes`);
+      const part = encodeField(value);
+      if (part === undefined || part.length > indexKeyBytesMax) {
+        return refused(
+          `field "${text}" is too large for a key (max ${indexKeyBytesMax} bytes, or 255 for a bigint)`,
+        );
+      }
+      encoded.push(part);
+    }
+    const starts = parts;
+    parts = [];
+    for (const part of encoded.length > 1 ? new Set(encoded) : encoded)
+      for (const start of starts) parts.push(start + part);
+  }
+  return { kind: 'parts', parts };
+}
+
+/** Returns undefined if there are too many elements. */
+function valuesOf(root: Parsed, { names, elementNames }: Field): readonly KeyPart[] | undefined {
+  const target = follow(root, names);
+  if (elementNames === undefined) return isKeyPart(target) ? [target] : [];
+  if (!(target instanceof Container)) return [];
+  if (target.elements.length > indexedElementsMax) return undefined;
+  const values = target.elements.map((element) => follow(element, elementNames)).filter(isKeyPart);
+  // A reference repeats a long value in two bytes. Numbers stay out of the Set, which would turn -0 into 0.
+  const others = new Set(values.filter((value) => typeof value !== 'number'));
+  return [...values.filter((value) => typeof value === 'number'), ...others];
+}
+
+function follow(start: Parsed, names: readonly string[]): Parsed {
+  let value = start;
+  for (const name of names)
+    value = value instanceof Container ? value.properties?.get(name) : undefined;
+  return value;
+}
+
+function isKeyPart(value: Parsed): value is KeyPart {
+  return value !== undefined && !(value instanceof Container);
+}
+
+function refused(reason: string): FieldsOutcome {
+  return { kind: 'refused', reason };
 }
