@@ -164,6 +164,7 @@ export {
   recordEncodingNumber,
   recordExpiresAt,
   recordValueBytes,
+  recordVersionstamp,
   writeRecordValue,
   writeRecordVersionstamp,
 } from './kv/model/record.ts';

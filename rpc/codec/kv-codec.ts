@@ -29,10 +29,12 @@ const { AtomicResponse, GetResponse } = wire;
 /** Field 1, length-delimited. */
 const firstFieldTag = 0x0a;
 
-export type GetCall = {
+/** The optional fields of an entry that a read requests. */
+export type EntryDetails = { readonly withExpiry: boolean; readonly withPrimaryKey: boolean };
+
+export type GetCall = EntryDetails & {
   readonly keys: readonly Uint8Array[];
   readonly readOptions: ReadConsistency;
-  readonly withExpiry: boolean;
 };
 
 /** The state that was read, and its staleness; see GetResponse. */
@@ -43,12 +45,12 @@ export type ReadAt = {
 
 /** Throws `InvalidRequestError`. */
 export function decodeGetRequest(request: wire.GetRequest): GetCall {
-  const { keys } = request;
+  const { keys, withExpiry, withPrimaryKey } = request;
   requireWithin(keys.length <= limits.getKeysMax, () => tooManyKeys('get', limits.getKeysMax));
   decodeEach('keys', keys, (key) => {
     requireKeySize(key, limits.keyBytesMax);
   });
-  return { keys, readOptions: decodeReadOptions(request), withExpiry: request.withExpiry };
+  return { keys, readOptions: decodeReadOptions(request), withExpiry, withPrimaryKey };
 }
 
 /** Encodes one entry per key; `found` holds undefined for a missing key. */
@@ -60,13 +62,18 @@ export function encodeGetResponse(
   return encodeGetMessage(keys, found, encodeReadAt(readAt));
 }
 
-/** Like `encodeGetResponse`, with each entry's expiry. */
-export function encodeGetResponseWithExpiry(
-  keys: readonly Uint8Array[],
+/** If true, neither entries-message.ts nor the list cache can serve the read. */
+export function hasDetails({ withExpiry, withPrimaryKey }: EntryDetails): boolean {
+  return withExpiry || withPrimaryKey;
+}
+
+/** Like `encodeGetResponse`, with the details that the call requests. */
+export function encodeDetailedGetResponse(
+  call: GetCall,
   found: readonly (StoredEntry | undefined)[],
   readAt: ReadAt,
 ): Uint8Array {
-  const entries = keys.map((key, position) => encodeEntryWithExpiry(key, found[position]));
+  const entries = call.keys.map((key, position) => encodeDetailedEntry(key, found[position], call));
   return GetResponse.encode({ entries, ...encodeReadAt(readAt) }).finish();
 }
 
@@ -90,12 +97,14 @@ export function encodeValue({ bytes, encoding }: Value): wire.IValue {
   return { data: bytes, encoding: encodingNumber(encoding) };
 }
 
-export function encodeEntryWithExpiry(
+export function encodeDetailedEntry(
   key: Uint8Array,
   entry: StoredEntry | undefined,
+  { withExpiry, withPrimaryKey }: EntryDetails,
 ): wire.IEntry {
   const encoded = encodeEntry(key, entry);
-  if (entry !== undefined) encoded.expireAtMs = entry.expiresAt ?? 0;
+  if (withExpiry && entry !== undefined) encoded.expireAtMs = entry.expiresAt ?? 0;
+  if (withPrimaryKey && entry?.primaryKey !== undefined) encoded.primaryKey = entry.primaryKey;
   return encoded;
 }
 

@@ -1,17 +1,18 @@
 /** The messages of `KV.List`. */
 import { invariant } from '../../base/invariant.ts';
-import { type ListRequest, ListResponse } from '../../protos/gen/kv.ts';
-import { decodeRecord, type EncodedList, type ListedEntry } from '../../storage/index.ts';
+import { type IEntry, type ListRequest, ListResponse } from '../../protos/gen/kv.ts';
+import { decodeRecord, recordExpiresAt, recordVersionstamp } from '../../storage/index.ts';
+import type { EncodedList, ListedEntry } from '../../storage/index.ts';
 import { encodeCursor, resolveSelector, type SelectorOutcome } from '../../api/model/index.ts';
 import { InvalidRequestError, limits } from '../../api/index.ts';
-import { encodeEntryWithExpiry, encodeReadAt } from './kv-codec.ts';
+import { encodeReadAt, encodeValue, hasDetails } from './kv-codec.ts';
 import { requireKeySize } from './mutation-codec.ts';
-import type { ReadAt } from './kv-codec.ts';
+import type { EntryDetails, ReadAt } from './kv-codec.ts';
 import { encodeListMessage } from './entries-message.ts';
 import { decodeReadOptions } from './read-options.ts';
 import type { ReadConsistency } from '../../service/index.ts';
 
-export type ListCall = {
+export type ListCall = EntryDetails & {
   /** Inclusive. */
   readonly start: Uint8Array;
   /** Exclusive. */
@@ -22,13 +23,12 @@ export type ListCall = {
   /** In entries; Infinity if unlimited. */
   readonly limit: number;
   readonly keysOnly: boolean;
-  readonly withExpiry: boolean;
   readonly readOptions: ReadConsistency;
 };
 
 /** Throws `InvalidRequestError`. */
 export function decodeListRequest(request: ListRequest): ListCall {
-  const { cursor, reverse, limit, keysOnly, withExpiry } = request;
+  const { cursor, reverse, limit, keysOnly, withExpiry, withPrimaryKey } = request;
   const readOptions = decodeReadOptions(request);
   const range = decodeRange(request, { reverse, cursor });
   return {
@@ -39,6 +39,7 @@ export function decodeListRequest(request: ListRequest): ListCall {
     limit: limit === 0 ? Number.POSITIVE_INFINITY : limit,
     keysOnly,
     withExpiry,
+    withPrimaryKey,
     readOptions,
   };
 }
@@ -62,7 +63,7 @@ export function decodeRange(
   return range;
 }
 
-/** Leaves the cursor empty when the range is exhausted. An `EncodedList` has no expiries. */
+/** Leaves the cursor empty when the range is exhausted. An `EncodedList` has no details. */
 export function encodeListResponse(
   entries: readonly ListedEntry[] | EncodedList,
   {
@@ -77,16 +78,26 @@ export function encodeListResponse(
     exhausted || lastKey === undefined
       ? ''
       : encodeCursor(Buffer.from(lastKey, 'latin1'), commonPrefix);
-  if (!call.withExpiry) {
+  if (!hasDetails(call)) {
     return encodeListMessage(entries, { keysOnly, cursor, ...encodeReadAt(readAt) });
   }
-  invariant(!('slices' in entries), 'a list with expiries is not served from the cache');
+  invariant(!('slices' in entries), 'a list with details is not served from the cache');
   return ListResponse.encode({
-    entries: entries.map(({ key, record }) => {
-      const entry = encodeEntryWithExpiry(Buffer.from(key, 'latin1'), decodeRecord(record));
-      return keysOnly ? { ...entry, value: undefined } : entry;
-    }),
+    entries: entries.map((entry) => encodeListed(entry, call)),
     ...(cursor !== '' && { cursor }),
     ...encodeReadAt(readAt),
   }).finish();
+}
+
+/** With `keysOnly`, a large record may end after its header. */
+function encodeListed({ key, record, primaryKey }: ListedEntry, call: ListCall): IEntry {
+  const entry: IEntry = {
+    key: Buffer.from(key, 'latin1'),
+    versionstamp: Buffer.from(recordVersionstamp(record), 'hex'),
+  };
+  if (!call.keysOnly) entry.value = encodeValue(decodeRecord(record).value);
+  if (call.withExpiry) entry.expireAtMs = recordExpiresAt(record) ?? 0;
+  if (call.withPrimaryKey && primaryKey !== undefined)
+    entry.primaryKey = Buffer.from(primaryKey, 'latin1');
+  return entry;
 }

@@ -32,9 +32,11 @@ import {
   decodeAtomicRequest,
   decodeGetRequest,
   encodeAtomicResponse,
+  encodeDetailedGetResponse,
   encodeGetResponse,
-  encodeGetResponseWithExpiry,
   encodeOutOfWindow,
+  type GetCall,
+  hasDetails,
 } from '../codec/kv-codec.ts';
 import { decodeListRequest, encodeListResponse, type ListCall } from '../codec/list-codec.ts';
 import { listEncoding } from '../codec/entries-message.ts';
@@ -66,15 +68,16 @@ export class KvService {
 
   /** Throws, or rejects with, a `KvorumError`. */
   get(request: wire.GetRequest, deadline: MonotonicMs, access: CallAccess): Unary<Uint8Array> {
-    const { keys, readOptions, withExpiry } = decodeGetRequest(request);
+    const call = decodeGetRequest(request);
+    const { keys, readOptions } = call;
     const { database } = access;
     let heldBytes = 0;
-    const read = (state: KeyReads): Found => {
+    const read = (state: KeyReads): FoundKeys => {
       // All gets behind one read barrier read before any of them responds, so their total needs a limit.
       if (this.#foundBytes >= limits.callBytesInFlightMax) {
         throw new OverloadedError('too many bytes are being read on this node; retry later');
       }
-      const found = { keys, ...readKeys(state, database, keys) };
+      const found = readKeys(state, database, keys);
       heldBytes = found.bytes;
       this.#foundBytes += heldBytes;
       return found;
@@ -82,9 +85,9 @@ export class KvService {
     const discard = (): void => {
       this.#foundBytes -= heldBytes;
     };
-    const encode = (dated: WithStaleness<Found>): Uint8Array => {
+    const encode = (dated: WithStaleness<FoundKeys>): Uint8Array => {
       discard();
-      return encodeFound(dated, withExpiry);
+      return encodeFound(dated, call);
     };
     const dated = this.#reads.run(readOptions, deadline, { read, discard, isKeyed: true });
     return dated instanceof Promise ? dated.then(encode) : encode(dated);
@@ -252,24 +255,23 @@ function reject(result: CommandResult): never {
   throw new InvariantError('a KV command returned the result of another kind of command');
 }
 
-type Found = FoundKeys & { readonly keys: readonly Uint8Array[] };
-
 function encodeFound(
-  { result, stalenessMs }: WithStaleness<Found>,
-  withExpiry: boolean,
+  { result, stalenessMs }: WithStaleness<FoundKeys>,
+  call: GetCall,
 ): Uint8Array {
-  const { keys, entries, appliedIndex } = result;
-  const encode = withExpiry ? encodeGetResponseWithExpiry : encodeGetResponse;
-  return encode(keys, entries, { appliedIndex, stalenessMs });
+  const { entries, appliedIndex } = result;
+  const readAt = { appliedIndex, stalenessMs };
+  return hasDetails(call) ? encodeDetailedGetResponse(call, entries, readAt) : encodeGetResponse(call.keys, entries, readAt);
 }
 
 /** Returns the whole list if it is in memory and fits one message. */
 function findList(
   state: KeyReads,
   database: number,
-  { start, end, reverse, limit, keysOnly, withExpiry }: ListCall,
+  call: ListCall,
 ): { readonly list: EncodedList; readonly appliedIndex: LogIndex } | undefined {
-  if (keysOnly || withExpiry) return undefined;
+  if (call.keysOnly || hasDetails(call)) return undefined;
+  const { start, end, reverse, limit } = call;
   const countMax = Math.min(limit, limits.listChunkEntriesMax);
   const list = state.findList(
     { database, start, end, reverse, encoding: listEncoding },
@@ -290,7 +292,7 @@ async function* listChunks(
   const { database, call, stalenessMs } = listing;
   const readAt = { appliedIndex: view.appliedIndex, stalenessMs };
   const { start, end, reverse } = call;
-  const encoding = call.keysOnly || call.withExpiry ? undefined : listEncoding;
+  const encoding = call.keysOnly || hasDetails(call) ? undefined : listEncoding;
   const scan = view.scan({ database, start, end, reverse, encoding, headsOnly: call.keysOnly });
   let remaining = call.limit;
   const pull = async (): Promise<readonly ListedEntry[]> => {

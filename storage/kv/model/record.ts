@@ -32,6 +32,8 @@ export type StoredEntry = {
   readonly versionstamp: Uint8Array;
   /** The deadline in Unix ms; absent if there is none. */
   readonly expiresAt?: number;
+  /** Of an entry that was read through an index. */
+  readonly primaryKey?: Uint8Array;
 };
 
 /** Offset of the deadline, or of the value if there is none. */

@@ -6,18 +6,23 @@ import type { KeyText } from '../model/keyspace.ts';
  * A scanned entry, with its encoded key as latin1 text. Strings are much cheaper than Buffers, and lists return
  * thousands.
  */
-export type ListedEntry = { readonly key: string; readonly record: RecordText };
+export type ListedEntry = {
+  readonly key: string;
+  readonly record: RecordText;
+  /** Of an entry that was read through an index. */
+  readonly primaryKey?: string;
+};
+
+export type ScanLimit = { readonly countMax: number; readonly bytesMax: number };
 
 /** Iterates a range in order. Calls must not overlap. */
 export interface RangeScan {
   /**
    * Returns the next entries, up to `countMax` or until their size reaches `bytesMax`. The result is empty only at the
-   * end of the range. Yields to the event loop periodically.
+   * end of the range. Yields to the event loop periodically. During a long search it may call `requeue`, which lets
+   * waiting scans go first.
    */
-  next(limit: {
-    readonly countMax: number;
-    readonly bytesMax: number;
-  }): Promise<readonly ListedEntry[]>;
+  next(limit: ScanLimit, requeue?: () => Promise<void>): Promise<readonly ListedEntry[]>;
   /** Safe to call twice. */
   close(): Promise<void>;
 }

@@ -37,11 +37,13 @@ test('a get request keeps its keys and consistency, and zero keys are allowed', 
     keys: keys.map((bytes) => Buffer.from(bytes)),
     readOptions: { kind: 'eventual', maxStalenessMs: undefined, atLeast: undefined },
     withExpiry: false,
+    withPrimaryKey: false,
   });
   expect(decodeGetRequest(new Uint8Array(0))).toEqual({
     keys: [],
     readOptions: { kind: 'strong' },
     withExpiry: false,
+    withPrimaryKey: false,
   });
 });
 

@@ -24,6 +24,7 @@ test('a prefix selects all longer keys, and a list is unlimited and strong by de
     reverse: false,
     keysOnly: false,
     withExpiry: false,
+    withPrimaryKey: false,
     readOptions: { kind: 'strong' },
   });
 });
