@@ -13,6 +13,7 @@ export const taskUnits = {
   dropped_databases: 'seconds',
   blobs: 'bytes',
   ranges: 'ranges',
+  indexes: 'indexes',
   values: 'bytes',
   tables: 'bytes',
   log: 'bytes',

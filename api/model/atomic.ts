@@ -150,6 +150,19 @@ export type SessionRequest = {
 /** A counter after an increment. `expireAtMs` is a Unix time, or 0 for never. */
 export type Counter = { readonly value: Value; readonly expireAtMs: number };
 
+export const refusalCodes = [
+  'UNIQUE_VIOLATION',
+  'INDEX_NOT_READY',
+  'INDEX_CONFLICT',
+  'OVERLOADED',
+] as const;
+
+/** Why apply refused a command. Without a code, the error is `MUTATION_REJECTED`. */
+export type Refusal = { readonly message: string; readonly code?: (typeof refusalCodes)[number] };
+
+/** A separate commit that was not applied. With `OVERLOADED`, its batch was too much work, and it may be sent again. */
+export type RefusedCommit = Refusal & { readonly position: number };
+
 export type AtomicResult =
   | {
       readonly kind: 'committed';
@@ -158,6 +171,8 @@ export type AtomicResult =
       readonly values?: readonly (Value | undefined)[];
       /** One per increment, in order; absent if there are none. */
       readonly counters?: readonly Counter[];
+      /** In order; absent if there are none. The other commits keep the versionstamps of their positions. */
+      readonly refusals?: readonly RefusedCommit[];
     }
   | {
       readonly kind: 'conflict';
@@ -167,5 +182,5 @@ export type AtomicResult =
       /** Positions of `setExpiry` mutations whose entry is absent; absent if there are none. */
       readonly missingEntries?: readonly number[];
     }
-  /** A deterministic rejection with Deno KV's exact message. Nothing was changed. */
-  | { readonly kind: 'rejected'; readonly message: string };
+  /** A deterministic rejection, with Deno KV's exact message if it has one. Nothing was changed. */
+  | ({ readonly kind: 'rejected' } & Refusal);

@@ -59,6 +59,7 @@ export function decodeForwarded(bytes: Uint8Array): ClientCommand | KvorumError 
     command.kind === 'reclaimRanges' ||
     command.kind === 'removeBlobs' ||
     command.kind === 'enqueueTicks' ||
+    command.kind === 'advanceIndex' ||
     command.kind === 'clearDatabase';
   return isInternal
     ? new InvalidRequestError('only the leader may propose internal commands')

@@ -5,13 +5,17 @@
  *   idle   the first set of an event loop turn is sent at once, so a lone set never waits; the rest go at the turn's end
  *   busy   while many sets are in flight, new ones wait a few milliseconds for them, as in Nagle's algorithm (RFC 896)
  *
- * Writes keep their order. The sets of a batch share one outcome, so only sets that cannot fail alone are batched.
+ * Writes keep their order. The sets of a batch share one outcome, except for those that an index refuses.
  */
 import { fingerprintOf } from '../../base/byte-arrays.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { AtomicCommand, ClientCommand, CommandResult } from '../../storage/index.ts';
-import { logIndexOfVersionstamp, versionstampWithin } from '../../api/model/index.ts';
+import {
+  logIndexOfVersionstamp,
+  versionstampAt,
+  versionstampWithin,
+} from '../../api/model/index.ts';
 import type { Mutation } from '../../api/model/index.ts';
 import type { Gateway, RequestTimes } from '../ports/gateway.ts';
 
@@ -90,7 +94,10 @@ export class SetBatcher {
     this.#batch = undefined;
     const areSeparate = mutations.length > 1 || undefined;
     this.#inFlightCount += callers.length;
-    this.#write({ kind: 'atomic', database, checks: [], mutations, areSeparate }, times).then(
+    this.#write(
+      { kind: 'atomic', database, checks: [], mutations, areSeparate, isPartial: areSeparate },
+      times,
+    ).then(
       (result) => {
         this.#onSettled(callers.length);
         resolveAll(callers, result);
@@ -170,8 +177,14 @@ function resolveAll(callers: readonly Caller[], result: CommandResult): void {
     result.kind !== 'committed' || index !== undefined,
     'a committed versionstamp has no log index',
   );
+  const refusals = result.kind === 'committed' ? result.refusals : undefined;
+  // A promise keeps its first result.
+  for (const { position, ...refusal } of refusals ?? [])
+    callers[position]?.resolve({ kind: 'rejected', ...refusal });
   callers.forEach(({ resolve }, position) => {
-    if (index === undefined || position === callers.length - 1) resolve(result);
+    if (index === undefined) resolve(result);
+    else if (position === callers.length - 1)
+      resolve({ kind: 'committed', versionstamp: versionstampAt(index) });
     else resolve({ kind: 'committed', versionstamp: versionstampWithin(index, position + 1) });
   });
 }

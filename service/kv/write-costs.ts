@@ -26,6 +26,7 @@ export const writeCosts: Record<TaskName, Cost> = {
   tables: none,
   history: none,
   scrub: none,
+  indexes: none,
 };
 
 function storedBytes(command: ClientCommand): number {

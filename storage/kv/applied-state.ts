@@ -37,6 +37,7 @@ import { EncodedWrites } from './memtable/encoded-writes.ts';
 import { EngineEpoch } from './read/engine-epoch.ts';
 import type { ExecutorState } from './executor.ts';
 import { Executor } from './executor.ts';
+import { Indexes } from './indexes/indexes.ts';
 import { DeletedRanges } from './ranges/deleted-ranges.ts';
 import { readCount } from './read/engine-scan.ts';
 import { beginMigration, format5ClusterVersion, FormatMigration } from './format-migration.ts';
@@ -216,6 +217,7 @@ export class AppliedState {
       changeLog,
       views,
       deletedRanges: await DeletedRanges.read(engine),
+      indexes: await Indexes.read(engine),
       expiringCount: readCount(engine, metaExpiringKey, 'entries that expire'),
       idempotencyCount: readCount(engine, metaIdempotencyKey, 'idempotency keys'),
       blobCount: readCount(engine, metaBlobsKey, 'blobs'),

@@ -1,4 +1,5 @@
 /** What the codecs of commands and results share. */
+import { refusalCodes, type Refusal } from '../../api/model/index.ts';
 import { asTerm, isCount } from '../../base/brand.ts';
 import type { Term } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
@@ -19,6 +20,14 @@ export function decodeCount(number: number): number {
 
 export function decodeTerm(value: number): Term {
   return asTerm(decodeCount(value));
+}
+
+export function decodeRefusal({
+  message,
+  code: text,
+}: Record<'message' | 'code', string>): Refusal {
+  const code = refusalCodes.find((each) => each === text);
+  return code === undefined ? { message } : { message, code };
 }
 
 export function unknown(what: string, cause?: unknown): UnknownFormatError {

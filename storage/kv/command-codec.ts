@@ -8,7 +8,7 @@ import { assertNever, invariant } from '../../base/invariant.ts';
 import * as wire from '../../protos/gen/storage.ts';
 import type { Entry } from '../../raft/index.ts';
 import { decodeBlobResult, encodeBlobResult } from './blobs/blob-codec.ts';
-import { decodeCount, encodeCount, unknown } from './codec-fields.ts';
+import { decodeCount, decodeRefusal, encodeCount, unknown } from './codec-fields.ts';
 import { decodeMutation, mutationOf } from './commands/mutations.ts';
 import { commandKinds, definitionOf } from './commands/table.ts';
 import { decodeCatalogResult, encodeCatalogResult } from './catalog/catalog-codec.ts';
@@ -51,6 +51,7 @@ function encodeAtomic(command: AtomicCommand): wire.IAtomic {
     enqueues: enqueues?.map((enqueue) => encodeEnqueue(enqueue)),
     acknowledgements,
     idempotency: command.idempotency,
+    partial: command.isPartial,
     session: session && {
       id: encodeCount(session.id),
       seq: encodeCount(session.seq),
@@ -105,6 +106,7 @@ function decodeAtomic(
     acknowledgements: isDelivered && acknowledgements.length > 0 ? acknowledgements : undefined,
     returnsValues,
     areSeparate,
+    isPartial: atomic.partial || undefined,
     session: session && decodeSessionRequest(session),
     idempotency: atomic.idempotency && {
       key: atomic.idempotency.key,
@@ -137,12 +139,12 @@ export function encodeCommandResult(result: CommandResult): Uint8Array {
 
 function resultToWire(result: CommandResult): wire.IResult {
   if (result.kind === 'committed') {
-    const { versionstamp, values } = result;
+    const { versionstamp, values, refusals } = result;
     const counters = result.counters?.map(({ value, expireAtMs }) => ({
       value: encodeCombined(value),
       expireAtMs,
     }));
-    return { committed: { versionstamp, values: values?.map(encodeCombined), counters } };
+    return { committed: { versionstamp, values: values?.map(encodeCombined), counters, refusals } };
   }
   if (result.kind === 'sessionRefused') {
     return { sessionRefused: { reason: numberByRefusal[result.reason] } };
@@ -165,7 +167,7 @@ export function decodeCommandResult(bytes: Uint8Array): CommandResult {
   const { committed, conflict, rejected } = result;
   if (committed) return decodeCommitted(committed);
   if (conflict) return decodeConflict(conflict);
-  if (rejected) return { kind: 'rejected', message: rejected.message };
+  if (rejected) return { kind: 'rejected', ...decodeRefusal(rejected) };
   const { sessionOpened, sessionClosed, sessionRefused, sessionsSwept } = result;
   if (sessionOpened) return { kind: 'sessionOpened', session: decodeCount(sessionOpened.session) };
   if (sessionClosed) return { kind: 'sessionClosed' };
@@ -183,18 +185,27 @@ export function decodeCommandResult(bytes: Uint8Array): CommandResult {
   if (queueTimersEnded) return { kind: 'queueTimersEnded', ...queueTimersEnded };
   if (result.backupSet) return { kind: 'backupSet' };
   if (result.scheduleChanged) return { kind: 'scheduleChanged', ...result.scheduleChanged };
+  if (result.indexChanged) return { kind: 'indexChanged', ...result.indexChanged };
   if (result.blob) return decodeBlobResult(result.blob);
   if (result.catalog) return decodeCatalogResult(result.catalog);
   throw unknown('a result of an unknown kind');
 }
 
-function decodeCommitted({ versionstamp, values, counters }: wire.Committed): CommandResult {
+function decodeCommitted({
+  versionstamp,
+  values,
+  counters,
+  refusals,
+}: wire.Committed): CommandResult {
   if (versionstamp.length !== versionstampBytes) throw unknown('a malformed versionstamp');
   return {
     kind: 'committed',
     versionstamp,
     ...(values.length > 0 && { values: values.map(decodeCombined) }),
     ...(counters.length > 0 && { counters: counters.map(decodeCounter) }),
+    ...(refusals.length > 0 && {
+      refusals: refusals.map((each) => ({ position: each.position, ...decodeRefusal(each) })),
+    }),
   };
 }
 

@@ -29,6 +29,7 @@ export const noWrites: Writes = new Map();
 export type FindRecord = (key: KeyText) => RecordText | undefined;
 
 /** For a key in both, `later` wins. */
-export function joinWrites(earlier: Writes, later: Writes): Writes {
+export function joinWrites(earlier: Writes, later: Writes = noWrites): Writes {
+  if (earlier.size === 0) return later;
   return later.size === 0 ? earlier : new Map([...earlier, ...later]);
 }

@@ -7,16 +7,20 @@ import { Blobs } from './blobs/blobs.ts';
 import type { Catalog } from './catalog/catalog.ts';
 import type { ClusterVersion } from './cluster-version.ts';
 import type { Effects, FindRecord, Writes } from './effects.ts';
-import { joinWrites } from './effects.ts';
+import { joinWrites, noWrites } from './effects.ts';
 import { Expiries } from './expiry/expiries.ts';
+import { resolveChecks } from './indexes/index-checks.ts';
+import type { Indexes } from './indexes/indexes.ts';
+import { PointerDraft, type DraftSource } from './indexes/pointer-draft.ts';
 import type { EncodedWrites } from './memtable/encoded-writes.ts';
 import type { AtomicCommand } from './model/command.ts';
 import type { KeyText } from './model/keyspace.ts';
 import { isUserDataKey, userDataPrefix } from './model/keyspace.ts';
-import { formatVersionstamp, versionstampAt } from '../../api/model/index.ts';
+import { formatVersionstamp, versionstampAt, type Refusal } from '../../api/model/index.ts';
 import type { DeletedRanges } from './ranges/deleted-ranges.ts';
 import { isHidden } from './ranges/tombstone.ts';
-import { commitSeparately } from './separate-commits.ts';
+import type { Span } from './read/range-scan.ts';
+import { commitSeparately, findRefusals, refusalOfBatch } from './separate-commits.ts';
 import { executeIdempotent } from './session/idempotency.ts';
 import type { SessionIndex } from './session/session-index.ts';
 import type { ApplyPosition } from './session/sessions.ts';
@@ -27,6 +31,7 @@ export type ExecutorState = {
   readonly version: ClusterVersion;
   readonly catalog: Catalog;
   readonly deletedRanges: DeletedRanges;
+  readonly indexes: Indexes;
   readonly sessionIndex: SessionIndex;
   readonly expiringCount: number;
   readonly idempotencyCount: number;
@@ -41,6 +46,7 @@ export class Executor {
   readonly version: ClusterVersion;
   readonly catalog: Catalog;
   readonly deletedRanges: DeletedRanges;
+  readonly indexes: Indexes;
   readonly sessions: Sessions;
   readonly expiries: Expiries;
   readonly blobs: Blobs;
@@ -58,6 +64,7 @@ export class Executor {
     this.version = state.version;
     this.catalog = state.catalog;
     this.deletedRanges = state.deletedRanges;
+    this.indexes = state.indexes;
     this.sessions = new Sessions({ find, index: state.sessionIndex });
     this.expiries = new Expiries({
       find: findHead,
@@ -91,26 +98,59 @@ export class Executor {
     return this.sessions.execute({ ...command, session }, at, () => this.#commit(command, at));
   }
 
-  #commit(command: AtomicCommand, { index, now }: ApplyPosition): AtomicOutcome {
+  #commit(command: AtomicCommand, at: ApplyPosition): AtomicOutcome {
+    const { index, now } = at;
     if (!this.catalog.isLive(command.database)) return databaseNotFound;
-    const resolved = this.catalog.slots.resolve(command);
+    const inSlot = this.catalog.slots.resolve(command);
+    const hasIndexes = this.indexes.set.of(inSlot.database).length > 0;
+    if (command.areSeparate === true)
+      return this.#commitSeparately(inSlot, at, hasIndexes ? this.draftPointers(now) : undefined);
+    const resolved = hasIndexes ? resolveChecks(inSlot, this.indexes.set, this.find) : inSlot;
+    if (resolved.kind !== 'atomic') return { result: resolved, writes: noWrites };
     const versionstamp = versionstampAt(index);
-    if (command.areSeparate === true) {
-      commitSeparately(resolved, index, this.#separateWrites);
-      return { result: { kind: 'committed', versionstamp }, writes: this.#trackSeparate(now) };
-    }
     const { hasRawValues } = this.#separateWrites;
     const outcome = executeAtomic(resolved, { versionstamp, now, hasRawValues }, this.findVisible);
     const { result, deletedRanges, blobOwners } = outcome;
-    if (deletedRanges === undefined)
-      return { result, writes: this.track(outcome.writes, now, blobOwners) };
+    // Every refusal must come before the first change to what is mirrored in memory.
+    const pointers = hasIndexes ? this.draftPointers(now, deletedRanges) : undefined;
+    const refusal = pointers?.commit(outcome.writes);
+    if (refusal !== undefined) return refused(refusal);
+    const writes = joinWrites(outcome.writes, pointers?.writes);
+    if (deletedRanges === undefined) return { result, writes: this.track(writes, now, blobOwners) };
     if (!this.deletedRanges.canAdd(deletedRanges.length)) return tooManyRanges;
     const tombstones = this.deletedRanges.add(deletedRanges, formatVersionstamp(versionstamp));
     return {
       result,
-      writes: this.track(joinWrites(outcome.writes, tombstones), now, blobOwners),
+      writes: this.track(joinWrites(writes, tombstones), now, blobOwners),
       deletedRanges,
     };
+  }
+
+  #commitSeparately(
+    command: AtomicCommand,
+    { index, now }: ApplyPosition,
+    pointers: PointerDraft | undefined,
+  ): AtomicOutcome {
+    const refusals = pointers === undefined ? [] : findRefusals(command, pointers);
+    const [first] = refusals;
+    if (first !== undefined && command.isPartial !== true) return refused(refusalOfBatch(first));
+    commitSeparately(command, index, this.#separateWrites, refusals);
+    const result = { kind: 'committed', versionstamp: versionstampAt(index) } as const;
+    return {
+      result: first === undefined ? result : { ...result, refusals },
+      writes: joinWrites(this.#trackSeparate(now), pointers?.writes),
+    };
+  }
+
+  /** Whatever writes or removes a user key must pass it to such a draft, and store its writes. Undefined without indexes. */
+  draftPointers(now: WallMs, deletedRanges?: readonly Span[]): PointerDraft | undefined {
+    const { set } = this.indexes;
+    return set.isEmpty ? undefined : new PointerDraft(set, this.sourceAt(now, deletedRanges));
+  }
+
+  sourceAt(now: WallMs, deletedRanges?: readonly Span[]): DraftSource {
+    const { find, findHead } = this;
+    return { find, findHead, tombstones: this.deletedRanges.tombstones, now, deletedRanges };
   }
 
   /** Returns `writes` and what follows from those to user keys, for the expiry index, blobs and tombstones. */
@@ -147,4 +187,8 @@ export class Executor {
       unreported: new Map(all.filter((write) => !isReported(write))),
     };
   }
+}
+
+function refused(refusal: Refusal): AtomicOutcome {
+  return { result: { kind: 'rejected', ...refusal }, writes: noWrites };
 }

@@ -43,6 +43,7 @@ const resultNumbers = {
   blob: 100,
   backupSet: 120,
   scheduleChanged: 220,
+  indexChanged: 240,
   keyReused: 200,
   outOfWindow: 201,
 } as const satisfies Record<CommandResult['kind'], number>;

@@ -7,6 +7,8 @@ import { laterOf } from './applied-state.ts';
 import type { ClearingStep } from './catalog/database-clearing.ts';
 import { DatabaseClearing } from './catalog/database-clearing.ts';
 import { deadlineOfExpiryKey, wireOfExpiryKey } from './expiry/expiry-key.ts';
+import { isMaintained } from './indexes/index-record.ts';
+import { findIndexStep } from './indexes/index-steps.ts';
 import type { InternalCommand } from './model/command.ts';
 import type { KeyText } from './model/keyspace.ts';
 import { decodeTimerKey, findDueTimers, wireOfTimerKey } from './queue/queue-timers.ts';
@@ -45,6 +47,10 @@ export class SweepSearches {
 
   get releasedBlobBytes(): number {
     return this.#executor.blobs.releasedBytes;
+  }
+
+  get unfinishedIndexCount(): number {
+    return this.#executor.indexes.unfinished.size;
   }
 
   /** Finds the sessions that have expired at `wall` (X-4). */
@@ -153,6 +159,28 @@ export class SweepSearches {
     const { steps, count, isLast, after } = found;
     this.#lastRange = after;
     return { commands: [{ kind: 'reclaimRanges', term, steps }], count, isLast };
+  }
+
+  /** Finds the next step of an index's build or removal. Builds wait while `isDiskFull`, and for the end of a load. */
+  async findIndexing(term: Term, isDiskFull = false): Promise<SweepWork | undefined> {
+    const { indexes, catalog } = this.#executor;
+    for (const index of indexes.unfinished.values()) {
+      const isBuild = isMaintained(index);
+      if (isBuild && (isDiskFull || !catalog.isLive(catalog.slots.ownerOf(index.slot)))) continue;
+      const source = this.#executor.sourceAt(this.#deps.state().applied.now);
+      // A removal needs no lookups.
+      const keysMax = this.#reclaimKeysMax * (isBuild ? 1 : 4);
+      const step = await this.#search(
+        async (view) => await findIndexStep(index, view, { ...source, keysMax }),
+      );
+      if (step === undefined) return undefined;
+      const commands = [
+        { kind: 'advanceIndex', term, id: index.id, from: index.next, ...step } as const,
+      ];
+      // Never late, so the task keeps resting for as long as it works.
+      return { commands, count: step.keys.length, isLast: false, lateMs: 0 };
+    }
+    return undefined;
   }
 
   /** Returns the next keys to delete from a dropped database, if there is one. */

@@ -1,4 +1,4 @@
-/** The leader's background cleanup: sessions, expired keys, queue timers, dropped databases, deleted ranges and blobs. */
+/** The leader's background cleanup: sessions, expired keys, queue timers, dropped databases, deleted ranges, blobs and indexes. */
 import type { DiskBudget } from '../disk-budget.ts';
 import { uploadedBlob } from '../../api/model/index.ts';
 import type { KvStateMachine } from './state-machine.ts';
@@ -26,8 +26,22 @@ export function startSweepers(
   stateMachine: KvStateMachine,
   deps: SweeperDeps & DiskDeps,
 ): Sweepers {
-  const sweepers = sweepsOf(stateMachine, deps).map((sweep) => new Sweeper(sweep, deps));
+  let indexing: Sweep | undefined = indexingOf(stateMachine, deps);
+  // The polls of the others start it, so that a cluster without indexes has no such task.
+  const leaderTerm: SweeperDeps['leaderTerm'] = () => {
+    startIndexing();
+    return deps.leaderTerm();
+  };
+  const sweepers = sweepsOf(stateMachine, deps).map(
+    (sweep) => new Sweeper(sweep, { ...deps, leaderTerm }),
+  );
+  function startIndexing(): void {
+    if (indexing === undefined || stateMachine.sweeps.unfinishedIndexCount === 0) return;
+    sweepers.push(new Sweeper(indexing, deps));
+    indexing = undefined;
+  }
   const stop = async (): Promise<void> => {
+    indexing = undefined;
     await Promise.all(sweepers.map(async (sweeper) => await sweeper.stop()));
   };
   return {
@@ -35,12 +49,23 @@ export function startSweepers(
       for (const sweeper of sweepers) sweeper.wake();
     },
     finish: async () => {
+      startIndexing();
       const timer = deps.clock.after(finishMsMax, () => void stop());
       // What fails here is met again after the next start.
       await Promise.allSettled(sweepers.map(async (sweeper) => await sweeper.finish()));
       timer.cancel();
     },
     stop,
+  };
+}
+
+function indexingOf({ sweeps }: KvStateMachine, { isDiskFull }: DiskDeps): Sweep {
+  return {
+    name: 'indexes',
+    intervalMs: 100,
+    lateMsMax: Infinity,
+    find: async (_, term) => await sweeps.findIndexing(term, isDiskFull?.()),
+    backlog: () => ({ amount: sweeps.unfinishedIndexCount, ratio: 0 }),
   };
 }
 

@@ -2,7 +2,7 @@ import { nameOf } from '../../../base/enum.ts';
 import * as wire from '../../../protos/gen/storage.ts';
 import { bytesOfHex, bytesOfUuid, hexOf, uuidOf } from '../catalog/catalog-codec.ts';
 import { decodeTerm, unknown } from '../codec-fields.ts';
-import type { Effects } from '../effects.ts';
+import { joinWrites, type Effects } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { decodeLoad, encodeLoad } from '../load/load-codec.ts';
 import { executeLoad } from '../load/load.ts';
@@ -88,7 +88,15 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
       isLast: last,
     }),
     touches: ({ database }) => wholeDatabase(database),
-    apply,
+    apply(command, at, state) {
+      const slot = state.catalog.slots.of(command.database);
+      const { result, writes } = apply(command, at, state);
+      const isDropped = result?.kind === 'catalog' && result.outcome === 'done';
+      return {
+        result,
+        writes: isDropped ? joinWrites(writes, state.indexes.dropAll(slot)) : writes,
+      };
+    },
   },
   createToken: {
     since: 1,

@@ -19,9 +19,10 @@ export const maintenanceCommands: Definitions<
     decode: (wire) => ({ kind: 'expireEntries', ...wire, term: decodeTerm(wire.term) }),
     touches: () => nothing,
     apply(command, at, state) {
-      const { result, writes } = state.expiries.expire(command, at);
+      const pointers = state.draftPointers(at.now);
+      const { result, writes } = state.expiries.expire(command, at, pointers);
       const all = joinWrites(writes, state.blobs.track(writes.keys(), at.now));
-      return state.withoutHidden({ result, writes: all });
+      return state.withoutHidden({ result, writes: joinWrites(all, pointers?.writes) });
     },
   },
   reclaimRanges: {
@@ -29,8 +30,10 @@ export const maintenanceCommands: Definitions<
     decode: decodeReclaim,
     touches: () => nothing,
     apply(command, at, state) {
-      const { writes } = state.deletedRanges.reclaim(command, at, state.findHead);
-      return { result: undefined, writes: new Map(), unreported: state.track(writes, at.now) };
+      const pointers = state.draftPointers(at.now);
+      const { writes } = state.deletedRanges.reclaim(command, at, state.findHead, pointers);
+      const unreported = joinWrites(state.track(writes, at.now), pointers?.writes);
+      return { result: undefined, writes: new Map(), unreported };
     },
   },
 };

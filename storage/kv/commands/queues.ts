@@ -1,5 +1,5 @@
 import { decodeCount, decodeTerm, encodeCount } from '../codec-fields.ts';
-import type { Effects } from '../effects.ts';
+import { joinWrites, type Effects } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { textOfBytes, userDataPrefix } from '../model/keyspace.ts';
@@ -71,8 +71,9 @@ function apply(command: AnyQueueCommand, at: ApplyPosition, state: Executor): Ef
   const isLive = (slot: number): boolean => catalog.isLive(slots.ownerOf(slot));
   // The leader's dispatcher knows only slots, so its commands already name one.
   const resolved = 'term' in command ? command : slots.resolve(command);
-  const { result, writes } = executeQueueCommand(resolved, at, { find, isLive });
-  return { result, writes: state.track(writes, at.now) };
+  const pointers = state.draftPointers(at.now);
+  const { result, writes } = executeQueueCommand(resolved, at, { find, isLive, pointers });
+  return { result, writes: joinWrites(state.track(writes, at.now), pointers?.writes) };
 }
 
 /** A rejected message may fall to its `keysIfUndelivered`, which never change. */

@@ -8,6 +8,7 @@ import { backupCommands } from './backup.ts';
 import { blobCommands } from './blobs.ts';
 import { catalogCommands } from './catalog.ts';
 import type { Behavior, CommandKind, Definitions } from './definition.ts';
+import { indexCommands } from './indexes.ts';
 import { maintenanceCommands } from './maintenance.ts';
 import { mutationOf } from './mutations.ts';
 import { queueCommands } from './queues.ts';
@@ -17,6 +18,7 @@ import { sessionCommands } from './sessions.ts';
 const commands: Definitions = {
   ...queueCommands,
   ...scheduleCommands,
+  ...indexCommands,
   ...blobCommands,
   ...sessionCommands,
   ...maintenanceCommands,

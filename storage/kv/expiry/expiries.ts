@@ -19,6 +19,7 @@ import {
   isOfIdempotencyRecord,
 } from './expiry-key.ts';
 import type { ExpiryTarget } from './expiry-key.ts';
+import type { PointerDraft } from '../indexes/pointer-draft.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import {
   expiryEnd,
@@ -97,6 +98,7 @@ export class Expiries {
   expire(
     { term, indexKeys }: { readonly term: Term; readonly indexKeys: readonly Uint8Array[] },
     at: ApplyPosition,
+    pointers?: PointerDraft,
   ): Effects {
     const writes = new Map<KeyText, RecordText | undefined>();
     const changes = new Map<KeyText, RecordText | undefined>();
@@ -105,6 +107,8 @@ export class Expiries {
       const target = decodeExpiryKey(key);
       const isDue = target.expiresAt <= at.now;
       if (!isDue || !matchesTarget(target, this.#find(target.dataKey))) continue;
+      // The leader will find it again.
+      if (pointers?.remove(target.dataKey) === false) continue;
       writes.set(target.dataKey, undefined);
       changes.set(key, undefined);
     }

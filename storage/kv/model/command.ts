@@ -13,6 +13,7 @@ import type {
 import type { Term } from '../../../base/brand.ts';
 import type { RecordBackupCommand, SetBackupCommand } from './backup.ts';
 import type { BlobCommand, BlobResult, RemoveBlobsCommand } from './blob.ts';
+import type { AdvanceIndexCommand, IndexCommand, IndexResult } from './index-command.ts';
 import type { KeyText } from './keyspace.ts';
 import type { CatalogCommand, CatalogResult, ClearDatabaseCommand } from './catalog-command.ts';
 import type { InternalQueueCommand, QueueCommand, QueueResult } from './queue-command.ts';
@@ -39,6 +40,8 @@ export type AtomicCommand = {
    * deletes and sets without expiry, on distinct keys, and no checks or messages.
    */
   readonly areSeparate?: true | undefined;
+  /** The caller understands `refusals`. Otherwise one separate commit that an index refuses fails them all. */
+  readonly isPartial?: true | undefined;
   /** If present, the command executes at most once, however often it is proposed. */
   readonly session?: SessionRequest | undefined;
   /** The same without a session (X-8). */
@@ -68,6 +71,7 @@ export type ClientCommand =
   | SetBackupCommand
   | QueueCommand
   | ScheduleCommand
+  | IndexCommand
   | BlobCommand
   | (LoadCommand & { readonly origin?: Origin })
   | CatalogCommand;
@@ -89,6 +93,7 @@ export type InternalCommand =
   | RecordBackupCommand
   | RemoveBlobsCommand
   | EnqueueTicksCommand
+  | AdvanceIndexCommand
   | RaiseClusterVersionCommand;
 
 export type Command = ClientCommand | InternalCommand;
@@ -123,6 +128,7 @@ export type CommandResult =
   | { readonly kind: 'entriesExpired'; readonly count: number }
   | QueueResult
   | ScheduleResult
+  | IndexResult
   | BlobResult
   | CatalogResult;
 

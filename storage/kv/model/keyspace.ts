@@ -14,6 +14,8 @@ const prefix = {
   userData: 'd',
   expiry: 'e',
   idempotency: 'i',
+  indexes: 'n',
+  pointers: 'p',
   queue: 'q',
   tombstones: 'r',
   queueTimers: 't',
@@ -86,6 +88,13 @@ export const metaBackupKey = `${prefix.meta}backup`;
 
 /** See blobs/blob-record.ts. */
 export const blobsPrefix = prefix.blobs;
+
+/** The number of indexes ever created; absent if 0. */
+export const metaIndexesKey = `${prefix.meta}indexes`;
+
+/** See indexes/index-record.ts. */
+export const indexesPrefix = prefix.indexes;
+export const pointersPrefix = prefix.pointers;
 
 /** See ranges/tombstone.ts. */
 export const tombstonesPrefix = prefix.tombstones;

@@ -84,6 +84,11 @@ export function isLarge(value: Value): boolean {
   return value.bytes.length >= rawBytesMin;
 }
 
+/** Like `isLarge`, for a record in either form, or its head. Only such a record is ever cut to its head. */
+export function hasLargeValue(record: RecordText): boolean {
+  return isRaw(record) || valueBytesOf(record) >= rawBytesMin;
+}
+
 /** Returns the length of a record without a deadline. */
 export function recordLengthOf(value: Value, asRaw = false): number {
   return stampEnd + (asRaw ? value.bytes.length : base64urlLength(value.bytes.length));

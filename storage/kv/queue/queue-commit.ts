@@ -5,6 +5,7 @@
  * Changing a limit below changes the log format (N-6).
  */
 import type { WallMs } from '../../../base/brand.ts';
+import type { PointerDraft } from '../indexes/pointer-draft.ts';
 import type { AtomicCommand } from '../model/command.ts';
 import { formatVersionstamp, type Enqueue } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
@@ -57,6 +58,7 @@ export class QueueCommit {
   readonly #at: QueueCommitAt;
   readonly #stored: FindRecord;
   readonly #writes: Map<KeyText, RecordText | undefined>;
+  readonly #pointers: PointerDraft | undefined;
   /** Summaries as updated by this commit. */
   readonly #summaries = new Map<KeyText, QueueSummary>();
 
@@ -65,7 +67,9 @@ export class QueueCommit {
     at: QueueCommitAt,
     stored: FindRecord,
     writes: Map<KeyText, RecordText | undefined> = new Map(),
+    pointers?: PointerDraft,
   ) {
+    this.#pointers = pointers;
     this.#at = at;
     this.#stored = stored;
     this.#writes = writes;
@@ -138,7 +142,9 @@ export class QueueCommit {
   reject(delivery: Delivery, error = ''): boolean {
     const message = this.#findMessage(delivery);
     if (message === undefined) return false;
-    const waitMs = message.backoffMs[message.attempts];
+    // One more delivery is better than an unbounded entry, or than keys that are never written.
+    const isPostponed = message.keysIfUndelivered.length > 0 && this.#pointers?.isSpent === true;
+    const waitMs = message.backoffMs[message.attempts] ?? (isPostponed ? 0 : undefined);
     const attempts = message.attempts + 1;
     if (waitMs === undefined) {
       this.#remove(delivery);
@@ -213,7 +219,7 @@ export class QueueCommit {
     return message;
   }
 
-  #deadLetter(key: KeyText, message: QueuedMessage, error: string): void {
+  #deadLetter(key: KeyText, message: QueuedMessage, cause: string): void {
     const { now, versionstamp } = this.#at;
     const { database, topic, ...place } = decodeQueueKey(key);
     const id: MessageId = { versionstamp: place.versionstamp, position: place.position };
@@ -221,8 +227,14 @@ export class QueueCommit {
       { bytes: message.payload, encoding: 'v8' },
       formatVersionstamp(versionstamp),
     );
+    let error = cause;
     for (const target of message.keysIfUndelivered) {
-      this.#writes.set(userDataPrefix(database) + textOfBytes(target), value);
+      const dataKey = userDataPrefix(database) + textOfBytes(target);
+      const refusal = this.#pointers?.commit([[dataKey, value]]);
+      // No caller can be refused, so the dead letter keeps the payload and the reason.
+      if (refusal === undefined) this.#writes.set(dataKey, value);
+      else
+        error = `A key of keysIfUndelivered was not written. ${refusal.message}. ${cause}`.trim();
     }
     const queue = { database, topic };
     const number = this.#summaryOf(queue).newestDeadLetter + 1;

@@ -3,6 +3,7 @@ import { assertNever } from '../../../base/invariant.ts';
 import type { Command } from '../model/command.ts';
 import type { Effects, FindRecord } from '../effects.ts';
 import { noWrites } from '../effects.ts';
+import type { PointerDraft } from '../indexes/pointer-draft.ts';
 import { QueueCommit } from './queue-commit.ts';
 import type { Delivery } from './queue-keys.ts';
 import { decodeDelivery } from './queue-keys.ts';
@@ -19,15 +20,21 @@ export type QueuesState = {
   readonly find: FindRecord;
   /** Returns true if the database accepts writes. */
   readonly isLive: (database: number) => boolean;
+  readonly pointers?: PointerDraft | undefined;
 };
 
 /** Treats a dropped database as empty. */
 export function executeQueueCommand(
   command: AnyQueueCommand,
   at: ApplyPosition,
-  { find, isLive }: QueuesState,
+  { find, isLive, pointers }: QueuesState,
 ): Effects {
-  const commit = new QueueCommit({ versionstamp: versionstampAt(at.index), now: at.now }, find);
+  const commit = new QueueCommit(
+    { versionstamp: versionstampAt(at.index), now: at.now },
+    find,
+    new Map(),
+    pointers,
+  );
   const isWritable = 'database' in command ? isLive(command.database) : true;
   /** Settles the deliveries and returns the positions of those that failed. */
   const failures = (

@@ -7,6 +7,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { Effects, FindRecord, Writes } from '../effects.ts';
 import { noWrites } from '../effects.ts';
+import type { PointerDraft } from '../indexes/pointer-draft.ts';
 import type { ReclaimRangesCommand } from '../model/command.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { tombstonesPrefix } from '../model/keyspace.ts';
@@ -105,16 +106,27 @@ export class DeletedRanges {
   }
 
   /** Deletes the listed records that are still hidden, and advances their tombstones. Does nothing in another term. */
-  reclaim({ term, steps }: ReclaimRangesCommand, at: ApplyPosition, find: FindRecord): Effects {
+  reclaim(
+    { term, steps }: ReclaimRangesCommand,
+    at: ApplyPosition,
+    find: FindRecord,
+    pointers?: PointerDraft,
+  ): Effects {
     const changes: Changes = new Map();
-    for (const { versionstamp, from, next, keys } of term === at.term ? steps : []) {
+    for (const { versionstamp, from, next: scannedTo, keys } of term === at.term ? steps : []) {
       const position = positionFrom(this.#tombstones, from);
       const tombstone = this.#tombstones[position];
       // A later deletion may have replaced the tombstone that the leader scanned.
       if (tombstone?.versionstamp !== versionstamp || tombstone.next !== from) continue;
+      let next = scannedTo;
       for (const key of keys) {
-        if (contains(tombstone, key) && !this.#isVisible(tombstone, key, find))
-          changes.set(key, undefined);
+        const isDue = contains(tombstone, key) && !this.#isVisible(tombstone, key, find);
+        if (!isDue) continue;
+        if (pointers?.remove(key) === false) {
+          next = key;
+          break;
+        }
+        changes.set(key, undefined);
       }
       this.#replace(
         position,

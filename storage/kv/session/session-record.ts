@@ -5,9 +5,11 @@
  *     ttlMs["@" database] lastUse lastUseIndex ackedUpTo response response ...
  *
  *     response:   seq ":" digestHigh ":" digestLow ":" result      (the digest halves are signed)
- *     result:     "c" committed | "x" conflict | "r" message in base64url
+ *     result:     "c" committed | "x" conflict | "r" refusal
+ *     refusal:    message in base64url [";" error code]
  *     committed:  versionstamp in hex [";" comma-separated values, each an encoding digit and base64url]
  *                 and for each counter: "#" such a value "@" its expiry
+ *                 and for each distinct refusal of separate commits: "!" comma-separated positions "@" refusal
  *     conflict:   failed checks [";" failed acknowledgements [";" missing entries]], each comma-separated
  *
  * All responses share the session's record, so LevelDB gets one write per checkpoint and no tombstone per request.
@@ -22,7 +24,14 @@ import {
   formatVersionstamp,
   versionstampBytes,
 } from '../../../api/model/index.ts';
-import type { AtomicResult, Counter, Value } from '../../../api/model/index.ts';
+import type {
+  AtomicResult,
+  Counter,
+  Refusal,
+  RefusedCommit,
+  Value,
+} from '../../../api/model/index.ts';
+import { decodeRefusal } from '../codec-fields.ts';
 import type { DigestLanes } from '../digest.ts';
 import type { RecordText } from '../model/record.ts';
 
@@ -108,11 +117,11 @@ export function decodeResponse(response: ResponseText): StoredResponse {
 function encodeResult(result: AtomicResult): string {
   switch (result.kind) {
     case 'committed':
-      return `c${formatVersionstamp(result.versionstamp)}${encodeValues(result.values)}${result.counters?.map(encodeCounter).join('') ?? ''}`;
+      return `c${formatVersionstamp(result.versionstamp)}${encodeValues(result.values)}${result.counters?.map(encodeCounter).join('') ?? ''}${encodeRefusals(result.refusals)}`;
     case 'conflict':
       return `x${encodeConflict(result)}`;
     case 'rejected':
-      return `r${Buffer.from(result.message).toString('base64url')}`;
+      return `r${encodeRefusal(result)}`;
     default:
       return assertNever(result);
   }
@@ -122,7 +131,8 @@ function decodeResult(text: string): AtomicResult {
   const content = text.slice(1);
   switch (text[0]) {
     case 'c': {
-      const [head = '', ...counters] = content.split('#');
+      const [applied = '', ...refusals] = content.split('!');
+      const [head = '', ...counters] = applied.split('#');
       const [stamp = '', values, ...rest] = head.split(';');
       const versionstamp = Buffer.from(stamp, 'hex');
       if (versionstamp.length !== versionstampBytes || rest.length > 0) throw malformed();
@@ -131,16 +141,50 @@ function decodeResult(text: string): AtomicResult {
         versionstamp,
         ...(values !== undefined && { values: values.split(',').map(decodeValue) }),
         ...(counters.length > 0 && { counters: counters.map(decodeCounter) }),
+        ...(refusals.length > 0 && { refusals: decodeRefusals(refusals) }),
       };
     }
     case 'x':
       return decodeConflict(content);
     case 'r':
-      return { kind: 'rejected', message: Buffer.from(content, 'base64url').toString() };
+      return { kind: 'rejected', ...refusalOf(content) };
     case undefined:
     default:
       throw malformed();
   }
+}
+
+function encodeRefusal({ message, code }: Refusal): string {
+  return Buffer.from(message).toString('base64url') + (code === undefined ? '' : `;${code}`);
+}
+
+function refusalOf(text: string): Refusal {
+  const [message = '', code = ''] = text.split(';');
+  return decodeRefusal({ message: Buffer.from(message, 'base64url').toString(), code });
+}
+
+/** Stores each message once, because every request of the session rewrites the record. */
+function encodeRefusals(refusals: readonly RefusedCommit[] | undefined): string {
+  if (refusals === undefined) return '';
+  const groups = new Map<string, string>();
+  for (const refusal of refusals) {
+    const text = encodeRefusal(refusal);
+    const earlier = groups.get(text);
+    groups.set(text, `${earlier === undefined ? '!' : `${earlier},`}${refusal.position}`);
+  }
+  return Array.from(groups, ([text, positions]) => `${positions}@${text}`).join('');
+}
+
+function decodeRefusals(groups: readonly string[]): readonly RefusedCommit[] {
+  const refusals: RefusedCommit[] = [];
+  for (const group of groups) {
+    const [positions = '', text] = group.split('@');
+    if (text === undefined) throw malformed();
+    const refusal = refusalOf(text);
+    for (const each of positions.split(','))
+      refusals.push({ position: decodeNumber(each), ...refusal });
+  }
+  return refusals.toSorted((a, b) => a.position - b.position);
 }
 
 function encodeValues(values: readonly (Value | undefined)[] = []): string {

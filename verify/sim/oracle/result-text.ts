@@ -37,6 +37,8 @@ export function formatResult({ result }: Applied): string {
       return `${result.count} sessions swept`;
     case 'entriesExpired':
       return describeExpired(result.count);
+    case 'indexChanged':
+      return `index ${result.existed ? 'found' : 'not found'}`;
     case 'scheduleChanged':
       return `schedule ${result.existed ? 'found' : 'not found'}, from ${result.fromMs}`;
     case 'blob':

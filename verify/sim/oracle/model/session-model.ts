@@ -76,6 +76,9 @@ export class SessionModel {
       case 'setSchedule':
       case 'deleteSchedule':
       case 'enqueueTicks':
+      case 'createIndex':
+      case 'dropIndex':
+      case 'advanceIndex':
         return { kind: 'nothing' };
       case 'atomic':
         return command.session === undefined ? { kind: 'executed' } : this.#request(command);

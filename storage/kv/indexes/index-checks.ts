@@ -1,0 +1,33 @@
+/** Checks on index keys (Y-8). */
+import type { AtomicResult } from '../../../api/model/index.ts';
+import type { FindRecord } from '../effects.ts';
+import type { AtomicCommand } from '../model/command.ts';
+import { bytesOfText, textOfBytes, userDataPrefix } from '../model/keyspace.ts';
+import type { IndexSet } from './index-set.ts';
+import { pointerKeyOfName } from './pointers.ts';
+
+/**
+ * Returns the command, whose database is a slot, with each checked index key replaced by the key of its entry. One
+ * without a pointer stays, and is absent, since nothing is stored under the name of a ready index.
+ */
+export function resolveChecks(
+  command: AtomicCommand,
+  indexes: IndexSet,
+  find: FindRecord,
+): AtomicCommand | AtomicResult {
+  const prefix = userDataPrefix(command.database);
+  let { checks } = command;
+  for (const [position, { key, versionstamp }] of command.checks.entries()) {
+    const dataKey = prefix + textOfBytes(key);
+    const index = indexes.findByKey(dataKey);
+    if (index === undefined) continue;
+    if (index.state !== 'ready') {
+      const message = `Cannot check a key of index "${index.name}": ${index.state === 'failed' ? 'its build failed' : 'it is still building'}`;
+      return { kind: 'rejected', message, code: 'INDEX_NOT_READY' };
+    }
+    const pointer = find(pointerKeyOfName(index, dataKey));
+    if (pointer !== undefined)
+      checks = checks.with(position, { key: bytesOfText(pointer), versionstamp });
+  }
+  return checks === command.checks ? command : { ...command, checks };
+}

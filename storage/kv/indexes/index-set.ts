@@ -1,0 +1,63 @@
+/** The indexes of all databases at one log index. Immutable, so a view can keep it. */
+import type { KeyText } from '../model/keyspace.ts';
+import { textOfBytes, userDataPrefix } from '../model/keyspace.ts';
+import { contains } from '../ranges/tombstone.ts';
+import type { StoredIndex } from './index-record.ts';
+
+const none: readonly StoredIndex[] = [];
+
+export class IndexSet {
+  /** No list is empty. */
+  readonly #bySlot: ReadonlyMap<number, readonly StoredIndex[]>;
+
+  constructor(bySlot: ReadonlyMap<number, readonly StoredIndex[]> = new Map()) {
+    this.#bySlot = bySlot;
+  }
+
+  get isEmpty(): boolean {
+    return this.#bySlot.size === 0;
+  }
+
+  get all(): readonly StoredIndex[] {
+    return [...this.#bySlot.values()].flat();
+  }
+
+  /** Returns a database's indexes in the order of their creation. */
+  of(slot: number): readonly StoredIndex[] {
+    return this.#bySlot.get(slot) ?? none;
+  }
+
+  /** Like `of`, for the database of a user key in its stored form. */
+  ofKey(key: KeyText): readonly StoredIndex[] {
+    if (this.isEmpty) return none;
+    let slot = 0;
+    for (let at = 1; at <= 4; at += 1) slot = slot * 256 + key.charCodeAt(at);
+    return this.of(slot);
+  }
+
+  findByName(slot: number, name: string): StoredIndex | undefined {
+    return this.of(slot).find((index) => index.name === name);
+  }
+
+  /** Returns the index under whose name a storage key lies. */
+  findByKey(key: KeyText): StoredIndex | undefined {
+    for (const index of this.ofKey(key))
+      if (contains(index.names, key) && hasName(index)) return index;
+    return undefined;
+  }
+
+  /** Adds or replaces an index, or removes it if it is dropped. */
+  with(index: StoredIndex): IndexSet {
+    const others = this.of(index.slot).filter(({ id }) => id !== index.id);
+    const all = index.isDropped ? others : [...others, index].toSorted((a, b) => a.id - b.id);
+    const bySlot = new Map(this.#bySlot).set(index.slot, all);
+    if (all.length === 0) bySlot.delete(index.slot);
+    return new IndexSet(bySlot);
+  }
+}
+
+/** An index that failed on an entry under its own name must not hide that entry. */
+function hasName({ slot, names, failure }: StoredIndex): boolean {
+  const key = failure?.keys[0];
+  return key === undefined || !contains(names, userDataPrefix(slot) + textOfBytes(key));
+}

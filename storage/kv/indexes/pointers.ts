@@ -1,0 +1,89 @@
+/** The pointers that one entry has in an index. index-record.ts has their layout. */
+import { indexKeyBytesMax, type Value } from '../../../api/model/index.ts';
+import { inlineChunkSuffixes } from '../commit-draft.ts';
+import type { KeyText } from '../model/keyspace.ts';
+import { userDataPrefixBytes } from '../model/keyspace.ts';
+import type { RecordText } from '../model/record.ts';
+import { decodeRecord } from '../model/record.ts';
+import { contains } from '../ranges/tombstone.ts';
+import { readFields } from './fields.ts';
+import type { StoredIndex } from './index-record.ts';
+
+/** The encoded field values of each index key of an entry, or why the entry cannot be in the index. */
+export type Parts = readonly KeyText[] | string;
+
+/** The chunks of an inline blob are parts of a value, so no index covers them. */
+export function covers(index: StoredIndex, dataKey: KeyText): boolean {
+  if (!contains(index.entries, dataKey)) return false;
+  return !inlineChunkSuffixes.some((suffix) => dataKey.endsWith(suffix));
+}
+
+/** Returns an item for each of the `indexes`, which must cover the key. */
+export function partsOf(
+  indexes: readonly StoredIndex[],
+  dataKey: KeyText,
+  value: Value,
+): readonly Parts[] {
+  const outcomes = readFields(value, indexes);
+  return indexes.map((index, position) => {
+    const outcome = outcomes[position];
+    if (outcome?.kind !== 'parts') return outcome?.reason ?? [];
+    const nameBytes = index.names.start.length - userDataPrefixBytes;
+    const bytesMax = indexKeyBytesMax - nameBytes - tailOf(index, dataKey).length;
+    return outcome.parts.every((part) => part.length <= bytesMax)
+      ? outcome.parts
+      : `the index key is too large (max ${indexKeyBytesMax} bytes)`;
+  });
+}
+
+export function pointerKey(index: StoredIndex, dataKey: KeyText, part: KeyText): KeyText {
+  return index.pointers.start + part + tailOf(index, dataKey);
+}
+
+/** Returns the storage keys of a whole record's pointers, or why it can have none. */
+export function pointerKeysOf(
+  index: StoredIndex,
+  dataKey: KeyText,
+  record: RecordText,
+): readonly KeyText[] | string {
+  if (!covers(index, dataKey)) return [];
+  const [parts = []] = partsOf([index], dataKey, decodeRecord(record).value);
+  return typeof parts === 'string' ? parts : parts.map((part) => pointerKey(index, dataKey, part));
+}
+
+/** Returns the key of the pointer for a storage key under the index's name. */
+export function pointerKeyOfName(index: StoredIndex, key: KeyText): KeyText {
+  return index.pointers.start + key.slice(index.names.start.length);
+}
+
+/** Returns the storage key of the entry that a pointer's record names. */
+export function targetOf(index: StoredIndex, pointer: RecordText): KeyText {
+  return index.entries.start.slice(0, userDataPrefixBytes) + pointer;
+}
+
+/** Where the parts of a large entry are stored. */
+export function partsKey(index: StoredIndex, dataKey: KeyText): KeyText {
+  return index.pointers.end + dataKey.slice(userDataPrefixBytes);
+}
+
+/** Each part follows its length, as two digits to the base 128. */
+export function encodeParts(parts: readonly KeyText[]): RecordText | undefined {
+  if (parts.length === 0) return undefined;
+  return parts
+    .map((part) => String.fromCharCode(part.length >> 7, part.length & 0x7f) + part)
+    .join('');
+}
+
+export function decodeParts(record: RecordText = ''): readonly KeyText[] {
+  const parts: KeyText[] = [];
+  for (let at = 0; at < record.length;) {
+    const end = at + 2 + record.charCodeAt(at) * 128 + record.charCodeAt(at + 1);
+    parts.push(record.slice(at + 2, end));
+    at = end;
+  }
+  return parts;
+}
+
+function tailOf({ unique, prefix }: StoredIndex, dataKey: KeyText): KeyText {
+  return unique ? '' : dataKey.slice(userDataPrefixBytes + prefix.length);
+}
