@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import * as limits from '../../api/limits.ts';
+import * as index from '../../api/model/index-limits.ts';
 import * as queue from '../../api/queue-limits.ts';
 import { loadIdleMs, uploadedBlob } from '../../api/model/index.ts';
 
@@ -32,6 +33,13 @@ test('docs/reference/limits.md has the limits of the code', () => {
     'Request message or HTTP body': mib(limits.requestBytesMax),
     'Protobuf fields in a request': count(limits.fieldsMax),
     'Message of a list': `${limits.listChunkEntriesMax} entries, ${limits.listChunkBytesMax / 1024} KiB`,
+    'Indexes in a database': count(index.indexesMax),
+    'Name of an index': `${index.indexNameCharactersMax} characters`,
+    'Fields of an index': count(index.indexFieldsMax),
+    'Path of a field': `${index.fieldCharactersMax} characters, ${index.fieldNamesMax} levels`,
+    'Encoded index key': bytes(index.indexKeyBytesMax),
+    'Elements of an indexed array or Set': count(index.indexedElementsMax),
+    'Index entries of a write': `${count(index.indexEntriesPerCommitMax)} keys, ${mib(index.indexBytesPerCommitMax)}`,
     Connections: count(limits.connectionsMax),
     'Streams on a connection': count(limits.streamsPerConnectionMax),
     'Calls in flight': count(limits.callsInFlightMax),
@@ -89,6 +97,7 @@ test('the limits are consistent with each other', () => {
   expect(limits.watchesMax).toBeLessThanOrEqual(limits.callsInFlightMax / 2);
   expect(limits.getResponseBytesMax).toBeLessThan(limits.callBytesInFlightMax);
   expect(limits.boundaryBytesMax).toBe(limits.keyBytesMax + 1);
+  expect(index.indexKeyBytesMax).toBe(limits.keyBytesMax);
   expect(uploadedBlob).toMatchObject({
     chunkBytesMax: limits.blobChunkBytesMax,
     chunksMax: limits.blobChunksMax,

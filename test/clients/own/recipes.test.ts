@@ -7,9 +7,18 @@ import { openKv as openWebKv } from '../../../client/web/open-kv.ts';
 import { countView } from '../../../examples/recipes/counters.mjs';
 import { changeFlag, isEnabled } from '../../../examples/recipes/flags.mjs';
 import { submit, work } from '../../../examples/recipes/jobs.mjs';
+import { addPoints, best, indexScores, rankOf } from '../../../examples/recipes/leaderboard.mjs';
 import { tryLock } from '../../../examples/recipes/lock.mjs';
 import { admit } from '../../../examples/recipes/rate-limit.mjs';
+import {
+  findAccount,
+  indexAccounts,
+  removeOldKeys,
+  saveAccount,
+} from '../../../examples/recipes/replace-index.mjs';
 import { resume, signIn, signOut, signOutEverywhere } from '../../../examples/recipes/sessions.mjs';
+import { indexPosts, tagged } from '../../../examples/recipes/tags.mjs';
+import { findUser, indexUsers, saveUser } from '../../../examples/recipes/users.mjs';
 import { waitFor, type TestCluster } from '../../support/cluster/cluster-process.ts';
 import { clusterToken as token, startKvCluster } from '../../support/cluster/kv-cluster.ts';
 import { root } from '../client-process.ts';
@@ -47,6 +56,7 @@ describe.each([
     kv = await open(options);
     clients = await Promise.all(callers.map(() => open(options)));
     await kv.deleteRange({ prefix: [] });
+    for (const { name } of await kv.indexes()) await kv.dropIndex(name);
   });
   afterAll(async () => {
     for (const client of [kv, ...clients]) await client[Symbol.asyncDispose]();
@@ -153,5 +163,63 @@ describe.each([
     await paused.release();
     expect(await tryLock(kv, 'report', hourMs)).toBeNull();
     expect(await next.release()).toMatchObject({ ok: true });
+  });
+
+  test('one user gets an address, until that user changes it', async () => {
+    await all(indexUsers);
+    const saved = await all((client, id) => saveUser(client, { id, email: 'Ada@example.com' }));
+    expect(saved.filter(Boolean)).toHaveLength(1);
+    const id = saved.indexOf(true);
+    expect(await findUser(kv, 'ADA@example.com')).toEqual({ id, email: 'ada@example.com' });
+    await saveUser(kv, { id, email: 'lovelace@example.com' });
+    expect(await findUser(kv, 'ada@example.com')).toBeNull();
+    expect(await saveUser(kv, { id: 99, email: 'ada@example.com' })).toBe(true);
+  });
+
+  test('each player is on the leaderboard once, with all points', async () => {
+    await indexScores(kv);
+    await all((client, caller) => addPoints(client, `p${caller % 3}`, caller));
+    expect(await best(kv, 2)).toEqual([
+      { player: 'p2', points: 26 },
+      { player: 'p1', points: 22 },
+    ]);
+    await addPoints(kv, 'p1', 4);
+    expect([await rankOf(kv, 26), await rankOf(kv, 18)]).toEqual([1, 3]);
+  });
+
+  test('the pages of a tag have its published posts, newest first', async () => {
+    await indexPosts(kv);
+    const posts = callers.map((id) => ({
+      tags: ['all', `t${id % 3}`],
+      publishedAt: id === 3 ? null : new Date((100 - id) * hourMs),
+    }));
+    await all((client, id) => client.set(['posts', id], posts[id]));
+    const first = await tagged(kv, 't0', { limit: 2 });
+    expect(first.posts).toEqual([posts[0], posts[6]]);
+    const next = { limit: 2, cursor: first.cursor };
+    expect(await tagged(kv, 't0', next)).toEqual({ posts: [posts[9]], cursor: undefined });
+    expect((await tagged(kv, 'all')).posts).toHaveLength(11);
+  });
+
+  test('an index replaces keys kept by hand while the old program writes', async () => {
+    const runOld = (start: string) =>
+      all((client, id) =>
+        client
+          .atomic()
+          .set(['accounts', id], { login: start + id })
+          .set(['logins', start + id], id)
+          .commit(),
+      );
+    await runOld('a');
+    await saveAccount(kv, 99, { login: 'a0' });
+    await expect(indexAccounts(kv)).rejects.toThrow('accounts_by_login');
+    await kv.delete(['accounts', 99]);
+    await Promise.all([indexAccounts(kv), runOld('b')]);
+    await removeOldKeys(kv);
+    expect(await kv.count({ prefix: ['logins'] })).toBe(0);
+    expect(await findAccount(kv, 'a0')).toBeNull();
+    expect(await all((client, id) => findAccount(client, `b${id}`))).toEqual(
+      callers.map((id) => ({ id, login: `b${id}` })),
+    );
   });
 });
