@@ -42,6 +42,10 @@ await runScenario('bench', {
     'latency of deleting a prefix, and its cost to other clients',
     () => import('./bench/scenarios/delete-range.ts'),
   ],
+  indexes: [
+    'builds, gets and updates of indexes, against keys kept by hand',
+    () => import('./bench/scenarios/indexes.ts'),
+  ],
   import: [
     'rate and memory of an import, compared with single puts',
     () => import('./bench/scenarios/import.ts'),
