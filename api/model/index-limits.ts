@@ -11,9 +11,9 @@ export const fieldNamesMax = 8;
 export const indexKeyBytesMax = 2048;
 /** Elements of an indexed array or Set, and so the keys that one entry has in one index. */
 export const indexedElementsMax = 256;
-/** Index entries that one commit adds or removes. A commit that changes one entry always fits. */
+/** Index entries of the values that one commit writes, and again of those that it replaces. */
 export const indexEntriesPerCommitMax = 32_768;
-/** Bytes of the index entries that one commit adds: their keys and their primary keys. */
+/** Bytes of those index entries: their field values and their primary keys. */
 export const indexBytesPerCommitMax = 4_194_304;
 /** Keys that a failed build or a verification reports. */
 export const indexReportedKeysMax = 10;
