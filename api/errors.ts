@@ -35,9 +35,7 @@ export class MutationRejectedError extends defineError(
 
 export class UniqueViolationError extends defineError('UniqueViolationError', 'UNIQUE_VIOLATION') {}
 
-export class IndexNotReadyError extends defineError('IndexNotReadyError', 'INDEX_NOT_READY') {}
-
-export class IndexNotFoundError extends defineError('IndexNotFoundError', 'INDEX_NOT_FOUND') {}
+export { IndexNotFoundError, IndexNotReadyError } from './model/index.ts';
 
 export class IndexConflictError extends defineError('IndexConflictError', 'INDEX_CONFLICT') {}
 

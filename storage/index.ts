@@ -155,6 +155,8 @@ export {
 export type { EncodedList, ListLimit } from './kv/read/list-cache.ts';
 export type { ListEncoding } from './kv/read/list-page.ts';
 export type { EncodedRange, KeyRange, ReadView } from './kv/read/reader.ts';
+export type { VerifiedPage } from './kv/indexes/verify.ts';
+export type { StoredIndex } from './kv/indexes/index-record.ts';
 export type { Touches } from './kv/touches/touches.ts';
 export { Footprint } from './kv/touches/footprint.ts';
 export { UnappliedEntries } from './kv/touches/unapplied-entries.ts';

@@ -11,3 +11,4 @@ export * from './load.ts';
 export * from './selector.ts';
 export * from './version.ts';
 export * from './versionstamp.ts';
+export * from './index-errors.ts';

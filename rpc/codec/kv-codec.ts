@@ -88,7 +88,7 @@ export function encodeReadAt({ appliedIndex, stalenessMs }: ReadAt): {
   return wholeMs < 2 ** 32 ? { readVersionstamp, stalenessMs: wholeMs } : { readVersionstamp };
 }
 
-export function encodeEntry(key: Uint8Array, entry: StoredEntry | undefined): wire.IEntry {
+function encodeEntry(key: Uint8Array, entry: StoredEntry | undefined): wire.IEntry {
   if (entry === undefined) return { key };
   return { key, value: encodeValue(entry.value), versionstamp: entry.versionstamp };
 }

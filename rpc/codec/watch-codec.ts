@@ -4,7 +4,7 @@ import { type WatchRequest, WatchResponse } from '../../protos/gen/kv.ts';
 import type { StoredEntry } from '../../storage/index.ts';
 import { requireWithin } from '../../api/wire/index.ts';
 import { limits } from '../../api/index.ts';
-import { decodeEach, encodeEntry, encodeReadAt } from './kv-codec.ts';
+import { decodeEach, encodeDetailedEntry, encodeReadAt, type EntryDetails } from './kv-codec.ts';
 import { requireKeySize } from './mutation-codec.ts';
 import type { WatchedState } from '../../service/index.ts';
 import { tooManyKeys } from './messages.ts';
@@ -41,6 +41,12 @@ type Update = {
  */
 export class LastMessage {
   update: Update | undefined = undefined;
+  /** Of all watches that share it. */
+  readonly details: EntryDetails;
+
+  constructor({ withPrimaryKey = false } = {}) {
+    this.details = { withExpiry: false, withPrimaryKey };
+  }
 }
 
 /** Encodes the updates of one watch. Retains only the versionstamps that it last sent. */
@@ -78,7 +84,7 @@ export class WatchMessages {
     return WatchResponse.encode({
       state: {
         entries: this.#keys.map((key, position) => ({
-          entry: encodeEntry(key, entries[position]),
+          entry: encodeDetailedEntry(key, entries[position], this.#last.details),
           changed: changed[position] ?? false,
         })),
         ...encodeReadAt({ appliedIndex, stalenessMs: undefined }),

@@ -25,6 +25,7 @@ export type WatchServiceDeps = LongLivedStreamDeps & {
 export class WatchService {
   readonly #deps: WatchServiceDeps;
   readonly #lastMessage = new LastMessage();
+  readonly #lastWithPrimaryKeys = new LastMessage({ withPrimaryKey: true });
 
   constructor(deps: WatchServiceDeps) {
     this.#deps = deps;
@@ -41,7 +42,10 @@ export class WatchService {
     const options = {
       deadline,
       open: (receiver: Receiver<WatchedState>) => watch.watch({ ...context, keys }, receiver),
-      encoder: new WatchMessages(keys, this.#lastMessage),
+      encoder: new WatchMessages(
+        keys,
+        request.withPrimaryKey ? this.#lastWithPrimaryKeys : this.#lastMessage,
+      ),
       encodeKeepAlive: () => encodeKeepAlive(gateway.ageMs()),
     };
     return new LongLivedStream(this.#deps, options, { sink });

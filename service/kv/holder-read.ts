@@ -3,7 +3,7 @@
  * unapplied entry there touches the read, the applied state gives the same result as the state at the commit index.
  */
 import type { LogIndex } from '../../base/brand.ts';
-import { AnswerTooLargeError } from '../../api/index.ts';
+import { AnswerTooLargeError, IndexNotReadyError } from '../../api/index.ts';
 import type { HolderPermit, KeyReads, KvReads } from '../ports/gateway.ts';
 import { RecordedReads } from './recorded-reads.ts';
 
@@ -33,8 +33,9 @@ export function attemptHolderRead<T>(
   try {
     result = reading.read(recorded);
   } catch (error) {
-    // The values may have shrunk since.
-    if (error instanceof AnswerTooLargeError) return { waitFor: logEnd };
+    // The values may have shrunk since, or the build may have ended.
+    if (error instanceof AnswerTooLargeError || error instanceof IndexNotReadyError)
+      return { waitFor: logEnd };
     throw error;
   }
   const conclude = (waitFor: LogIndex | undefined): Attempt<T> => {

@@ -6,6 +6,7 @@ import type {
   ReadView,
   StoredBlob,
   StoredEntry,
+  StoredIndex,
 } from '../../storage/index.ts';
 import { Footprint, recordExpiresAt } from '../../storage/index.ts';
 import type { KeyReads, KvReads, PlannedList } from '../ports/gateway.ts';
@@ -23,6 +24,7 @@ export class RecordedReads implements KeyReads {
   readonly #planned: { readonly view: ReadView; readonly list: PlannedList }[] = [];
   #isEmpty = true;
   #isInLiveDatabases = true;
+  #areIndexesReady = true;
 
   constructor(state: KvReads) {
     this.#state = state;
@@ -33,11 +35,11 @@ export class RecordedReads implements KeyReads {
   }
 
   /**
-   * False for a read of no keys, which clients use to learn the latest versionstamp, and for a database that is not
-   * live here. Every entry counts as touching such a read.
+   * False for a read of no keys, which clients use to learn the latest versionstamp, for a database that is not
+   * live here, and for an index that is not ready. Every entry counts as touching such a read.
    */
   get hasFootprint(): boolean {
-    return !this.#isEmpty && this.#isInLiveDatabases;
+    return !this.#isEmpty && this.#isInLiveDatabases && this.#areIndexesReady;
   }
 
   /** True if `probeFootprint` may find less than `widestFootprint`. */
@@ -70,6 +72,7 @@ export class RecordedReads implements KeyReads {
     const view = this.#state.viewFor(lists);
     for (const list of lists) {
       this.#enter(list.database);
+      this.#addIndex(list.database, this.#state.indexOfRange(list));
       this.#planned.push({ view, list });
     }
     return view;
@@ -99,8 +102,17 @@ export class RecordedReads implements KeyReads {
 
   #addKey(database: number, key: Uint8Array, found: StoredEntry | undefined): void {
     this.#enter(database);
-    this.#footprint.addKey(database, key);
+    // No other entry can take an index key while its owner is live and unchanged.
+    this.#footprint.addKey(database, found?.primaryKey ?? key);
     this.#footprint.addDeadline(found?.expiresAt);
+    if (found === undefined) this.#addIndex(database, this.#state.indexOfKey(database, key));
+  }
+
+  /** Any write under the indexed prefix may add an index key (Y-9). */
+  #addIndex(database: number, index: StoredIndex | undefined): void {
+    if (index === undefined) return;
+    this.#areIndexesReady &&= index.state === 'ready';
+    this.#footprint.addPrefix(database, index.prefix);
   }
 
   #enter(database: number): void {

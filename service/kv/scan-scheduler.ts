@@ -16,6 +16,8 @@ export class ScanScheduler {
       appliedIndex: view.appliedIndex,
       scan: (range) => this.#wrapScan(view.scan(range)),
       scanStored: (range) => this.#wrapScan(view.scanStored(range)),
+      indexesOf: (database) => view.indexesOf(database),
+      verifyIndex: (request) => view.verifyIndex(request),
       close: () => view.close(),
     };
   }
@@ -26,7 +28,7 @@ export class ScanScheduler {
         if (this.#reading < scansAtOnceMax) this.#reading += 1;
         else await new Promise<void>((resolve) => this.#waiting.push(resolve));
         try {
-          return await scan.next(limit);
+          return await scan.next(limit, this.#requeue);
         } finally {
           this.#releaseSlot();
         }
@@ -36,6 +38,13 @@ export class ScanScheduler {
       },
     };
   }
+
+  readonly #requeue = async (): Promise<void> => {
+    await new Promise<void>((resolve) => {
+      this.#waiting.push(resolve);
+      this.#releaseSlot();
+    });
+  };
 
   /** Passes the slot directly to the next waiter, so that a later scan cannot take it. */
   #releaseSlot(): void {

@@ -7,6 +7,7 @@ import type {
   EncodedList,
   EncodedRange,
   KeyRange,
+  KvStateMachine,
   ListLimit,
   ReadView,
   StoredBlob,
@@ -64,7 +65,8 @@ export interface KeyReads {
 }
 
 /** This node's applied state. */
-export interface KvReads extends KeyReads {
+export interface KvReads
+  extends KeyReads, Pick<KvStateMachine, 'indexOfKey' | 'indexOfRange' | 'linksOf'> {
   readonly clusterVersion: number;
   /** Log time. */
   readonly now: number;

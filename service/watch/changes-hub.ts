@@ -8,6 +8,7 @@
  *   its position has expired   it gets a resync event, which ends the stream
  *   its database is replaced   likewise
  *   a range is deleted         likewise, after all earlier commits, unless it has asked for range deletions
+ *   it is inside an index      it fails, because the log has only stored entries
  *
  * A reader is only a position in the log. It buffers nothing, so a slow one costs no extra memory, and it can neither
  * repeat nor miss a commit.
@@ -33,6 +34,7 @@ import type { Gateway } from '../ports/gateway.ts';
 import {
   ChangesOffError,
   DivergedError,
+  InvalidRequestError,
   OverloadedError,
   TooStaleError,
   changeReadersMax,
@@ -50,7 +52,7 @@ const gapMsMin = 1;
 
 export type ChangesHubDeps = {
   readonly clock: Clock;
-  readonly gateway: Pick<Gateway, 'isFenced' | 'lacksState'>;
+  readonly gateway: Pick<Gateway, 'state' | 'isFenced' | 'lacksState'>;
   readonly watchedRanges: WatchedRanges;
   readonly changes: () => ChangeReads;
   readonly catalog: () => Pick<CatalogReads, 'version' | 'slots'>;
@@ -151,6 +153,7 @@ export class ChangesHub implements ChangesPort {
     signal.addEventListener('abort', close);
     try {
       recheckAccess();
+      this.#requireStored(asked);
       // Release 0.1.0's client accepts a resync only if it is the first message of every other node. Progress before
       // it would make that client go round the nodes forever.
       if (this.#isReplaced(reader)) {
@@ -170,6 +173,7 @@ export class ChangesHub implements ChangesPort {
           recheckAccess();
           if (!waiter.isDue && !this.#isReplaced(reader)) continue;
         }
+        this.#requireStored(asked);
         // Cleared before the read, in the same turn, so that any later write makes the reader due again.
         waiter.isDue = false;
         const next = await this.#readBatch(params, reader);
@@ -265,6 +269,14 @@ export class ChangesHub implements ChangesPort {
     const { isDue, callee } = reader.waiter;
     const isIdle = callee !== undefined && !isDue && !this.#isReplaced(reader);
     return isIdle && this.#matchedUpTo > reader.delivered ? this.#matchedUpTo : reader.delivered;
+  }
+
+  #requireStored({ range }: ChangesParams): void {
+    const index = this.#deps.gateway.state.indexOfRange(range);
+    if (index === undefined) return;
+    throw new InvalidRequestError(
+      `Index "${index.name}" has no change feed or prefix watch; follow the prefix that it covers, or watch single keys of the index`,
+    );
   }
 
   #requireChangeLog(): ChangeReads {

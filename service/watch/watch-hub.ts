@@ -12,6 +12,9 @@
  * Watches of the same keys form a group, which is marked and read once. Notifying a thousand watches costs mostly cache
  * misses, so a watch has few objects and no closures.
  *
+ * An index key is never written. Its group also watches the pointer and the entry that its last read found, so a write
+ * wakes only the watches whose result it may change.
+ *
  * A diverged state (H-2) or a lost one (S-12) is never served.
  */
 import { createHash } from 'node:crypto';
@@ -39,6 +42,8 @@ type WatchGroup = {
   readonly keyBytes: number;
   readonly waiters: Set<Waiter>;
   marks: KeyWatch;
+  /** Undefined unless it has index keys. */
+  linkMarks: KeyWatch | undefined;
 };
 
 /** A read made for one watch, which the rest of its group may reuse. */
@@ -100,7 +105,7 @@ export class WatchHub implements WatchPort {
     return { watches: this.#queue.size, keys: this.#keyCount };
   }
 
-  /** See `WatchPort`. Also ends with `TooStaleError` if this node has lost its state, or with `AnswerTooLargeError`. */
+  /** See `WatchPort`. Also ends with `TooStaleError` if this node has lost its state, or with the error of a get. */
   watch(params: WatchParams, receiver: Receiver<WatchedState>): Source {
     const { database, keys, gapMs = 0, checkAccess } = params;
     const keyBytes = keys.reduce((sum, { length }) => sum + length, 0);
@@ -128,7 +133,7 @@ export class WatchHub implements WatchPort {
       if (this.#slots.replacedAt(group.database) === before.replacedAt(group.database)) continue;
       group.marks.close();
       group.marks = this.#mark(group);
-      for (const waiter of group.waiters) this.#queue.makeDue(waiter);
+      this.#wake(group.waiters);
     }
   }
 
@@ -145,9 +150,15 @@ export class WatchHub implements WatchPort {
     if (this.#lastRead?.group === group) return this.#lastRead;
     const { database, keys } = group;
     const state = readKeys(gateway.state, database, keys);
+    const linkCount = this.#markLinks(group);
     const bytes = state.entries.reduce((sum, entry) => sum + (entry?.value.bytes.length ?? 0), 0);
     const workToSend = 1 + Math.floor(bytes / bytesPerWork);
-    this.#lastRead = { group, state, workToRead: workOfKey * keys.length, workToSend };
+    this.#lastRead = {
+      group,
+      state,
+      workToRead: workOfKey * (keys.length + linkCount),
+      workToSend,
+    };
     return this.#lastRead;
   }
 
@@ -157,15 +168,29 @@ export class WatchHub implements WatchPort {
     if (known !== undefined) return known;
     const waiters = new Set<Waiter>();
     const marks = this.#mark({ database, keys, waiters });
-    const group = { name, database, keys, keyBytes, waiters, marks };
+    const group = { name, database, keys, keyBytes, waiters, marks, linkMarks: undefined };
     this.#groups.set(name, group);
     return group;
   }
 
   #mark({ database, keys, waiters }: Pick<WatchGroup, 'database' | 'keys' | 'waiters'>): KeyWatch {
-    return this.#deps.watchedKeys.watch(this.#slots.of(database), keys, () => {
-      for (const waiter of waiters) this.#queue.makeDue(waiter);
-    });
+    return this.#deps.watchedKeys.watch(this.#slots.of(database), keys, () => this.#wake(waiters));
+  }
+
+  /** Returns their number. No mark is lost with the old links, because this turn has taken them all. */
+  #markLinks(group: WatchGroup): number {
+    const { gateway, watchedKeys } = this.#deps;
+    const links = gateway.state.linksOf(group.database, group.keys);
+    group.linkMarks?.close();
+    group.linkMarks =
+      links.length === 0
+        ? undefined
+        : watchedKeys.watchStored(links, () => this.#wake(group.waiters));
+    return links.length;
+  }
+
+  #wake(waiters: ReadonlySet<Waiter>): void {
+    for (const waiter of waiters) this.#queue.makeDue(waiter);
   }
 
   /** Idempotent. */
@@ -175,6 +200,7 @@ export class WatchHub implements WatchPort {
     this.#keyBytes -= group.keyBytes;
     if (group.waiters.size === 0) {
       group.marks.close();
+      group.linkMarks?.close();
       this.#groups.delete(group.name);
     }
     this.#queue.leave(waiter);

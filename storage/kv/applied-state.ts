@@ -38,6 +38,9 @@ import { EngineEpoch } from './read/engine-epoch.ts';
 import type { ExecutorState } from './executor.ts';
 import { Executor } from './executor.ts';
 import { Indexes } from './indexes/indexes.ts';
+import { indexOfSpan, requireReady } from './indexes/index-reads.ts';
+import type { IndexSet } from './indexes/index-set.ts';
+import { pointerKeyOfName, targetOf } from './indexes/pointers.ts';
 import { DeletedRanges } from './ranges/deleted-ranges.ts';
 import { readCount } from './read/engine-scan.ts';
 import { beginMigration, format5ClusterVersion, FormatMigration } from './format-migration.ts';
@@ -274,6 +277,7 @@ export class AppliedState {
     const command = commandOf(entry);
     const writes = this.#writes;
     writes.clear(this.hasFormat5);
+    const indexes = this.executor.indexes.set;
     const effects =
       command === undefined
         ? noEffects
@@ -285,6 +289,7 @@ export class AppliedState {
     const areSeparate = command?.kind === 'atomic' && command.areSeparate === true;
     this.changeLog.onApplied(index, { result, writes, deletedRanges }, areSeparate);
     if (deletedRanges !== undefined) this.#onRangesDeleted(deletedRanges, index);
+    if (this.executor.indexes.set !== indexes) this.#onIndexesChanged(indexes);
     if (unreported !== undefined) for (const [key, record] of unreported) writes.add(key, record);
     this.#memtables[0].put(writes, index);
     for (const key of writes.keys) {
@@ -318,13 +323,26 @@ export class AppliedState {
     return found === undefined ? this.engine.get(key) : found.record;
   }
 
-  /** Returns a user key's entry unless it has expired by log time. Blocks for one lookup. */
+  /** Returns a user key's entry unless it has expired by log time. Blocks for one lookup, or two in an index. */
   get(database: number, key: Uint8Array): StoredEntry | undefined {
     const slot = this.executor.catalog.slots.of(database);
     const dataKey = userDataPrefix(slot) + textOfBytes(key);
-    const record = this.executor.findVisible(dataKey);
-    if (record === undefined && this.#deps.salvage?.lost.has(dataKey) === true)
-      throw new DamagedRecordError(dataKey);
+    const index = this.executor.indexes.set.findByKey(dataKey);
+    if (index === undefined) return this.#entryAt(dataKey);
+    requireReady(index);
+    const pointerKey = pointerKeyOfName(index, dataKey);
+    const pointer = this.find(pointerKey) ?? this.#requireNotLost(pointerKey);
+    if (pointer === undefined) return undefined;
+    const entry = this.#entryAt(targetOf(index, pointer));
+    return entry && Object.assign(entry, { primaryKey: bytesOfText(pointer) });
+  }
+
+  #requireNotLost(key: KeyText): undefined {
+    if (this.#deps.salvage?.lost.has(key) === true) throw new DamagedRecordError(key);
+  }
+
+  #entryAt(dataKey: KeyText): StoredEntry | undefined {
+    const record = this.executor.findVisible(dataKey) ?? this.#requireNotLost(dataKey);
     if (record === undefined || isExpired(record, this.#applied.now)) return undefined;
     return decodeRecord(record);
   }
@@ -332,6 +350,8 @@ export class AppliedState {
   /** Returns the first entries of `range` if the list cache for its encoding has them all. */
   findList(range: EncodedRange, limit: ListLimit): EncodedList | undefined {
     const span = spanOf(this.executor.catalog.slots.resolve(range));
+    // Indexes are not cached, and the page of a wider list would show this one as empty (Y-9).
+    if (indexOfSpan(this.executor.indexes.set, span) !== undefined) return undefined;
     return this.#listCacheFor(range.encoding).find(span, limit, this.#applied.now);
   }
 
@@ -422,11 +442,16 @@ export class AppliedState {
       tombstones: this.executor.deletedRanges.tombstones,
       slots: this.executor.catalog.slots,
       memtables: this.#memtables,
+      indexes: this.executor.indexes.set,
       epoch: this.#epoch,
+      findLatest: this.#findLatest,
       cacheWriterFor: this.#cacheWriterFor,
       pause: this.#pause,
     };
   }
+
+  readonly #findLatest: ViewSource['findLatest'] = (key, { headsOnly }) =>
+    headsOnly === true ? this.engine.getHead(key) : this.engine.get(key);
 
   readonly #pause = async (): Promise<void> => {
     await new Promise<void>((resolve) => this.#deps.clock.soon(resolve));
@@ -465,6 +490,16 @@ export class AppliedState {
       this.#deps.watchedKeys.onRangeDeleted(range);
       this.#deps.watchedRanges.onRangeDeleted(range);
     }
+  }
+
+  /** Wakes the change feeds under the name of a new index. Watches sleep until its build ends: a read would fail. */
+  #onIndexesChanged(before: IndexSet): void {
+    const { watchedKeys, watchedRanges } = this.#deps;
+    const after = this.executor.indexes.set;
+    for (const { slot, name, id, names } of after.all)
+      if (before.findByName(slot, name)?.id !== id) watchedRanges.onRangeDeleted(names);
+    for (const { slot, name, state, names } of before.all)
+      if (after.findByName(slot, name)?.state !== state) watchedKeys.onRangeDeleted(names);
   }
 
   /**

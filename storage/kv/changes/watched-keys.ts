@@ -37,7 +37,15 @@ export class WatchedKeys {
   /** Makes `takeMarks` call `onWritten` at least once after each write to one of `keys`, and rarely spuriously. */
   watch(database: number, keys: readonly Uint8Array[], onWritten: () => void): KeyWatch {
     const prefix = userDataPrefix(database);
-    const texts = new Set(keys.map((key) => prefix + textOfBytes(key)));
+    return this.watchStored(
+      keys.map((key) => prefix + textOfBytes(key)),
+      onWritten,
+    );
+  }
+
+  /** Like `watch`, for storage keys. Each call needs an `onWritten` of its own. */
+  watchStored(keys: readonly KeyText[], onWritten: () => void): KeyWatch {
+    const texts = new Set(keys);
     for (const text of texts) {
       const known = this.#byKey.get(text);
       if (known === undefined) {

@@ -17,6 +17,11 @@ export class EngineEpoch {
     this.#engine = engine;
   }
 
+  /** While true, the engine changes only in keys that the epoch's memtables have. */
+  get isCurrent(): boolean {
+    return this.#isCurrent;
+  }
+
   /** Each `join` must be paired with one `leave`. */
   join(): void {
     invariant(this.#isCurrent, 'a view joined an epoch that has ended');

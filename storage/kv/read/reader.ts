@@ -2,6 +2,7 @@
  * Read views. A view shows the state at the index where it was opened, regardless of later applies and checkpoints. It
  * merges that moment's memtables, up to its index, with an engine snapshot.
  */
+import { formatVersionstamp, versionstampAt, type IndexStatus } from '../../../api/model/index.ts';
 import type { LogIndex, WallMs } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { ViewEndedError } from '../../errors.ts';
@@ -11,21 +12,25 @@ import type { KeyText } from '../model/keyspace.ts';
 import {
   changeLogPrefix,
   expiryEnd,
+  isUserDataKey,
   textOfBytes,
   userDataPrefix,
   userDataPrefixBytes,
 } from '../model/keyspace.ts';
 import type { Slots } from '../catalog/slots.ts';
+import { indexOfSpan, IndexScan, type ViewRecords } from '../indexes/index-reads.ts';
+import { IndexSet } from '../indexes/index-set.ts';
+import { verifyPage, type VerifiedPage, type VerifyRequest } from '../indexes/verify.ts';
 import type { ListEncoding } from './list-page.ts';
-import type { Memtable } from '../memtable/memtable.ts';
+import type { Memtable, Version } from '../memtable/memtable.ts';
 import type { CacheWriter } from './caching-scan.ts';
 import { cachingScan } from './caching-scan.ts';
 import type { RecordText } from '../model/record.ts';
-import { isExpired } from '../model/record.ts';
+import { isExpired, recordVersionstamp } from '../model/record.ts';
 import type { Tombstones } from '../ranges/tombstone.ts';
 import { isHidden, visibleParts } from '../ranges/tombstone.ts';
 import { partitionPoint } from '../search.ts';
-import type { RangeScan, ListedEntry, Span } from './range-scan.ts';
+import type { RangeScan, ListedEntry, ScanLimit, Span } from './range-scan.ts';
 
 type Detail = {
   /** The caller needs only keys, versionstamps and deadlines, so a large record may be cut off after its header. */
@@ -64,10 +69,13 @@ export function spanOf({
  */
 export interface ReadView {
   readonly appliedIndex: LogIndex;
-  /** Every scan must be closed before its view. */
+  /** Every scan must be closed before its view. A range under an index's name may throw `IndexNotReadyError`. */
   scan(range: KeyRange): RangeScan;
   /** Scans the records in `span`, even expired and hidden ones, returning full storage keys. */
   scanStored(span: Span & Detail): RangeScan;
+  indexesOf(database: number): readonly IndexStatus[];
+  /** Compares one page of an index with its entries. */
+  verifyIndex(request: VerifyRequest): Promise<VerifiedPage>;
   /** Safe to call twice. */
   close(): void;
 }
@@ -92,8 +100,11 @@ export type ViewSource = {
   readonly now: WallMs;
   readonly tombstones?: Tombstones;
   readonly slots?: Slots;
+  readonly indexes?: IndexSet;
   readonly memtables: readonly Memtable[];
   readonly epoch: EngineEpoch;
+  /** Looks a key up in the engine as it is now. */
+  readonly findLatest: (key: KeyText, detail: Detail) => RecordText | undefined;
   /** Returns the callback, if any, that caches the results of one scan. */
   readonly cacheWriterFor?: (
     encoding: ListEncoding,
@@ -105,6 +116,8 @@ export type ViewSource = {
 
 /** Keys that a scan visits before it yields. */
 const stepsPerTurn = 1000;
+/** Lookups that a view makes before it yields. Each 4 KiB read counts as another. */
+const lookupsPerTurn = 128;
 /** Limit on the entries per engine read. */
 const engineCountMax = 1000;
 
@@ -134,6 +147,7 @@ class OpenView implements StateView {
   readonly #scans = new Set<MergedScan>();
   #isOpen = true;
   #endReason = '';
+  #lookups = 0;
 
   constructor(source: ViewSource, onClose: () => void) {
     source.epoch.join();
@@ -152,6 +166,8 @@ class OpenView implements StateView {
 
   scan(range: KeyRange): RangeScan {
     const span = spanOf(this.#source?.slots?.resolve(range) ?? range);
+    const index = indexOfSpan(this.#source?.indexes ?? noIndexes, span);
+    if (index !== undefined) return new IndexScan(index, span, this.#recordsFor(range));
     const scan = this.#scanVisible(span, range);
     if (range.headsOnly === true) return scan;
     const cacheWriter =
@@ -161,6 +177,16 @@ class OpenView implements StateView {
 
   scanStored({ start, end, headsOnly }: Span & Detail): RangeScan {
     return this.#openScan({ ...wholeKeys, start, end, headsOnly });
+  }
+
+  indexesOf(database: number): readonly IndexStatus[] {
+    const { slots, indexes = noIndexes } = this.#requireSource();
+    return indexes.of(slots?.of(database) ?? database);
+  }
+
+  async verifyIndex(request: VerifyRequest): Promise<VerifiedPage> {
+    const { slots, indexes = noIndexes } = this.#requireSource();
+    return await verifyPage(indexes, slots?.resolve(request) ?? request, this.#recordsFor({}));
   }
 
   scanAll(after: KeyText): RangeScan {
@@ -186,6 +212,51 @@ class OpenView implements StateView {
     this.#isOpen = false;
     this.#source?.epoch.leave();
     this.#onClose();
+  }
+
+  #recordsFor(detail: Detail): ViewRecords {
+    const { now, tombstones = noTombstones, pause } = this.#requireSource();
+    return {
+      now,
+      tombstones,
+      pause,
+      scan: (selection) => this.#openScan({ ...wholeKeys, ...selection }),
+      find: async (key) => {
+        if (this.#lookups >= lookupsPerTurn) {
+          this.#lookups = 0;
+          await pause();
+        }
+        const { record } = this.#tryLookup(key, detail) ?? (await this.#scanOne(key, detail));
+        this.#lookups += 1 + ((record?.length ?? 0) >> 12);
+        return record;
+      },
+    };
+  }
+
+  /**
+   * An engine snapshot has only scans, which cost far more than a lookup. So this reads the current engine, and returns
+   * undefined if that may differ. An entry does not if its versionstamp is at most the view's.
+   */
+  #tryLookup(key: KeyText, detail: Detail): Version | undefined {
+    const { memtables, epoch, findLatest } = this.#requireOpenSource();
+    const found = findInMemtables(memtables, key, this.appliedIndex);
+    if (found !== undefined) return found;
+    const record = findLatest(key, detail);
+    if (epoch.isCurrent) return { record };
+    const newest = formatVersionstamp(versionstampAt(this.appliedIndex));
+    const isUnchanged =
+      record !== undefined && isUserDataKey(key) && recordVersionstamp(record) <= newest;
+    return isUnchanged ? { record } : undefined;
+  }
+
+  async #scanOne(key: KeyText, { headsOnly }: Detail): Promise<Version> {
+    const scan = this.scanStored({ start: key, end: `${key}\0`, headsOnly });
+    try {
+      const [entry] = await scan.next({ countMax: 1, bytesMax: 1 });
+      return { record: entry?.record };
+    } finally {
+      await scan.close();
+    }
   }
 
   #scanVisible(span: Span & { readonly reverse: boolean }, { headsOnly }: Detail): RangeScan {
@@ -237,6 +308,8 @@ type ScanRange = EngineRange & {
 };
 
 const noTombstones: Tombstones = [];
+
+const noIndexes = new IndexSet();
 
 const noRecords: EngineIterator = {
   next: async () => await Promise.resolve([]),
@@ -297,10 +370,7 @@ class MergedScan implements RangeScan {
     this.#engine = engine;
   }
 
-  async next(limit: {
-    readonly countMax: number;
-    readonly bytesMax: number;
-  }): Promise<readonly ListedEntry[]> {
+  async next(limit: ScanLimit): Promise<readonly ListedEntry[]> {
     const entries: ListedEntry[] = [];
     let bytes = 0;
     this.#requireSource();

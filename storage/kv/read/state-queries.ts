@@ -13,6 +13,12 @@ import type { EncodedList, ListLimit } from './list-cache.ts';
 import type { Delivery } from '../queue/queue-keys.ts';
 import type { QueuedMessage } from '../queue/queued-message.ts';
 import { attemptsOfMessage, decodeQueuedMessage, rejectionSize } from '../queue/queued-message.ts';
+import { indexOfSpan } from '../indexes/index-reads.ts';
+import type { StoredIndex } from '../indexes/index-record.ts';
+import { pointerKeyOfName, targetOf } from '../indexes/pointers.ts';
+import type { ChangeRange } from '../changes/change-range.ts';
+import { storageRange } from '../changes/change-range.ts';
+import type { KeyText } from '../model/keyspace.ts';
 import type { EncodedRange } from './reader.ts';
 import type { StoredEntry } from '../model/record.ts';
 import { idempotencyKey } from '../session/idempotency.ts';
@@ -129,9 +135,42 @@ export abstract class StateQueries {
     return this.state.changeLog;
   }
 
-  /** Returns the key's entry unless it has expired. Calls in one turn see the same state. Blocks for one lookup. */
+  /** Returns the key's entry unless it has expired. Calls in one turn see the same state. Throws `IndexNotReadyError`. */
   get(database: number, key: Uint8Array): StoredEntry | undefined {
     return this.state.get(database, key);
+  }
+
+  /** Returns the index that a get of `key` reads, if any. */
+  indexOfKey(database: number, key: Uint8Array): StoredIndex | undefined {
+    const { set } = this.state.executor.indexes;
+    return set.isEmpty ? undefined : set.findByKey(this.#dataKeyOf(database, key));
+  }
+
+  /** Returns the index that a list of `range` reads, if any. */
+  indexOfRange(range: ChangeRange): StoredIndex | undefined {
+    const { set } = this.state.executor.indexes;
+    return set.isEmpty
+      ? undefined
+      : indexOfSpan(set, storageRange(this.catalog.slots.resolve(range)));
+  }
+
+  /**
+   * Returns the storage keys on which the index keys among `keys` depend now: their pointers, and the entries that those
+   * name, live or not.
+   */
+  linksOf(database: number, keys: readonly Uint8Array[]): readonly KeyText[] {
+    if (this.state.executor.indexes.set.isEmpty) return [];
+    return keys.flatMap((key) => {
+      const index = this.indexOfKey(database, key);
+      if (index === undefined) return [];
+      const pointerKey = pointerKeyOfName(index, this.#dataKeyOf(database, key));
+      const pointer = this.state.find(pointerKey);
+      return pointer === undefined ? [pointerKey] : [pointerKey, targetOf(index, pointer)];
+    });
+  }
+
+  #dataKeyOf(database: number, key: Uint8Array): KeyText {
+    return userDataPrefix(this.catalog.slots.of(database)) + textOfBytes(key);
   }
 
   /** Returns the first entries of `range` if the list cache has them all. Sees the same state as `get`. */
@@ -147,8 +186,8 @@ export abstract class StateQueries {
   /** Returns the uploaded blob under a key; undefined if it holds nothing or anything else. Sees the same state as `get`. */
   findBlob(database: number, key: Uint8Array): StoredBlob | undefined {
     const entry = this.get(database, key);
-    const slot = this.catalog.slots.of(database);
-    const id = entry && findOwnedBlob(userDataPrefix(slot) + textOfBytes(key), this.state.find);
+    const id =
+      entry && findOwnedBlob(this.#dataKeyOf(database, entry.primaryKey ?? key), this.state.find);
     const blob = id === undefined ? undefined : findBlobRecord(id, this.state.find);
     return (
       entry && blob && { blob: blob.id, bytes: blob.bytes, chunkCount: blob.chunkCount, entry }

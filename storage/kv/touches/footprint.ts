@@ -23,6 +23,15 @@ export class Footprint {
     else this.spans.push(range.reverse ? { start: last, end } : { start, end: `${last}\0` });
   }
 
+  /** Adds all keys under an encoded prefix. */
+  addPrefix(database: number, prefix: Uint8Array): void {
+    const start = userDataPrefix(database) + textOfBytes(prefix);
+    const end = `${start}\xff`;
+    // The thousand keys of one get may all name the same index.
+    if (!this.spans.some((span) => span.start === start && span.end === end))
+      this.spans.push({ start, end });
+  }
+
   addDeadline(expiresAt: number | undefined): void {
     if (expiresAt !== undefined && expiresAt < this.expiresAt) this.expiresAt = expiresAt;
   }

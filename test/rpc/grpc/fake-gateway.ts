@@ -161,6 +161,10 @@ class FakeState implements KvReads {
     return this.view();
   }
 
+  linksOf(): readonly string[] {
+    return [];
+  }
+
   isLive(): boolean {
     return true;
   }

@@ -21,13 +21,14 @@ import {
 } from '../../support/storage/kv-fixture.ts';
 import { applyUpTo, metaOf, readAll, receive } from '../../support/storage/machine-snapshots.ts';
 import { replacementOf, uuidOf } from '../../support/rpc/catalog-fixture.ts';
+import { readsOf } from '../../../service/kv/state-reads.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { MemoryDirectory } from '../../support/storage/memory-directory.ts';
 
 async function setUp(options: Parameters<typeof openMachine>[2] = {}) {
   const clock = new ManualClock();
   const machine = await openMachine(new MemoryDirectory(), clock, options);
-  const gateway = { isFenced: false, lacksState: false };
+  const gateway = { state: readsOf(machine), isFenced: false, lacksState: false };
   const hub = new ChangesHub({
     clock,
     gateway,

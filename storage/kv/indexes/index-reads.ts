@@ -1,0 +1,127 @@
+/**
+ * Reads of index keys. A pointer outlives an entry that has expired or lies under a range tombstone, so a read follows
+ * each pointer, and skips it unless the entry is live (Y-5).
+ */
+import type { WallMs } from '../../../base/brand.ts';
+import { IndexNotReadyError } from '../../../api/model/index.ts';
+import type { KeyText } from '../model/keyspace.ts';
+import { userDataPrefixBytes } from '../model/keyspace.ts';
+import type { RecordText } from '../model/record.ts';
+import { isExpired } from '../model/record.ts';
+import type { Tombstones } from '../ranges/tombstone.ts';
+import { isHidden, visibleParts } from '../ranges/tombstone.ts';
+import type { ListedEntry, RangeScan, ScanLimit, Span } from '../read/range-scan.ts';
+import type { StoredIndex } from './index-record.ts';
+import type { IndexSet } from './index-set.ts';
+import { pointerKeyOfName, targetOf } from './pointers.ts';
+
+type Selection = Span & { readonly reverse: boolean };
+
+/** A view's records by storage key, including expired and hidden ones. */
+export type ViewRecords = {
+  readonly now: WallMs;
+  readonly tombstones: Tombstones;
+  readonly scan: (selection: Selection) => RangeScan;
+  /** Yields to the event loop periodically. */
+  readonly find: (key: KeyText) => Promise<RecordText | undefined>;
+  readonly pause: () => Promise<void>;
+};
+
+/** Limits on the pointers that a scan reads at once. */
+const pointersMax = 1000;
+const pointerBytesMax = 256 * 1024;
+
+/** Returns the index under whose name the whole span lies. A wider span shows only stored entries (Y-7). */
+export function indexOfSpan(indexes: IndexSet, { start, end }: Span): StoredIndex | undefined {
+  const index = indexes.findByKey(start);
+  return index !== undefined && start < end && end <= index.names.end ? index : undefined;
+}
+
+/** Throws `IndexNotReadyError` (Y-6). */
+export function requireReady({ name, state, failure }: StoredIndex): void {
+  if (state === 'ready') return;
+  throw new IndexNotReadyError(
+    failure === undefined
+      ? `Index "${name}" is still building; read it once it is ready`
+      : `The build of index "${name}" failed: ${failure.reason}; correct the entries and create it again`,
+  );
+}
+
+export function isLive(
+  { now, tombstones }: ViewRecords,
+  key: KeyText,
+  record: RecordText,
+): boolean {
+  return !isExpired(record, now) && !isHidden(tombstones, key, record);
+}
+
+/** Returns the encoded key under which clients see a pointer. */
+export function nameOfPointer({ names, pointers }: StoredIndex, key: KeyText): string {
+  return names.start.slice(userDataPrefixBytes) + key.slice(pointers.start.length);
+}
+
+export class IndexScan implements RangeScan {
+  readonly #index: StoredIndex;
+  readonly #records: ViewRecords;
+  readonly #pointers: RangeScan;
+  /** The pointers that were read and not yet followed, the next one last. */
+  #pending: ListedEntry[] = [];
+
+  /** The selection lies under the index's name. Throws `IndexNotReadyError`. */
+  constructor(index: StoredIndex, { start, end, reverse }: Selection, records: ViewRecords) {
+    requireReady(index);
+    this.#index = index;
+    this.#records = records;
+    this.#pointers = records.scan({
+      start: pointerKeyOfName(index, start),
+      end: pointerKeyOfName(index, this.#isDeleted(index.entries) ? start : end),
+      reverse,
+    });
+  }
+
+  async next(
+    { countMax, bytesMax }: ScanLimit,
+    requeue?: () => Promise<void>,
+  ): Promise<readonly ListedEntry[]> {
+    const entries: ListedEntry[] = [];
+    let [bytes, skipped] = [0, 0];
+    while (entries.length < countMax && bytes < bytesMax) {
+      // The reads grow with a run of dead pointers.
+      if (this.#pending.length === 0) await this.#fetch(countMax - entries.length + skipped);
+      const pointer = this.#pending.pop();
+      if (pointer === undefined) break;
+      const record = await this.#findLive(targetOf(this.#index, pointer.record));
+      if (record === undefined) {
+        skipped += 1;
+        if (skipped % pointersMax === 0) await this.#records.pause().then(requeue);
+        continue;
+      }
+      const key = nameOfPointer(this.#index, pointer.key);
+      entries.push({ key, record, primaryKey: pointer.record });
+      bytes += key.length + record.length + pointer.record.length;
+    }
+    return entries;
+  }
+
+  async close(): Promise<void> {
+    this.#pending = [];
+    await this.#pointers.close();
+  }
+
+  async #fetch(wanted: number): Promise<void> {
+    const limit = { countMax: Math.min(wanted, pointersMax), bytesMax: pointerBytesMax };
+    this.#pending = (await this.#pointers.next(limit)).toReversed();
+  }
+
+  async #findLive(key: KeyText): Promise<RecordText | undefined> {
+    if (this.#isDeleted({ start: key, end: `${key}\0` })) return undefined;
+    const record = await this.#records.find(key);
+    return record !== undefined && isLive(this.#records, key, record) ? record : undefined;
+  }
+
+  /** Returns true if the tombstones alone prove that the span has no live entry. */
+  #isDeleted(span: Span): boolean {
+    const { tombstones } = this.#records;
+    return tombstones.length > 0 && visibleParts(tombstones, span).length === 0;
+  }
+}
