@@ -61,6 +61,19 @@ test('the first set of a turn is sent immediately and unchanged, and the rest as
   ]);
 });
 
+test('only the sets that an index refuses fail', async () => {
+  const { clock, entries, writeMany } = open();
+  const [, ...others] = writeMany(4);
+  await clock.run();
+  expect(entries[1]?.command).toMatchObject({ isPartial: true });
+  const refusal = { message: 'taken', code: 'UNIQUE_VIOLATION' } as const;
+  const committed = { kind: 'committed', versionstamp: versionstampAt(asLogIndex(9)) } as const;
+  entries[1]?.resolve({ ...committed, refusals: [{ position: 0, ...refusal }] });
+  const results = await Promise.all(others);
+  expect(results).toEqual([{ kind: 'rejected', ...refusal }, expect.anything(), committed]);
+  expect(results.map(hexOf)[1]).toBe('00000000000000080002');
+});
+
 test('a rejection or failure reaches every caller of a batch', async () => {
   const { clock, entries, writeMany } = open();
   const [, ...refused] = writeMany(3);

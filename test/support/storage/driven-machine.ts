@@ -57,6 +57,7 @@ export class DrivenMachine {
       await this.machine.sweeps.findReclaim(term),
       await this.machine.sweeps.findBlobRemoval(wall, term),
       await this.machine.sweeps.findClearing(term),
+      await this.machine.sweeps.findIndexing(term),
     ];
     return found.flatMap((work) => work?.commands ?? []);
   }
