@@ -85,7 +85,10 @@ export class Kv {
     const encoded = encodeReadKey(key);
     this.#calls.checkOpen();
     const batched = options ? undefined : this.#calls.sender.batching?.get(encoded);
-    if (batched) return toEntryMaybe(this.#codec, (await batched.entries)[batched.position], key);
+    if (batched) {
+      const entries = await batched.entries;
+      if (entries) return toEntryMaybe(this.#codec, entries[batched.position], key);
+    }
     const [entry] = await this.#calls.get([encoded], options ?? {});
     return toEntryMaybe(this.#codec, entry, key);
   }
@@ -419,7 +422,11 @@ export class Kv {
       options === undefined ? this.#calls.sender.batching?.write(mutation) : undefined;
     if (batched !== undefined) {
       const { versionstamps, position } = batched;
-      return versionstamps.then((all) => ({ ok: true, versionstamp: all[position] ?? '' }));
+      return versionstamps.then((all) => {
+        const versionstamp = all[position] ?? '';
+        if (typeof versionstamp !== 'string') throw versionstamp;
+        return { ok: true, versionstamp };
+      });
     }
     return this.#send({ checks: [], mutations: [mutation] }, options ?? {}).then(committed);
   }

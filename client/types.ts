@@ -94,6 +94,8 @@ export type KvBlobStreamEntry =
 export type KvWatchOptions = {
   /** Accepted for compatibility with Deno and ignored: the watch never emits an unchanged state. */
   raw?: boolean;
+  /** As in a read. */
+  withPrimaryKey?: boolean;
   /** Ends the watch. */
   signal?: AbortSignal;
   /** Fails the watch if no node serves it for this many milliseconds. Default: no limit. */

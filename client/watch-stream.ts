@@ -10,9 +10,9 @@ export function watchStream<Chunk>(
   toChunk: (entries: readonly ClientEntry[]) => Chunk,
 ): ReadableStream<Chunk> {
   const { keys, options } = params;
-  const { signal, timeoutMs = Infinity } = options;
+  const { signal, timeoutMs = Infinity, withPrimaryKey } = options;
   const chunks = longLivedStream(calls, signal, async function* (end) {
-    const states = calls.client.watch(keys, { signal: end, timeoutMs });
+    const states = calls.client.watch(keys, { signal: end, timeoutMs, withPrimaryKey });
     for await (const { entries } of states) yield toChunk(entries);
   });
   return new ReadableStream<Chunk>(

@@ -3,7 +3,7 @@
 export const exitCodeHelp = `
 Exit codes: 0 success, 1 other error, 2 invalid usage or configuration, 3 not found, 4 check failed,
 5 not authorized, 6 unavailable (nothing was written), 7 outcome unknown (the write may have happened),
-8 limit exceeded, 9 corruption, 10 violation found by sim or chaos,
+8 limit exceeded, 9 corruption, 10 violation found by sim, chaos or index verify,
 11 warning and 12 critical finding of doctor, 130 interrupted`;
 
 export const upHelp = `
@@ -66,6 +66,27 @@ Examples:
   kvorum token create --admin --output raw > admin-token
   kvorum token create --db shop --read-only
   kvorum token create --from-file /run/secrets/kvorum-token --token-file admin-token`;
+
+export const indexHelp = `
+An index is a read-only key prefix that changes in the same commit as its entries. Any client can read it.
+
+Examples:
+  kvorum index create users_by_email --on users/ --field email --unique
+  kvorum kv get users_by_email/ada@example.com --with-primary-key
+  kvorum index verify users_by_email
+  kvorum index drop users_by_email --dry-run`;
+
+export const indexCreateHelp = `
+A field is a path such as email or address.city, each element of an array as in 'tags[]', or . for the whole value.
+An entry without the field is not in the index. A key of the index is its name, the values of the fields and, unless
+it is unique, the rest of the entry's key.
+
+Writes go on during the build, and Ctrl-C does not stop it. If the index exists with this definition, it is kept.
+
+Examples:
+  kvorum index create users_by_email --on users/ --field email --unique
+  kvorum index create top --on scores/ --field game --field points
+  kvorum index create posts_by_tag --on posts/ --field 'tags[]' --no-wait`;
 
 export const queueHelp = `
 Delivery is at least once: a message is redelivered on its backoff schedule until a consumer acknowledges it or it

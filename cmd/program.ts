@@ -4,7 +4,6 @@
  */
 import { Command, CommanderError, Option } from 'commander';
 import type { Clock } from '../base/clock.ts';
-import { decodeKey, type KeyPart } from '../api/model/index.ts';
 import type { RandomBytes } from './access-token.ts';
 import { declareBench } from './bench/bench-options.ts';
 import type { RawBenchOptions } from './bench/bench-options.ts';
@@ -26,6 +25,8 @@ import {
   requireTextOutput,
 } from './common/global-options.ts';
 import type { GlobalOptions, RawGlobalOptions } from './common/global-options.ts';
+import { indexCommand } from './index/index-commands.ts';
+import { decodeStoredKey } from './kv/key-syntax.ts';
 import { kvCommand } from './kv/kv-commands.ts';
 import { Output } from './common/output.ts';
 import { queueCommand } from './queue/queue-commands.ts';
@@ -164,6 +165,7 @@ class ProgramRun {
       databaseCommand(this.#run),
       tokenCommand(this.#run).addCommand(resetAdminCommand(this.#offlineContext)),
       kvCommand(this.#run, this.#deps),
+      indexCommand(this.#run),
       queueCommand(this.#run),
       ...transferCommands(this.#deps),
       this.#backupCommand(),
@@ -356,10 +358,4 @@ function inherit(command: Command, program: Command): Command {
   command.copyInheritedSettings(program);
   for (const child of command.commands) inherit(child, program);
   return command;
-}
-
-function decodeStoredKey(bytes: Uint8Array): readonly KeyPart[] {
-  const outcome = decodeKey(bytes);
-  if (outcome.kind === 'key') return outcome.parts;
-  throw new UsageError(`a stored key is malformed: ${outcome.message}`);
 }

@@ -7,10 +7,17 @@ import { jsonSchemaOf } from './lib/json-protos.mjs';
 import { moduleOf } from './lib/proto-module.mjs';
 
 const protos = join(import.meta.dirname, '..', 'protos');
-const publicNames = ['kv', 'queue', 'index', 'admin', 'backup', 'health', 'gen/kv_json', 'gen/queue_json'];
+const withJson = ['kv', 'queue', 'index'];
+const publicNames = [
+  ...withJson,
+  'admin',
+  'backup',
+  'health',
+  ...withJson.map((name) => `gen/${name}_json`),
+];
 
 const formByField = {};
-for (const name of ['kv', 'queue']) {
+for (const name of withJson) {
   const { schema, fields } = jsonSchemaOf(
     `${name}.proto`,
     readFileSync(join(protos, `${name}.proto`), 'utf8'),

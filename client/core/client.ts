@@ -147,10 +147,13 @@ export class CoreClient {
    */
   watch(
     keys: readonly Uint8Array[],
-    options: CallOptions = {},
+    options: CallOptions & Pick<ReadOptions, 'withPrimaryKey'> = {},
   ): AsyncGenerator<WatchState, void, undefined> {
     const { timeoutMs = this.#timeoutMs, signal } = options;
-    return watchKeys({ keys, timeoutMs, signal, seen: this.seen }, this.router.streamDeps());
+    return watchKeys(
+      { ...options, keys, timeoutMs, signal, seen: this.seen },
+      this.router.streamDeps(),
+    );
   }
 
   /**

@@ -111,7 +111,7 @@ export class SessionAttempts {
    * same for every attempt.
    */
   conclude(error: KvorumCallError): KvorumCallError {
-    if (error.code === 'MUTATION_REJECTED' || error.code === 'UNIQUE_VIOLATION') return error;
+    if (['MUTATION_REJECTED', 'UNIQUE_VIOLATION'].includes(error.code)) return error;
     const isUnknown = this.#mayBeApplied || (error.outcome === 'unknown' && !isSessionError(error));
     const outcome = isUnknown ? 'unknown' : 'not-applied';
     return error.outcome === outcome ? error : error.withOutcome(outcome);

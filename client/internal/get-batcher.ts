@@ -3,12 +3,14 @@
  * Each stays linearizable: the read starts after all were called and ends before any returns.
  */
 import type { ClientEntry } from '../core/codec/kv-codec.ts';
+import { KvorumCallError } from '../core/errors.ts';
 
 /** Keys per read. Their values total at most 4 MiB, half the response limit. */
 const keysMax = 64;
 
 export type BatchedGet = {
-  readonly entries: Promise<readonly ClientEntry[]>;
+  /** Undefined if a key belongs to an index that is not ready: each get must then be made alone. */
+  readonly entries: Promise<readonly ClientEntry[] | undefined>;
   readonly position: number;
 };
 
@@ -20,7 +22,7 @@ export class GetBatcher {
   /** The batch that is not sent yet and not full. */
   #open: { readonly keys: Uint8Array[]; readonly entries: BatchedGet['entries'] } | undefined;
 
-  /** `read` returns one entry per key. If it fails, every get in the batch fails. */
+  /** `read` returns one entry per key. If it fails otherwise, every get in the batch fails. */
   constructor(read: Read, defer: (task: () => void) => void) {
     this.#defer = defer;
     this.#read = read;
@@ -31,7 +33,13 @@ export class GetBatcher {
       const keys: Uint8Array[] = [];
       const entries = new Promise<void>((resolve) => this.#defer(resolve)).then(async () => {
         if (this.#open?.keys === keys) this.#open = undefined;
-        return await this.#read(keys);
+        try {
+          return await this.#read(keys);
+        } catch (error) {
+          const isOfOneKey = error instanceof KvorumCallError && error.code === 'INDEX_NOT_READY';
+          if (isOfOneKey && keys.length > 1) return undefined;
+          throw error;
+        }
       });
       this.#open = { keys, entries };
     }

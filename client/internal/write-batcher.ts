@@ -3,15 +3,21 @@
  * versionstamp, but together they cost one session request and one log entry.
  */
 import { fingerprintOf } from '../../base/byte-arrays.ts';
-import { formatVersionstamp, versionstampsUpTo, type Mutation } from '../../api/model/index.ts';
+import { grpcCodes } from '../../base/error-codes.ts';
+import { formatVersionstamp, versionstampsUpTo } from '../../api/model/index.ts';
+import type { Mutation, Refusal } from '../../api/model/index.ts';
 import type { AtomicOutcome, AtomicWrite } from '../core/codec/kv-codec.ts';
+import { KvorumCallError, notApplied } from '../core/errors.ts';
 
 /** Limits per batch, well below the server's limits for one write. */
 const commitsMax = 256;
 const bytesMax = 64 * 1024;
 
+/** For each commit, its versionstamp, or its error if it failed alone. */
+type Results = readonly (string | Error)[];
+
 export type BatchedWrite = {
-  readonly versionstamps: Promise<readonly string[]>;
+  readonly versionstamps: Promise<Results>;
   readonly position: number;
 };
 
@@ -61,25 +67,54 @@ export class WriteBatcher {
 
   #begin(kind: Mutation['kind']): Batch {
     let settle: Batch['settle'];
-    const versionstamps = new Promise<readonly string[]>((resolve) => {
+    const versionstamps = new Promise<Results>((resolve) => {
       settle = resolve;
     });
     this.#defer(() => this.flush());
     return { kind, mutations: [], keys: new Set(), bytes: 0, versionstamps, settle };
   }
 
-  async #send(mutations: readonly Mutation[]): Promise<readonly string[]> {
+  async #send(mutations: readonly Mutation[]): Promise<Results> {
     const outcome = await this.#commit({
       checks: [],
       mutations,
       areSeparate: mutations.length > 1,
+      isPartial: true,
     });
     if (outcome.kind !== 'committed') throw new TypeError('Failed to set value');
-    if (outcome.areSeparate === true)
-      return versionstampsUpTo(outcome.versionstamp, mutations.length);
     // A single mutation, or an older node that applied the batch as one commit.
-    return mutations.map(() => formatVersionstamp(outcome.versionstamp));
+    if (outcome.areSeparate !== true)
+      return mutations.map(() => formatVersionstamp(outcome.versionstamp));
+    const versionstamps = versionstampsUpTo(outcome.versionstamp, mutations.length);
+    const { refusals } = outcome;
+    if (refusals === undefined) return versionstamps;
+    const results: (string | Error)[] = [...versionstamps];
+    for (const refusal of refusals) results[refusal.position] = toError(refusal);
+    // The rest of a batch that changes too many index entries. It is shorter, so the resends end.
+    const postponed = refusals
+      .filter(({ code }) => code === 'OVERLOADED')
+      .map(({ position }) => position);
+    if (postponed.length === 0 || postponed.length === mutations.length) return results;
+    const resent = await this.#send(mutations.filter((_, at) => postponed.includes(at))).catch(
+      (error: unknown) =>
+        postponed.map(() => (error instanceof Error ? error : new Error(String(error)))),
+    );
+    return results.map((result, at) => resent[postponed.indexOf(at)] ?? result);
   }
+}
+
+/** Returns the error that the commit would have had outside a batch. */
+function toError({ code, message }: Refusal): Error {
+  if (code === 'OVERLOADED') return notApplied(code, message);
+  if (code !== 'UNIQUE_VIOLATION') return new TypeError(message);
+  const grpcCode = grpcCodes.ALREADY_EXISTS;
+  return new KvorumCallError(message, {
+    code,
+    grpcCode,
+    outcome: 'not-applied',
+    retryable: false,
+    endpoint: '',
+  });
 }
 
 /** Returns undefined for a mutation that cannot be batched. */

@@ -62,6 +62,10 @@ const changes = {
     unknown: 'the schedule may have changed: it is safe to repeat the command',
     interrupted: 'the schedule may have changed',
   },
+  indexes: {
+    unknown: 'the change may have been made: check kvorum index list, or repeat the command',
+    interrupted: 'the change may have been made, and a build continues: see kvorum index list',
+  },
   queues: {
     unknown:
       'the request may have been applied: check kvorum queue peek or dlq list before retrying',

@@ -132,11 +132,13 @@ export class Output {
   async #rows(entries: readonly ClientEntry[]): Promise<void> {
     const hasExpiry = entries.some(({ expireAtMs }) => expireAtMs !== undefined);
     const header = ['KEY', 'VALUE', 'VERSIONSTAMP', ...(hasExpiry ? ['EXPIRES'] : [])];
-    const rows = entries.map(({ key, value, versionstamp, expireAtMs }) => [
+    if (entries.some(({ primaryKey }) => primaryKey !== undefined)) header.push('PRIMARY KEY');
+    const rows = entries.map(({ key, value, versionstamp, expireAtMs, primaryKey }) => [
       formatKey(this.#decodeKey(key)),
       value === undefined ? '' : this.#shorten(valueToText(value)),
       versionstamp === undefined ? '' : Buffer.from(versionstamp).toString('hex'),
       ...(expireAtMs === undefined ? [] : [expireAtMs === null ? 'never' : formatTime(expireAtMs)]),
+      ...(primaryKey === undefined ? [] : [formatKey(this.#decodeKey(primaryKey))]),
     ]);
     const first = this.#widths === undefined;
     this.#widths ??= columnWidths([header, ...rows]).map((width) => Math.min(width, 120));
@@ -154,6 +156,7 @@ export class Output {
     value,
     versionstamp,
     expireAtMs,
+    primaryKey,
   }: ClientEntry): Readonly<Record<string, unknown>> {
     return {
       key: keyToJson(this.#decodeKey(key)),
@@ -162,6 +165,7 @@ export class Output {
       ...(expireAtMs !== undefined && {
         expireAt: expireAtMs === null ? null : formatTime(expireAtMs),
       }),
+      ...(primaryKey !== undefined && { primaryKey: keyToJson(this.#decodeKey(primaryKey)) }),
     };
   }
 

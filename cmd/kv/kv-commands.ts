@@ -23,6 +23,7 @@ function readCommands(run: Run): readonly Command[] {
     .addHelpText('after', getHelp)
     .argument('<key...>')
     .option('--with-expiry', 'show when each entry expires')
+    .option('--with-primary-key', 'in an index, show the key under which each entry is stored')
     .action(async (keys: string[], options: RawReadOptions, command: Command) => {
       const readOptions = parseReadOptions(options);
       await run(command, (context) => kvGet(context, { keys, ...readOptions }));
@@ -32,6 +33,7 @@ function readCommands(run: Run): readonly Command[] {
     .addHelpText('after', listHelp)
     .option('--keys-only', 'omit the values')
     .option('--with-expiry', 'show when each entry expires')
+    .option('--with-primary-key', 'in an index, show the key under which each entry is stored')
     .action(async (prefix: string | undefined, options: RawSelection, command: Command) => {
       const selection = toSelection(prefix, options);
       await run(command, (context) => kvList(context, selection));

@@ -14,6 +14,7 @@ export type RawReadOptions = {
   readonly maxStaleness?: string;
   readonly atLeast?: string;
   readonly withExpiry?: boolean;
+  readonly withPrimaryKey?: boolean;
 };
 
 export function withReadOptions(command: Command): Command {
@@ -51,6 +52,7 @@ export function parseReadOptions(raw: RawReadOptions): ReadOptions {
     ...(maxStalenessMs !== undefined && { maxStalenessMs }),
     ...(atLeastVersionstamp !== undefined && { atLeastVersionstamp }),
     ...(raw.withExpiry === true && { withExpiry: true }),
+    ...(raw.withPrimaryKey === true && { withPrimaryKey: true }),
   };
 }
 

@@ -132,6 +132,7 @@ export function decodeAtomicRequest(
   const acknowledgements = requireDeliveries('acknowledge', message.acknowledge);
   requireTotalSize(checks, mutations, enqueues);
   if (message.separate) requireSeparable(message, mutations);
+  else requireValid(!message.partial, 'Only separate commits can be partial.');
   const session = message.session ? decodeSessionRequest(message.session) : undefined;
   return {
     kind: 'atomic',
@@ -142,12 +143,13 @@ export function decodeAtomicRequest(
     acknowledgements: acknowledgements.length > 0 ? acknowledgements : undefined,
     returnsValues: message.returnValues || undefined,
     areSeparate: message.separate || undefined,
+    isPartial: message.partial || undefined,
     session,
     idempotency: decodeIdempotency(message),
   };
 }
 
-/** Allows only mutations that cannot fail individually and do not overwrite each other. */
+/** Allows only mutations that only an index can refuse, and that do not overwrite each other. */
 function requireSeparable(message: wire.AtomicRequest, mutations: readonly Mutation[]): void {
   const { checks, enqueues, acknowledge, returnValues } = message;
   requireValid(
@@ -171,7 +173,7 @@ function requireSeparable(message: wire.AtomicRequest, mutations: readonly Mutat
   });
 }
 
-/** A `rejected` result is not a response but a `MutationRejectedError`. */
+/** A `rejected` result is not a response but an error; see `toRefusalError`. */
 export function encodeAtomicResponse(
   result: Exclude<AtomicResult, { readonly kind: 'rejected' }>,
   areSeparate = false,
@@ -181,7 +183,7 @@ export function encodeAtomicResponse(
     const conflict = { failedChecks, failedAcknowledge, missingEntries };
     return AtomicResponse.encode({ conflict }).finish();
   }
-  const { versionstamp } = result;
+  const { versionstamp, refusals } = result;
   const counters = result.counters?.map(({ value, expireAtMs }) => ({
     value: encodeValue(value),
     expireAtMs,
@@ -190,7 +192,13 @@ export function encodeAtomicResponse(
     return encodeCommitted(versionstamp);
   // An omitted value has neither data nor encoding.
   const values = result.values?.map((value) => (value === undefined ? {} : encodeValue(value)));
-  const committed = { versionstamp, values, counters, separate: areSeparate || undefined };
+  const committed = {
+    versionstamp,
+    values,
+    counters,
+    refusals,
+    separate: areSeparate || undefined,
+  };
   return AtomicResponse.encode({ committed }).finish();
 }
 

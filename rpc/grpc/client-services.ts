@@ -13,6 +13,7 @@ import type { CatalogService } from './admin/catalog-service.ts';
 import { ChangesService } from './changes-service.ts';
 import { ContinuousBackupService } from './admin/continuous-backup-service.ts';
 import type { MethodHandler } from '../../net/index.ts';
+import { IndexService } from './index-service.ts';
 import { jsonRoutesOf } from './json/routes.ts';
 import { KvService } from './kv-service.ts';
 import { PipelineService } from './pipeline-service.ts';
@@ -52,6 +53,7 @@ export class ClientServices {
       { probe: probe.bind(undefined, gateway) },
       deps.queues,
       new ScheduleService(deps),
+      new IndexService(deps),
       new AdminService(deps),
       deps.catalog,
       openBackup && new BackupService({ ...deps, openBackup }),

@@ -21,7 +21,6 @@ import {
   DeadlineExceededError,
   DivergedError,
   IdempotencyKeyReusedError,
-  MutationRejectedError,
   OutcomeUnknownError,
   OverloadedError,
   SlowReaderError,
@@ -40,6 +39,7 @@ import {
 } from '../codec/kv-codec.ts';
 import { decodeListRequest, encodeListResponse, type ListCall } from '../codec/list-codec.ts';
 import { listEncoding } from '../codec/entries-message.ts';
+import { toRefusalError } from '../codec/refusals.ts';
 import { decodeCloseSession, decodeOpenSession, toSessionError } from '../codec/session-codec.ts';
 import type { CallAudit } from './admin/call-audit.ts';
 import { type StreamedMessage } from './stream-writer.ts';
@@ -249,19 +249,18 @@ function encodeResult(result: CommandResult): Uint8Array {
 }
 
 function reject(result: CommandResult): never {
-  if (result.kind === 'rejected') throw new MutationRejectedError(result.message);
+  if (result.kind === 'rejected') throw toRefusalError(result);
   if (result.kind === 'keyReused') throw new IdempotencyKeyReusedError();
   if (result.kind === 'sessionRefused') throw toSessionError(result.reason);
   throw new InvariantError('a KV command returned the result of another kind of command');
 }
 
-function encodeFound(
-  { result, stalenessMs }: WithStaleness<FoundKeys>,
-  call: GetCall,
-): Uint8Array {
+function encodeFound({ result, stalenessMs }: WithStaleness<FoundKeys>, call: GetCall): Uint8Array {
   const { entries, appliedIndex } = result;
   const readAt = { appliedIndex, stalenessMs };
-  return hasDetails(call) ? encodeDetailedGetResponse(call, entries, readAt) : encodeGetResponse(call.keys, entries, readAt);
+  return hasDetails(call)
+    ? encodeDetailedGetResponse(call, entries, readAt)
+    : encodeGetResponse(call.keys, entries, readAt);
 }
 
 /** Returns the whole list if it is in memory and fits one message. */

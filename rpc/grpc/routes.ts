@@ -5,6 +5,7 @@
 import {
   adminMethods,
   backupMethods,
+  indexMethods,
   kvMethods,
   PermissionDeniedError,
   queueMethods,
@@ -18,7 +19,13 @@ import { decodeRequest } from '../codec/messages.ts';
 import type { ListenCall, ListenSession } from './queue-listen.ts';
 import type { StreamedMessage } from './stream-writer.ts';
 
-const methods = { ...kvMethods, ...queueMethods, ...adminMethods, ...backupMethods };
+const methods = {
+  ...kvMethods,
+  ...queueMethods,
+  ...indexMethods,
+  ...adminMethods,
+  ...backupMethods,
+};
 type Methods = typeof methods;
 
 export type Caller = Pick<ServerCall, 'head' | 'remoteAddress'> &

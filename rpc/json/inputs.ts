@@ -72,7 +72,7 @@ export const message = scalar(schemas.Value, 'a value', decodeJsonMessage);
 export const versionstamp = hex(/^[0-9a-fA-F]{20}$/, 'a versionstamp of 20 hex digits');
 export const messageId = hex(/^[0-9a-fA-F]{24}$/, 'the id of a message, of 24 hex digits');
 export const delivery = hex(/^(?:[0-9a-fA-F]{2}){1,160}$/, 'the delivery of a message');
-export const purgeCursor = hex(/^(?:[0-9a-fA-F]{2})*$/, 'the cursor of a purge');
+export const hexCursor = hex(/^(?:[0-9a-fA-F]{2})*$/, 'the cursor of the previous response');
 
 function hex(pattern: RegExp, expected: string): Input<Uint8Array> {
   return scalar({ type: 'string', pattern: pattern.source }, expected, (given) =>

@@ -10,7 +10,8 @@ import { asMonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { InvariantError } from '../../base/invariant.ts';
 import type { AtomicCommand, CommandResult } from '../../storage/index.ts';
-import { InvalidRequestError, MutationRejectedError, NoLeaderError } from '../../api/index.ts';
+import { InvalidRequestError, NoLeaderError } from '../../api/index.ts';
+import { toRefusalError } from '../codec/refusals.ts';
 import { SharedBarrier } from '../../service/index.ts';
 import type { DatabaseChoice, Gateway, WatchPort } from '../../service/index.ts';
 import type { HttpResponse, HttpHandler, HttpRequest } from '../http/http-port.ts';
@@ -239,10 +240,10 @@ function protobuf(body: Uint8Array): HttpResponse {
   return { status: 200, contentType: 'application/x-protobuf', body };
 }
 
-/** Throws `MutationRejectedError`. */
+/** Throws if the write was refused. */
 function toWriteResponse(result: CommandResult): HttpResponse {
   if (result.kind === 'committed') return protobuf(encodeCommitted(result.versionstamp));
   if (result.kind === 'conflict') return protobuf(encodeConflict(result.failedChecks));
-  if (result.kind === 'rejected') throw new MutationRejectedError(result.message);
+  if (result.kind === 'rejected') throw toRefusalError(result);
   throw new InvariantError(`an atomic write without a session returned ${result.kind}`);
 }

@@ -87,7 +87,7 @@ export function isJsonCall(head: HttpHead): boolean {
 
 /** A call may follow a database's URL, because a client cannot tell a name in it from a proxy's prefix. */
 const webCallPath =
-  /^(?:\/v2\/eventual)?(?:(?:\/db)?\/([^/]{1,128}))?\/v2(\/kvorum\.(?:kv|queue)\..*)/;
+  /^(?:\/v2\/eventual)?(?:(?:\/db)?\/([^/]{1,128}))?\/v2(\/kvorum\.(?:kv|queue|index)\..*)/;
 
 /** Returns the gRPC path of a gRPC-Web call, and the database that its URL names. */
 export function parseWebCall(path: string): { method: string; database: string | undefined } {

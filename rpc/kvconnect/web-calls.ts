@@ -1,5 +1,5 @@
 /**
- * The KV and Queue services as gRPC-Web beneath the data path, such as `POST /v2/kvorum.kv.v1.KV/Get`, so that Kvorum's
+ * The services of a database as gRPC-Web beneath the data path, such as `POST /v2/kvorum.kv.v1.KV/Get`, so that Kvorum's
  * client works wherever KV Connect does. The handlers are those of the gRPC port, but the rules are this port's: every
  * call needs a token, even while the gRPC port is open, and there are no admin calls.
  */

@@ -235,6 +235,7 @@ test('every route checks the token, its database and its right to write', async 
   const { token } = await createToken('openapi', '--read-only');
   const required = { key: 'a', id: '0'.repeat(24), numbers: '1', name: 'a' };
   const bodies: Fields = {
+    createIndex: '{"on":"users","fields":["email"]}',
     extend: '{"deliveries":[]}',
     schedule: '{"cron":"0 0 * * *","value":1}',
   };
@@ -251,7 +252,7 @@ test('every route checks the token, its database and its right to write', async 
       statuses.push(response.status);
       await response.body?.cancel();
     }
-    const allowed = name === 'get' ? 404 : 200;
+    const allowed = ['get', 'listIndexes', 'verifyIndex'].includes(name) ? 404 : 200;
     expect([name, ...statuses]).toEqual([name, 401, 401, 404, method === 'GET' ? allowed : 403]);
   }
   expect((await fetch(`${url}/v2/json/list?access_token=${token}`)).status).toBe(400);

@@ -1,6 +1,12 @@
 /** Encodes KV requests and decodes their responses. */
-import { encodeMutation, encodingOf } from '../../../api/model/index.ts';
-import type { AtomicResult, Mutation, SessionRequest, Value } from '../../../api/model/index.ts';
+import { encodeMutation, encodingOf, refusalCodes } from '../../../api/model/index.ts';
+import type {
+  AtomicResult,
+  Mutation,
+  RefusedCommit,
+  SessionRequest,
+  Value,
+} from '../../../api/model/index.ts';
 import * as kvWire from '../../../protos/gen/kv.ts';
 
 const emptyBytes = new Uint8Array(0);
@@ -87,6 +93,8 @@ export type AtomicWrite = {
   readonly returnsValues?: boolean;
   /** Each mutation is a commit of its own; see `separate` in protos/kv.proto. */
   readonly areSeparate?: boolean;
+  /** Of separate commits, those that an index refuses fail alone, as `refusals`. */
+  readonly isPartial?: boolean;
 };
 
 /** See Enqueue in protos/kv.proto. */
@@ -141,8 +149,11 @@ export function decodeListResponse(bytes: Uint8Array): ListPage {
   return { entries: entries.map(decodeEntry), cursor, readAt: decodeReadAt(response) };
 }
 
-export function encodeWatchRequest(keys: readonly Uint8Array[]): Uint8Array {
-  return kvWire.WatchRequest.encode({ keys }).finish();
+export function encodeWatchRequest(
+  keys: readonly Uint8Array[],
+  withPrimaryKey?: boolean,
+): Uint8Array {
+  return kvWire.WatchRequest.encode({ keys, withPrimaryKey }).finish();
 }
 
 type WatchMessage =
@@ -169,7 +180,7 @@ export function decodeWatchResponse(bytes: Uint8Array): WatchMessage {
 export type Idempotency = { readonly key: Uint8Array; readonly deadlineMs: number };
 
 export function encodeAtomicRequest(
-  { checks, mutations, enqueues, acknowledge, returnsValues, areSeparate }: AtomicWrite,
+  { checks, mutations, enqueues, acknowledge, returnsValues, areSeparate, isPartial }: AtomicWrite,
   session?: SessionRequest,
   once?: Idempotency,
 ): Uint8Array {
@@ -182,7 +193,7 @@ export function encodeAtomicRequest(
     enqueues: enqueues?.map(encodeEnqueue),
     acknowledge,
     returnValues: returnsValues,
-    ...(areSeparate === true && { separate: true }),
+    ...(areSeparate === true && { separate: true, partial: isPartial }),
   }).finish();
 }
 
@@ -202,6 +213,8 @@ export function decodeAtomicResponse(bytes: Uint8Array): AtomicOutcome {
       ...(values.length > 0 && { values }),
       ...(counters.length > 0 && { counters }),
       ...(committed.separate && { areSeparate: true }),
+      ...(committed.separate &&
+        committed.refusals.length > 0 && { refusals: committed.refusals.map(decodeRefusal) }),
     };
   }
   if (conflict) {
@@ -214,6 +227,11 @@ export function decodeAtomicResponse(bytes: Uint8Array): AtomicOutcome {
     };
   }
   throw new Error('the write response has no outcome');
+}
+
+function decodeRefusal({ position, message, code: name }: kvWire.Refusal): RefusedCommit {
+  const code = refusalCodes.find((known) => known === name);
+  return { position, message, ...(code && { code }) };
 }
 
 function encodeEnqueue({ backoffMs, ...enqueue }: EnqueueRequest): kvWire.IEnqueue {

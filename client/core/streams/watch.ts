@@ -14,15 +14,16 @@ import type { SeenCommits } from './seen-commits.ts';
 
 export type WatchOptions = Pick<ResumableCall<unknown>, 'timeoutMs' | 'signal'> & {
   readonly keys: readonly Uint8Array[];
+  readonly withPrimaryKey?: boolean | undefined;
   readonly seen?: SeenCommits;
 };
 
 /** See `CoreClient.watch`. */
 export function watchKeys(
-  { keys, timeoutMs, signal, seen }: WatchOptions,
+  { keys, timeoutMs, signal, seen, withPrimaryKey }: WatchOptions,
   deps: ResumableDeps,
 ): AsyncGenerator<WatchState, void, undefined> {
-  const request = encodeWatchRequest(keys);
+  const request = encodeWatchRequest(keys, withPrimaryKey);
   const tracker = new StateTracker();
   return resumableStream(
     {

@@ -58,6 +58,12 @@ export class Converter {
   }
 }
 
+/** Converts a small request in place, without pauses. */
+export function toBinaryNow(request: unknown): unknown {
+  Array.from(stepsOf(request, () => undefined));
+  return request;
+}
+
 function* recode(
   { binary, json }: Forms,
   bytes: Uint8Array,

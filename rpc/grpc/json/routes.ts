@@ -1,6 +1,7 @@
 /**
- * Serves `KV` and `Queue` a second time, with JSON values and keys as paths. They are services of their own, because an
- * older node would ignore a new field or header, and store something else. Only an authorized call is converted.
+ * Serves `KV`, `Queue` and `Indexes` a second time, with JSON values and keys as paths. They are services of their own,
+ * because an older node would ignore a new field or header, and store something else. Only an authorized call's values
+ * are converted.
  */
 import {
   DeadlineExceededError,
@@ -11,6 +12,7 @@ import {
 } from '../../../api/index.ts';
 import type { Method } from '../../../api/index.ts';
 import type { Clock } from '../../../base/clock.ts';
+import { Indexes } from '../../../protos/gen/index_json.ts';
 import { MutationKind } from '../../../protos/gen/kv.ts';
 import { KV } from '../../../protos/gen/kv_json.ts';
 import { Queue } from '../../../protos/gen/queue_json.ts';
@@ -18,7 +20,7 @@ import { decodeBound } from '../../codec/json-fields.ts';
 import { decodeRequest } from '../../codec/messages.ts';
 import type { LongLivedRoute, Route, Stream } from '../routes.ts';
 import { isLast } from '../stream-writer.ts';
-import { Converter, type Forms } from './converter.ts';
+import { Converter, toBinaryNow, type Forms } from './converter.ts';
 
 type JsonMethod = Pick<Method, 'path' | 'request'> & Forms['json'];
 
@@ -29,7 +31,7 @@ export function jsonRoutesOf(
 ): ReadonlyMap<string, Route> {
   const converter = new Converter(clock);
   const jsonRoutes = new Map<string, Route>();
-  for (const json of [...Object.values(KV), ...Object.values(Queue)]) {
+  for (const json of [...Object.values(KV), ...Object.values(Queue), ...Object.values(Indexes)]) {
     const binary = routes.get(json.path.replace('.json.', '.'));
     if (binary !== undefined) jsonRoutes.set(json.path, adapt(binary, json, converter, clock));
   }
@@ -63,7 +65,11 @@ function adapt(binary: Route, json: JsonMethod, converter: Converter, clock: Clo
   if (binary.streams === 'responses' && binary.isLongLived) {
     return { ...binary, request: json.request, handle: adaptLongLived(binary, forms, converter) };
   }
-  // These have no keys or values, like the requests of `Listen`. A test checks that.
+  if (binary.streams === 'none' && binary.audit !== undefined) {
+    // The audit log needs the request at once. It has at most a prefix, and the response nothing, as a test checks.
+    const handle: typeof binary.handle = (request) => binary.handle(toBinaryNow(request));
+    return { ...binary, request: json.request, handle };
+  }
   if (binary.audit !== undefined) return binary;
   if (binary.streams === 'none') {
     const handle: typeof binary.handle = async (request, deadline, ...context) => {

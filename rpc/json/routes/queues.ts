@@ -131,7 +131,7 @@ export const queueRoutes = {
     path: 'purge',
     summary: 'Deletes the messages of a queue. Pass the cursor until it is null.',
     method: queueMethods.Purge,
-    query: { topic, cursor: input.optional(input.purgeCursor) },
+    query: { topic, cursor: input.optional(input.hexCursor) },
     rest: 'topic',
     request: (query) => query,
     output: output.object({ count: output.integer, cursor: output.nullable(output.hex) }),

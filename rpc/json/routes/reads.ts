@@ -21,6 +21,8 @@ const readOptions = {
   atLeastVersionstamp: input.optional(input.versionstamp),
 };
 
+export const withPrimaryKey = input.optional(input.flag);
+
 export const selector = {
   prefix: input.optional(input.prefix),
   start: input.optional(input.key),
@@ -43,12 +45,14 @@ export const entries = output.list(
       value: output.value,
       versionstamp: output.nullable(output.hex),
       expireAt: output.optional(output.time),
+      primaryKey: output.optional(output.key),
     }),
-    ({ key, value, versionstamp, expireAtMs }: Entry) => ({
+    ({ key, value, versionstamp, expireAtMs, primaryKey }: Entry) => ({
       key,
       value,
       versionstamp: versionstamp.length === 0 ? undefined : versionstamp,
       expireAt: expireAtMs || undefined,
+      primaryKey: primaryKey.length === 0 ? undefined : primaryKey,
     }),
   ),
 );
@@ -77,7 +81,7 @@ export const readRoutes = {
     path: 'entries',
     summary: 'Reads several keys from one state. An absent entry has the versionstamp null.',
     method: kvMethods.Get,
-    query: { key: input.list(input.key), ...readOptions },
+    query: { key: input.list(input.key), withPrimaryKey, ...readOptions },
     rest: 'key',
     request: (query) => ({ keys: query.key, withExpiry: true, ...query }),
     output: output.object({ entries, readVersionstamp: output.hex }),
@@ -94,6 +98,7 @@ export const readRoutes = {
       limit: input.optional(input.integer(1, 2 ** 32 - 1)),
       reverse: input.optional(input.flag),
       cursor: input.optional(input.text),
+      withPrimaryKey,
       ...readOptions,
     },
     rest: 'prefix',

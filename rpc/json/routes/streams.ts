@@ -9,7 +9,7 @@ import { Failure } from '../failure.ts';
 import * as input from '../inputs.ts';
 import * as output from '../outputs.ts';
 import { route } from '../route.ts';
-import { entries, prefixOf, selector } from './reads.ts';
+import { entries, prefixOf, selector, withPrimaryKey } from './reads.ts';
 
 const noId = new Uint8Array();
 const cutOff = new Failure(503, 'TOO_STALE', 'This node may be missing changes; try another.');
@@ -74,9 +74,9 @@ export const streamRoutes = {
     summary:
       'Streams the entries of the keys: first the current ones, then the latest after any change.',
     method: kvMethods.Watch,
-    query: { key: input.list(input.key), ...tokenQuery },
+    query: { key: input.list(input.key), withPrimaryKey, ...tokenQuery },
     rest: 'key',
-    request: ({ key }) => ({ keys: key }),
+    request: (query) => ({ keys: query.key, ...query }),
     output: output.object({ entries }),
     events: (head, clock) => {
       const seen = lastEventId(head) ?? noId;

@@ -1,4 +1,5 @@
 import type { Route } from '../route.ts';
+import { indexRoutes } from './indexes.ts';
 import { queueRoutes } from './queues.ts';
 import { readRoutes } from './reads.ts';
 import { scheduleRoutes } from './schedules.ts';
@@ -12,4 +13,5 @@ export const routes: Readonly<Record<string, Route>> = {
   ...streamRoutes,
   ...queueRoutes,
   ...scheduleRoutes,
+  ...indexRoutes,
 };

@@ -15,7 +15,7 @@ function open(failure?: Error) {
   );
   const get = async (number: number): Promise<number | undefined> => {
     const { entries, position } = gets.add(Uint8Array.of(number));
-    return (await entries)[position]?.key[0];
+    return (await entries)?.[position]?.key[0];
   };
   return { reads, get };
 }

@@ -19,7 +19,7 @@ function open(respond = separately) {
     async (write) => await respond(write, versionstampAt(asLogIndex(0x10 + sent.push(write)))),
     (task) => process.nextTick(task),
   );
-  const commit = async (mutation: Mutation): Promise<string | undefined> => {
+  const commit = async (mutation: Mutation): Promise<string | Error | undefined> => {
     const batched = writes.add(mutation);
     return batched && (await batched.versionstamps)[batched.position];
   };
@@ -45,7 +45,9 @@ test('the sets of one tick share a request and get increasing versionstamps', as
     '00000000000000100002',
     '00000000000000110000',
   ]);
-  expect(sent).toEqual([{ checks: [], mutations: [set(1), set(2), set(3)], areSeparate: true }]);
+  expect(sent).toEqual([
+    { checks: [], mutations: [set(1), set(2), set(3)], areSeparate: true, isPartial: true },
+  ]);
 });
 
 test('a single mutation is an ordinary commit', async () => {
@@ -87,4 +89,22 @@ test('a failed request fails every commit in the batch', async () => {
   const { commit } = open(async () => await Promise.reject(reason));
   const failed = { status: 'rejected', reason };
   expect(await Promise.allSettled([set(1), set(2)].map(commit))).toEqual([failed, failed]);
+});
+
+test('refused commits fail alone, and so do postponed ones whose resend fails', async () => {
+  const lost = new Error('outcome unknown');
+  const refusals = [
+    { position: 0, code: 'UNIQUE_VIOLATION', message: 'taken' },
+    { position: 2, code: 'OVERLOADED', message: 'later' },
+  ] as const;
+  const { commit, sent } = open(async (write, versionstamp) => {
+    if (write.mutations.length === 1) throw lost;
+    return { ...(await separately(write, versionstamp)), refusals };
+  });
+  expect(await Promise.all([set(1), set(2), set(3)].map(commit))).toMatchObject([
+    { code: 'UNIQUE_VIOLATION', outcome: 'not-applied' },
+    '00000000000000100002',
+    lost,
+  ]);
+  expect(sent[1]?.mutations).toEqual([set(3)]);
 });

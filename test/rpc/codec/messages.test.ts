@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import {
   adminMethods,
   backupMethods,
+  indexMethods,
   kvMethods,
   LimitExceededError,
   queueMethods,
@@ -36,6 +37,7 @@ test('short messages are not counted', () => {
 const methods = Object.entries({
   ...kvMethods,
   ...queueMethods,
+  ...indexMethods,
   ...adminMethods,
   ...backupMethods,
 });

@@ -156,11 +156,13 @@ describe('reflection', () => {
         service: [
           { name: 'kvorum.kv.v1.KV' },
           { name: 'kvorum.queue.v1.Queue' },
+          { name: 'kvorum.index.v1.Indexes' },
           { name: 'kvorum.admin.v1.Admin' },
           { name: 'kvorum.backup.v1.Backup' },
           { name: 'grpc.health.v1.Health' },
           { name: 'kvorum.kv.json.v1.KV' },
           { name: 'kvorum.queue.json.v1.Queue' },
+          { name: 'kvorum.index.json.v1.Indexes' },
         ],
       },
     });

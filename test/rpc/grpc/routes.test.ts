@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import {
   adminMethods,
   backupMethods,
+  indexMethods,
   kvMethods,
   queueMethods,
   UnauthenticatedError,
@@ -21,7 +22,13 @@ import { systemClock as clock } from '../../support/rpc/peer-nodes.ts';
 import { framed, RawClient } from '../../support/rpc/raw-client.ts';
 import { FakeGateway } from './fake-gateway.ts';
 
-const methods = Object.values({ ...kvMethods, ...queueMethods, ...adminMethods, ...backupMethods });
+const methods = Object.values({
+  ...kvMethods,
+  ...queueMethods,
+  ...indexMethods,
+  ...adminMethods,
+  ...backupMethods,
+});
 const malformed = Buffer.of(0x0f);
 /** No request of these tests may reach a port. */
 const unused = {} as never;

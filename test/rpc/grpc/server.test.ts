@@ -300,11 +300,13 @@ describe.each(['own', 'library'] as const)('the client port, served by %j', (kin
             service: [
               { name: 'kvorum.kv.v1.KV' },
               { name: 'kvorum.queue.v1.Queue' },
+              { name: 'kvorum.index.v1.Indexes' },
               { name: 'kvorum.admin.v1.Admin' },
               { name: 'kvorum.backup.v1.Backup' },
               { name: 'grpc.health.v1.Health' },
               { name: 'kvorum.kv.json.v1.KV' },
               { name: 'kvorum.queue.json.v1.Queue' },
+              { name: 'kvorum.index.json.v1.Indexes' },
             ],
           },
         },

@@ -9,6 +9,7 @@ import {
   OutcomeUnknownError,
   adminMethods,
   backupMethods,
+  indexMethods,
   kvMethods,
   queueMethods,
 } from '../../../api/index.ts';
@@ -109,6 +110,7 @@ const bytes = (request: Uint8Array) => ({ finish: () => request });
 const methods = Object.entries<Method>({
   ...kvMethods,
   ...queueMethods,
+  ...indexMethods,
   ...adminMethods,
   ...backupMethods,
 });
@@ -144,11 +146,13 @@ test.each([
   'Extend',
   'RetryDeadLetters',
   'PurgeDeadLetters',
+  'CreateIndex',
+  'DropIndex',
 ])('a read-only token is refused %s, even with a malformed request', async (name) => {
   const { send, lines } = setUp();
   expect(await send(name, bytes(Buffer.of(0x0f)), 'read-secret')).toBe('the token is read-only');
   expect(lines).toMatchObject(
-    /DeadLetters|Cancel|Purge/.test(name) ? [{ outcome: 'refused' }] : [],
+    /DeadLetters|Cancel|Purge|Index/.test(name) ? [{ outcome: 'refused' }] : [],
   );
 });
 
@@ -157,7 +161,7 @@ test('the manual lists every action', () => {
   expect(actions.filter(([, { action }]) => !page.includes(`\`${action}\``))).toEqual([]);
 });
 
-test.each(actions.filter(([name]) => !/DeadLetters|Cancel|Purge/.test(name)))(
+test.each(actions.filter(([name]) => !/DeadLetters|Cancel|Purge|Index/.test(name)))(
   'a refused %s is logged with its caller',
   async (name, { action }) => {
     const { send, lines } = setUp();

@@ -1,6 +1,6 @@
 import protobuf from 'protobufjs';
 import { expect, test } from 'vitest';
-import { kvMethods, queueMethods } from '../../../../api/index.ts';
+import { indexMethods, kvMethods, queueMethods } from '../../../../api/index.ts';
 import { asMonotonicMs } from '../../../../base/brand.ts';
 import { formByField } from '../../../../protos/gen/json-fields.ts';
 import { KV } from '../../../../protos/gen/kv_json.ts';
@@ -83,7 +83,7 @@ test('the audit log gets the encoded range of a refused deletion', () => {
 });
 
 test('a field is converted exactly if its name says so', () => {
-  const schema = protobuf.loadSync(['protos/kv.proto', 'protos/queue.proto']);
+  const schema = protobuf.loadSync(['protos/kv.proto', 'protos/queue.proto', 'protos/index.proto']);
   schema.resolveAll();
   const converted = (type: unknown): string[] =>
     (type instanceof protobuf.Type ? type.fieldsArray : []).flatMap((field) =>
@@ -93,12 +93,13 @@ test('a field is converted exactly if its name says so', () => {
     );
   const types = new Set<string>();
   const unconverted: string[] = [];
-  for (const row of Object.values({ ...kvMethods, ...queueMethods })) {
+  for (const row of Object.values({ ...kvMethods, ...queueMethods, ...indexMethods })) {
     const method = schema.lookup(row.path.replaceAll('/', '.')) as protobuf.Method;
     const request = converted(method.resolvedRequestType);
     const both = [...request, ...converted(method.resolvedResponseType)];
     for (const type of both) types.add(type);
-    if ('audit' in row ? both.length > 0 : row === queueMethods.Listen && request.length > 0)
+    const prefixes = row === indexMethods.CreateIndex ? 1 : 0;
+    if ('audit' in row ? both.length > prefixes : row === queueMethods.Listen && request.length > 0)
       unconverted.push(row.path);
   }
   expect(types).toEqual(new Set(['bytes', 'Value']));

@@ -1,0 +1,137 @@
+/** Actions of the `index` commands. Each returns an exit code, or throws on failure. */
+import { keyToJson } from '../../api/tagged-json/index.ts';
+import { IndexCalls, type IndexInfo } from '../../client/core/index.ts';
+import { requireConfirmation } from '../common/confirm.ts';
+import type { Context } from '../common/context.ts';
+import { UsageError } from '../common/errors.ts';
+import { formatTable } from '../common/output.ts';
+import { ProgressLine } from '../common/progress-line.ts';
+import { exitCodes, type ExitCode } from '../exit-codes.ts';
+import { decodeStoredKey, formatKey, parsePrefix } from '../kv/key-syntax.ts';
+import { encode } from '../kv/kv-context.ts';
+import { escapeControls } from '../kv/value-display.ts';
+
+export type CreateOptions = {
+  readonly on: string;
+  readonly field: readonly string[];
+  readonly unique?: boolean;
+  readonly wait: boolean;
+};
+
+export type DropOptions = { readonly dryRun?: boolean; readonly yes?: boolean };
+
+export async function createIndex(
+  context: Context,
+  name: string,
+  { on, field: fields, unique, wait }: CreateOptions,
+): Promise<ExitCode> {
+  const { client, output, onSending } = context;
+  const prefix = encode(parsePrefix(on));
+  // Other options take such lists, and this one would give an index that stays empty.
+  if (fields.some((field) => field.includes(',')))
+    throw new UsageError('--field takes one path: repeat it for each field');
+  const indexes = new IndexCalls(client);
+  onSending('indexes');
+  const { created } = await indexes.create({ name, prefix, fields, unique });
+  const progress = new ProgressLine(context);
+  const [index] = wait
+    ? [
+        await indexes
+          .untilReady(name, ({ scanned }) => progress.show(`building: ${entries(scanned)} read`))
+          .finally(() => progress.clear()),
+      ]
+    : await indexes.list({ name });
+  await output.printResult(
+    `${created ? `created ${name}` : `${name} exists`}: ${index && describeState(index)}`,
+    { ok: true, created, ...(index && toJson(index)) },
+  );
+  return exitCodes.done;
+}
+
+export async function listIndexes({ client, output, options }: Context): Promise<ExitCode> {
+  const indexes = await new IndexCalls(client).list();
+  if (options.format === 'raw') {
+    for (const { name } of indexes) await output.printResult(name, name);
+    return exitCodes.done;
+  }
+  const rows = indexes.map((index) => [
+    index.name,
+    `${pathOf(index.prefix)}/`,
+    escapeControls(index.fields.join(', ')),
+    index.unique ? 'yes' : 'no',
+    describeState(index),
+  ]);
+  await output.printResult(
+    formatTable(['NAME', 'ON', 'FIELDS', 'UNIQUE', 'STATE'], rows, options),
+    indexes.map((index) => toJson(index)),
+  );
+  return exitCodes.done;
+}
+
+export async function verifyIndex(context: Context, only: string | undefined): Promise<ExitCode> {
+  const { client, output } = context;
+  const indexes = new IndexCalls(client);
+  const progress = new ProgressLine(context);
+  const results = [];
+  for (const { name, state } of await indexes.list({ name: only })) {
+    if (only === undefined && state !== 'ready') {
+      output.note(`skipped ${name}: ${state}`);
+      continue;
+    }
+    const found = await indexes
+      .verify(name, (checked) => progress.show(`verifying ${name}: ${entries(checked)}`))
+      .finally(() => progress.clear());
+    results.push({ name, ...found });
+  }
+  const ok = results.every(({ problems }) => problems.length === 0);
+  const lines = results.flatMap(({ name, checked, problems }) =>
+    problems.length === 0
+      ? [`${name}: ok, ${entries(checked)} checked`]
+      : [`${name} differs from its entries; drop it and create it again:`, ...problems],
+  );
+  await output.printResult(lines.join('\n') || 'no index is ready', { ok, indexes: results });
+  return ok ? exitCodes.done : exitCodes.violation;
+}
+
+export async function dropIndex(
+  { client, output, io, onSending }: Context,
+  name: string,
+  { dryRun = false, yes = false }: DropOptions,
+): Promise<ExitCode> {
+  const indexes = new IndexCalls(client);
+  const [index] = await indexes.list({ name });
+  const duplicates = index?.unique === true ? ', and duplicates are accepted' : '';
+  const preview = `drop index ${name}: reads under ${name}/ then find nothing${duplicates}`;
+  if (dryRun) {
+    await output.printResult(`would ${preview}`, { dryRun, preview });
+    return exitCodes.done;
+  }
+  if (!yes) await requireConfirmation(io, { preview, effect: 'drops an index' });
+  onSending('indexes');
+  await indexes.drop(name);
+  await output.printResult(`dropped ${name}`, { ok: true, name });
+  return exitCodes.done;
+}
+
+function describeState({ state, scanned, failure, failedKeys }: IndexInfo): string {
+  if (state === 'building') return `building, ${entries(scanned)} read`;
+  if (state !== 'failed') return state;
+  return `failed: ${escapeControls(failure)} (${failedKeys.map((key) => pathOf(key)).join(', ')})`;
+}
+
+function toJson({ name, prefix, failedKeys, ...others }: IndexInfo): object {
+  return {
+    name,
+    on: keyToJson(decodeStoredKey(prefix)),
+    ...others,
+    failedKeys: failedKeys.map((key) => keyToJson(decodeStoredKey(key))),
+  };
+}
+
+function pathOf(key: Uint8Array): string {
+  return formatKey(decodeStoredKey(key));
+}
+
+function entries(count: number): string {
+  return `${count} ${count === 1 ? 'entry' : 'entries'}`;
+}

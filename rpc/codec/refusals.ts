@@ -1,0 +1,20 @@
+/** The errors of writes that apply has refused. */
+import {
+  IndexConflictError,
+  IndexNotReadyError,
+  MutationRejectedError,
+  OverloadedError,
+  UniqueViolationError,
+} from '../../api/index.ts';
+import type { Refusal } from '../../api/model/index.ts';
+
+const errors = {
+  UNIQUE_VIOLATION: UniqueViolationError,
+  INDEX_NOT_READY: IndexNotReadyError,
+  INDEX_CONFLICT: IndexConflictError,
+  OVERLOADED: OverloadedError,
+};
+
+export function toRefusalError({ code, message }: Refusal): Error {
+  return code === undefined ? new MutationRejectedError(message) : new errors[code](message);
+}

@@ -1,0 +1,163 @@
+/** The handlers of the Indexes service. */
+import { IndexConflictError, IndexNotFoundError, InvalidRequestError } from '../../api/index.ts';
+import { encodeKey, isSameIndex, validateIndex, validateIndexName } from '../../api/model/index.ts';
+import type { IndexStatus } from '../../api/model/index.ts';
+import { requireValid } from '../../api/wire/index.ts';
+import type { MonotonicMs } from '../../base/brand.ts';
+import { pause, type Clock } from '../../base/clock.ts';
+import { invariant } from '../../base/invariant.ts';
+import type * as wire from '../../protos/gen/index.ts';
+import type { CallAccess, Gateway } from '../../service/index.ts';
+import type { IndexCommand, ReadView, VerifiedPage } from '../../storage/index.ts';
+import { encodeKeyPath } from '../codec/json-codec.ts';
+import { toRefusalError } from '../codec/refusals.ts';
+import type { QueueService } from './queue-service.ts';
+import type { Action } from './routes.ts';
+
+/** Short, so that a client can show progress, and does not take the node for hung. */
+const waitMsMax = 500;
+const firstPollMs = 8;
+/** gRPC sends an error's message in a header. */
+const pathCharactersMax = 128;
+
+type Deps = {
+  readonly clock: Clock;
+  readonly gateway: Pick<Gateway, 'write'>;
+  readonly queues: Pick<QueueService, 'read'>;
+};
+
+export class IndexService {
+  readonly #deps: Deps;
+
+  constructor(deps: Deps) {
+    this.#deps = deps;
+  }
+
+  createIndex(definition: wire.CreateIndexRequest): Action<Promise<wire.ICreateIndexResponse>> {
+    refuse(validateIndex(definition));
+    const { name, prefix, fields, unique } = definition;
+    return {
+      describe: (database) => ({ database, name, on: pathOf(prefix), fields, unique }),
+      run: async (deadline, { database }) => {
+        const old = await this.#deps.queues.read(database, deadline, async (view) => {
+          const found = view.indexesOf(database).find((each) => each.name === name);
+          if (found === undefined) await requireUnusedName(view, database, name);
+          return found;
+        });
+        // Every instance declares its indexes at its start, which must work on a full disk too.
+        const existed =
+          (old !== undefined && old.state !== 'failed' && isSameIndex(old, definition)) ||
+          (await this.#write({ kind: 'createIndex', database, ...definition }, deadline));
+        return { created: !existed };
+      },
+    };
+  }
+
+  dropIndex({ name }: wire.DropIndexRequest): Action<Promise<wire.IDropIndexResponse>> {
+    refuse(validateIndexName(name));
+    return {
+      describe: (database) => ({ database, name }),
+      run: async (deadline, { database }) => ({
+        existed: await this.#write({ kind: 'dropIndex', database, name }, deadline),
+      }),
+    };
+  }
+
+  async listIndexes(
+    { name, wait }: wire.ListIndexesRequest,
+    deadline: MonotonicMs,
+    { database }: CallAccess,
+  ): Promise<wire.IListIndexesResponse> {
+    if (name === undefined) {
+      requireValid(!wait, 'To wait for an index, give its name.');
+      const all = await this.#list(database, deadline);
+      return { indexes: all.toSorted((a, b) => (a.name < b.name ? -1 : 1)).map(toWireIndex) };
+    }
+    refuse(validateIndexName(name));
+    const { clock } = this.#deps;
+    const startedAt = clock.monotonic();
+    const endsAt = startedAt + Math.min(waitMsMax, (deadline - startedAt) / 2);
+    for (let pollMs = firstPollMs; ; pollMs *= 2) {
+      const index = (await this.#list(database, deadline)).find((each) => each.name === name);
+      if (index === undefined) throw new IndexNotFoundError(`there is no index "${name}"`);
+      if (wait && index.failure !== undefined) {
+        const { reason, keys } = index.failure;
+        throw new IndexConflictError(
+          `the build of index "${name}" failed: ${reason} (${keys.map(pathOf).join(', ')}); fix that, and create it again`,
+        );
+      }
+      if (!wait || index.state === 'ready' || clock.monotonic() + pollMs > endsAt)
+        return { indexes: [toWireIndex(index)] };
+      await pause(clock, pollMs);
+    }
+  }
+
+  async verifyIndex(
+    { name, cursor }: wire.VerifyIndexRequest,
+    deadline: MonotonicMs,
+    { database }: CallAccess,
+  ): Promise<wire.IVerifyIndexResponse> {
+    refuse(validateIndexName(name));
+    const page = await this.#deps.queues.read(database, deadline, (view) =>
+      view.verifyIndex({ database, name, cursor }),
+    );
+    return {
+      checked: page.entryCount,
+      problems: page.faults.map(describeFault),
+      cursor: page.cursor,
+    };
+  }
+
+  #list(database: number, deadline: MonotonicMs): Promise<readonly IndexStatus[]> {
+    return this.#deps.queues.read(database, deadline, (view) =>
+      Promise.resolve(view.indexesOf(database)),
+    );
+  }
+
+  /** Returns whether the index existed. */
+  async #write(command: IndexCommand, deadline: MonotonicMs): Promise<boolean> {
+    const result = await this.#deps.gateway.write(command, { deadline });
+    if (result.kind === 'rejected') throw toRefusalError(result);
+    invariant(result.kind === 'indexChanged', 'an index command returned another kind of result');
+    return result.existed;
+  }
+}
+
+/** Y-7. Apply cannot iterate, so an entry that is written after this read fails the build instead. */
+async function requireUnusedName(view: ReadView, database: number, name: string): Promise<void> {
+  const start = encodeKey([name]);
+  const end = Uint8Array.of(...start, 0xff);
+  const scan = view.scan({ database, start, end, reverse: false, headsOnly: true });
+  try {
+    if ((await scan.next({ countMax: 1, bytesMax: 1 })).length === 0) return;
+  } finally {
+    await scan.close();
+  }
+  throw new IndexConflictError(
+    `Cannot create index "${name}": entries are stored under that name; delete them, or choose another name`,
+  );
+}
+
+function refuse(problem: string | undefined): void {
+  if (problem !== undefined) throw new InvalidRequestError(problem);
+}
+
+function toWireIndex({ failure, ...status }: IndexStatus): wire.IIndex {
+  return { failure: failure?.reason, failedKeys: failure?.keys, ...status };
+}
+
+function describeFault({ kind, key, primaryKey }: VerifiedPage['faults'][number]): string {
+  const [indexKey, entry] = [pathOf(key), pathOf(primaryKey)];
+  return {
+    missing: `${indexKey} is missing for ${entry}`,
+    stale: `${indexKey} points to ${entry}, which does not have those values`,
+    duplicate: `${entry} shares ${indexKey} with another entry`,
+    unreadable: `the value of ${entry} cannot be indexed`,
+  }[kind];
+}
+
+function pathOf(key: Uint8Array): string {
+  const characters = Array.from(encodeKeyPath(key));
+  if (characters.length > pathCharactersMax) characters.splice(pathCharactersMax, Infinity, '…');
+  return characters.join('');
+}
