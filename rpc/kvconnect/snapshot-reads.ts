@@ -60,7 +60,7 @@ const clientDisconnected = textResponse(503, 'The client has disconnected.');
 type Found =
   | { readonly kind: 'points'; readonly ranges: readonly (FoundEntry | undefined)[] }
   | { readonly kind: 'lists'; readonly lists: readonly EncodedList[] }
-  | { readonly kind: 'view'; readonly view: ReadView };
+  | { readonly kind: 'view'; readonly view: ReadView; readonly ranges: readonly WireRange[] };
 
 type ReadRequest = Pick<HttpRequest, 'body' | 'signal'>;
 
@@ -133,8 +133,9 @@ export class SnapshotReads {
   }
 
   /** Synchronous, so that all ranges see one state. */
-  #find(state: KeyReads, { caller, ranges }: ReadCall): Found {
-    const { database } = caller.access;
+  #find(state: KeyReads, call: ReadCall): Found {
+    const { database } = call.caller.access;
+    const ranges = call.ranges.map((range) => this.#narrowed(database, range));
     const points = findPoints(state, database, ranges);
     if (points !== undefined) return { kind: 'points', ranges: points };
     const lists = findLists(state, database, ranges);
@@ -146,7 +147,15 @@ export class SnapshotReads {
       ranges.map(({ start, end, reverse, limit }) => ({ database, start, end, reverse, limit })),
     );
     this.#openViews += 1;
-    return { kind: 'view', view };
+    return { kind: 'view', view, ranges };
+  }
+
+  /** The range of a get from `@deno/kv` reaches beyond any index, so a scan of it would miss an index key (Y-7). */
+  #narrowed(database: number, range: WireRange): WireRange {
+    const { start } = range;
+    if (!isKeyOrNext(range) || this.#gateway.state.indexOfKey(database, start) === undefined)
+      return range;
+    return { ...range, end: Uint8Array.of(...start, 0) };
   }
 
   #close(view: ReadView): void {
@@ -166,7 +175,8 @@ export class SnapshotReads {
   }
 
   #finish(call: ReadCall, found: Found): HttpResponse | Promise<HttpResponse> {
-    if (found.kind === 'view') return this.#respondFromView(call, found.view);
+    if (found.kind === 'view')
+      return this.#respondFromView({ ...call, ranges: found.ranges }, found.view);
     const body =
       found.kind === 'points'
         ? encodePointRead(found.ranges, call.end)

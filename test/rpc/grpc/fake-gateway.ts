@@ -161,6 +161,10 @@ class FakeState implements KvReads {
     return this.view();
   }
 
+  indexOfKey(): undefined {
+    return undefined;
+  }
+
   linksOf(): readonly string[] {
     return [];
   }
