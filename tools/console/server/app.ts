@@ -7,6 +7,7 @@ import { clusterRoutes } from './cluster/routes.ts';
 import { dataRoutes } from './data/routes.ts';
 import { ApiError, describeFailure } from './errors.ts';
 import { allowHosts, isWrite, sameOriginOnly, secureResponses } from './guards.ts';
+import { indexRoutes } from './indexes/routes.ts';
 import { pageRoutes } from './pages.ts';
 import { queueRoutes } from './queues/routes.ts';
 import { scheduleRoutes } from './queues/schedule-routes.ts';
@@ -35,6 +36,7 @@ export function createApp(
     .use(requireSession(sessions))
     .route('/cluster', clusterRoutes(backend, closing.signal))
     .route('/data', dataRoutes(backend))
+    .route('/indexes', indexRoutes(backend))
     .route('/queues', queueRoutes(backend))
     .route('/schedules', scheduleRoutes(backend))
     .route('/catalog', catalogRoutes(backend))

@@ -62,7 +62,7 @@ async function readBytes(c: Context, bytesMax: number): Promise<Uint8Array> {
   return Buffer.concat(chunks);
 }
 
-function validate<Schema extends v.GenericSchema>(
+export function validate<Schema extends v.GenericSchema>(
   schema: Schema,
   input: unknown,
   whole: string,

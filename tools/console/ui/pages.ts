@@ -5,6 +5,7 @@ import { CatalogPage } from './catalog/catalog-page.tsx';
 import { ClusterPage } from './cluster/cluster-page.tsx';
 import type { IconName } from './components/index.ts';
 import { DataPage } from './data/data-page.tsx';
+import { IndexesPage } from './indexes/indexes-page.tsx';
 import { QueuesPage } from './queues/queues-page.tsx';
 
 export type Page = {
@@ -20,6 +21,7 @@ export type Page = {
 export const pages: readonly Page[] = [
   { path: '/cluster', label: 'Cluster', icon: 'cluster', component: ClusterPage, needs: 'cluster' },
   { path: '/data', label: 'Data', icon: 'table', component: DataPage },
+  { path: '/indexes', label: 'Indexes', icon: 'bolt', component: IndexesPage },
   { path: '/queues', label: 'Queues', icon: 'queue', component: QueuesPage },
   {
     path: '/databases',

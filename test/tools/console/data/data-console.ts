@@ -1,6 +1,6 @@
 /** The Data page's routes on a database in memory, with the database's own client beside them. */
 import { serialize } from '../../../../api/values/index.ts';
-import { KvorumCallError } from '../../../../client/core/index.ts';
+import { IndexCalls, KvorumCallError } from '../../../../client/core/index.ts';
 import type { KvorumClient } from '../../../../client/core/index.ts';
 import type { Backend } from '../../../../tools/console/index.ts';
 import type { Entry, EntryView, FolderPage } from '../../../../tools/console/server/data/types.ts';
@@ -37,6 +37,22 @@ export class Store {
     }
   }
 
+  /** Stores each value under `[prefix, its position]`. */
+  async fill(prefix: string, values: readonly unknown[]): Promise<void> {
+    const all = values.map((value, at): Mutation => ({
+      kind: 'set',
+      key: encodeKey([prefix, at]),
+      value: v8(value),
+    }));
+    for (let at = 0; at < all.length; at += 1000) await this.commit(all.slice(at, at + 1000));
+  }
+
+  async index(name: string, prefix: string, fields: string[], unique = false): Promise<void> {
+    const calls = new IndexCalls(this.kv);
+    await calls.create({ name, prefix: encodeKey([prefix]), fields, unique });
+    await calls.untilReady(name);
+  }
+
   async get(key: readonly KeyPart[]): Promise<Value | undefined> {
     const value = (await this.kv.get([encodeKey(key)]))[0]?.value;
     return value && { ...value, bytes: Buffer.from(value.bytes) };
@@ -67,7 +83,7 @@ export class Store {
   }
 }
 
-type Query = Readonly<Record<string, string>>;
+type Query = Readonly<Record<string, string>> | string;
 type Result = { readonly status: number; readonly error?: { code: string; message: string } };
 
 export type DataConsole = {

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import type { Page } from 'playwright-core';
 import { expect, test, vi } from 'vitest';
+import { stepEntriesMax } from '../../../../tools/console/server/search/step.ts';
 import { openMemoryBackend } from '../server/test-console.ts';
 import { expectAccessible, serveConsole, useBrowser } from '../support/browser.ts';
 import { callError, range, Store, v8 } from './data-console.ts';
@@ -18,6 +19,10 @@ async function open(path: string, seed: (store: Store) => Promise<void>) {
 
 async function keysOf(page: Page) {
   return await page.locator('tbody th .truncate').allTextContents();
+}
+
+function shownKeys(page: Page) {
+  return expect.poll(async () => (await keysOf(page)).join(' '), { timeout: 30_000 });
 }
 
 test('walks keys by keyboard, shows them as text, and shares the address', async () => {
@@ -136,9 +141,12 @@ test('a read-only token is offered no change', async () => {
     vi.spyOn(store.kv, 'atomic').mockRejectedValue(callError('PERMISSION_DENIED'));
   });
   await page.getByText('Read-only token').waitFor();
-  for (const name of ['New entry', 'Import', 'Edit', 'Delete', 'Delete all']) {
+  await page.getByLabel('Select a', { exact: true }).check();
+  for (const name of ['New entry', 'Import', 'Edit', 'Delete', 'Delete all', 'Delete selected']) {
     expect(await button(name).isDisabled()).toBe(true);
   }
+  await page.getByRole('link', { name: 'Indexes' }).click();
+  expect(await button('New index').isDisabled()).toBe(true);
 });
 
 test('Back asks before it discards a draft', async () => {
@@ -157,4 +165,94 @@ test('Back asks before it discards a draft', async () => {
   await goBack('accept');
   await dialog.waitFor({ state: 'detached' });
   expect(await page.evaluate('location.pathname')).toBe('/queues');
+});
+
+test('sorts, filters and selects by keyboard, and edits a row that an index found', async () => {
+  const { store, page, button, dialog } = await open('/data?prefix=users', async (each) => {
+    await each.fill('users', [{ age: 50 }, { age: 20n }, { name: '<b>' }, { age: 30 }, { age: 9 }]);
+  });
+  await button('age').press('Enter');
+  await shownKeys(page).toBe('1 4 3 0 2');
+  await page.keyboard.press('Enter');
+  await shownKeys(page).toBe('0 3 4 1 2');
+  await button('Create index').click();
+  await dialog.getByLabel('Name').press('Enter');
+  await page.getByText('Using the index users_by_age. It leaves out entries whose age').waitFor();
+  await shownKeys(page).toBe('0 3 4 1');
+  await button('Scan all entries').click();
+  await shownKeys(page).toBe('0 3 4 1 2');
+
+  await button('Filter').press('Enter');
+  await page.getByLabel('Operator').selectOption('>');
+  await page.getByLabel('Value').fill('10');
+  await page.keyboard.press('Enter');
+  await shownKeys(page).toBe('0 3 1');
+  expect(await button('Delete prefix').isDisabled()).toBe(true);
+  await page.getByRole('cell', { name: '50', exact: true }).click();
+  await page.reload();
+  await button('Edit').click();
+  await dialog.getByLabel('Value').fill('{"age": 25}');
+  await button('Save').click();
+  await shownKeys(page).toBe('3 0 1');
+  expect(await store.get(['users', 0])).toEqual(v8({ age: 25 }));
+
+  await button('Close entry').click();
+  for (const key of ['Space', 'Shift+ArrowDown']) await page.keyboard.press(key);
+  await button('Copy').click();
+  await page.getByText('Copied').waitFor();
+  expect(await page.evaluate('navigator.clipboard.readText()')).toBe(
+    '{"key":["users",0],"value":{"age":25}}\n{"key":["users",1],"value":{"age":{"$bigint":"20"}}}\n',
+  );
+  await button('Filter').click();
+  await expectAccessible(page);
+  await button('Delete selected').click();
+  await button('Delete 2 entries').click();
+  await shownKeys(page).toBe('3');
+  await page.locator('.row-link:focus').waitFor();
+});
+
+test('a long scan is partial until it ends, and can be stopped and continued', async () => {
+  const total = stepEntriesMax + 2;
+  const { store, page, button } = await open('/data?prefix=n', async (each) => {
+    await each.fill(
+      'n',
+      range(total).map((at) => -at),
+    );
+  });
+  // The second step gets no response.
+  await page.route(/cursor=/, () => {}, { times: 1 });
+  await Promise.all([page.waitForRequest(/cursor=/), button('Value').click()]);
+  await button('Stop').click();
+  await page.getByText('Partial results Scan stopped. 5,000 entries read.').waitFor();
+  await shownKeys(page).toMatch(/^4999 4998 /);
+  await button('Continue').click();
+  await page.getByText('Scan complete. 5,002 entries read.').waitFor();
+  await shownKeys(page).toMatch(/^5001 5000 /);
+  await store.set(['n', 5001], v8('changed'));
+  await page.getByText('"changed"').waitFor();
+  await button('Next').click();
+  await shownKeys(page).toMatch(/^4951 4950 /);
+});
+
+test('an index is verified, browsed and dropped, and a failed build links to its duplicates', async () => {
+  const { page, button, dialog } = await open('/indexes', async (store) => {
+    await store.fill('users', [{ email: 'a' }, { email: 'a' }]);
+    await store.index('all', 'users', ['email']);
+  });
+  await button('New index').click();
+  await dialog.getByLabel('Prefix').fill('users/');
+  await dialog.getByLabel('Fields').fill('email');
+  await dialog.getByLabel('Unique').check();
+  await button('Create index').click();
+  await page.getByRole('link', { name: '["users", 1]' }).waitFor();
+  await expectAccessible(page);
+  await button('Drop users_by_email').click();
+  await button('Drop index').click();
+  await button('Drop users_by_email').waitFor({ state: 'detached' });
+  await button('Verify all').click();
+  await dialog.getByText('The index matches its entries').waitFor();
+  await button('Close').click();
+  await page.getByRole('link', { name: 'all', exact: true }).click();
+  await page.getByRole('link', { name: '"a" / 1' }).click();
+  await page.getByRole('heading', { name: '["users", 1]' }).waitFor();
 });

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { changeGapMs } from '../../../../tools/console/server/data/changes.ts';
-import { pageRows } from '../../../../tools/console/server/data/folders.ts';
+import { pageRows } from '../../../../tools/console/server/search/types.ts';
 import type { CountStep, FolderPage } from '../../../../tools/console/server/data/types.ts';
 import { encodeKey, type KeyPart } from '../../../../api/model/index.ts';
 import { formatKey, parseNumber } from '../../../../api/tagged-json/index.ts';

@@ -3,12 +3,15 @@ import { keyBytesMax } from '../../../../api/index.ts';
 import { hexOf } from '../../../../base/byte-arrays.ts';
 import { KvorumCallError } from '../../../../client/core/index.ts';
 import type { ClientEntry, KvorumClient } from '../../../../client/core/index.ts';
+import { fieldCharactersMax, formatField } from '../../../../api/model/index.ts';
 import type { Value } from '../../../../api/model/index.ts';
 import { isBlobPart, readHeader } from '../../../transfer/index.ts';
-import { describePart, partsOf, startingAt } from './keys.ts';
-import type { EntrySummary, EntryView, ValueNode } from './types.ts';
+import { columnsMax } from '../search/types.ts';
+import { decode, isRecord, readField, valuesAt } from './fields.ts';
+import { describePart, partsOf, pathOf, startingAt } from './keys.ts';
+import type { Cell, EntrySummary, EntryView, ValueNode } from './types.ts';
 import { sourceOf } from './value-source.ts';
-import { describeValue, previewBounds, wholeBounds } from './value-tree.ts';
+import { describeCell, describeValue, previewBounds, wholeBounds } from './value-tree.ts';
 
 const blobReasons = {
   whole: 'A blob is too large to edit here. Replace it with kvorum kv blob put.',
@@ -24,13 +27,20 @@ export async function readEntries(
   kv: KvorumClient,
   keys: readonly Uint8Array[],
 ): Promise<readonly (Stored | undefined)[]> {
-  const entries = await read(kv, keys, { withExpiry: true }).catch(async (error: unknown) => {
-    if (!hasCode(error, 'UPGRADE_REQUIRED')) throw error;
-    return await read(kv, keys, { withExpiry: false });
-  });
+  const entries = await askingExpiry(async (options) => await read(kv, keys, options));
   return entries.map((entry) => {
     const { value, versionstamp } = entry ?? {};
     return entry && value && versionstamp && { ...entry, value, versionstamp };
+  });
+}
+
+/** Reads again without expiries if the node is too old to report them. */
+export async function askingExpiry<Result>(
+  attempt: (options: { readonly withExpiry: boolean }) => Promise<Result>,
+): Promise<Result> {
+  return await attempt({ withExpiry: true }).catch(async (error: unknown) => {
+    if (!hasCode(error, 'UPGRADE_REQUIRED')) throw error;
+    return await attempt({ withExpiry: false });
   });
 }
 
@@ -39,7 +49,8 @@ async function read(
   keys: readonly Uint8Array[],
   options: { readonly withExpiry: boolean },
 ): Promise<readonly (ClientEntry | undefined)[]> {
-  if (keys.every((key) => key.length <= keyBytesMax)) return await kv.get(keys, options);
+  if (keys.every((key) => key.length <= keyBytesMax))
+    return await kv.get(keys, { ...options, withPrimaryKey: true });
   // Only a list reaches a key that its versionstamp has made longer than the limit.
   const prefix = new Uint8Array();
   const list = async (key: Uint8Array): Promise<ClientEntry | undefined> => {
@@ -57,9 +68,26 @@ async function read(
 }
 
 /** Takes whatever looks like a blob's header for one, because `findBlob` costs a call. */
-export function previewEntry(stored: Stored | undefined): EntrySummary | null {
-  if (stored === undefined) return null;
-  return summarize(stored, describeValue(stored.value, previewBounds).root, headerOf(stored));
+export function previewEntry(stored: Stored, fields: readonly string[] = []): EntrySummary {
+  const header = headerOf(stored);
+  const summary = summarize(stored, describeValue(stored.value, previewBounds).root, header);
+  return header ? summary : { ...summary, cells: cellsOf(decode(stored.value), fields) };
+}
+
+/** The first properties of a plain object, and the `fields` that a search names. */
+function cellsOf(root: unknown, fields: readonly string[]): readonly Cell[] {
+  const own = (isRecord(root) ? Object.keys(root) : [])
+    .filter((name) => name !== '' && name.length <= fieldCharactersMax)
+    // One more shows the page that some are left out.
+    .slice(0, columnsMax + 1)
+    .map((name) => formatField({ names: [name] }));
+  const named = fields
+    .filter((field) => field !== '')
+    .map((field) => formatField({ names: readField(field).names }));
+  return [...new Set([...own, ...named])].flatMap((field) => {
+    const [value] = valuesAt(root, readField(field));
+    return field === '.' || value === undefined ? [] : [{ field, value: describeCell(value) }];
+  });
 }
 
 export async function viewEntry(kv: KvorumClient, key: Uint8Array): Promise<EntryView> {
@@ -101,10 +129,11 @@ function headerOf({ value }: Stored): BlobHeader | undefined {
 }
 
 function summarize(stored: Stored, value: ValueNode, blob: BlobHeader | undefined): EntrySummary {
-  const { versionstamp, expireAtMs } = stored;
+  const { versionstamp, expireAtMs, key, primaryKey = key } = stored;
   return {
     versionstamp: hexOf(versionstamp),
     ...(expireAtMs !== undefined && { expireAtMs }),
+    ...(Buffer.compare(primaryKey, key) !== 0 && { primaryKey: pathOf(primaryKey) }),
     bytes: blob?.bytes ?? stored.value.bytes.length,
     isBlob: blob !== undefined,
     value,

@@ -4,11 +4,11 @@
  */
 import type { KvorumClient } from '../../../../client/core/index.ts';
 import { encodeCursor, encodeKey } from '../../../../api/model/index.ts';
+import { pageRows } from '../search/types.ts';
 import { previewEntry, readEntries } from './entries.ts';
 import { append, describePart, partsOf, pathOf, readPrefix, startingAt } from './keys.ts';
 import type { CountStep, FolderPage, Part, Place } from './types.ts';
 
-export const pageRows = 50;
 /** The keys to list after a subfolder, where the next row is likely to be one too. */
 const probeKeys = 4;
 /** One request counts this many keys, so that a count of millions shows progress and can be abandoned. */
@@ -41,14 +41,15 @@ export async function readFolder(
   const ordered = isReverse ? children.toReversed() : children;
   const keys = ordered.filter(({ isEntry }) => isEntry).map(({ key }) => key);
   const entries = await readEntries(kv, prefix.length > 0 ? [...keys, prefix] : keys);
-  const byKey = new Map(keys.map((key, at) => [key, entries[at]]));
+  const previews = entries.map((stored) => stored && previewEntry(stored));
+  const byKey = new Map(keys.map((key, at) => [key, previews[at]]));
   const [earlier, later] = isReverse ? [beyond, other?.beyond] : [other?.beyond, beyond];
   const start = ordered[0]?.key ?? position.key;
   return {
     prefix: partsOf(prefix).map(describePart),
-    own: previewEntry(entries[keys.length]),
+    own: previews[keys.length] ?? null,
     rows: ordered
-      .map(({ key, part, isFolder }) => ({ part, isFolder, entry: previewEntry(byKey.get(key)) }))
+      .map(({ key, part, isFolder }) => ({ part, isFolder, entry: byKey.get(key) ?? null }))
       // An entry may have been deleted since the scan.
       .filter(({ entry, isFolder }) => isFolder || entry !== null),
     previous: earlier && start ? pathOf(start.subarray(prefix.length)) : null,

@@ -2,11 +2,14 @@
 import { Hono } from 'hono';
 import type { Context } from 'hono';
 import * as v from 'valibot';
+import { checksMax } from '../../../../api/index.ts';
 import type { KvorumClient } from '../../../../client/core/index.ts';
 import type { Backend } from '../backend.ts';
 import { ApiError, invalidRequest } from '../errors.ts';
 import { streamEvents } from '../events.ts';
 import { readBody, readQuery } from '../input.ts';
+import { readSearch } from '../search/request.ts';
+import { searchStep } from '../search/step.ts';
 import { noticeChanges } from './changes.ts';
 import { download } from './download.ts';
 import type { FileName } from './download.ts';
@@ -14,9 +17,10 @@ import { findBlob, hasCode, readEntries, viewEntry } from './entries.ts';
 import { countKeys, locate, readFolder } from './folders.ts';
 import type { Position } from './folders.ts';
 import { partsOf, pathOf, readKey, readPrefix } from './keys.ts';
+import { selectionRoutes } from './selection-routes.ts';
 import { transferRoutes } from './transfer-routes.ts';
 import type { Access, Databases, SaveRequest } from './types.ts';
-import { deleteEntry, deleteFolder, isReadOnly, saveEntry } from './writes.ts';
+import { deleteEntries, deleteFolder, isReadOnly, saveEntry } from './writes.ts';
 
 /** The year 10000. A later time is a mistake. */
 const expiryMsMax = Date.UTC(10_000, 0);
@@ -43,6 +47,12 @@ const saveBody: v.GenericSchema<SaveRequest> = v.object({
   ]),
 });
 const deleteBody = v.object({ key: v.string(), versionstamp });
+const deleteManyBody = v.object({
+  entries: v.pipe(
+    v.array(deleteBody),
+    v.maxLength(checksMax, `must have at most ${checksMax} entries`),
+  ),
+});
 const deleteFolderBody = v.object({ prefix: v.string(), all: v.optional(v.boolean()) });
 
 export function dataRoutes(backend: Backend): Hono {
@@ -89,9 +99,15 @@ export function dataRoutes(backend: Backend): Hono {
       c.json(await saveEntry(kvOf(c), await readBody(c, saveBody), clock.wall())),
     )
     .delete('/entry', async (c) => {
-      await deleteEntry(kvOf(c), await readBody(c, deleteBody));
+      await deleteEntries(kvOf(c), [await readBody(c, deleteBody)]);
       return c.json({});
     })
+    .delete('/entries', async (c) => {
+      await deleteEntries(kvOf(c), (await readBody(c, deleteManyBody)).entries);
+      return c.json({});
+    })
+    .route('/entries', selectionRoutes(kvOf))
+    .get('/search', async (c) => c.json(await searchStep(kvOf(c), readSearch(c))))
     .route('/transfers', transferRoutes(backend));
 }
 

@@ -13,6 +13,10 @@
  *   GET    /entry/content?key                  the blob, or the stored bytes of a value
  *   PUT    /entry                              SaveRequest -> Saved, or CHECK_FAILED
  *   DELETE /entry                              { key, versionstamp }, or CHECK_FAILED
+ *   DELETE /entries                            { entries: [{ key, versionstamp }] }: all, or CHECK_FAILED
+ *   POST   /entries/preview                    { keys, fields } -> (EntrySummary | null)[]
+ *   POST   /entries/text                       { keys } -> a string with a line of tagged JSON for each entry
+ *   GET    /search                             see search/types.ts
  *
  *   POST   /transfers                          -> { id }, for one export or import
  *   GET    /transfers/ID/export?prefix&format  the file
@@ -57,6 +61,9 @@ export type ValueChild = {
   readonly value: ValueNode;
 };
 
+/** `field` is a path, as in an index. */
+export type Cell = { readonly field: string; readonly value: ValueNode };
+
 export type EntrySummary = {
   readonly versionstamp: string;
   /** Unix time; null for never. Absent if the node is too old to tell. */
@@ -65,6 +72,10 @@ export type EntrySummary = {
   readonly bytes: number;
   readonly isBlob: boolean;
   readonly value: ValueNode;
+  /** Only in a row of the table. */
+  readonly cells?: readonly Cell[];
+  /** Only if the key belongs to an index: the entry that it points at. */
+  readonly primaryKey?: string;
 };
 
 /** A key part under a prefix. It may have an entry, keys under it, or both. */

@@ -30,6 +30,10 @@ export function describeValue({ encoding, bytes }: Value, bounds: Bounds): Value
   return { root, isWhole: writer.isWhole };
 }
 
+export function describeCell(value: unknown): ValueNode {
+  return new TreeWriter(previewBounds).write(value, 'field', 0);
+}
+
 /** `step` extends the path of the parent. */
 type Member = { readonly name: string; readonly step: string } & (
   | { readonly value: unknown }

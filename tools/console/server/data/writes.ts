@@ -35,18 +35,31 @@ export async function saveEntry(
   } else {
     throw invalidRequest(refusal);
   }
-  return { key: pathOf(key), versionstamp: await commit(kv, key, stored, mutations) };
+  return { key: pathOf(key), versionstamp: await commit(kv, [{ key, stored }], mutations) };
 }
 
-export async function deleteEntry(
+/** Deletes all of them, or none. */
+export async function deleteEntries(
   kv: KvorumClient,
-  request: { readonly key: string; readonly versionstamp: string },
+  requests: readonly { readonly key: string; readonly versionstamp: string }[],
 ): Promise<void> {
-  const key = readKey(request.key);
-  const { stored, blob } = await readCurrent(kv, key, request.versionstamp);
-  await requireNoBlobAt(kv, ownerOfParts(partsOf(key).slice(0, -1)));
-  const mutations = keysOf(key, blob).map((each): Mutation => ({ kind: 'delete', key: each }));
-  await commit(kv, key, stored, mutations);
+  const entries = await Promise.all(
+    requests.map(async (request) => {
+      const key = readKey(request.key);
+      return { key, ...(await readCurrent(kv, key, request.versionstamp)) };
+    }),
+  );
+  const paths = new Set(entries.map(({ key }) => pathOf(key)));
+  for (const { key } of entries) {
+    const owner = ownerOfParts(partsOf(key).slice(0, -1));
+    if (!paths.has(pathOf(encodeKey(owner)))) await requireNoBlobAt(kv, owner);
+  }
+  const keys = entries.flatMap(({ key, blob }) => keysOf(key, blob));
+  await commit(
+    kv,
+    entries,
+    keys.map((key) => ({ kind: 'delete', key })),
+  );
 }
 
 /** As in a list, the entry at `prefix` is not under it, and stays. */
@@ -133,14 +146,13 @@ function keysOf(key: Uint8Array, blob: BlobHeader | undefined): readonly Uint8Ar
 
 async function commit(
   kv: KvorumClient,
-  key: Uint8Array,
-  stored: Stored | undefined,
+  entries: readonly { readonly key: Uint8Array; readonly stored: Stored | undefined }[],
   mutations: readonly Mutation[],
 ): Promise<string> {
-  const checks = [{ key, versionstamp: stored?.versionstamp }];
+  const checks = entries.map(({ key, stored }) => ({ key, versionstamp: stored?.versionstamp }));
   const outcome = await kv.atomic({ checks, mutations });
   if (outcome.kind === 'committed') return hexOf(outcome.versionstamp);
-  throw conflict(stored === undefined);
+  throw conflict(entries.every(({ stored }) => stored === undefined));
 }
 
 function conflict(isNew: boolean): ApiError {

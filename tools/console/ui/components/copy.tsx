@@ -1,14 +1,21 @@
 import type { ReactNode } from 'react';
+import { ApiError } from '../api/client.ts';
 import { Button } from './button.tsx';
 import { toast } from './toast.tsx';
 
-async function copy(text: string): Promise<void> {
+/** Safari copies only during a click, so text that is still loading is passed as a promise. */
+export async function copy(text: string | Promise<string>): Promise<void> {
+  const type = 'text/plain';
+  const blob = Promise.resolve(text).then((loaded) => new Blob([loaded], { type }));
   try {
-    await navigator.clipboard.writeText(text);
+    if (typeof text === 'string') await navigator.clipboard.writeText(text);
+    else await navigator.clipboard.write([new ClipboardItem({ [type]: blob })]);
     toast('Copied');
   } catch {
+    const failure = await blob.catch((error: unknown) => error);
     // Over plain HTTP, browsers have a clipboard only for loopback addresses.
-    toast('The browser does not allow copying here. Select the text instead.', 'danger');
+    const refusal = 'The browser does not allow copying here. Select the text instead.';
+    toast(failure instanceof ApiError ? failure.message : refusal, 'danger');
   }
 }
 

@@ -1,7 +1,7 @@
 export { Badge } from './badge.tsx';
 export type { Tone } from './badge.tsx';
 export { Button } from './button.tsx';
-export { Copyable, CopyButton } from './copy.tsx';
+export { copy, Copyable, CopyButton } from './copy.tsx';
 export { ConfirmDialog, Dialog } from './dialog.tsx';
 export { Field } from './field.tsx';
 export { FormDialog } from './form-dialog.tsx';

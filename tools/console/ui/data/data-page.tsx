@@ -1,5 +1,6 @@
-/** The keys of a database as folders, with the open entry beside them. */
+/** The keys of a database as a table, with the open entry beside it. */
 import './data.css';
+import './table/table.css';
 import './value.css';
 import './dialogs.css';
 import { useRef, useState } from 'react';
@@ -7,24 +8,38 @@ import type { ReactNode } from 'react';
 import { navigate } from 'wouter/use-browser-location';
 import type { Part } from '../../server/data/types.ts';
 import { Badge, Button, EmptyState, Icon, Loaded, PageHeader } from '../components/index.ts';
+import { CreateIndexDialog } from '../indexes/create-dialog.tsx';
+import { useIndexes } from '../indexes/use-indexes.ts';
 import { DatabaseSelect } from './database-select.tsx';
 import { DeleteFolderDialog } from './delete-dialogs.tsx';
 import { Editor } from './editor.tsx';
 import type { EditorStart } from './editor.tsx';
 import { EntryPane } from './entry-pane.tsx';
 import { Breadcrumbs, Pager } from './folder-bars.tsx';
-import { FolderTable } from './folder-table.tsx';
 import { GoTo } from './go-to.tsx';
 import { useKeyDown } from './key-down.ts';
 import { useFolder, useIsReadOnly, useLiveUpdates } from './queries.ts';
-import type { Folder } from './queries.ts';
+import { FilterBar } from './table/filters.tsx';
+import { KeyTable } from './table/key-table.tsx';
+import { pathsIn, sheetOf } from './table/lines.ts';
+import type { Sheet } from './table/lines.ts';
+import { SearchStatus } from './table/search-status.tsx';
+import { focusTable, SelectionActions, useSelection } from './table/selection.tsx';
+import { useSearch } from './table/use-search.ts';
+import type { Progress } from './table/use-search.ts';
 import { ExportDialog, ImportDialog } from './transfer-dialogs.tsx';
-import { hrefOf, pathOf, useView } from './view.ts';
+import { hrefOf, isSearch, pathOf, useView } from './view.ts';
 import type { Db, View } from './view.ts';
 
 /** A dialog keeps the database and keys that it was opened for, whatever the browser's Back button does. */
 type Task =
   | ({ readonly kind: 'edit' } & EditorStart)
+  | {
+      readonly kind: 'index';
+      readonly db: Db;
+      readonly prefix: string;
+      readonly fields: readonly string[];
+    }
   | { readonly kind: 'import'; readonly db: Db }
   | { readonly kind: 'export' | 'delete'; readonly db: Db; readonly parts: readonly Part[] };
 
@@ -60,6 +75,7 @@ export function DataPage(): ReactNode {
       </PageHeader>
       <Browser key={db} view={view} isReadOnly={isReadOnly} onTask={setTask} />
       {task?.kind === 'edit' && <Editor start={task} onClose={onClose} />}
+      {task?.kind === 'index' && <CreateIndexDialog {...task} onClose={onClose} />}
       {task?.kind === 'import' && <ImportDialog db={task.db} onClose={onClose} />}
       {task?.kind === 'export' && <ExportDialog {...task} onClose={onClose} />}
       {task?.kind === 'delete' && <DeleteFolderDialog {...task} onClose={onClose} />}
@@ -70,25 +86,45 @@ export function DataPage(): ReactNode {
 type BrowserProps = { view: View; isReadOnly: boolean; onTask: (task: Task) => void };
 
 function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
-  const { db, key } = view;
-  const query = useFolder(view);
-  const isLive = useLiveUpdates(view) && !query.isError;
+  const { db, prefix, key } = view;
+  const indexes = useIndexes(db).data ?? [];
+  const own = indexes.filter((index) => pathOf(index.prefix) === prefix);
+  const folder = useFolder(view);
+  const search = useSearch(view, own.map(({ name, state }) => `${name} ${state}`).join());
+  const { progress } = search;
+  const folderSheet = folder.data && sheetOf(folder.data);
+  // The folder stays while the first search loads, so that the sorted column keeps the focus.
+  const showsSearch = isSearch(view) && !(search.query.isPending && folderSheet);
+  const { query, sheet } = showsSearch ? search : { query: folder, sheet: folderSheet };
+  const selection = useSelection(sheet);
+  /** The index whose own keys are shown. They change with its entries. */
+  const shownIndex = indexes.find(
+    ({ path, state }) => state === 'ready' && path === prefix.split('/')[0],
+  );
+  const watched = shownIndex ? pathOf(shownIndex.prefix) : prefix;
+  const isLive =
+    useLiveUpdates({ db, prefix: watched }) && !query.isError && progress?.isLive !== false;
   const cameFromRef = useRef<string>(undefined);
-  const parts = query.data?.prefix ?? [];
-  const hasKeys =
-    query.data !== undefined && (query.data.rows.length > 0 || query.data.previous !== null);
+  const { prefix: parts = [], lines = [], previous = null, next = null } = sheet ?? {};
+  const hasRows = lines.some((line) => line.parts.length > 0);
+  const hasKeys = hasRows || (previous ?? next) !== null;
+  // These actions take the whole prefix, which is not what a filtered table shows.
+  const isFiltered = (view.filters ?? []).length > 0;
+  const isWhole = hasKeys && !isFiltered && shownIndex === undefined;
+  const hint = isFiltered ? 'This takes the whole prefix. Clear the filters first.' : undefined;
   const closeEntry = (): void => {
-    document.querySelector<HTMLElement>('.row-link[tabindex="0"]')?.focus();
+    focusTable();
     navigate(hrefOf({ ...view, key: undefined }));
   };
   useKeyDown((event) => {
-    const isTaken = event.target instanceof Element && event.target.closest('dialog, input');
+    const isTaken = event.target instanceof Element && event.target.closest('dialog, form');
     if (event.key === 'Escape' && key !== undefined && !isTaken) closeEntry();
   });
   return (
     <div className="browser card">
       <div className="browser-header">
-        <Breadcrumbs view={view} parts={query.data?.prefix} />
+        <Breadcrumbs view={view} parts={sheet?.prefix} />
+        {shownIndex && <Badge tone="accent">Index</Badge>}
         <Badge tone={isLive ? 'ok' : 'warning'} dot>
           {isLive ? 'Live' : 'Not live'}
         </Badge>
@@ -96,7 +132,8 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
           small
           variant="ghost"
           icon="download"
-          disabled={!hasKeys}
+          title={hint}
+          disabled={!isWhole}
           onClick={() => onTask({ kind: 'export', db, parts })}
         >
           Export
@@ -105,25 +142,51 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
           small
           variant="ghost"
           icon="trash"
-          disabled={!hasKeys || isReadOnly}
+          title={hint}
+          disabled={!isWhole || isReadOnly}
           onClick={() => onTask({ kind: 'delete', db, parts })}
         >
           {parts.length === 0 ? 'Delete all' : 'Delete prefix'}
         </Button>
       </div>
-      <div className="folder" aria-busy={query.isPlaceholderData}>
-        <Loaded query={query}>
-          {(folder) => (
-            <>
-              <div key={folder.address} className="folder-rows">
-                {(folder.rows.length > 0 || folder.own) && (
-                  <FolderTable view={view} folder={folder} cameFromRef={cameFromRef} />
-                )}
-                {folder.rows.length === 0 && <NoKeys folder={folder} />}
-              </div>
-              {hasKeys && <Pager view={{ ...view, prefix: pathOf(parts) }} folder={folder} />}
-            </>
-          )}
+      <div className="folder" aria-busy={query.isPlaceholderData || showsSearch !== isSearch(view)}>
+        <FilterBar
+          key={prefix}
+          view={view}
+          paths={pathsIn(lines)}
+          hasFolders={lines.some(({ isFolder }) => isFolder)}
+        >
+          <SelectionActions db={db} selection={selection} isReadOnly={isReadOnly} />
+        </FilterBar>
+        {progress && (
+          <SearchStatus
+            view={view}
+            progress={progress}
+            indexes={own}
+            isReadOnly={isReadOnly}
+            onCreateIndex={(fields) => onTask({ kind: 'index', db, prefix, fields })}
+          />
+        )}
+        <Loaded<unknown> query={query}>
+          {() =>
+            sheet && (
+              <>
+                <div key={pathOf(parts)} className="folder-rows">
+                  {lines.length > 0 && (
+                    <KeyTable
+                      view={view}
+                      sheet={sheet}
+                      selection={selection}
+                      isLive={isLive}
+                      cameFromRef={cameFromRef}
+                    />
+                  )}
+                  {!hasRows && <NoKeys sheet={sheet} progress={progress} />}
+                </div>
+                {hasKeys && <Pager view={{ ...view, prefix: pathOf(parts) }} sheet={sheet} />}
+              </>
+            )
+          }
         </Loaded>
       </div>
       {key !== undefined && (
@@ -140,7 +203,14 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
   );
 }
 
-function NoKeys({ folder: { prefix, previous } }: { folder: Folder }): ReactNode {
+function NoKeys({ sheet, progress }: { sheet: Sheet; progress: Progress | undefined }): ReactNode {
+  const { prefix, previous, next } = sheet;
+  if (progress) {
+    const title = (previous ?? next) === null ? 'No entries match' : 'No matches on this page';
+    return (
+      <EmptyState icon="search" title={progress.state === 'done' ? title : 'No matches so far'} />
+    );
+  }
   if (previous !== null) return <EmptyState icon="folder" title="No keys from here on" />;
   if (prefix.length > 0) return <EmptyState icon="folder" title="No keys under this prefix" />;
   return (

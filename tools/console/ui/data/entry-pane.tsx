@@ -1,6 +1,7 @@
 /** The open entry, beside the table. */
 import { useState } from 'react';
 import type { ReactNode } from 'react';
+import { Redirect } from 'wouter';
 import type { Entry, EntryView } from '../../server/data/types.ts';
 import { downloadUrl } from '../api/index.ts';
 import {
@@ -19,6 +20,7 @@ import { describeExpiry } from './expiry-field.tsx';
 import { useEntry } from './queries.ts';
 import { Key, keyLiteral } from './text.tsx';
 import { ValueTree } from './value.tsx';
+import { hrefOf, parentOf } from './view.ts';
 import type { Db } from './view.ts';
 
 type Props = {
@@ -35,6 +37,15 @@ export function EntryPane({ db, path, isReadOnly, onEdit, onClose }: Props): Rea
   const [doomed, setDoomed] = useState<Entry>();
   const { key, entry } = query.data ?? {};
   const edit = (): void => onEdit({ db, path, entry: entry ?? null });
+  // The key of an index cannot be written, so the entry that it points at is opened.
+  if (entry?.primaryKey !== undefined) {
+    return (
+      <Redirect
+        replace
+        to={hrefOf({ db, prefix: parentOf(entry.primaryKey), key: entry.primaryKey })}
+      />
+    );
+  }
   return (
     <section className="entry" aria-label="Entry">
       <div className="entry-header">

@@ -6,9 +6,10 @@ import { navigate } from 'wouter/use-browser-location';
 import type { Part } from '../../server/data/types.ts';
 import { Button, Icon, plural } from '../components/index.ts';
 import { useCount } from './queries.ts';
-import type { Count, Folder } from './queries.ts';
+import type { Count } from './queries.ts';
+import type { Sheet } from './table/lines.ts';
 import { KeyPart } from './text.tsx';
-import { hrefOf, pathOf } from './view.ts';
+import { firstPage, hrefOf, pathOf } from './view.ts';
 import type { Db, View } from './view.ts';
 
 /** Of a longer prefix, only the last parts are shown. */
@@ -51,22 +52,22 @@ export function Breadcrumbs(props: { view: View; parts: readonly Part[] | undefi
   );
 }
 
-export function Pager({ view, folder }: { view: View; folder: Folder }): ReactNode {
-  const { db, prefix, key } = view;
-  const { previous, next, rows } = folder;
+export function Pager({ view, sheet }: { view: View; sheet: Sheet }): ReactNode {
+  const { db, prefix } = view;
+  const { previous, next, lines } = sheet;
   const button = (label: string, segment: string | null, page: Partial<View>): ReactNode => (
     // Unlike `disabled`, this keeps the keyboard's focus on the first and the last page.
     <Button
       small
       aria-disabled={segment === null}
-      onClick={() => segment !== null && navigate(hrefOf({ db, prefix, key, ...page }))}
+      onClick={() => segment !== null && navigate(hrefOf({ ...firstPage(view), ...page }))}
     >
       {label}
     </Button>
   );
   return (
     <div className="browser-footer">
-      <span className="muted">{plural(rows.length, 'row')}</span>
+      <span className="muted">{plural(lines.length, 'row')}</span>
       <Total key={prefix} db={db} prefix={prefix} />
       {(previous ?? next) !== null && (
         <nav className="row" aria-label="Pages of keys">

@@ -4,6 +4,7 @@ import type { UseQueryResult } from '@tanstack/react-query';
 import { useEffect, useRef, useState } from 'react';
 import type { Access, CountStep, EntryView, FolderPage } from '../../server/data/types.ts';
 import { api, ApiError, useEventStream, withQuery } from '../api/index.ts';
+import { isSearch } from './view.ts';
 import type { Db, View } from './view.ts';
 
 const retryMs = 2000;
@@ -11,11 +12,13 @@ const retryMs = 2000;
 /** `address` tells pages apart, because the previous one stays while the next loads. */
 export type Folder = FolderPage & { readonly address: string };
 
-export function useFolder({ db, prefix, from, before, last }: View): UseQueryResult<Folder> {
+export function useFolder(view: View): UseQueryResult<Folder> {
+  const { db, prefix, from, before, last } = view;
   const address = withQuery('/data/folder', { db, prefix, from, before, last });
   return useQuery({
     queryKey: ['data', db, address],
     queryFn: async ({ signal }) => ({ ...(await api.get<FolderPage>(address, signal)), address }),
+    enabled: !isSearch(view),
     placeholderData: keepPreviousData,
     gcTime: 0,
   });

@@ -1,0 +1,33 @@
+/**
+ * The routes under /api/indexes. Each takes the query parameter `db`.
+ *
+ *   GET    /                    -> Index[]
+ *   POST   /                    NewIndex -> { created }, without waiting for the build
+ *   DELETE /                    { name }
+ *   GET    /verify?name&cursor  -> VerifyStep
+ */
+import type { Part } from '../data/types.ts';
+
+export type NewIndex = {
+  readonly name: string;
+  readonly prefix: string;
+  readonly fields: readonly string[];
+  readonly unique: boolean;
+};
+
+export type Index = Omit<NewIndex, 'prefix'> & {
+  /** The name as a prefix. */
+  readonly path: string;
+  readonly prefix: readonly Part[];
+  readonly state: 'building' | 'ready' | 'failed';
+  /** Entries that the build has read. */
+  readonly scanned: number;
+  readonly failure?: { readonly reason: string; readonly keys: readonly (readonly Part[])[] };
+};
+
+export type VerifyStep = {
+  readonly checked: number;
+  readonly problems: readonly string[];
+  /** Continues the check; it is empty at the end. */
+  readonly cursor: string;
+};

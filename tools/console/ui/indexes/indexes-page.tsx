@@ -1,0 +1,201 @@
+/** The indexes of a database. */
+import './indexes.css';
+import { useState } from 'react';
+import type { ReactNode } from 'react';
+import { Link } from 'wouter';
+import { navigate } from 'wouter/use-browser-location';
+import type { Index } from '../../server/indexes/types.ts';
+import { api, withQuery } from '../api/index.ts';
+import { Badge, Button, Card, ConfirmDialog, EmptyState, Loaded } from '../components/index.ts';
+import { Notice, PageHeader, plural, sentence, Table, toast } from '../components/index.ts';
+import type { Column } from '../components/index.ts';
+import { DatabaseSelect } from '../data/database-select.tsx';
+import { useIsReadOnly } from '../data/queries.ts';
+import { Key, Visible } from '../data/text.tsx';
+import { hrefOf, pathOf, useView } from '../data/view.ts';
+import type { Db } from '../data/view.ts';
+import { CreateIndexDialog } from './create-dialog.tsx';
+import { useIndexes } from './use-indexes.ts';
+import { VerifyDialog } from './verify-dialog.tsx';
+
+/** A dialog keeps the database that it was opened for, whatever the browser's Back button does. */
+type Task = { readonly db: Db } & (
+  | { readonly kind: 'create' }
+  | { readonly kind: 'verify' | 'drop'; readonly index: Index }
+);
+
+export function IndexesPage(): ReactNode {
+  const { db } = useView();
+  const query = useIndexes(db);
+  const isReadOnly = useIsReadOnly(db);
+  const [task, setTask] = useState<Task>();
+  const onClose = (): void => setTask(undefined);
+  const columns: Column<Index>[] = [
+    {
+      header: 'Name',
+      render: ({ name, path, state }) =>
+        state === 'ready' ? (
+          <Link href={hrefOf({ db, prefix: path, sort: '' })}>{name}</Link>
+        ) : (
+          name
+        ),
+    },
+    { header: 'State', render: (index) => <State index={index} /> },
+    {
+      header: 'Prefix',
+      render: ({ prefix }) => (
+        <Link href={hrefOf({ db, prefix: pathOf(prefix) })}>
+          <Key parts={prefix} />
+        </Link>
+      ),
+    },
+    {
+      header: 'Fields',
+      render: ({ fields, unique }) => (
+        <span className="row">
+          <code>
+            <Visible
+              text={fields.map((field) => (field === '.' ? '(whole value)' : field)).join(', ')}
+            />
+          </code>
+          {unique && <Badge>Unique</Badge>}
+        </span>
+      ),
+    },
+    {
+      header: 'Actions',
+      hideHeader: true,
+      numeric: true,
+      render: (index) => (
+        <>
+          <Button
+            small
+            variant="ghost"
+            icon="check"
+            aria-label={`Verify ${index.name}`}
+            disabled={index.state !== 'ready'}
+            onClick={() => setTask({ kind: 'verify', db, index })}
+          >
+            Verify
+          </Button>
+          <Button
+            small
+            variant="ghost"
+            icon="trash"
+            aria-label={`Drop ${index.name}`}
+            disabled={isReadOnly}
+            onClick={() => setTask({ kind: 'drop', db, index })}
+          >
+            Drop
+          </Button>
+        </>
+      ),
+    },
+  ];
+  const select = (
+    <DatabaseSelect db={db} onChange={(name) => navigate(withQuery('/indexes', { db: name }))} />
+  );
+  return (
+    <div className="indexes stack">
+      <PageHeader title="Indexes" badge={select}>
+        <Button
+          variant="primary"
+          icon="plus"
+          disabled={isReadOnly}
+          onClick={() => setTask({ kind: 'create', db })}
+        >
+          New index
+        </Button>
+      </PageHeader>
+      <Card flush>
+        <Loaded query={query}>
+          {(rows) =>
+            rows.length === 0 ? (
+              <EmptyState icon="bolt" title="This database has no indexes">
+                An index finds and sorts the entries under a prefix by their fields. Programs read
+                it as ordinary keys.
+              </EmptyState>
+            ) : (
+              <Table label="Indexes" columns={columns} rows={rows} rowKey={({ name }) => name} />
+            )
+          }
+        </Loaded>
+      </Card>
+      {query.data?.map(
+        ({ name, failure }) =>
+          failure && (
+            <Card key={name} title={`The build of ${name} failed`}>
+              <Notice tone="danger">
+                <Visible text={sentence(failure.reason)} /> Correct the entries, then drop the index
+                and create it again.
+              </Notice>
+              <ul className="key-list">
+                {failure.keys.map((parts, at) => (
+                  <li key={at}>
+                    <Link
+                      href={hrefOf({ db, prefix: pathOf(parts.slice(0, -1)), key: pathOf(parts) })}
+                    >
+                      <Key parts={parts} />
+                    </Link>
+                  </li>
+                ))}
+              </ul>
+            </Card>
+          ),
+      )}
+      {task?.kind === 'create' && <CreateIndexDialog db={task.db} onClose={onClose} />}
+      {task?.kind === 'verify' && (
+        <VerifyDialog db={task.db} name={task.index.name} onClose={onClose} />
+      )}
+      {task?.kind === 'drop' && <DropDialog {...task} onClose={onClose} />}
+    </div>
+  );
+}
+
+function State({ index: { state, scanned } }: { index: Index }): ReactNode {
+  const tone = ({ building: 'accent', ready: 'ok', failed: 'danger' } as const)[state];
+  return (
+    <span className="row">
+      <output>
+        <Badge tone={tone} dot>
+          {{ building: 'Building', ready: 'Ready', failed: 'Failed' }[state]}
+        </Badge>
+      </output>
+      {state === 'building' && (
+        <span className="muted">{plural(scanned, 'entry', 'entries')} read</span>
+      )}
+    </span>
+  );
+}
+
+function DropDialog({
+  db,
+  index,
+  onClose,
+}: {
+  db: Db;
+  index: Index;
+  onClose: () => void;
+}): ReactNode {
+  const { name, state, unique } = index;
+  const { refetch } = useIndexes(db);
+  const drop = async (): Promise<void> => {
+    await api.delete(withQuery('/indexes', { db }), { name }).finally(() => void refetch());
+    toast('Index dropped');
+  };
+  return (
+    <ConfirmDialog
+      title={`Drop the index ${name}?`}
+      action="Drop index"
+      danger
+      {...(state === 'ready' && { typeToConfirm: name })}
+      onConfirm={drop}
+      onClose={onClose}
+    >
+      <p>
+        The entries stay. Programs that read the index will find nothing
+        {unique && ', and duplicates will be accepted'}.
+      </p>
+    </ConfirmDialog>
+  );
+}

@@ -1,0 +1,76 @@
+/** Compares an index with its entries in steps, for as long as the dialog is open. */
+import { useEffect, useState } from 'react';
+import type { ReactNode } from 'react';
+import type { VerifyStep } from '../../server/indexes/types.ts';
+import { api, withQuery } from '../api/index.ts';
+import { Button, Dialog, Notice, plural } from '../components/index.ts';
+import type { Db } from '../data/view.ts';
+
+const problemsMax = 20;
+
+export function VerifyDialog({
+  db,
+  name,
+  onClose,
+}: {
+  db: Db;
+  name: string;
+  onClose: () => void;
+}): ReactNode {
+  const [total, setTotal] = useState<VerifyStep>();
+  const [error, setError] = useState<Error>();
+  const { checked = 0, problems = [], cursor } = total ?? {};
+  const isRunning = cursor !== '' && problems.length < problemsMax && error === undefined;
+  useEffect(() => {
+    if (!isRunning) return undefined;
+    const abort = new AbortController();
+    api
+      .get<VerifyStep>(
+        withQuery('/indexes/verify', { db, name, cursor: total?.cursor }),
+        abort.signal,
+      )
+      .then(
+        (step) =>
+          setTotal({
+            cursor: step.cursor,
+            checked: (total?.checked ?? 0) + step.checked,
+            problems: [...(total?.problems ?? []), ...step.problems].slice(0, problemsMax),
+          }),
+        (failure: Error) => !abort.signal.aborted && setError(failure),
+      );
+    return () => abort.abort();
+  }, [db, name, total, isRunning]);
+  return (
+    <Dialog
+      title={`Verify ${name}`}
+      onClose={onClose}
+      footer={<Button onClick={onClose}>{isRunning ? 'Stop' : 'Close'}</Button>}
+    >
+      <p className="row">
+        {isRunning && <span className="spinner" />}
+        {plural(checked, 'entry', 'entries')} checked.
+      </p>
+      {error && (
+        <Notice tone="danger" title="The check did not finish">
+          {error.message}
+        </Notice>
+      )}
+      {cursor === '' && problems.length === 0 && (
+        <Notice tone="ok">The index matches its entries.</Notice>
+      )}
+      {problems.length > 0 && (
+        <>
+          <Notice tone="danger">
+            The index differs from its entries. Drop it and create it again.
+            {problems.length === problemsMax && ` These are the first ${problemsMax} differences.`}
+          </Notice>
+          <ul className="key-list">
+            {problems.map((problem, at) => (
+              <li key={at}>{problem}</li>
+            ))}
+          </ul>
+        </>
+      )}
+    </Dialog>
+  );
+}
