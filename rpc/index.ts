@@ -72,4 +72,5 @@ export { SnapshotSharing } from './peer/snapshot-sharing.ts';
 export { PeerTransport } from './peer/transport.ts';
 export { RequestMeter } from './request-meter.ts';
 export type { OperationMeter, SlowRequest } from './request-meter.ts';
+export { IndexService } from './grpc/index-service.ts';
 export { ScheduleService } from './grpc/schedule-service.ts';

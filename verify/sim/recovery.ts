@@ -40,6 +40,8 @@ const clearedMs = 10_000;
  * Time limit for the next queue message: a silent consumer is detected after 15 s, and each claim lasts another second.
  */
 const drainMs = 30_000;
+/** Time limit for all builds and removals of indexes, whose steps follow each other. */
+const indexingMs = 30_000;
 /** Time limit for the slowest member to catch up. */
 const catchUpMs = 15_000;
 /** Time limit for a watcher to detect a silent connection and try every node. */
@@ -250,6 +252,14 @@ export class Recovery {
       clearedMs,
       onAll(({ tombstoneCount }) => tombstoneCount === 0),
     );
+    const isIndexing = ({ sweeps }: KvStateMachine): boolean => sweeps.unfinishedIndexCount > 0;
+    if (this.#machinesOn(healthy).some(isIndexing))
+      await this.#until(
+        indexingMs,
+        onAll((machine) => !isIndexing(machine)),
+      );
+    const unbuilt = oracle.model.indexes.all.find(({ state }) => state === 'building');
+    if (unbuilt !== undefined) findings.report('Y-6', `the build of ${unbuilt.name} never ends`);
     const areBlobsRemoved = onAll(({ blobCount }) => blobCount === blobs.owned.length);
     if (areBlobsRemoved()) return;
     cluster.skipWallTime(uploadedBlob.graceMs + this.#lagMs(alive()));
@@ -435,14 +445,15 @@ export class Recovery {
       'I-24',
       () => `${host.name} counts ${machine?.expiringCount} expiring entries, unlike the model`,
     );
-    for (const key of oracle.model.keys) {
+    for (const key of [...oracle.model.keys, ...oracle.indexes.keys]) {
+      if (!oracle.indexes.isReadable(key)) continue;
       const { database, key: own } = splitModelKey(key);
       const entry = machine?.get(
         oracle.catalog.ownerOf(database),
         new Uint8Array(Buffer.from(own, 'latin1')),
       );
       const value = entry === undefined ? undefined : modelValue(entry.value);
-      const expected = oracle.model.latest(key);
+      const expected = oracle.indexes.latest(key);
       findings.require(
         value === expected.value,
         'I-24',

@@ -12,6 +12,7 @@ import type { NodeProbe } from './node/probe.ts';
 import { grayFailures, slowSync } from './faults/gray-faults.ts';
 import { FaultSchedule } from './faults/schedule.ts';
 import type { Injection } from './faults/schedule.ts';
+import { hasIndexes } from './indexes/index-users.ts';
 import { ClientOracle } from './oracle/client-oracle.ts';
 import type { RunChoice } from './options.ts';
 import { HealthChecker, healthPollMs } from './oracle/health-checker.ts';
@@ -50,6 +51,8 @@ const grayShare = 0.3;
 export type RunOptions = RunChoice & {
   /** Overrides the value that the seed draws; see `Plan`. */
   readonly upgradeAtMs?: number;
+  /** Overrides whether the run has the index workload. */
+  readonly indexes?: boolean;
   /** Receives each trace line as it happens. */
   readonly onTraceLine?: (line: string) => void;
 };
@@ -96,17 +99,22 @@ class Run implements NodeProbe {
     this.#plan = options.regions === true ? drawRegionPlan(seed) : drawPlan(seed);
     this.#trace = new Trace(onTraceLine);
     const { node, regions } = this.#plan;
-    const { upgradeAtMs = this.#plan.upgradeAtMs } = options;
+    const { upgradeAtMs = this.#plan.upgradeAtMs, indexes = hasIndexes(seed, upgradeAtMs) } =
+      options;
     this.#cluster = new Cluster(
       { ...this.#plan, seed, upgradeAtMs, geography: regions?.geography },
       { scheduler: this.#scheduler, trace: this.#trace, findings: this.#findings, probe: this },
     );
-    this.#users = new Users(seed, this.#plan, {
-      cluster: this.#cluster,
-      oracle: this.#oracle,
-      history: this.#history,
-      findings: this.#findings,
-    });
+    this.#users = new Users(
+      seed,
+      { ...this.#plan, indexes },
+      {
+        cluster: this.#cluster,
+        oracle: this.#oracle,
+        history: this.#history,
+        findings: this.#findings,
+      },
+    );
     const { timeouts, view } = this.#cluster;
     this.#health = new HealthChecker(
       {
@@ -183,6 +191,10 @@ class Run implements NodeProbe {
         sessionsExpired: this.#oracle.sessions.expiredCount,
         messagesDelivered: this.#oracle.queues.deliveredCount,
         rangesDeleted: this.#oracle.model.deletedRangeCount,
+        indexesBuilt: this.#oracle.model.indexes.builtCount,
+        buildsFailed: this.#oracle.model.indexes.failedCount,
+        buildsResumed: this.#oracle.model.indexes.resumedCount,
+        indexReads: this.#oracle.indexReadCount,
         ...this.#users.counts,
         holderReads: sumOf(({ reads }) => reads.readLease),
         holderWaits: sumOf(({ reads }) => reads.readLeaseWaited),
@@ -257,7 +269,7 @@ class Run implements NodeProbe {
       const applied = results[position];
       const isFirst = entry.index > this.#oracle.model.lastIndex;
       if (applied !== undefined) this.#oracle.onApplied(host.name, entry, applied);
-      if (isFirst) this.#users.chaser?.onApplied();
+      if (isFirst) this.#users.onApplied();
       if (entry.kind === 'config') {
         const membership = decodeMembership(entry.command);
         const isNew = this.#cluster.view.follow(entry.index, membership);

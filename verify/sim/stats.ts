@@ -37,6 +37,12 @@ export const zeroStats = {
   blobsRead: 0,
   /** Log segments that reached the backup store. */
   segmentsShipped: 0,
+  indexesBuilt: 0,
+  buildsFailed: 0,
+  /** Builds that a new leader continued. */
+  buildsResumed: 0,
+  /** Gets and lists under the name of an index that had a result. */
+  indexReads: 0,
 
   // The rest are 0 in a run without regions.
   /** Strong reads that a holder of a read lease served at once. */

@@ -4,7 +4,7 @@
  */
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RunChoice, RunResult } from '../../../verify/sim/index.ts';
+import type { RunChoice, RunResult, simulate } from '../../../verify/sim/index.ts';
 
 export type SimMutant = {
   /** The rule that is broken, and how. */
@@ -17,6 +17,8 @@ export type SimMutant = {
   readonly also?: Pick<SimMutant, 'file' | 'find' | 'replace'>;
   /** Only runs with regions reach the mutated code. */
   readonly regions?: true;
+  /** Every run has the index workload. Otherwise none has, which saves time. */
+  readonly indexes?: true;
   /** The seeds from 1 to this must catch the mutant. At most 4000. */
   readonly seedsMax: number;
   /** A seed that catches it, until the simulator's draws change. `npm run mutants -- sim` prints the current one. */
@@ -61,10 +63,11 @@ export async function loadSimMutant(
   for (const part of parts) cpSync(join(root, part), join(folder, part), { recursive: true });
   applyMutant(mutant, { folder, ending });
   const loaded = (await import(join(folder, `verify/sim/index${ending}`))) as {
-    readonly simulate: Simulate;
+    readonly simulate: typeof simulate;
   };
+  const overrides = mutant.indexes ? { indexes: true, upgradeAtMs: 0 } : { indexes: false };
   return async (choice) => {
-    const result = await loaded.simulate(choice);
+    const result = await loaded.simulate({ ...choice, ...overrides });
     const message = result.finding?.message ?? '';
     if (brokenMutantPattern.test(message)) throw new Error(`seed ${choice.seed}: ${message}`);
     return result;

@@ -6,6 +6,7 @@ import type { SimMutant } from './apply-mutant.ts';
 import { backupMutants } from './backup-mutants.ts';
 import { counterMutants } from './counter-mutants.ts';
 import { grayMutants } from './gray-mutants.ts';
+import { indexMutants } from './index-mutants.ts';
 import { rangeAndBlobMutants } from './range-and-blob-mutants.ts';
 import { readLeaseMutants } from './read-lease-mutants.ts';
 
@@ -572,4 +573,5 @@ export const simMutants: readonly SimMutant[] = [
   ...backupMutants,
   ...grayMutants,
   ...counterMutants,
+  ...indexMutants,
 ];

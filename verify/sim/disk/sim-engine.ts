@@ -102,7 +102,7 @@ export class SimEngine implements Engine {
 
   /** Flips a bit in a replicated record, without the engine noticing. Both draws are in [0, 1). Returns false if there is none. */
   rot(which: number, where: number): boolean {
-    const records = [...this.#contents.current].filter(([key]) => /^[bdeqst]/.test(key));
+    const records = [...this.#contents.current].filter(([key]) => /^[bdenpqst]/.test(key));
     const [key, value] = records[Math.floor(which * records.length)] ?? [];
     if (key === undefined || value === undefined) return false;
     const bytes = Buffer.from(value, 'latin1');

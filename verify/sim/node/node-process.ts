@@ -18,6 +18,7 @@ import {
   BlobService,
   CatalogService,
   ChangesService,
+  IndexService,
   KvService,
   PeerTransport,
   WatchService,
@@ -237,6 +238,7 @@ export class NodeProcess {
       this.blobs,
       this.queues,
       new ScheduleService({ gateway, clock, queues: this.queues }),
+      new IndexService({ gateway, clock, queues: this.queues }),
       new CatalogService({ gateway, clock, random, clusterId, catalog }),
     ]);
   }

@@ -32,10 +32,13 @@ import { checkLoadStep } from './load-checker.ts';
 import { describeFound, isWellFormed, positionOf, withAbsentKeys } from './read-position.ts';
 import {
   describeConflict,
-  describeCounters,
   describeExpired,
+  describeOutcome,
+  describeRefusals,
   formatResult,
+  isOutcome,
 } from './result-text.ts';
+import { IndexHistory } from '../indexes/index-history.ts';
 import { ScheduleChecker } from '../schedules/schedule-checker.ts';
 import { SessionModel } from './model/session-model.ts';
 import { TokenModel } from './model/token-model.ts';
@@ -63,6 +66,7 @@ export class ClientOracle {
   readonly #tokens = new TokenModel();
   readonly queues: QueueChecker;
   readonly schedules: ScheduleChecker;
+  readonly indexes: IndexHistory;
   readonly #gate: VersionGate;
   readonly #findings: Findings;
   readonly #writes = new Map<number, WriteRecord>();
@@ -77,12 +81,14 @@ export class ClientOracle {
   readonly #now: () => number;
   readonly #committedIndex: () => number;
   checkedCount = 0;
+  indexReadCount = 0;
 
   /** `now` returns the simulation's true time in milliseconds, and `committedIndex` the highest of any node. */
   constructor(findings: Findings, now: () => number, committedIndex: () => number = () => 0) {
     this.#findings = findings;
     this.queues = new QueueChecker(findings);
     this.schedules = new ScheduleChecker(findings);
+    this.indexes = new IndexHistory(this.model, findings);
     this.#gate = new VersionGate(findings);
     this.#now = now;
     this.#committedIndex = committedIndex;
@@ -136,6 +142,7 @@ export class ClientOracle {
     }
     this.#results[entry.index - 1] = result;
     this.#execute(where, entry, { applied, result });
+    this.indexes.record();
     if (this.#earlyReads.length === 0) return;
     for (const { floor, check } of this.#earlyReads) if (floor === entry.index) check();
     this.#earlyReads = this.#earlyReads.filter(({ floor }) => floor > entry.index);
@@ -194,6 +201,14 @@ export class ClientOracle {
         () => `entry ${entry.index} returns ${result} on ${where}, but ${outcome} in the model`,
       );
     }
+    const ofIndex = this.model.indexes.apply(command, entry.term, (slot) =>
+      this.catalog.isSlotLive(slot),
+    );
+    this.#findings.require(
+      ofIndex === undefined || result.startsWith(ofIndex),
+      'Y-6',
+      () => `entry ${entry.index} returns ${result} on ${where}, but ${ofIndex} in the model`,
+    );
     if (command?.kind === 'loadDatabase') {
       const deps = { catalog: this.catalog, model: this.model, findings: this.#findings };
       checkLoadStep(command, { at, where, result }, deps);
@@ -221,10 +236,7 @@ export class ClientOracle {
     if (outcome.kind === 'committed') this.queues.model.commit(executed, at);
     const expected = describeOutcome(outcome);
     this.#findings.require(
-      outcome.kind === 'conflict'
-        ? result === expected
-        : applied.result?.kind === outcome.kind &&
-            result.endsWith(describeCounters(outcome.counters)),
+      isOutcome(applied.result, outcome),
       'I-5',
       () => `entry ${entry.index} returns ${result} on ${where}, but ${expected} in the model`,
     );
@@ -259,11 +271,23 @@ export class ClientOracle {
     const { operation } = call;
     this.checkedCount += 1;
     if (operation.kind === 'atomic') this.#checkWrite(call, operation.id, response);
-    else if (response.kind === 'read') {
-      const check = (): void => this.#checkRead(call, operation, response);
-      if (call.floor <= this.model.lastIndex) check();
-      else this.#earlyReads.push({ floor: call.floor, check });
-    }
+    else if (response.kind === 'read')
+      this.#checkFrom(call, () => this.#checkRead(call, operation, response));
+    else if (response.kind === 'notApplied' && response.code === 'INDEX_NOT_READY')
+      this.#checkFrom(call, () => this.#checkNotReady(call, operation));
+  }
+
+  #checkFrom({ floor }: Call, check: () => void): void {
+    if (floor <= this.model.lastIndex) check();
+    else this.#earlyReads.push({ floor, check });
+  }
+
+  #checkNotReady({ client, node, floor }: Call, read: Read): void {
+    this.#findings.require(
+      this.indexes.positionOf(read, undefined, floor) !== undefined,
+      'Y-6',
+      () => `client ${client} gets INDEX_NOT_READY from n${node}, which is stale at index ${floor}`,
+    );
   }
 
   /** Checks that no acknowledged write is missing. Call it once every node has applied the whole log. */
@@ -305,6 +329,7 @@ export class ClientOracle {
     const record = this.#recordOf(id);
     record.response = response;
     this.#checkNotApplied(id, record);
+    this.#checkRefusals(id, record);
     if (response.kind !== 'committed' && response.kind !== 'conflict') return;
     const { index, outcome } = record;
     if (index === undefined || outcome?.kind !== response.kind) {
@@ -338,6 +363,25 @@ export class ClientOracle {
     this.#raiseFloor(index);
   }
 
+  /** Checks that the client learns what indexes have refused, and no more (Y-4). */
+  #checkRefusals(id: number, { response, outcome }: WriteRecord): void {
+    const message = (): string =>
+      `write ${id} gets ${JSON.stringify(response)}, but is ${outcome && describeOutcome(outcome)} in the model`;
+    if (response?.kind === 'committed' && outcome?.kind === 'committed')
+      this.#findings.require(
+        describeRefusals(response.refusals) === describeRefusals(outcome.refusals),
+        'Y-4',
+        message,
+      );
+    if (response?.kind !== 'notApplied' || response.code === undefined) return;
+    const expected = outcome?.kind === 'rejected' ? outcome.code : undefined;
+    this.#findings.require(
+      (response.code === 'UNIQUE_VIOLATION') === (expected === 'UNIQUE_VIOLATION'),
+      'Y-4',
+      message,
+    );
+  }
+
   #checkNotApplied(id: number, { response, outcome, index }: WriteRecord): void {
     this.#findings.require(
       response?.kind !== 'notApplied' || outcome?.kind !== 'committed',
@@ -353,6 +397,11 @@ export class ClientOracle {
   ): void {
     const isStrong = operation.consistency === 'strong';
     const seen = withAbsentKeys(this.model, operation, entries);
+    const positionFrom = (lowest: number): number | undefined =>
+      this.indexes.concerns(operation)
+        ? this.indexes.positionOf(operation, entries, lowest)
+        : positionOf(this.model, seen, lowest);
+    if (this.indexes.concerns(operation)) this.indexReadCount += 1;
     const where = `client ${call.client} reads${call.node === undefined ? '' : ` from n${call.node}`}`;
     this.#findings.require(
       isWellFormed(operation, entries),
@@ -360,7 +409,7 @@ export class ClientOracle {
       () => `${where} entries out of order or without their expiry: ${describeFound(entries)}`,
     );
     this.#findings.require(
-      readAt === undefined || positionOf(this.model, seen, readAt) === readAt,
+      readAt === undefined || positionFrom(readAt) === readAt,
       'I-14',
       () =>
         `n${call.node} reports a read at index ${readAt}, but that state does not match ${describeFound(seen)}`,
@@ -375,12 +424,12 @@ export class ClientOracle {
       'G-7',
       () => `${where} at index ${readAt}, although ${loss}`,
     );
-    const position = positionOf(this.model, seen, floor);
+    const position = positionFrom(floor);
     if (position !== undefined) {
       if (isStrong) this.#raiseFloor(position);
       return;
     }
-    const stale = positionOf(this.model, seen, 0);
+    const stale = positionFrom(0);
     const what = describeFound(seen);
     if (stale === undefined)
       this.#findings.report('I-14', `${where} a state that never existed: ${what}`);
@@ -391,12 +440,6 @@ export class ClientOracle {
       );
     }
   }
-}
-
-function describeOutcome(outcome: CommitOutcome): string {
-  return outcome.kind === 'conflict'
-    ? describeConflict(outcome)
-    : outcome.kind + describeCounters(outcome.counters);
 }
 
 function findCommand({ kind, command }: Entry): Command | undefined {

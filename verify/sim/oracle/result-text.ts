@@ -1,26 +1,23 @@
 /** The results of log entries as text, in which nodes and models are compared. */
 import type { Applied } from '../../../storage/index.ts';
-import type { Content } from './model/commit-model.ts';
+import type { CommitOutcome, Content, Refused } from './model/commit-model.ts';
 import { modelValue } from './model/model-key.ts';
 import { describeSettled } from './queue-checker.ts';
+
+const defaultCode = 'MUTATION_REJECTED';
 
 export function formatResult({ result }: Applied): string {
   switch (result?.kind) {
     case undefined:
       return 'nothing';
-    case 'committed': {
-      const counters = result.counters?.map(({ value, expireAtMs }) => ({
-        value: modelValue(value),
-        expiresAt: expireAtMs,
-      }));
-      return `committed ${Buffer.from(result.versionstamp).toString('hex')}${describeCounters(counters)}`;
-    }
+    case 'committed':
+      return `committed ${Buffer.from(result.versionstamp).toString('hex')}${describeCommit(result)}`;
     case 'conflict':
       return describeConflict(result);
     case 'messagesSettled':
       return describeSettled(result);
     case 'rejected':
-      return `rejected ${result.message}`;
+      return `${describeOutcome(result)}: ${result.message}`;
     case 'sessionOpened':
       return `session ${result.session} opened`;
     case 'sessionRefused':
@@ -48,7 +45,38 @@ export function formatResult({ result }: Applied): string {
   }
 }
 
-export function describeCounters(counters: readonly Content[] = []): string {
+/** True if a node's result for an atomic operation is the model's. */
+export function isOutcome(result: Applied['result'], outcome: CommitOutcome): boolean {
+  const expected = describeOutcome(outcome);
+  if (result?.kind === 'committed') return `committed${describeCommit(result)}` === expected;
+  if (result?.kind === 'conflict') return describeConflict(result) === expected;
+  return result?.kind === 'rejected' && describeOutcome(result) === expected;
+}
+
+export function describeOutcome(outcome: CommitOutcome): string {
+  if (outcome.kind === 'conflict') return describeConflict(outcome);
+  if (outcome.kind === 'rejected') return `rejected with ${outcome.code ?? defaultCode}`;
+  return `committed${describeCounters(outcome.counters)}${describeRefusals(outcome.refusals)}`;
+}
+
+function describeCommit({
+  counters,
+  refusals,
+}: Extract<Applied['result'], { readonly kind: 'committed' }>): string {
+  const contents = counters?.map(({ value, expireAtMs }) => ({
+    value: modelValue(value),
+    expiresAt: expireAtMs,
+  }));
+  return describeCounters(contents) + describeRefusals(refusals);
+}
+
+export function describeRefusals(refusals: readonly Refused[] = []): string {
+  return refusals
+    .map(({ position, code = defaultCode }) => `, but ${code} for ${position}`)
+    .join('');
+}
+
+function describeCounters(counters: readonly Content[] = []): string {
   return counters
     .map(({ value, expiresAt = 0 }) => `, ${JSON.stringify(value)} until ${expiresAt}`)
     .join('');

@@ -3,7 +3,7 @@
  * indexes must increase, each message must contain a change, and the last one must be the final state.
  */
 import type { Findings } from '../world/findings.ts';
-import type { KvModel } from './model/kv-model.ts';
+import type { Version } from './model/kv-model.ts';
 import type { ModelValue } from './model/model-key.ts';
 
 /** A watch message: the state of the watched keys, in their order, at `index`. */
@@ -16,10 +16,18 @@ export type WatchState = {
   }[];
 };
 
+/** A `KvModel`, or an `IndexHistory`. */
+export type WatchedModel = {
+  readonly lastIndex: number;
+  at(key: string, index: number): { readonly version: Version };
+  latest(key: string): Version;
+  isReadable?(key: string): boolean;
+};
+
 export class WatchChecker {
   readonly #name: string;
   readonly #keys: readonly string[];
-  readonly #model: KvModel;
+  readonly #model: WatchedModel;
   readonly #findings: Findings;
   #last: WatchState | undefined;
   /** Messages checked. */
@@ -27,7 +35,7 @@ export class WatchChecker {
 
   constructor(
     watch: { readonly name: string; readonly keys: readonly string[] },
-    deps: { readonly model: KvModel; readonly findings: Findings },
+    deps: { readonly model: WatchedModel; readonly findings: Findings },
   ) {
     this.#name = watch.name;
     this.#keys = watch.keys;
@@ -57,8 +65,14 @@ export class WatchChecker {
     this.#last = state;
   }
 
-  /** True if the watch has received the latest state. */
+  /** The watch has ended, and the next one may begin at any state. */
+  restart(): void {
+    this.#last = undefined;
+  }
+
+  /** True if the watch has received the latest state, or has a key of an index that is not ready. */
   get isCurrent(): boolean {
+    if (this.#isUnreadable) return true;
     const last = this.#last;
     return (
       last !== undefined &&
@@ -71,16 +85,21 @@ export class WatchChecker {
 
   /** Call it once the watch has had time to deliver the last write. */
   checkEnd(): void {
+    if (this.#isUnreadable) return;
     const last = this.#last;
     this.#require(last !== undefined, () => 'no message');
     if (last !== undefined)
       this.#compare(last, 'in its last message, for index', (key) => this.#model.latest(key));
   }
 
+  get #isUnreadable(): boolean {
+    return this.#keys.some((key) => this.#model.isReadable?.(key) === false);
+  }
+
   #compare(
     { index, entries }: WatchState,
     when: string,
-    versionOf: (key: string) => ReturnType<KvModel['latest']>,
+    versionOf: (key: string) => Version,
   ): void {
     this.#require(
       entries.length === this.#keys.length,

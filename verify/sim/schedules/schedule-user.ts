@@ -9,7 +9,7 @@ import type { ClientOracle } from '../oracle/client-oracle.ts';
 import { indexOfVersionstamp, textOf } from '../oracle/model/model-key.ts';
 import type { TickMessage } from './schedule-checker.ts';
 import { chance, exponential, pick, streamOf } from '../seeded-random.ts';
-import { callOnce, ignoreCallError } from '../workload/single-call.ts';
+import { callMethod, ignoreCallError } from '../workload/single-call.ts';
 
 const names = ['steady', 'changing'];
 /** The mean time between calls. */
@@ -102,9 +102,6 @@ export class ScheduleUser {
       this.#random,
       this.#isStopped && healthyMembers.length > 0 ? healthyMembers : hosts,
     );
-    const bytes = method.request.encode(request).finish();
-    return method.response.decode(
-      await callOnce(host, cluster, (node, deadline) => node.serve(method.path, bytes, deadline)),
-    );
+    return await callMethod({ host, cluster }, method, request);
   }
 }

@@ -66,9 +66,9 @@ export class ChangeChaser implements User {
   }
 
   #findChangedKeys(): readonly string[] {
-    const { model, access } = this.#deps.oracle;
+    const { model, access, indexes } = this.#deps.oracle;
     const { index, database = 0 } = access.last ?? {};
-    if (index !== model.lastIndex) return model.changedKeys;
+    if (index !== model.lastIndex) return [...model.changedKeys, ...indexes.changedKeys];
     return model.keys.filter((key) => splitModelKey(key).database === database);
   }
 

@@ -223,26 +223,34 @@ async function callService(
           await service.atomic(request, deadline, defaultAccess),
         );
         return outcome.kind === 'committed'
-          ? { kind: 'committed', index: indexOfVersionstamp(outcome.versionstamp) }
+          ? {
+              kind: 'committed',
+              index: indexOfVersionstamp(outcome.versionstamp),
+              refusals: outcome.refusals,
+            }
           : outcome;
       }
     }
   } catch (error) {
     if (!(error instanceof KvorumError)) throw error;
-    return { kind: error.outcome === 'not-applied' ? 'notApplied' : 'unknown' };
+    return error.outcome === 'not-applied'
+      ? { kind: 'notApplied', code: error.code }
+      : { kind: 'unknown' };
   }
 }
 
-function readOptionsOf({ consistency, bounds, withExpiry }: Read): {
+function readOptionsOf({ consistency, bounds, withExpiry, withPrimaryKey }: Read): {
   readonly consistency: 'strong' | 'eventual';
   readonly maxStalenessMs?: number;
   readonly atLeastVersionstamp?: Uint8Array;
   readonly withExpiry?: boolean;
+  readonly withPrimaryKey?: boolean;
 } {
   const { maxStalenessMs, atLeast } = bounds ?? {};
   return {
     consistency,
     ...(withExpiry === true && { withExpiry }),
+    ...(withPrimaryKey === true && { withPrimaryKey }),
     ...(maxStalenessMs !== undefined && { maxStalenessMs }),
     ...(atLeast !== undefined && { atLeastVersionstamp: versionstampAt(atLeast) }),
   };
@@ -253,11 +261,12 @@ function stateOf({ versionstamp }: ListPage['readAt']): number | undefined {
 }
 
 function foundIn(database: number, entries: readonly ClientEntry[]): readonly Found[] {
-  return entries.map(({ key, value, versionstamp, expireAtMs }) => ({
+  return entries.map(({ key, value, versionstamp, expireAtMs, primaryKey }) => ({
     key: modelKey(database, textOf(key)),
     value: value === undefined ? undefined : modelValue(value),
     index: versionstamp === undefined ? undefined : indexOfVersionstamp(versionstamp),
     expiresAt: expireAtMs,
+    primaryKey: primaryKey && modelKey(database, textOf(primaryKey)),
   }));
 }
 

@@ -1,5 +1,6 @@
 /** The operations of the workload, and their results. */
 import type { AtomicWrite } from '../../../client/core/index.ts';
+import type { Refused } from '../oracle/model/commit-model.ts';
 import type { ModelValue } from '../oracle/model/model-key.ts';
 
 /** Staleness bounds of an eventual read. Without them any staleness is allowed. */
@@ -16,6 +17,7 @@ export type Read = {
   /** Only for eventual reads. */
   readonly bounds?: AgeBounds;
   readonly withExpiry?: boolean;
+  readonly withPrimaryKey?: boolean;
 } & (
   | { readonly kind: 'get'; readonly keys: readonly string[] }
   | {
@@ -40,6 +42,8 @@ export type Found = {
   readonly index: number | undefined;
   /** Null for never; undefined unless the read requests it. */
   readonly expiresAt?: number | null | undefined;
+  /** For an index key, if the read requests it. */
+  readonly primaryKey?: string | undefined;
 };
 
 export type OperationResult =
@@ -49,14 +53,18 @@ export type OperationResult =
       /** The log index of the state that was read, if the node reports it. */
       readonly readAt: number | undefined;
     }
-  | { readonly kind: 'committed'; readonly index: number }
+  | {
+      readonly kind: 'committed';
+      readonly index: number;
+      readonly refusals?: readonly Refused[] | undefined;
+    }
   | {
       readonly kind: 'conflict';
       readonly failedChecks: readonly number[];
       readonly missingEntries?: readonly number[];
     }
   /** The node guarantees that the write had no effect. */
-  | { readonly kind: 'notApplied' }
+  | { readonly kind: 'notApplied'; readonly code?: string }
   | { readonly kind: 'unknown' };
 
 /** An invoked operation. `invokedAt` is in milliseconds since the run began. */

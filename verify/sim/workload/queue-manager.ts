@@ -7,7 +7,7 @@ import type { Cluster } from '../cluster.ts';
 import { textOf } from '../oracle/model/model-key.ts';
 import type { QueueChecker } from '../oracle/queue-checker.ts';
 import { chance, pick } from '../seeded-random.ts';
-import { callOnce, ignoreCallError } from './single-call.ts';
+import { callMethod, ignoreCallError } from './single-call.ts';
 
 /** Takes one turn, with each call at a random node. Rejects with `KvorumCallError`. */
 export async function manageQueue(
@@ -18,14 +18,8 @@ export async function manageQueue(
   const call = async <Request, Response>(
     method: Method<Request, Response>,
     request: Request,
-  ): Promise<Response> => {
-    const bytes = method.request.encode(request).finish();
-    return method.response.decode(
-      await callOnce(pick(random, cluster.hosts), cluster, (node, deadline) =>
-        node.serve(method.path, bytes, deadline),
-      ),
-    );
-  };
+  ): Promise<Response> =>
+    await callMethod({ host: pick(random, cluster.hosts), cluster }, method, request);
   const queues = new QueueCalls({ call });
   const { messages } = await call(queueMethods.Receive, { topic, limit: 3, leaseMs: 1000 });
   // Otherwise the leases expire.

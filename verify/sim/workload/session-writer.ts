@@ -82,7 +82,11 @@ export class SessionWriter {
     try {
       const outcome = await session.atomic(write, { timeoutMs: pick(random, timeoutsMs) });
       return outcome.kind === 'committed'
-        ? { kind: 'committed', index: indexOfVersionstamp(outcome.versionstamp) }
+        ? {
+            kind: 'committed',
+            index: indexOfVersionstamp(outcome.versionstamp),
+            refusals: outcome.refusals,
+          }
         : outcome;
     } catch (error) {
       if (!(error instanceof KvorumCallError)) throw error;

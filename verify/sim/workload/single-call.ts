@@ -1,4 +1,5 @@
 /** One call to one node, without retries. The oracle learns its outcome from the log. */
+import type { Method } from '../../../api/index.ts';
 import { asMonotonicMs } from '../../../base/brand.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
 import { KvorumError } from '../../../base/errors.ts';
@@ -35,6 +36,24 @@ export async function callOnce(host: Host, cluster: Cluster, call: NodeCall): Pr
       });
     });
   });
+}
+
+/** Like `callOnce`, for a unary method. */
+export async function callMethod<Request, Response>(
+  {
+    host,
+    cluster,
+    database,
+  }: { readonly host: Host; readonly cluster: Cluster; readonly database?: number },
+  method: Method<Request, Response>,
+  request: NoInfer<Request>,
+): Promise<Response> {
+  const bytes = method.request.encode(request).finish();
+  return method.response.decode(
+    await callOnce(host, cluster, (node, deadline) =>
+      node.serve(method.path, bytes, deadline, database),
+    ),
+  );
 }
 
 export function ignoreCallError(error: unknown): void {

@@ -1,5 +1,6 @@
 /** Everyone who uses the cluster in a run. A run with regions has only those whose writes can touch a strong read. */
 import type { Cluster } from '../cluster.ts';
+import { IndexUsers } from '../indexes/index-users.ts';
 import type { ClientOracle } from '../oracle/client-oracle.ts';
 import type { HistoryRecorder } from '../oracle/history-recorder.ts';
 import type { Plan } from '../plan.ts';
@@ -52,7 +53,8 @@ export class Users {
   readonly queueUsers: QueueUsers;
   readonly schedules: ScheduleUser;
   readonly backups: BackupOperator | undefined;
-  readonly chaser: ChangeChaser | undefined;
+  readonly #chaser: ChangeChaser | undefined;
+  readonly #indexUsers: IndexUsers | undefined;
   readonly #seed: number;
   readonly #plan: Plan;
   readonly #deps: UsersDeps;
@@ -60,7 +62,7 @@ export class Users {
   readonly #ranges: RangeUsers;
   readonly #slowReader: SlowReader | undefined;
 
-  constructor(seed: number, plan: Plan, deps: UsersDeps) {
+  constructor(seed: number, plan: Plan & { readonly indexes: boolean }, deps: UsersDeps) {
     this.#seed = seed;
     this.#plan = plan;
     this.#deps = deps;
@@ -71,7 +73,8 @@ export class Users {
     this.script = new MixedScript(streamOf(seed, 'workload'), plan);
     this.#writers = this.#drawWriters();
     this.#ranges = drawRangeUsers({ ...plan, seed }, shared);
-    this.chaser = isFull ? undefined : new ChangeChaser(seed, deps);
+    this.#chaser = isFull ? undefined : new ChangeChaser(seed, deps);
+    this.#indexUsers = plan.indexes ? new IndexUsers(seed, plan, deps) : undefined;
     this.prober = this.#client(0);
     this.clients = [
       ...Array.from({ length: plan.clientCount }, (_, position) =>
@@ -82,11 +85,13 @@ export class Users {
       ...(isFull && isWorkloadEnabled(seed, 'counters')
         ? [new CounterWriter(streamOf(seed, 'counter writer'), deps)]
         : []),
-      ...(this.chaser ? [this.chaser] : []),
+      ...[this.#chaser, this.#indexUsers].filter((user) => user !== undefined),
     ];
-    this.watchers = isFull
-      ? [...drawWatchers(seed, this.script.watchable, shared), ...this.#ranges.watchers]
-      : [];
+    this.watchers = [
+      ...(isFull ? drawWatchers(seed, this.script.watchable, shared) : []),
+      ...this.#ranges.watchers,
+      ...(this.#indexUsers?.watchers ?? []),
+    ];
     this.changeReaders = isFull
       ? [...drawChangeReaders(seed, shared), ...this.#ranges.changeReaders]
       : [];
@@ -109,6 +114,12 @@ export class Users {
   stop(): void {
     this.schedules.stop();
     for (const each of [...this.clients, this.owner, this.tokenAdmin, this.queueUsers]) each.stop();
+  }
+
+  /** Call it when the model has applied an entry. */
+  onApplied(): void {
+    this.#chaser?.onApplied();
+    this.#indexUsers?.onApplied();
   }
 
   /** Sends one write to `host`, as a client that waits for `timeoutMs`. Each host may have one in progress. */

@@ -3,20 +3,22 @@
  * against the log.
  */
 import type { Random } from '../../../base/random.ts';
-import { watchKeys } from '../../../client/core/index.ts';
+import { KvorumCallError, watchKeys } from '../../../client/core/index.ts';
 import type { Cluster } from '../cluster.ts';
 import { indexOfVersionstamp, modelValue } from '../oracle/model/model-key.ts';
-import type { KvModel } from '../oracle/model/kv-model.ts';
-import { WatchChecker } from '../oracle/watch-checker.ts';
+import { WatchChecker, type WatchedModel } from '../oracle/watch-checker.ts';
 import { between, chance, pick, streamOf } from '../seeded-random.ts';
 import type { Findings } from '../world/findings.ts';
 import { clientClock } from './client-channel.ts';
 import { bytesOf } from './client.ts';
 import { nodesInTurn } from './watch-channel.ts';
 
+/** The pause after a watch has failed on an index that is not ready. */
+const notReadyMs = 500;
+
 export type WatcherDeps = {
   readonly cluster: Cluster;
-  readonly model: KvModel;
+  readonly model: WatchedModel;
   readonly findings: Findings;
 };
 
@@ -66,8 +68,13 @@ export class Watcher {
 
   /** Watches until the run ends. */
   start(): void {
-    const { findings } = this.#deps;
+    const { cluster, findings } = this.#deps;
     this.#run().catch((error: unknown) => {
+      if (error instanceof KvorumCallError && error.code === 'INDEX_NOT_READY') {
+        this.#checker.restart();
+        cluster.scheduler.after(notReadyMs, () => this.start());
+        return;
+      }
       findings.report('watch', `${this.#options.name} failed: ${String(error)}`);
     });
   }

@@ -7,6 +7,8 @@ import { parseFaults } from '../../../../verify/sim/options.ts';
 
 /** The runs stay at cluster version 1, because the entry that raises it would change their course. */
 const upgradeAtMs = Infinity;
+/** So would indexes. */
+const indexes = false;
 
 test('seed 4789: a single consumer gets enough time for over a hundred messages', async () => {
   const { finding } = await simulate({ seed: 4789, seconds: 60, faults: noChoice, upgradeAtMs });
@@ -21,17 +23,29 @@ test('seed 649529: entries expire by the clock of a leader whose disk is damaged
 
 test('seed 3: a nearly full disk excuses a gap in the backup', async () => {
   const faults = { ...noChoice, without: parseFaults('no-space') };
-  const { finding } = await simulate({ seed: 3, seconds: 60, faults });
+  const { finding } = await simulate({ seed: 3, seconds: 60, faults, indexes });
   expect(finding).toBeUndefined();
 });
 
 test('seed 3060: a replica that was removed before it learned of its join is admitted again', async () => {
-  const { finding } = await simulate({ seed: 3060, seconds: 15, faults: noChoice, regions: true });
+  const { finding } = await simulate({
+    seed: 3060,
+    seconds: 15,
+    faults: noChoice,
+    regions: true,
+    indexes,
+  });
   expect(finding).toBeUndefined();
 });
 
 test('seed 473: a former leader gets no read lease while its disk is slow', async () => {
-  const { finding } = await simulate({ seed: 473, seconds: 15, faults: noChoice, regions: true });
+  const { finding } = await simulate({
+    seed: 473,
+    seconds: 15,
+    faults: noChoice,
+    regions: true,
+    indexes,
+  });
   expect(finding).toBeUndefined();
 });
 
@@ -39,6 +53,12 @@ test.each([
   [102_076, 'a voter that is lost before the upgrade is removed, so that regions can be set'],
   [102_454, 'a replica learns of its removal although connections take seconds'],
 ])('seed %i: %s', async (seed) => {
-  const { finding } = await simulate({ seed, seconds: 15, faults: noChoice, regions: true });
+  const { finding } = await simulate({
+    seed,
+    seconds: 15,
+    faults: noChoice,
+    regions: true,
+    indexes,
+  });
   expect(finding).toBeUndefined();
 });

@@ -1,6 +1,6 @@
 /** Reference model of one atomic operation: its outcome, and what it would change. A range is deleted key by key. */
 import { encodeBlobHeader, type AtomicCommand } from '../../../../storage/index.ts';
-import type { Expiry, Mutation } from '../../../../api/model/index.ts';
+import { encodeKey, type Expiry, type Mutation } from '../../../../api/model/index.ts';
 import { isInRange, modelKey, modelValue, splitModelKey, textOf } from './model-key.ts';
 import type { ModelRange, ModelValue } from './model-key.ts';
 
@@ -13,6 +13,7 @@ export type Content = {
 };
 
 export type CommitState = {
+  readonly index: number;
   readonly now: number;
   readonly keys: readonly string[];
   readonly find: (key: string) => Content | undefined;
@@ -20,8 +21,16 @@ export type CommitState = {
   readonly sizeOfUpload: (database: number, blob: number) => number | undefined;
 };
 
+/** A separate commit that an index refuses. */
+export type Refused = { readonly position: number; readonly code?: string | undefined };
+
 export type CommitOutcome =
-  | { readonly kind: 'committed' | 'rejected'; readonly counters?: readonly Content[] }
+  | {
+      readonly kind: 'committed';
+      readonly counters?: readonly Content[];
+      readonly refusals?: readonly Refused[];
+    }
+  | { readonly kind: 'rejected'; readonly code?: string | undefined }
   | {
       readonly kind: 'conflict';
       readonly failedChecks: readonly number[];
@@ -57,6 +66,11 @@ export class CommitModel {
     return { kind: 'conflict', failedChecks: [], missingEntries };
   }
 
+  /** Returns what a read would find under each of `keys` after the commit. */
+  valuesOf(keys: Iterable<string>): ReadonlyMap<string, ModelValue | undefined> {
+    return new Map([...keys].map((key) => [key, this.#find(key)?.value]));
+  }
+
   #mutate(mutation: Mutation): 'rejected' | 'missing' | undefined {
     const { database } = this.#command;
     const key = modelKey(database, textOf(mutation.key));
@@ -87,9 +101,17 @@ export class CommitModel {
         this.#set(key, { value: blobHeader(bytes), blob }, expiry);
         return undefined;
       }
+      case 'setVersionstampedKey': {
+        const stamp = `${this.#state.index.toString(16).padStart(16, '0')}0000`;
+        this.#set(
+          key + textOf(encodeKey([stamp])),
+          { value: modelValue(mutation.value) },
+          mutation.expiry,
+        );
+        return undefined;
+      }
       case 'min':
       case 'max':
-      case 'setVersionstampedKey':
         throw new Error(`the model does not support ${mutation.kind}`);
     }
   }

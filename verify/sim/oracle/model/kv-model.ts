@@ -4,14 +4,22 @@
  * its deadline (N-3).
  */
 import type { AtomicCommand } from '../../../../storage/index.ts';
+import { IndexModel, type Overlay } from '../../indexes/index-model.ts';
 import { BlobModel } from './blob-model.ts';
 import { ChangeModel } from './change-model.ts';
 import type { ModelChange } from './change-model.ts';
 import { CommitModel } from './commit-model.ts';
-import type { CommitOutcome, Content } from './commit-model.ts';
+import type { CommitOutcome, Content, Refused } from './commit-model.ts';
 import { ExpiryModel } from './expiry-model.ts';
 import { IdempotencyModel } from './idempotency-model.ts';
-import { indexOfVersionstamp, modelKey, orderOf, textOf } from './model-key.ts';
+import {
+  indexOfVersionstamp,
+  modelKey,
+  modelValue,
+  orderOf,
+  textOf,
+  type ModelValue,
+} from './model-key.ts';
 
 /** A key's content from `index` until its next version. It has no `value` if the key is absent. */
 export type Version = Partial<Content> & {
@@ -27,6 +35,9 @@ export class KvModel {
   readonly idempotency = new IdempotencyModel();
   readonly changes = new ChangeModel();
   readonly blobs = new BlobModel();
+  readonly indexes: IndexModel = new IndexModel(this);
+  /** The error code for each value of a commit that an index has refused. */
+  readonly refusedValues = new Map<ModelValue | undefined, string>();
   readonly #versions = new Map<string, Version[]>();
   /** The deadlines of the visible keys. */
   readonly #deadlines = new Map<string, number>();
@@ -69,14 +80,48 @@ export class KvModel {
   apply(index: number, command: AtomicCommand | undefined): CommitOutcome | undefined {
     this.#lastIndex = index;
     if (command === undefined) return undefined;
+    const checked = command.checks.map(({ key }) =>
+      this.indexes.findByKey(modelKey(command.database, textOf(key))),
+    );
+    if (checked.some((each) => each !== undefined && each.state !== 'ready'))
+      return { kind: 'rejected', code: 'INDEX_NOT_READY' };
     const failedChecks = this.failedChecks(command);
     if (failedChecks.length > 0) return { kind: 'conflict', failedChecks, missingEntries: [] };
-    if (command.areSeparate !== true) return this.#commit(command, { index, order: 0 });
+    const { areSeparate, isPartial } = command;
+    const refusals = areSeparate === true || isPartial === true ? this.#findRefusals(command) : [];
+    if (refusals.length > 0 && isPartial !== true)
+      return { kind: 'rejected', code: refusals[0]?.code };
+    const refused = new Set(refusals.map(({ position }) => position));
+    if (areSeparate !== true) {
+      const mutations = command.mutations.filter((_, position) => !refused.has(position));
+      return this.#commit({ ...command, mutations }, { index, order: 0 });
+    }
     for (const [position, mutation] of command.mutations.entries()) {
+      if (refused.has(position)) continue;
       const order = (position + 1) % command.mutations.length;
       this.#commit({ ...command, mutations: [mutation] }, { index, order });
     }
-    return { kind: 'committed' };
+    return { kind: 'committed', ...(refusals.length > 0 && { refusals }) };
+  }
+
+  /** Tries the sets and deletes one by one, without applying them. */
+  #findRefusals({ database, mutations }: AtomicCommand): readonly Refused[] {
+    const accepted = new Map<string, ModelValue | undefined>();
+    return mutations.flatMap((mutation, position) => {
+      const key = modelKey(database, textOf(mutation.key));
+      const value = mutation.kind === 'set' ? modelValue(mutation.value) : undefined;
+      const code = this.#findRefusal(new Map([[key, value]]), accepted);
+      if (code !== undefined) return [{ position, code }];
+      accepted.set(key, value);
+      return [];
+    });
+  }
+
+  #findRefusal(writes: Overlay, earlier: Overlay): string | undefined {
+    const code = this.indexes.findRefusal(writes, earlier);
+    if (code !== undefined)
+      for (const value of writes.values()) this.refusedValues.set(value, code);
+    return code;
   }
 
   /** Removes `keys` unconditionally as part of the entry at `index`. */
@@ -98,6 +143,7 @@ export class KvModel {
     { index, order }: { readonly index: number; readonly order: number },
   ): CommitOutcome {
     const commit = new CommitModel(command, {
+      index,
       now: this.#now,
       keys: this.keys,
       find: (key) => {
@@ -109,6 +155,8 @@ export class KvModel {
     const outcome = commit.run();
     if (outcome.kind !== 'committed') return outcome;
     const { writes, ranges, rangeKeys } = commit;
+    const code = this.#findRefusal(commit.valuesOf(writes.keys()), commit.valuesOf(rangeKeys));
+    if (code !== undefined) return { kind: 'rejected', code };
     for (const key of rangeKeys) {
       if (writes.has(key)) continue;
       this.expiries.onRangeDeleted(key);
@@ -119,6 +167,7 @@ export class KvModel {
       changes.set(key, content === undefined ? { kind: 'deleted' } : { kind: 'set', ...content });
       this.expiries.onWritten(key, index, content?.expiresAt);
       this.#orders.set(key, order);
+      this.indexes.onWritten(key);
       this.#put(key, index, content);
       if ((content?.expiresAt ?? Infinity) <= this.#now) this.#put(key, index, undefined);
     }
@@ -131,7 +180,7 @@ export class KvModel {
   /** Returns the positions of the checks that fail in the current state. */
   failedChecks(command: AtomicCommand): readonly number[] {
     return command.checks.flatMap(({ key, versionstamp }, position) => {
-      const checked = modelKey(command.database, textOf(key));
+      const checked = this.indexes.resolve(modelKey(command.database, textOf(key)));
       const { index, value } = this.latest(checked);
       const passes =
         versionstamp === undefined || value === undefined

@@ -137,7 +137,8 @@ export class QueueModel {
       this.errors.set(textOf(message.enqueue.payload), command.errors?.[position] ?? '');
       mutations.push(...this.#reject(message, at));
     });
-    const writes = { kind: 'atomic', database, checks: [], mutations } as const;
+    // A key that an index refuses is left out.
+    const writes = { kind: 'atomic', database, checks: [], mutations, isPartial: true } as const;
     return { failedAcknowledge, failedReject, writes };
   }
 
