@@ -112,6 +112,8 @@ test('a read of a building or failed index fails, alone, and says why (Y-6)', as
   await expect(ownerOf('new', 'y')).rejects.toThrow('The build of index "new" failed: two entries');
 });
 
+const keyOrNext = (start: Uint8Array) => ({ start, end: Buffer.of(0xff), limit: 1 });
+
 test('KV Connect reads indexes, and gets a 400 for one that is not ready', async () => {
   const handler = makeHandler({ gateway: users.gateway, clock: users.clock });
   const read = async (...ranges: readonly object[]) =>
@@ -123,7 +125,6 @@ test('KV Connect reads indexes, and gets a 400 for one that is not ready', async
   const [a, b] = [key('email', 'a'), key('email', 'b')];
   expect(await keysOf(pointRange(a), prefixRange(['email'], 2))).toEqual([[a], [a, b]]);
   // The getMany of `@deno/kv`, in which a missing key needs a view.
-  const keyOrNext = (start: Uint8Array) => ({ start, end: Buffer.of(0xff), limit: 1 });
   expect(await keysOf(keyOrNext(b), keyOrNext(key('zz')))).toEqual([[b], []]);
   expect(await keysOf(keyOrNext(key('email', 'aa')), keyOrNext(b))).toEqual([[], [b]]);
   users.apply(creationOf('new'));

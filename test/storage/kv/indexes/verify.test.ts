@@ -85,10 +85,11 @@ test('expired and hidden entries are no faults, nor is a value that was taken ov
   expect((await verify()).pages).toEqual([{ entryCount: 2, indexEntryCount: 1, faults: [] }]);
 });
 
+const shift = (by: number) =>
+  Array.from({ length: 12 }, (_, id) => setUser(10 * id, { email: id + 1000 * by }));
+
 test('concurrent writes cause no false report, and hide no fault', async () => {
   const note = 'x'.repeat(60_000);
-  const shift = (by: number) =>
-    Array.from({ length: 12 }, (_, id) => setUser(10 * id, { email: id + 1000 * by }));
   for (let id = 0; id < 160; id += 1) users.commit(setUser(id, { email: id, note }));
   await tamper([{ kind: 'delete', key: pointerOf(159) }]);
   const { pages, faults } = await verify((page) => users.commit(...shift(page + 1)));
