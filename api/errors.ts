@@ -118,6 +118,11 @@ export class OverloadedError extends defineError('OverloadedError', 'OVERLOADED'
 /** The message of the `OverloadedError` that replaces a dropped response. */
 export const unreadResponsesMessage = 'too many responses on this node have not been read';
 
+/** A write has been executed by then, so its error must not claim that nothing was applied. */
+export function droppedResponseError(isWrite: boolean): Error {
+  return new (isWrite ? OutcomeUnknownError : OverloadedError)(unreadResponsesMessage);
+}
+
 /**
  * Too many disks are nearly full to accept a write that stores data. Reads continue. Not retryable, because an operator
  * must free space first.

@@ -102,7 +102,7 @@ export const callsInFlightMax = 20_000;
 export const callBytesInFlightMax = 64 * 1024 * 1024;
 /** Bytes of requests, from their arrival until their calls end. */
 export const arrivingBytesMax = 64 * 1024 * 1024;
-/** Responses up to this size do not count toward `callBytesInFlightMax`, so a write never loses its response. */
+/** Responses up to this size do not count toward `callBytesInFlightMax`, so a plain write never loses its response. */
 export const smallResponseBytesMax = 1024;
 /** Open list streams, each of which holds one view. */
 export const listStreamsMax = 1024;

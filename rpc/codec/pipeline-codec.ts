@@ -41,7 +41,13 @@ export type PipelinedRequest = {
 export type UnknownRequest = Omit<PipelinedRequest, 'method'> & { readonly method: undefined };
 
 /** A request and its response use the same field number. */
-const fieldOf = { get: 3, atomic: 4, list: 5, openSession: 6, closeSession: 7 } as const satisfies {
+export const fieldOf = {
+  get: 3,
+  atomic: 4,
+  list: 5,
+  openSession: 6,
+  closeSession: 7,
+} as const satisfies {
   readonly [method in PipelinedMethod]: number;
 };
 const methodOf: Readonly<Record<number, PipelinedMethod>> = {

@@ -16,8 +16,7 @@ import {
   DatabaseNotFoundError,
   DeadlineExceededError,
   NoLeaderError,
-  OverloadedError,
-  unreadResponsesMessage,
+  droppedResponseError,
   limits,
   kvMethods,
 } from '../../api/index.ts';
@@ -251,10 +250,9 @@ export class CallWrapper {
       meter.end(startedAt, call.head, error);
       call.fail(this.toFailure(error));
     };
-    // A write's response is always small enough to be accepted, so overload never hides a write's outcome.
     const succeed = (call: ServerCall, startedAt: number, response: object): void => {
       if (call.tryRespond(encodeResponse(route, response))) meter.end(startedAt, call.head);
-      else fail(call, startedAt, new OverloadedError(unreadResponsesMessage));
+      else fail(call, startedAt, droppedResponseError(route.metric === 'atomic'));
     };
     return {
       kind: 'single',

@@ -19,7 +19,7 @@ import {
   pipelineSliceBytesMin,
   pipelineSliceMs,
   pipelineUnsentBytesMax,
-  unreadResponsesMessage,
+  droppedResponseError,
 } from '../../api/index.ts';
 import { anonymousBounds } from '../../net/index.ts';
 import type { CallFailure, CallHead, RequestSink, ServerCall } from '../../net/index.ts';
@@ -28,6 +28,7 @@ import {
   responseOf,
   encodeResponses,
   failureOf,
+  fieldOf,
   PipelinedRequests,
   weightOf,
   type PipelinedResponse,
@@ -284,14 +285,14 @@ export class PipelineStream implements RequestSink {
       this.#armStallTimer();
       return;
     }
-    // The node holds too many unread responses. It always accepts small ones, such as a write's, so send them singly.
+    // The node holds too many unread responses. It always accepts small ones, as most writes have, so send them singly.
     const [first, ...others] = responses;
     if (others.length > 0 || changedNode !== undefined) {
       if (changedNode !== undefined) this.#write([], changedNode);
       for (const response of responses) this.#write([response]);
     } else if (first !== undefined) {
       this.#unsentBytes -= bytes;
-      this.#fail(first.id, new OverloadedError(unreadResponsesMessage));
+      this.#fail(first.id, droppedResponseError(first.field === fieldOf.atomic));
     }
   }
 

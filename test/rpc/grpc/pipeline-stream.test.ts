@@ -161,3 +161,21 @@ test('a caller without a valid token has few requests waiting at a time', async 
   await clock.run();
   expect(begun()).toBe(16);
 });
+
+test('a commit whose large response is dropped has an unknown outcome', async () => {
+  const { clock, call, stream } = open(new Uint8Array(2000));
+  const codes: unknown[] = [];
+  call.tryWrite = (message) => {
+    if (message.length > 1024) return false;
+    for (const { failure } of wire.PipelineAnswers.decode(message).answers)
+      codes.push(failure?.detail?.code);
+    return true;
+  };
+  const requests = [
+    { id: 1, get: {} },
+    { id: 2, atomic: {} },
+  ];
+  void stream.onMessage(Buffer.from(wire.PipelineRequests.encode({ requests }).finish()));
+  await clock.run();
+  expect(codes).toEqual(['OVERLOADED', 'OUTCOME_UNKNOWN']);
+});
