@@ -1,7 +1,7 @@
 /** Implements the methods of `Kv` for indexes. The node checks the definition. */
 import { IndexCalls } from './core/index-calls.ts';
 import type { Calls } from './internal/calls.ts';
-import { checkArray, decodeStoredKey, encodeReadKey, wrongType } from './internal/keys.ts';
+import { checkArray, checkStrings, decodeStoredKey, encodeReadKey } from './internal/keys.ts';
 import type { KvCallOptions, KvKey } from './types.ts';
 
 export type KvIndexOptions = {
@@ -32,9 +32,10 @@ export async function createIndex(
   name: string,
   options: KvIndexOptions & KvCallOptions,
 ): Promise<void> {
-  const { on, fields, unique, wait = true } = options;
+  // The node explains what is missing.
+  const { on = [], fields = [], wait = true }: Partial<KvIndexOptions> = options;
   checkArray(fields);
-  const definition = { name, prefix: encodeReadKey(on), fields, unique };
+  const definition = { ...options, name, prefix: encodeReadKey(on) };
   await withIndexes(calls, [name, ...fields], options, (all) => all.create(definition), true);
   if (wait) await withIndexes(calls, [], options, (all) => all.untilReady(name));
 }
@@ -56,6 +57,6 @@ export async function withIndexes<T>(
   work: (indexes: IndexCalls) => Promise<T>,
   isWrite?: boolean,
 ): Promise<T> {
-  for (const text of texts) if (typeof text !== 'string') throw wrongType('string', text);
+  checkStrings('names', ...texts);
   return await calls.withClient(options, (client) => work(new IndexCalls(client)), isWrite);
 }

@@ -180,7 +180,7 @@ export class Kv {
       ...range,
       reverse: false,
       keysOnly: true,
-      ...(limit !== undefined && { limit }),
+      limit,
     };
     let count = 0;
     await this.#calls.read(read, options ?? {}, () => {

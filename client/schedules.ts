@@ -2,6 +2,7 @@
 import { QueueCalls } from './core/queue/queue-calls.ts';
 import type { Calls } from './internal/calls.ts';
 import { planEnqueue } from './internal/enqueue.ts';
+import { checkStrings } from './internal/keys.ts';
 import type { KvCallOptions } from './types.ts';
 
 export type KvScheduleOptions = {
@@ -28,7 +29,7 @@ export async function setSchedule(
   options: KvScheduleOptions & KvCallOptions,
 ): Promise<Pick<KvSchedule, 'nextTick'>> {
   const { timeZone = '', topic = '', skipIfQueued, backoffSchedule: intervalsMs } = options;
-  requireStrings(name, cron, timeZone, topic);
+  checkStrings('name, cron, timeZone and topic', name, cron, timeZone, topic);
   // Other cron libraries spell it so, and the schedule would silently run in UTC.
   if ('timezone' in options || 'tz' in options) throw new TypeError('The option is timeZone');
   const { payload } = planEnqueue(calls.codec, value, options);
@@ -44,7 +45,7 @@ export async function deleteSchedule(
   name: string,
   options: KvCallOptions,
 ): Promise<boolean> {
-  requireStrings(name);
+  checkStrings('names', name);
   return await run(calls, options, (queues) => queues.deleteSchedule(name));
 }
 
@@ -65,11 +66,6 @@ export async function listSchedules(calls: Calls, options: KvCallOptions): Promi
 /** Returns the `tick` of a message, to be spread into it. */
 export function tickOf(tickMs: number | undefined): { readonly tick?: Date } {
   return tickMs === undefined ? {} : { tick: new Date(tickMs) };
-}
-
-function requireStrings(...texts: readonly unknown[]): void {
-  if (texts.some((text) => typeof text !== 'string'))
-    throw new TypeError("A schedule's name, cron, timeZone and topic must be strings");
 }
 
 function run<T>(

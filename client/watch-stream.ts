@@ -10,9 +10,9 @@ export function watchStream<Chunk>(
   toChunk: (entries: readonly ClientEntry[]) => Chunk,
 ): ReadableStream<Chunk> {
   const { keys, options } = params;
-  const { signal, timeoutMs = Infinity, withPrimaryKey } = options;
+  const { signal, timeoutMs = Infinity } = options;
   const chunks = longLivedStream(calls, signal, async function* (end) {
-    const states = calls.client.watch(keys, { signal: end, timeoutMs, withPrimaryKey });
+    const states = calls.client.watch(keys, { ...options, signal: end, timeoutMs });
     for await (const { entries } of states) yield toChunk(entries);
   });
   return new ReadableStream<Chunk>(

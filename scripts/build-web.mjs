@@ -60,6 +60,7 @@ const constants = {
   hints: undefined,
   hold: undefined,
   isConnected: true,
+  isPartial: undefined,
   mayBeImpossible: undefined,
   nearest: undefined,
   openBidi: undefined,

@@ -149,11 +149,8 @@ export class CoreClient {
     keys: readonly Uint8Array[],
     options: CallOptions & Pick<ReadOptions, 'withPrimaryKey'> = {},
   ): AsyncGenerator<WatchState, void, undefined> {
-    const { timeoutMs = this.#timeoutMs, signal } = options;
-    return watchKeys(
-      { ...options, keys, timeoutMs, signal, seen: this.seen },
-      this.router.streamDeps(),
-    );
+    const { timeoutMs = this.#timeoutMs } = options;
+    return watchKeys({ ...options, keys, timeoutMs, seen: this.seen }, this.router.streamDeps());
   }
 
   /**
@@ -164,8 +161,8 @@ export class CoreClient {
     range: KeyRange,
     options: CallOptions & { readonly since?: Uint8Array; readonly rangeDeletes?: boolean } = {},
   ): AsyncGenerator<ChangesEvent, void, undefined> {
-    const { timeoutMs = this.#timeoutMs, signal, since, rangeDeletes } = options;
-    const feed = { range, since, rangeDeletes, timeoutMs, signal, seen: this.seen };
+    const { timeoutMs = this.#timeoutMs } = options;
+    const feed = { ...options, range, timeoutMs, seen: this.seen };
     return followChanges(feed, this.router.streamDeps());
   }
 

@@ -53,7 +53,7 @@ export function explainUnknownMutation(error: KvorumCallError): KvorumCallError 
 /** Throws if the node ignored `withExpiry`: its entries would seem never to expire. */
 export function requireExpiries<Read extends { readonly entries: readonly ClientEntry[] }>(
   read: Read,
-  { withExpiry }: { readonly withExpiry?: boolean },
+  { withExpiry }: { readonly withExpiry?: boolean | undefined },
 ): Read {
   const isIgnored =
     withExpiry === true &&

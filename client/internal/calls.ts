@@ -39,7 +39,7 @@ const consumerDrainMsMax = 10_000;
 export type RangeRead = {
   readonly start: Uint8Array;
   readonly end: Uint8Array;
-  readonly limit?: number;
+  readonly limit?: number | undefined;
   readonly reverse: boolean;
   readonly keysOnly: boolean;
 };
@@ -287,11 +287,11 @@ export class Calls {
     return {
       consistency: checkConsistency(consistency),
       timeoutMs,
-      ...(signal !== undefined && { signal }),
-      ...(options.withExpiry === true && { withExpiry: true }),
+      signal,
+      withExpiry: options.withExpiry,
       withPrimaryKey: options.withPrimaryKey,
       ...(typeof monotonic === 'boolean' && { monotonic }),
-      ...(maxStalenessMs !== undefined && { maxStalenessMs }),
+      maxStalenessMs,
       ...(atLeastVersionstamp !== undefined && {
         atLeastVersionstamp: stampBytes(atLeastVersionstamp),
       }),

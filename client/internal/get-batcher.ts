@@ -22,7 +22,7 @@ export class GetBatcher {
   /** The batch that is not sent yet and not full. */
   #open: { readonly keys: Uint8Array[]; readonly entries: BatchedGet['entries'] } | undefined;
 
-  /** `read` returns one entry per key. If it fails otherwise, every get in the batch fails. */
+  /** `read` returns one entry per key. Any other failure fails every get in the batch. */
   constructor(read: Read, defer: (task: () => void) => void) {
     this.#defer = defer;
     this.#read = read;

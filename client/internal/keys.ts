@@ -51,6 +51,12 @@ export function checkArray(value: unknown): asserts value is readonly unknown[] 
   if (!Array.isArray(value)) throw wrongType('array', value);
 }
 
+/** `names` describes the arguments. */
+export function checkStrings(names: string, ...texts: readonly unknown[]): void {
+  for (const text of texts)
+    if (typeof text !== 'string') throw badArgument(`${names} must be strings`, text);
+}
+
 export function badArgument(rule: string, value: unknown): TypeError {
   return new TypeError(`${rule}: received ${describe(value)}`);
 }

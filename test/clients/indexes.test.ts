@@ -140,6 +140,7 @@ describe.each<[string, () => Promise<Kv>]>([
     await expect(kv.createIndex(on, { on: ['y'], fields: ['n'] })).rejects.toThrow(
       'under that name',
     );
+    await expect(kv.createIndex('x', { on: [on], field: 'n' } as never)).rejects.toThrow('fields');
     await expect(kv.createIndex('x', { on: [on], fields: ['a..b'] })).rejects.toThrow('not a path');
     await expect(kv.createIndex('x', { on: [on], fields: 'n' as never })).rejects.toThrow('array');
 
@@ -230,7 +231,10 @@ test('the JSON API manages and reads an index', async () => {
   for (const path of ['list/slugs', 'entries/slugs/x'])
     expect(await call(`GET ${path}?withPrimaryKey`)).toMatchObject([200, { entries }]);
   expect(await call('GET verify/slugs')).toMatchObject([200, { checked: 1, problems: [] }]);
-  expect(await call('GET verify/slugs?cursor=ff')).toMatchObject([400, {}]);
+  expect(await call('GET verify/slugs?cursor=ff')).toMatchObject([
+    404,
+    { error: { message: containing('cursor') } },
+  ]);
   expect(await call('DELETE indexes/slugs')).toEqual([200, { existed: true }]);
 });
 

@@ -28,12 +28,12 @@ type ClientConsistency = 'strong' | 'eventual';
 export type ReadConsistency = {
   /** Default: strong. */
   readonly consistency?: ClientConsistency;
-  readonly maxStalenessMs?: number;
+  readonly maxStalenessMs?: number | undefined;
   readonly atLeastVersionstamp?: Uint8Array;
   /** Raises `atLeastVersionstamp` to what the client has seen. Default: the client's option. */
   readonly monotonic?: boolean;
   /** Requests each entry's `expireAtMs`. */
-  readonly withExpiry?: boolean;
+  readonly withExpiry?: boolean | undefined;
   readonly withPrimaryKey?: boolean | undefined;
 };
 
@@ -50,7 +50,7 @@ export type ListSelector = ReadConsistency & {
   readonly prefix?: Uint8Array;
   readonly start?: Uint8Array;
   readonly end?: Uint8Array;
-  readonly limit?: number;
+  readonly limit?: number | undefined;
   readonly reverse?: boolean;
   readonly cursor?: string;
   readonly keysOnly?: boolean;
@@ -265,14 +265,14 @@ function decodeReadAt({
 
 export function decodeEntry(wire: kvWire.IEntry): ClientEntry {
   const { key, value, versionstamp, expireAtMs, primaryKey } = wire;
-  const entry = {
+  const entry: { -readonly [Field in keyof ClientEntry]: ClientEntry[Field] } = {
     key: key ?? emptyBytes,
     value: value ? decodeValue(value) : undefined,
     versionstamp: versionstamp?.length ? versionstamp : undefined,
   };
-  if (primaryKey?.length) Object.assign(entry, { primaryKey });
-  if (typeof expireAtMs !== 'number') return entry;
-  return Object.assign(entry, { expireAtMs: expireAtMs === 0 ? null : expireAtMs });
+  if (primaryKey?.length) entry.primaryKey = primaryKey;
+  if (typeof expireAtMs === 'number') entry.expireAtMs = expireAtMs || null;
+  return entry;
 }
 
 function decodeValue(wire: kvWire.IValue): Value {

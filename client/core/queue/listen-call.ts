@@ -29,9 +29,9 @@ export type Subscription = {
   readonly topic: string;
   readonly inFlightMax: number;
   /** How long a silent client keeps a message. Default: chosen by the node. */
-  readonly leaseMs?: number;
+  readonly leaseMs?: number | undefined;
   /** How many messages to send before `want` requests more. Default: a new one for each one settled. */
-  readonly wanted?: number;
+  readonly wanted?: number | undefined;
   /** Unsettled deliveries that came from another node. */
   readonly held: readonly Uint8Array[];
 };

@@ -154,8 +154,8 @@ export class QueueHandlers {
       topic,
       inFlightMax,
       held: [...this.#unsettled].map(({ delivery }) => delivery),
-      ...(leaseMs !== undefined && { leaseMs }),
-      ...(wanted !== undefined && { wanted }),
+      leaseMs,
+      wanted,
     };
   }
 

@@ -65,7 +65,7 @@ export type ChangesEvent =
 
 export type ChangesOptions = Pick<ResumableCall<unknown>, 'timeoutMs' | 'signal'> & {
   readonly range: KeyRange;
-  readonly since: Uint8Array | undefined;
+  readonly since?: Uint8Array | undefined;
   /** Reports range deletions in commits, instead of as a resync. */
   readonly rangeDeletes?: boolean | undefined;
   readonly seen?: SeenCommits;

@@ -32,7 +32,7 @@ export type ResumableCall<Value> = StreamReadOptions & {
   readonly isMiss?: (error: KvorumCallError) => boolean;
   /** The stream fails if no node serves it for this long. */
   readonly timeoutMs: number;
-  readonly signal: AbortSignal | undefined;
+  readonly signal?: AbortSignal | undefined;
 };
 
 export type ResumableDeps = {

@@ -22,7 +22,7 @@ const ownNames =
   words(`access after changed channel compare connect data delivery details encoding ended entry event finish
   first head hints index int32 isConnected layout messages options padding pages path PERMISSION_DENIED position readValue
   release request response run send sender session setEnd share stats subscribe take uint32 upload version view writeValue
-  commits committed conflict failed keepAlive progress range resync retry state`);
+  commits committed conflict failed keepAlive progress range resync retry drop verify`);
 
 /** `kept` are the names that users see. `constants` has the properties whose values are known. */
 export async function shrink(bundle, { kept, constants }) {
