@@ -32,8 +32,8 @@ export async function createIndex(
   name: string,
   options: KvIndexOptions & KvCallOptions,
 ): Promise<void> {
-  // The node explains what is missing.
-  const { on = [], fields = [], wait = true }: Partial<KvIndexOptions> = options;
+  // oxlint-disable-next-line typescript/no-useless-default-assignment -- the node explains what is missing
+  const { on = [], fields = [], wait = true } = options;
   checkArray(fields);
   const definition = { ...options, name, prefix: encodeReadKey(on) };
   await withIndexes(calls, [name, ...fields], options, (all) => all.create(definition), true);
