@@ -28,7 +28,7 @@ import { focusTable, SelectionActions, useSelection } from './table/selection.ts
 import { useSearch } from './table/use-search.ts';
 import type { Progress } from './table/use-search.ts';
 import { ExportDialog, ImportDialog } from './transfer-dialogs.tsx';
-import { hrefOf, isSearch, pathOf, useView } from './view.ts';
+import { fieldsOf, hrefOf, isSearch, pathOf, useView } from './view.ts';
 import type { Db, View } from './view.ts';
 
 /** A dialog keeps the database and keys that it was opened for, whatever the browser's Back button does. */
@@ -88,9 +88,12 @@ type BrowserProps = { view: View; isReadOnly: boolean; onTask: (task: Task) => v
 function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
   const { db, prefix, key } = view;
   const indexes = useIndexes(db).data ?? [];
-  const own = indexes.filter((index) => pathOf(index.prefix) === prefix);
+  const usable = indexes.filter(
+    (index) =>
+      pathOf(index.prefix) === prefix && fieldsOf(view).some((field) => field === index.fields[0]),
+  );
   const folder = useFolder(view);
-  const search = useSearch(view, own.map(({ name, state }) => `${name} ${state}`).join());
+  const search = useSearch(view, usable.map(({ name, state }) => `${name} ${state}`).join());
   const { progress } = search;
   const folderSheet = folder.data && sheetOf(folder.data);
   // The folder stays while the first search loads, so that the sorted column keeps the focus.
@@ -162,7 +165,7 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
           <SearchStatus
             view={view}
             progress={progress}
-            indexes={own}
+            indexes={usable}
             isReadOnly={isReadOnly}
             onCreateIndex={(fields) => onTask({ kind: 'index', db, prefix, fields })}
           />

@@ -79,6 +79,10 @@ export function CreateIndexDialog({ db, onClose, ...start }: Props): ReactNode {
           <span className="muted">Refuse a write that gives two entries the same values.</span>
         </label>
       </div>
+      <p className="muted">
+        While the index exists, a write is refused if these fields do not fit in a key, or have too
+        many elements.
+      </p>
     </FormDialog>
   );
 }

@@ -33,10 +33,13 @@ export function nameOf(field: string): string {
 
 type Props = { view: View; paths: readonly string[]; hasFolders: boolean; children: ReactNode };
 
-export function FilterBar({ view, paths, hasFolders, children }: Props): ReactNode {
+export function FilterBar({ view, paths: shown, hasFolders, children }: Props): ReactNode {
   const { filters = [], sort, desc } = view;
   /** The position of the filter in the form. */
   const [edited, setEdited] = useState<number>();
+  // The fields stay on offer while no row matches.
+  const [paths, setPaths] = useState(shown);
+  if (shown.length > 0 && shown.join() !== paths.join()) setPaths(shown);
   const add = useRef<HTMLButtonElement>(null);
   const close = (): void => {
     setEdited(undefined);

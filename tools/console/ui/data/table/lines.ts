@@ -2,7 +2,7 @@
 import type { EntrySummary, Part, ValueNode } from '../../../server/data/types.ts';
 import { columnsMax } from '../../../server/search/types.ts';
 import type { Folder } from '../queries.ts';
-import { fieldsOf, pathOf } from '../view.ts';
+import { fieldsOf, isSearch, pathOf } from '../view.ts';
 import type { View } from '../view.ts';
 
 export type Line = {
@@ -37,7 +37,11 @@ export type Columns = { readonly fields: readonly string[]; readonly isCut: bool
 /** The column "." has the values that are not objects, or all values if some fields have no column. */
 export function columnsOf(lines: readonly Line[], view: View): Columns {
   const entries = lines.flatMap(({ entry }) => entry ?? []);
-  const all = [...new Set(entries.flatMap(({ cells = [] }) => cells.map(({ field }) => field)))];
+  const found = entries.flatMap(({ cells = [] }) => cells.map(({ field }) => field));
+  const all = [...new Set(found)];
+  // Rows that share no field would make a table of empty cells.
+  if (lines.length > 1 && all.length === found.length && !isSearch(view))
+    return { fields: ['.'], isCut: true };
   const named = fieldsOf(view);
   const fields = all.filter((field, at) => at < columnsMax || named.includes(field));
   const isCut = fields.length < all.length;

@@ -2,7 +2,7 @@
  * Runs a search step by step, and keeps one page of it. A search of one step follows every change. A longer one runs
  * once, and then only its rows are read again.
  */
-import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import type { UseQueryResult } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
 import type { EntrySummary } from '../../../server/data/types.ts';
@@ -51,15 +51,20 @@ export function useSearch(view: View, indexes: string): Search {
       address,
     }),
     enabled: ({ state }) => isSearch(view) && !state.data?.step.cursor,
-    placeholderData: keepPreviousData,
+    placeholderData: (shown) => (shown?.view.prefix === view.prefix ? shown : undefined),
     structuralSharing: false,
     gcTime: 0,
   });
   const first = isSearch(view) ? query.data : undefined;
   const [latest, setRun] = useState<Run>();
+  // An index that starts to build must not resume a scan.
+  const staysStopped =
+    latest?.isStopped === true &&
+    latest.first.address === address &&
+    first?.step.method.kind === 'scan';
   const {
     total = first?.step,
-    isStopped = false,
+    isStopped = staysStopped,
     error,
   } = (latest?.first === first ? latest : undefined) ?? {};
   const isRunning = Boolean(total?.cursor) && !isStopped && !query.isPlaceholderData;
