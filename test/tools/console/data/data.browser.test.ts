@@ -225,8 +225,12 @@ test('a long scan is partial until it ends, and can be stopped and continued', a
   await button('Stop').click();
   await page.getByText('Partial results Scan stopped. 5,000 entries read.').waitFor();
   await shownKeys(page).toMatch(/^4999 4998 /);
+  expect(await button('Next').count()).toBe(0);
+  await store.set(['n', 1], v8(-2));
+  await expect(store.index('twice', 'n', ['.'], true)).rejects.toThrow('failed');
+  await page.getByText('Scan stopped. The index twice has failed.').waitFor();
   await button('Continue').click();
-  await page.getByText('Scan complete. 5,002 entries read.').waitFor();
+  await page.getByText(/Scan complete.*5,002 entries read/).waitFor();
   await shownKeys(page).toMatch(/^5001 5000 /);
   await store.set(['n', 5001], v8('changed'));
   await page.getByText('"changed"').waitFor();
@@ -235,9 +239,9 @@ test('a long scan is partial until it ends, and can be stopped and continued', a
 });
 
 test('an index is verified, browsed and dropped, and a failed build links to its duplicates', async () => {
-  const { page, button, dialog } = await open('/indexes', async (store) => {
-    await store.fill('users', [{ email: 'a' }, { email: 'a' }]);
-    await store.index('all', 'users', ['email']);
+  const { store, page, button, dialog } = await open('/indexes', async (each) => {
+    await each.fill('users', [{ email: 'a' }, { email: 'a' }]);
+    await each.index('all', 'users', ['email']);
   });
   await button('New index').click();
   await dialog.getByLabel('Prefix').fill('users/');
@@ -246,7 +250,12 @@ test('an index is verified, browsed and dropped, and a failed build links to its
   await button('Create index').click();
   await page.getByRole('link', { name: '["users", 1]' }).waitFor();
   await expectAccessible(page);
+  await store.set(['users', 0], v8({ email: 'b' }));
+  await button('Build again').click();
+  await page.getByRole('link', { name: 'users_by_email' }).waitFor();
   await button('Drop users_by_email').click();
+  expect(await button('Drop index').isDisabled()).toBe(true);
+  await dialog.getByRole('textbox').fill('users_by_email');
   await button('Drop index').click();
   await button('Drop users_by_email').waitFor({ state: 'detached' });
   await button('Verify all').click();

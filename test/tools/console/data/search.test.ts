@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { IndexCalls } from '../../../../client/core/index.ts';
 import { keepBest } from '../../../../tools/console/server/search/best.ts';

@@ -1,10 +1,11 @@
 /** The indexes of a database. */
 import './indexes.css';
+import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { navigate } from 'wouter/use-browser-location';
-import type { Index } from '../../server/indexes/types.ts';
+import type { Index, NewIndex } from '../../server/indexes/types.ts';
 import { api, withQuery } from '../api/index.ts';
 import { Badge, Button, Card, ConfirmDialog, EmptyState, Loaded } from '../components/index.ts';
 import { Notice, PageHeader, plural, sentence, Table, toast } from '../components/index.ts';
@@ -30,6 +31,12 @@ export function IndexesPage(): ReactNode {
   const isReadOnly = useIsReadOnly(db);
   const [task, setTask] = useState<Task>();
   const onClose = (): void => setTask(undefined);
+  const rebuild = useMutation({
+    mutationFn: async (index: NewIndex) => await api.post(withQuery('/indexes', { db }), index),
+    onSuccess: () => toast('Build started'),
+    onError: ({ message }) => toast(message, 'danger'),
+    onSettled: () => void query.refetch(),
+  });
   const columns: Column<Index>[] = [
     {
       header: 'Name',
@@ -122,12 +129,26 @@ export function IndexesPage(): ReactNode {
         </Loaded>
       </Card>
       {query.data?.map(
-        ({ name, failure }) =>
+        ({ name, prefix, fields, unique, failure }) =>
           failure && (
-            <Card key={name} title={`The build of ${name} failed`}>
+            <Card
+              key={name}
+              title={`The build of ${name} failed`}
+              actions={
+                <Button
+                  small
+                  icon="refresh"
+                  disabled={isReadOnly}
+                  busy={rebuild.isPending}
+                  onClick={() => rebuild.mutate({ name, prefix: pathOf(prefix), fields, unique })}
+                >
+                  Build again
+                </Button>
+              }
+            >
               <Notice tone="danger">
-                <Visible text={sentence(failure.reason)} /> Correct the entries, then drop the index
-                and create it again.
+                <Visible text={sentence(failure.reason)} /> Correct the entries, then build it
+                again.
               </Notice>
               <ul className="key-list">
                 {failure.keys.map((parts, at) => (
