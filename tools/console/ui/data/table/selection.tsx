@@ -1,5 +1,5 @@
 /** The selected rows of one page, and what can be done with them. */
-import { useState } from 'react';
+import { useEffect, useRef, useState } from 'react';
 import type { ReactNode } from 'react';
 import { api, ApiError, withQuery } from '../../api/index.ts';
 import { Button, ConfirmDialog, copy, plural, toast } from '../../components/index.ts';
@@ -59,11 +59,13 @@ export function SelectionActions({ db, selection, isReadOnly }: Props): ReactNod
     await refresh();
     toast('Entries deleted');
   };
-  const close = (): void => {
-    setDoomed(undefined);
+  const isShown = lines.length > 0 || doomed !== undefined;
+  const wasShown = useRef(false);
+  useEffect(() => {
     // The button that had the focus goes with the selection.
-    requestAnimationFrame(() => document.activeElement === document.body && focusTable());
-  };
+    if (wasShown.current && !isShown && document.activeElement === document.body) focusTable();
+    wasShown.current = isShown;
+  }, [isShown]);
   const copyAll = (): void => {
     const keys = entries.map(({ key }) => key);
     if (lines.some(({ entry }) => entry?.isBlob))
@@ -100,7 +102,7 @@ export function SelectionActions({ db, selection, isReadOnly }: Props): ReactNod
           action={action}
           danger
           onConfirm={remove}
-          onClose={close}
+          onClose={() => setDoomed(undefined)}
         >
           <p>The entries at these keys are deleted permanently. Keys under them stay.</p>
           <ul className="key-list mono">
