@@ -24,6 +24,8 @@ export type ViewRecords = {
   readonly scan: (selection: Selection) => RangeScan;
   /** Yields to the event loop periodically. */
   readonly find: (key: KeyText) => Promise<RecordText | undefined>;
+  /** A checkpoint has passed the view, so that `find` needs a scan for each pointer. */
+  readonly isOutdated: () => boolean;
   readonly pause: () => Promise<void>;
 };
 

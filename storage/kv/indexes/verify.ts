@@ -46,6 +46,8 @@ export type VerifiedPage = {
 /** A page ends with the record that reaches either limit. Work counts records, derived keys, and each KiB read. */
 const pageWorkMax = 8192;
 const pageFaultsMax = 100;
+/** The next page gets a new view, which is far faster than going on in an outdated one. */
+const outdatedWorkMax = 32;
 const workPerTurn = 256;
 const scanLimit = { countMax: 256, bytesMax: 256 * 1024 };
 
@@ -102,7 +104,8 @@ class Page {
         const batch = await scan.next(scanLimit);
         if (batch.length === 0) return undefined;
         for (const stored of batch) {
-          if (this.#work >= pageWorkMax || this.faults.length >= pageFaultsMax) return stored.key;
+          const workMax = this.#records.isOutdated() ? outdatedWorkMax : pageWorkMax;
+          if (this.#work >= workMax || this.faults.length >= pageFaultsMax) return stored.key;
           await this.#spend(stored.record, 1);
           await (arePointers ? this.#checkPointer(stored) : this.#checkEntry(stored));
         }

@@ -220,6 +220,7 @@ class OpenView implements StateView {
       now,
       tombstones,
       pause,
+      isOutdated: () => !this.#requireSource().epoch.isCurrent,
       scan: (selection) => this.#openScan({ ...wholeKeys, ...selection }),
       find: async (key) => {
         if (this.#lookups >= lookupsPerTurn) {

@@ -98,6 +98,16 @@ test('concurrent writes cause no false report, and hide no fault', async () => {
   expect(faults).toEqual([fault('missing', 159, 159)]);
 });
 
+test('a page ends early once a checkpoint has passed its view', async () => {
+  users.fill(100);
+  const view = users.machine.openView();
+  await users.machine.checkpoint();
+  const first = await view.verifyIndex({ database: 0, name: 'email', cursor: key() });
+  view.close();
+  const rest = await pageAt(first.cursor ?? key());
+  expect([first.entryCount, rest.entryCount, rest.indexEntryCount]).toEqual([16, 84, 100]);
+});
+
 test('a page has few faults, and its cursor serves only the same index', async () => {
   users.fill(150);
   await tamper(Array.from({ length: 150 }, (_, id) => ({ kind: 'delete', key: entryOf(id) })));
