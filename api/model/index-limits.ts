@@ -15,5 +15,3 @@ export const indexedElementsMax = 256;
 export const indexEntriesPerCommitMax = 32_768;
 /** Bytes of those index entries: their field values and their primary keys. */
 export const indexBytesPerCommitMax = 4_194_304;
-/** Keys that a failed build or a verification reports. */
-export const indexReportedKeysMax = 10;

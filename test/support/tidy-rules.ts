@@ -34,7 +34,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   'storage/backup/continuous': ['storage/backup', 'base', 'api', 'api/model', 'storage', 'raft'],
   api: ['protos', 'protos/gen', 'base', 'api/model'],
   'api/model': ['base', 'protos/gen'],
-  'api/values': [],
+  'api/values': ['base'],
   net: ['base'],
   service: ['api', 'storage', 'raft', 'base', 'api/model', 'storage/backup/continuous'],
   rpc: [

@@ -34,7 +34,7 @@ export class Container {
   /** Only those that were asked for, so that a value cannot fill the table with colliding names. */
   properties: Map<string, Parsed> | undefined;
   /** Of an array or Set, without holes. */
-  readonly elements: Parsed[] = [];
+  elements: Parsed[] | undefined;
   /** Of an `ArrayBuffer`. */
   bytes: Uint8Array | undefined;
   /** Of an array. */
@@ -47,22 +47,25 @@ export class Container {
   }
 }
 
-/** Keeps the properties that have one of `names`, which do not affect whether it throws `Unreadable`. */
-export function parseValue(bytes: Uint8Array, names: ReadonlySet<string>): Parsed {
-  return new Parser(bytes, names).parse();
+/** The properties to keep, and how many elements of each array or Set. */
+export type Wanted = { readonly names: ReadonlySet<string>; readonly elementsMax: number };
+
+/** Whether it throws `Unreadable` does not depend on what is wanted. */
+export function parseValue(bytes: Uint8Array, wanted: Wanted): Parsed {
+  return new Parser(bytes, wanted).parse();
 }
 
 class Parser extends ScalarReader {
-  readonly #names: ReadonlySet<string>;
+  readonly #wanted: Wanted;
   /** References count objects in the order in which they begin. */
   readonly #objects: Parsed[] = [];
   /** The containers whose end is still to come. */
   readonly #open: Container[] = [];
   #version = 0;
 
-  constructor(bytes: Uint8Array, names: ReadonlySet<string>) {
+  constructor(bytes: Uint8Array, wanted: Wanted) {
     super(bytes);
-    this.#names = names;
+    this.#wanted = wanted;
   }
 
   parse(): Parsed {
@@ -201,13 +204,10 @@ class Parser extends ScalarReader {
       case tags.denseArray:
       case tags.sparseArray:
         return this.#arrayMember(container);
-      case tags.set: {
+      case tags.set:
         if (this.#ends(tags.setEnd, count)) return false;
-        const member = this.#value(true);
-        // A Set has no -0.
-        container.elements.push(member === 0 ? 0 : member);
+        this.#property(container, undefined, true);
         return true;
-      }
       case tags.map:
         if (count % 2 === 0 && this.#ends(tags.mapEnd, count)) return false;
         this.#value(false);
@@ -261,10 +261,17 @@ class Parser extends ScalarReader {
     return String(name);
   }
 
-  #property(container: Container, name: string, isElement: boolean): void {
-    const isNamed = this.#names.has(name);
-    const value = this.#value(isNamed || isElement);
+  #property(container: Container, name: string | undefined, isElement: boolean): void {
+    const { elements } = container;
+    const isNamed = name !== undefined && this.#wanted.names.has(name);
+    const isListed = isElement && (elements?.length ?? 0) < this.#wanted.elementsMax;
+    let value = this.#value(isNamed || isListed);
+    // A Set has no -0.
+    if (value === 0 && container.tag === tags.set) value = 0;
     if (isNamed) (container.properties ??= new Map()).set(name, value);
-    if (isElement) container.elements.push(value);
+    if (!isListed) return;
+    // A first push would reserve 17 slots, at every level of a deep value.
+    if (elements === undefined) container.elements = [value];
+    else elements.push(value);
   }
 }

@@ -10,7 +10,7 @@ import type { KeyText } from '../model/keyspace.ts';
 import { readU64 } from '../model/value-codec.ts';
 import { encodeField } from './fields-encoding.ts';
 import { Container, parseValue } from './fields-parser.ts';
-import type { Parsed } from './fields-parser.ts';
+import type { Parsed, Wanted } from './fields-parser.ts';
 
 export type FieldsOutcome =
   /** The encoded field values of each key that the entry has in the index. They are distinct, and there may be none. */
@@ -41,7 +41,7 @@ export function readFields(
   let root: Parsed = encoding === 'le64' ? readU64(bytes) : bytes;
   if (root === undefined) return indexes.map(() => unreadable);
   try {
-    if (encoding === 'v8') root = parseValue(bytes, namesIn(indexes));
+    if (encoding === 'v8') root = parseValue(bytes, wantedBy(indexes));
   } catch (error) {
     // Any other error is this node's own, and must not become replicated state.
     if (!(error instanceof Unreadable)) throw error;
@@ -62,15 +62,18 @@ function fieldsOf(texts: readonly string[]): readonly Field[] {
   return fields;
 }
 
-function namesIn(indexes: readonly (readonly Field[])[]): ReadonlySet<string> {
+function wantedBy(indexes: readonly (readonly Field[])[]): Wanted {
+  let elementsMax = 0;
   const all = new Set<string>();
   for (const fields of indexes) {
-    for (const { names, elementNames = [] } of fields) {
+    for (const { names, elementNames } of fields) {
       for (const name of names) all.add(name);
+      if (elementNames === undefined) continue;
       for (const name of elementNames) all.add(name);
+      elementsMax = indexedElementsMax + 1;
     }
   }
-  return all;
+  return { names: all, elementsMax };
 }
 
 function partsOf(root: Parsed, fields: readonly Field[], valueBytes: number): FieldsOutcome {
@@ -107,7 +110,7 @@ function partsOf(root: Parsed, fields: readonly Field[], valueBytes: number): Fi
 function valuesOf(root: Parsed, { names, elementNames }: Field): readonly KeyPart[] | undefined {
   const target = follow(root, names);
   if (elementNames === undefined) return isKeyPart(target) ? [target] : [];
-  if (!(target instanceof Container)) return [];
+  if (!(target instanceof Container) || target.elements === undefined) return [];
   if (target.elements.length > indexedElementsMax) return undefined;
   const values = target.elements.map((element) => follow(element, elementNames)).filter(isKeyPart);
   // A reference repeats a long value in two bytes. Numbers stay out of the Set, which would turn -0 into 0.

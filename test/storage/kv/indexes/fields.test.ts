@@ -53,7 +53,7 @@ function expected(value: unknown, field: string): string {
   return [...new Set(parts)].toSorted().join(' ');
 }
 
-test.each(golden)('golden: %s', (...[, value, field, parts]) => {
+test.each(golden)('golden: %s', (_, value, field, parts?: string) => {
   expect(read(value, field)).toBe(parts ?? unreadable);
 });
 
