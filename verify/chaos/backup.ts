@@ -7,18 +7,20 @@ import type { RepositoryObject, Store } from '../../storage/backup/index.ts';
 import { planGoal, replay, sourceOfPlan } from '../../storage/backup/restore/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import { AdminClient, ContinuousBackupClient } from '../../client/core/index.ts';
+import type { ClientEntry } from '../../client/core/index.ts';
 import { poll } from '../../tools/launcher/index.ts';
 import { openEngines } from '../../node/index.ts';
 import { pick, seededRandom } from '../sim/index.ts';
 import { decodeHistory } from '../sim/linearizability/index.ts';
-import type { Entry } from '../sim/linearizability/index.ts';
 import { decodeRecord, NodeDisk } from '../../storage/index.ts';
 import type { KvStateMachine } from '../../storage/index.ts';
 import { formatCount, summarize } from './checks/format.ts';
 import { WriteHistory } from './checks/restores.ts';
 import type { ChaosCluster } from './cluster/cluster.ts';
 import type { CheckResult, PackedHistory } from './record.ts';
-import { toEntry, toStoredRange } from './workload/encoding.ts';
+import { toEntry, toStoredRange, type StoredRange } from './workload/encoding.ts';
+import { storedReader } from './workload/index-transports.ts';
+import { findRestoredDifference } from './workload/indexes.ts';
 import { rangeOf } from './workload/store.ts';
 
 const restoreCount = 100;
@@ -72,8 +74,7 @@ export class ChaosBackup {
     if (intervals.length > 1) findings.push(`the backup has ${intervals.length - 1} gaps`);
     for (let count = 0; count < restoreCount; count += 1) {
       const versionstamp = pick(random, versionstamps);
-      const finding = await this.#restore(objects, versionstamp).then(
-        (entries) => writes.findDifference(versionstamp, entries),
+      const finding = await this.#restore(objects, versionstamp, writes).catch(
         (error: unknown) => `the restore at ${versionstamp} failed: ${String(error)}`,
       );
       if (finding !== undefined) findings.push(finding);
@@ -90,7 +91,12 @@ export class ChaosBackup {
     return (findIntervals(objects).at(-1)?.last.index ?? -1) >= index ? objects : undefined;
   }
 
-  async #restore(objects: readonly RepositoryObject[], versionstamp: string): Promise<Entry[]> {
+  /** Returns the first difference. */
+  async #restore(
+    objects: readonly RepositoryObject[],
+    versionstamp: string,
+    writes: WriteHistory,
+  ): Promise<string | undefined> {
     const { clock } = this.#options;
     const goal = goalOf(versionstamp);
     const { plan } = planGoal(objects, goal);
@@ -102,7 +108,14 @@ export class ChaosBackup {
       const directory = await openEngines(path, { disk: new NodeDisk(), clock });
       const { machine } = await replay(source, goal, { directory, clock, signal });
       try {
-        return await readKeySpaces(machine);
+        const registers = await readAll(machine, toStoredRange(rangeOf('registers-')));
+        const reader = storedReader(`the restore at ${versionstamp}`, {
+          listStored: async (range) => await readAll(machine, range),
+        });
+        return (
+          writes.findDifference(versionstamp, registers.flatMap(toEntry)) ??
+          (await findRestoredDifference(reader))
+        );
       } finally {
         await machine.close();
       }
@@ -121,14 +134,14 @@ function goalOf(versionstamp: string): {
   return { kind: 'versionstamp', index, order: Number.parseInt(versionstamp.slice(16), 16) };
 }
 
-async function readKeySpaces(machine: KvStateMachine): Promise<Entry[]> {
+async function readAll(machine: KvStateMachine, range: StoredRange): Promise<ClientEntry[]> {
   const view = machine.openView();
-  const scan = view.scan({ database: 0, ...toStoredRange(rangeOf('registers-')) });
+  const scan = view.scan({ database: 0, ...range });
   try {
     const listed = await scan.next({ countMax: Number.MAX_SAFE_INTEGER, bytesMax: Infinity });
-    return listed.flatMap(({ key, record }) => {
+    return listed.map(({ key, record }) => {
       const { value, versionstamp } = decodeRecord(record);
-      return toEntry({ key: Buffer.from(key, 'latin1'), value, versionstamp });
+      return { key: Buffer.from(key, 'latin1'), value, versionstamp };
     });
   } finally {
     await scan.close();

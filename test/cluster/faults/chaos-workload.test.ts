@@ -5,6 +5,9 @@ import { expect, onTestFailed, onTestFinished, test, vi } from 'vitest';
 import { openKv } from '../../../client/index.ts';
 import { AtomicRequest } from '../../../protos/gen/kv.ts';
 import { CounterWorkload } from '../../../verify/chaos/workload/counter.ts';
+import type { Row } from '../../../verify/chaos/checks/indexes.ts';
+import { clientReader, clientWriter } from '../../../verify/chaos/workload/index-transports.ts';
+import { IndexWorkload } from '../../../verify/chaos/workload/indexes.ts';
 import { jsonAdder, webAdder } from '../../../verify/chaos/workload/keyed-adders.ts';
 import type { CallSample } from '../../../verify/chaos/record.ts';
 import { startWorkload } from '../../../verify/chaos/workload/workload.ts';
@@ -68,10 +71,46 @@ test('a cluster that loses its leader passes every workload check', async () => 
     'queue',
     'changes',
     'watch',
+    'indexes',
     'agreement',
     'bulk data',
   ]);
   expect(load.histories.map(({ space }) => space)).toContain('registers-0');
+});
+
+test('the index workload catches a stale page, and a unique index that refuses nothing', async () => {
+  await using cluster = await startKvCluster({ count: 1 });
+  await using kv = await openKv({ endpoints: [cluster.node('n1').endpoint], token });
+  const { list } = clientReader('', kv);
+  const pages = new Map<string, readonly Row[]>();
+  const cached = async (index: string) => {
+    const page = pages.get(index) ?? (await list(index));
+    pages.set(index, page);
+    return page;
+  };
+  const start = async (read: typeof list) => {
+    const readers = [{ name: 'a cache', list: read }];
+    return await IndexWorkload.start(kv, {
+      kvs: [kv],
+      writers: [clientWriter(kv)],
+      readers,
+      seed: 1,
+      pauseMs: 10,
+    });
+  };
+  const stale = await start(cached);
+  await waitFor('a stale page', () => stale.violations[0]).finally(async () => await stale.stop());
+  expect(stale.violations[0]).toContain('through a cache: it has');
+  expect((await stale.check()).passed).toBe(false);
+
+  vi.spyOn(kv, 'createIndex')
+    .mockRejectedValue(new Error('off'))
+    .mockResolvedValueOnce()
+    .mockResolvedValueOnce();
+  await kv.dropIndex('by_email');
+  const lax = await start(async () => await Promise.reject(new Error('off')));
+  await waitFor('two owners', () => lax.violations[0]).finally(async () => await lax.stop());
+  expect(lax.violations[0]).toContain('has two owners');
 });
 
 /** The small client's method requires a key, so each of its attempts gets another. */

@@ -3,13 +3,17 @@
  * been applied: the connection was refused, or the status says so.
  */
 import { codeOf } from '../../../base/errors.ts';
+import type { ClientEntry } from '../../../client/core/index.ts';
 import { parseMetadata, type ConnectRequest } from '../../../tools/transfer/index.ts';
 import {
   decodeAtomicWrite,
   decodeSnapshotRead,
   encodeAtomicWrite,
+  encodeMutations,
   encodeSnapshotRead,
+  type StoredMutation,
 } from './datapath.ts';
+import { toEntry, toStoredRange, type StoredRange } from './encoding.ts';
 import { callTimeoutMs, tryRead } from './store.ts';
 import type { Range, ReadResult, Store, Write, WriteResult } from './store.ts';
 
@@ -44,8 +48,21 @@ export class ConnectStore implements Store {
   }
 
   async atomic(write: Write): Promise<WriteResult> {
+    return await this.#write(encodeAtomicWrite(write));
+  }
+
+  async mutateStored(mutations: readonly StoredMutation[]): Promise<WriteResult> {
+    return await this.#write(encodeMutations(mutations));
+  }
+
+  /** Throws if it fails. */
+  async listStored(...ranges: StoredRange[]): Promise<readonly ClientEntry[]> {
+    return decodeSnapshotRead(await this.#call('snapshot_read', encodeSnapshotRead(ranges)));
+  }
+
+  async #write(body: Uint8Array): Promise<WriteResult> {
     try {
-      return decodeAtomicWrite(await this.#call('atomic_write', encodeAtomicWrite(write)));
+      return decodeAtomicWrite(await this.#call('atomic_write', body));
     } catch (error) {
       const isProven = error instanceof CallFailure && error.isNotApplied;
       return { kind: isProven ? 'notApplied' : 'unknown', reason: String(error) };
@@ -53,8 +70,8 @@ export class ConnectStore implements Store {
   }
 
   async #read(ranges: readonly Range[]): Promise<ReadResult> {
-    const body = encodeSnapshotRead(ranges);
-    return await tryRead(async () => decodeSnapshotRead(await this.#call('snapshot_read', body)));
+    const stored = ranges.map(toStoredRange);
+    return await tryRead(async () => (await this.listStored(...stored)).flatMap(toEntry));
   }
 
   /** Tries each node at most once, under one deadline. */

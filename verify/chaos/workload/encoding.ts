@@ -6,7 +6,7 @@ import type { Entry, Mutation, Value } from '../../sim/linearizability/index.ts'
 import { listedMax } from './store.ts';
 import type { Range, Write, WriteResult } from './store.ts';
 
-type StoredRange = { start: Uint8Array; end: Uint8Array; limit: number; reverse: boolean };
+export type StoredRange = { start: Uint8Array; end: Uint8Array; limit: number; reverse: boolean };
 
 export function toStored(value: Value): StoredValue {
   if (typeof value === 'string') return { bytes: Buffer.from(value), encoding: 'bytes' };

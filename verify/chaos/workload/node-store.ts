@@ -10,9 +10,11 @@ import {
   encodeGetRequest,
   encodeListRequest,
   KvorumCallError,
+  type ClientEntry,
 } from '../../../client/core/index.ts';
 import type { Entry } from '../../sim/linearizability/index.ts';
 import { toEntry, toStoredKey, toStoredRange, toStoredWrite, toWriteResult } from './encoding.ts';
+import type { StoredRange } from './encoding.ts';
 import { callTimeoutMs, tryRead } from './store.ts';
 import type { Range, ReadResult, Store, Write, WriteResult } from './store.ts';
 
@@ -41,23 +43,31 @@ export class NodeStore implements Store {
   }
 
   async list(range: Range, options: ReadOptions = {}): Promise<ReadResult> {
-    return await tryRead(async () => {
-      const entries: Entry[] = [];
-      for await (const page of this.pages(range, options, callTimeoutMs)) entries.push(...page);
-      return entries;
-    });
+    const request = { ...toStoredRange(range), ...options };
+    return await tryRead(async () => (await this.listStored(request)).flatMap(toEntry));
+  }
+
+  /** Throws if it fails. */
+  async listStored(range: StoredRange & ReadOptions): Promise<readonly ClientEntry[]> {
+    const entries: ClientEntry[] = [];
+    for await (const page of this.#pages(range, callTimeoutMs)) entries.push(...page);
+    return entries;
   }
 
   /** Streams a list, fetching pages as they are consumed. Throws if it fails. */
-  async *pages(
-    range: Range,
-    options: ReadOptions = {},
-    timeoutMs = slowListMsMax,
-  ): AsyncGenerator<readonly Entry[]> {
-    const request = encodeListRequest({ ...toStoredRange(range), ...options });
+  async *pages(range: Range): AsyncGenerator<readonly Entry[]> {
+    for await (const page of this.#pages(toStoredRange(range), slowListMsMax))
+      yield page.flatMap(toEntry);
+  }
+
+  async *#pages(
+    range: StoredRange & ReadOptions,
+    timeoutMs: number,
+  ): AsyncGenerator<readonly ClientEntry[]> {
+    const request = encodeListRequest(range);
     const timing = await this.#connect(timeoutMs);
     for await (const page of this.#channel.stream(kvMethods.List.path, request, timing)) {
-      yield decodeListResponse(page).entries.flatMap(toEntry);
+      yield decodeListResponse(page).entries;
     }
   }
 

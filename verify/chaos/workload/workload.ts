@@ -9,6 +9,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { openKv } from '../../../client/index.ts';
 import type { Kv } from '../../../client/index.ts';
+import { openKv as openWebKv } from '../../../client/web.ts';
 import type { CheckResult, PackedHistory } from '../record.ts';
 import { compareNodes } from './agreement.ts';
 import { BankWorkload } from './bank.ts';
@@ -18,6 +19,14 @@ import { ClientStore } from './client-store.ts';
 import { ConnectStore } from './connect-store.ts';
 import { CounterWorkload, sessionAdders } from './counter.ts';
 import { FreshReadsWorkload } from './fresh-reads.ts';
+import {
+  clientReader,
+  clientWriter,
+  connectWriter,
+  jsonReader,
+  storedReader,
+} from './index-transports.ts';
+import { IndexWorkload } from './indexes.ts';
 import { jsonAdder, webAdder } from './keyed-adders.ts';
 import { NodeStore } from './node-store.ts';
 import { Backoff, retryPauseMs } from './pacing.ts';
@@ -87,6 +96,20 @@ export async function startWorkload(options: WorkloadOptions): Promise<Workload>
       (urls) => new TimedStore(new ConnectStore(urls, token), 'kv-connect', observer, backoff),
     ),
   ];
+  const webKv = await openWebKv({ endpoints: httpUrls, token });
+  const connects = rotations(httpUrls).map((urls) => new ConnectStore(urls, token));
+  const indexes = await IndexWorkload.start(kvs[0] ?? webKv, {
+    kvs,
+    seed,
+    writers: [...[...kvs, webKv].map(clientWriter), ...connects.map(connectWriter)],
+    readers: [
+      ...nodes.map((node, at) => storedReader(`node ${at + 1}`, node)),
+      ...connects.map((store) => storedReader('KV Connect', store)),
+      ...httpUrls.map((url) => jsonReader(url, token)),
+      ...kvs.map((kv) => clientReader('the client', kv)),
+      clientReader('the small client', webKv),
+    ],
+  });
   const since = (await kvs[0]?.set(['began'], true))?.versionstamp ?? '';
   const registers = new RegisterWorkload({ clients, stores, nodes, seed, now });
   const bank = new BankWorkload({ stores, seed });
@@ -112,13 +135,15 @@ export async function startWorkload(options: WorkloadOptions): Promise<Workload>
     json,
     queue,
     changes,
+    indexes,
     bulk,
     fresh,
     startProbes(stores),
   ];
   return {
     histories: registers.histories,
-    violations: () => [bank, watches, bulk, fresh].flatMap((part) => part?.violations ?? []),
+    violations: () =>
+      [bank, watches, indexes, bulk, fresh].flatMap((part) => part?.violations ?? []),
     stop: async () => void (await Promise.all(writers.map(async (part) => await part?.stop()))),
     check: async () => {
       // Sequential, because the agreement check needs all other writers to have stopped.
@@ -131,12 +156,13 @@ export async function startWorkload(options: WorkloadOptions): Promise<Workload>
         await runCheck('queue', queue.check()),
         await runCheck('changes', changes.check()),
         await runCheck('watch', watches.check()),
+        await runCheck('indexes', indexes.check()),
         await runCheck('agreement', compareNodes(voters)),
         await runCheck('bulk data', bulk.check()),
         ...(fresh === undefined ? [] : [fresh.check()]),
       ];
       for (const node of [...nodes, ...bulkNodes]) node.close();
-      await Promise.all(kvs.map(async (kv) => await kv[Symbol.asyncDispose]()));
+      await Promise.all([...kvs, webKv].map(async (kv) => await kv[Symbol.asyncDispose]()));
       return [await runCheck('linearizability', registers.check()), ...results];
     },
   };

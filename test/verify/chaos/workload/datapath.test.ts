@@ -6,6 +6,7 @@ import {
   encodeAtomicWrite,
   encodeSnapshotRead,
 } from '../../../../verify/chaos/workload/datapath.ts';
+import { toEntry, toStoredRange } from '../../../../verify/chaos/workload/encoding.ts';
 import { encodeRead, encodeWrite } from '../../../rpc/kvconnect/datapath-reference.ts';
 
 const stamp = '0000000000000a070000';
@@ -40,7 +41,9 @@ test('encodes an atomic write like the protobuf library', () => {
 test('encodes a snapshot read like the protobuf library', () => {
   const ranges = [{ start: 'a', end: 'b', limit: 300, reverse: true }];
   const wire = { start: key('a'), end: key('b'), limit: 300, reverse: true };
-  expect(Buffer.from(encodeSnapshotRead(ranges))).toEqual(encodeRead({ ranges: [wire] }));
+  expect(Buffer.from(encodeSnapshotRead(ranges.map(toStoredRange)))).toEqual(
+    encodeRead({ ranges: [wire] }),
+  );
 });
 
 const entry = (name: string, value: Buffer, encoding: number): Buffer =>
@@ -62,7 +65,7 @@ test('decodes strings and counters from all ranges', () => {
     field(1, field(1, entry('c', counter(7), 2))),
     Buffer.of(0x20, 1, 0x40, 1),
   ]);
-  expect(decodeSnapshotRead(response)).toEqual([
+  expect(decodeSnapshotRead(response).flatMap(toEntry)).toEqual([
     { key: 'a', value: 'x', versionstamp: stamp },
     { key: 'c', value: 7, versionstamp: stamp },
   ]);
