@@ -66,6 +66,7 @@ export function transferCommands(deps: {
       choiceOption('--format <format>', 'format of the file (default: by its name)', formats),
     )
     .option('--prefix <key>', 'only the entries under this prefix, and no messages')
+    .option('--indexes', 'also write the indexes, as ordinary keys that Deno can read')
     .option('--yes', 'replace an existing file without asking')
     .option('--dry-run', 'read and count, but write nothing')
     .addHelpText('after', exportHelp)

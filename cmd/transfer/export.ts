@@ -39,9 +39,10 @@ export async function runExport(given: string, raw: RawExport, deps: TransferDep
     else if (exists && raw.yes !== true) {
       await requireConfirmation(io, { preview: `replace ${given}`, effect: `replaces ${given}` });
     }
+    const source = { ...database, withIndexes: raw.indexes === true };
     const counts = { entries: 0, messages: 0 };
     const pages = async function* (): AsyncGenerator<readonly Item[]> {
-      for await (const page of readIntact(database, prefix, notes)) {
+      for await (const page of readIntact(source, prefix, notes)) {
         for (const item of page) {
           if (item.kind === 'message') counts.messages += 1;
           else if (!isBlobPart(item.key)) counts.entries += 1;

@@ -39,6 +39,7 @@ export async function runImport(given: string, raw: RawImport, deps: TransferDep
       try {
         const options = {
           prefix,
+          notes: run.notes,
           ifExists,
           isDryRun,
           restarts: raw.restart === true,

@@ -16,4 +16,4 @@ export type RawImport = RawTransfer & {
   readonly restart?: boolean;
 };
 
-export type RawExport = RawTransfer & { readonly yes?: boolean };
+export type RawExport = RawTransfer & { readonly yes?: boolean; readonly indexes?: boolean };

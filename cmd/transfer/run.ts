@@ -18,6 +18,7 @@ const progressMs = { terminal: 250, plain: 10_000 };
 const clearLine = '\r\u001B[K';
 
 const exitCodeOf: Readonly<Record<TransferError['code'], ExitCode>> = {
+  ENTRY_REFUSED: exitCodes.checkFailed,
   INVALID_SOURCE: exitCodes.usage,
   INVALID_TARGET: exitCodes.otherError,
   KEY_EXISTS: exitCodes.checkFailed,

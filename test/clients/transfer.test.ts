@@ -181,6 +181,74 @@ test('existing keys and files are replaced only on request, and a bad file write
   expect(readdirSync(cluster.directory).join()).not.toContain('partial');
 });
 
+test('an export with --indexes has what the cluster reads, in both formats and for Deno', async () => {
+  await using kv = await createDatabase('indexed');
+  await kv.createIndex('by_email', { on: ['users'], fields: ['email'], unique: true });
+  await kv.createIndex('by_tag', { on: ['users'], fields: ['tags[]'] });
+  await kv.createIndex('by_value', { on: ['users'], fields: ['.'] });
+  await kv.set(['users', 1], { email: 'é@x', tags: ['a', 2n] }, { expireIn: 3_600_000 });
+  await kv.setBlob(['users', 2], randomBytes(70_000));
+  await kv.set(['users', 2, 'child'], { tags: ['a'] });
+  await kv.set(['users', 3], 7);
+  await expect(
+    kv.createIndex('bad', { on: ['users'], fields: ['tags[]'], unique: true }),
+  ).rejects.toThrow('bad');
+  expect(await kvorum('indexed', ['export', at('plain.db')])).toMatch(
+    /^note: indexes were left out: bad, by_email.*\nexported 4 entries/,
+  );
+  expect(await kvorum('indexed', ['export', '-', '--prefix', 'other/'])).not.toContain('note');
+  expect(await kvorum('indexed', ['export', '-', '--prefix', 'users/#2', '--indexes'])).toContain(
+    'exported 2 entries',
+  );
+  const keysIn = async (from: typeof kv) => {
+    const found = [];
+    for (const name of ['by_email', 'by_tag', 'by_value'])
+      for await (const entry of from.list({ prefix: [name] }, { withExpiry: true }))
+        found.push({ ...entry, versionstamp: '' });
+    return found;
+  };
+  for (const file of ['keys.db', 'keys.ndjson']) {
+    expect(await kvorum('indexed', ['export', at(file), '--indexes'])).toMatch(
+      /index bad was left out[^]*exported 9 entries/,
+    );
+    await using copy = await createDatabase(file);
+    await kvorum(file, ['import', at(file)]);
+    expect(await keysIn(copy)).toEqual(await keysIn(kv));
+    expect((await copy.getBlob(['users', 2])).value).toHaveLength(70_000);
+    expect(await kvorum('indexed', ['import', at(file), '--if-exists', 'overwrite'])).toMatch(
+      /^exit 4: .*\["by_email","é@x"\] cannot be imported: the index by_email .* drop the index$/,
+    );
+  }
+  expect((await deno('list', 'keys.db')).entries[0]).toMatch(/"by_email", "é@x"[^]*email: "é@x"/);
+});
+
+test('an import names a duplicate and resumes there, and splits a batch with too many index entries', async () => {
+  await using kv = await createDatabase('refusing');
+  await kv.createIndex('by_value', { on: ['n'], fields: ['.'], unique: true });
+  await kv.set(['n', 'mine'], 37);
+  const lines = Array.from({ length: 50 }, (_, number) =>
+    number % 10 === 0 ? messageLine(number) : typedLine(number),
+  );
+  const run = async (given: string[], ...args: string[]) =>
+    await kvorum('refusing', ['import', '-', ...args], { stdin: given.join('') });
+  expect(await run(lines, '--dry-run')).toContain('such as duplicates');
+  expect(await run(lines)).toMatch(
+    /^exit 4: .*line 38: the key \["n",37\] .*"by_value".*resumes it$/,
+  );
+  expect(await run(lines.toSpliced(37, 1))).toMatch(
+    /^resuming after 33 entries[^]*imported 44 entries and 5 messages/,
+  );
+  expect(await kv.count({ prefix: ['by_value'] })).toBe(45);
+
+  await kv.createIndex('by_element', { on: ['long'], fields: ['[]'] });
+  const value = Array.from({ length: 256 }, (_, number) => number);
+  const long = value
+    .slice(0, 10)
+    .map((id) => `${JSON.stringify({ key: ['long', 'x'.repeat(1900), id], value })}\n`);
+  expect(await run(long)).toContain('imported 10 entries');
+  expect(await kv.count({ prefix: ['by_element', 255] })).toBe(10);
+});
+
 test('an import that is killed resumes', async () => {
   await using kv = await createDatabase('killed');
   const lines = Array.from({ length: 30_000 }, (_, number) =>

@@ -95,7 +95,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
     'protos/gen',
     'api/tagged-json',
     'client/core',
-
+    'storage/kv',
     'api',
     'api/values',
     'base',

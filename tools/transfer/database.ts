@@ -11,6 +11,7 @@ import type {
 } from '../../client/core/index.ts';
 import { readHeader, splitBlob } from './blobs.ts';
 import { isMarkerKey } from './import/marker.ts';
+import { chooseIndexes, IndexKeys, listIndexes } from './indexes.ts';
 import { asBuffer, messagesLeftOut } from './item.ts';
 import type { Entry, Message, Notes, Pages } from './item.ts';
 
@@ -20,10 +21,12 @@ const messageOverheadBytes = 256;
 const statusTimeoutMs = 3000;
 
 export type Database = {
-  readonly kv: Pick<KvorumClient, 'read' | 'list' | 'atomic' | 'blobs'>;
+  readonly kv: Pick<KvorumClient, 'read' | 'list' | 'atomic' | 'blobs' | 'call'>;
   readonly queues: Pick<QueueCalls, 'stats' | 'pages' | 'schedules'>;
   /** Default: strong reads. */
   readonly reads?: { readonly consistency: 'eventual' };
+  /** Adds the keys of the ready indexes as entries. */
+  readonly withIndexes?: boolean;
   /** Default: every blob is read. */
   readonly keepsBlob?: (key: Uint8Array) => Promise<boolean>;
   /** Asks the first endpoint whether it is being salvaged, and for the storage keys of its damaged records. */
@@ -52,8 +55,24 @@ export function openDatabase(
   return { kv, salvage, queues: kv.queues, close: () => kv.close() };
 }
 
-/** Yields the entries under `prefix`, then the messages. `notes` learns of anything that is not from one snapshot. */
+/** Yields the entries under `prefix`, the messages, and any index keys. `notes` learns what is not from one snapshot. */
 export async function* readDatabase(database: Database, prefix: Uint8Array, notes: Notes): Pages {
+  const choice = { prefix, isWanted: database.withIndexes === true };
+  const indexKeys = new IndexKeys(chooseIndexes(await listIndexes(database.kv), choice, notes));
+  try {
+    yield* readItems(database, prefix, indexKeys, notes);
+    yield* indexKeys.read();
+  } finally {
+    await indexKeys.close();
+  }
+}
+
+async function* readItems(
+  database: Database,
+  prefix: Uint8Array,
+  indexKeys: IndexKeys,
+  notes: Notes,
+): Pages {
   const messages = readMessages(database, prefix, notes);
   const early: (readonly Message[])[] = [];
   let snapshot: string | undefined;
@@ -74,7 +93,9 @@ export async function* readDatabase(database: Database, prefix: Uint8Array, note
         'the entries are not from one state: the list was cut off, and went on in a later one',
       );
     }
-    yield* entriesOf(database, page, notes);
+    const listed = page.entries.map(toEntry);
+    await indexKeys.add(listed);
+    yield* entriesOf(database, listed, notes);
   }
   yield* early;
   if (hasAllMessages) return;
@@ -106,9 +127,9 @@ async function* list({ kv, reads }: Database, prefix: Uint8Array): AsyncGenerato
   }
 }
 
-async function* entriesOf(database: Database, page: ListPage, notes: Notes): Pages {
+async function* entriesOf(database: Database, listed: readonly Entry[], notes: Notes): Pages {
   const entries: Entry[] = [];
-  for (const entry of page.entries.map(toEntry)) {
+  for (const entry of listed) {
     if (isMarkerKey(entry.key)) {
       notes.add('an import into the database is unfinished; its progress marker was left out');
     } else if (readHeader(entry.value)?.layout === 'uploaded') {

@@ -1,4 +1,5 @@
 export type TransferProblem =
+  | 'ENTRY_REFUSED'
   | 'INVALID_SOURCE'
   | 'INVALID_TARGET'
   | 'KEY_EXISTS'

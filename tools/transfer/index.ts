@@ -5,6 +5,7 @@
  *   ndjson/, sqlite/      the file formats; `source` and `target` open files, streams and URLs
  *   kv-connect, database  live servers: any that Deno can open, and Kvorum
  *   blobs                 blobs as entries, and back
+ *   indexes               index keys as entries
  *   import/               validates, batches and commits, and resumes where it was stopped
  */
 export { isBlobPart, readHeader } from './blobs.ts';

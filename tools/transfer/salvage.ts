@@ -10,6 +10,7 @@ const eventual = { consistency: 'eventual' } as const;
 /** A storage key begins with its key space and, for entries and messages, the number of its database. */
 const prefixBytes = 5;
 const lossOfKeySpace: Readonly<Record<string, string>> = {
+  n: 'the definition of an index',
   q: 'a message or another record of a queue',
   r: 'a range deletion, whose entries may be back',
 };

@@ -90,6 +90,8 @@ if (step === 'fill') {
   });
   writeSync(1, JSON.stringify({ entries: await show() }));
   process.kill(process.pid, 'SIGKILL');
+} else if (step === 'list') {
+  writeSync(1, JSON.stringify({ entries: await show() }));
 } else {
   const entries = await show();
   const { versionstamp } = await kv.set(['new'], 1);

@@ -48,7 +48,12 @@ async function start() {
       fault(step++);
       return outcome;
     };
-    const kv = { atomic, read: client.read.bind(client), list: client.list.bind(client) };
+    const kv = {
+      atomic,
+      call: client.call.bind(client),
+      read: client.read.bind(client),
+      list: client.list.bind(client),
+    };
     const database = {
       kv,
       queues: { stats: async () => await Promise.resolve([]) },

@@ -11,8 +11,12 @@ import { validate } from './validate.ts';
 /** Leaves room for the marker. Only an inline blob is larger, which fits a commit of its own. */
 const batchBytesMax = 512 * 1024;
 
-/** A chunk of a blob is alone in its batch. `end` is the position after the batch. */
-export type Batch = { readonly units: readonly Unit[]; readonly end: Position };
+/** A chunk of a blob is alone in its batch. `start` and `end` are the positions before and after the batch. */
+export type Batch = {
+  readonly units: readonly Unit[];
+  readonly start: Position;
+  readonly end: Position;
+};
 
 type BatchOptions = {
   readonly from: Progress;
@@ -27,6 +31,7 @@ export async function* batchesOf(
 ): AsyncGenerator<Batch> {
   const slotsMax = (hasChecks ? limits.checksMax : limits.mutationsMax) - 1;
   let [count, checksum] = [0, 0];
+  let start: Position = from;
   let units: Unit[] = [];
   let [slots, bytes] = [0, 0];
   for await (const page of joinBlobs(pages)) {
@@ -39,8 +44,9 @@ export async function* batchesOf(
           units.length > 0 &&
           (slots + unitSlots > slotsMax || bytes + unitBytes > batchBytesMax)
         ) {
-          yield { units, end: { units: count, checksum } };
-          [units, slots, bytes] = [[], 0, 0];
+          const end = { units: count, checksum };
+          yield { units, start, end };
+          [units, start, slots, bytes] = [[], end, 0, 0];
         }
         units.push(unit);
         slots += unitSlots;
@@ -52,7 +58,19 @@ export async function* batchesOf(
     }
   }
   if (count < from.units) throw changed(from);
-  if (units.length > 0) yield { units, end: { units: count, checksum } };
+  if (units.length > 0) yield { units, start, end: { units: count, checksum } };
+}
+
+export function halvesOf({ units, start, end }: Batch): readonly Batch[] {
+  const first = units.slice(0, units.length >> 1);
+  const middle = {
+    units: start.units + first.length,
+    checksum: first.reduce(addToChecksum, start.checksum),
+  };
+  return [
+    { units: first, start, end: middle },
+    { units: units.slice(first.length), start: middle, end },
+  ];
 }
 
 function slotsOf(unit: Unit): number {

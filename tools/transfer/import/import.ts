@@ -1,14 +1,16 @@
 /** An import: one pass that validates, where the source can be read twice, and one that commits batch by batch. */
 import { keyBytesMax } from '../../../api/index.ts';
 import type { Clock } from '../../../base/clock.ts';
+import { KvorumCallError } from '../../../client/core/index.ts';
 import type { AtomicWrite, EnqueueRequest } from '../../../client/core/index.ts';
-import { inlineChunkKeys, type Mutation } from '../../../api/model/index.ts';
+import { encodeKey, inlineChunkKeys, type Mutation } from '../../../api/model/index.ts';
 import type { Chunk, Unit } from '../blobs.ts';
 import type { Database } from '../database.ts';
 import { TransferError } from '../errors.ts';
-import { describe, type Message } from '../item.ts';
+import { isAtOrUnder, listIndexes } from '../indexes.ts';
+import { describe, type Message, type Notes } from '../item.ts';
 import type { Source } from '../source.ts';
-import { batchesOf, type Batch } from './batches.ts';
+import { batchesOf, halvesOf, type Batch } from './batches.ts';
 import { findExisting, findRepeated } from './existing.ts';
 import { Marker, noProgress, type ImportCounts, type Progress } from './marker.ts';
 
@@ -18,12 +20,15 @@ export type ImportOptions = {
   readonly isDryRun: boolean;
   /** Ignores the progress of an earlier run. */
   readonly restarts: boolean;
+  readonly notes?: Notes;
   readonly clock: Clock;
   /** The counts include those of earlier runs. The first call in 'importing' precedes the first write. */
   readonly onProgress: (phase: 'resuming' | 'checking' | 'importing', counts: ImportCounts) => void;
   /** Called before the marker is removed, so that a run that is killed has either reported or can be resumed. */
   readonly report: (counts: ImportCounts) => Promise<void>;
 };
+
+const refusalCodes = new Set(['UNIQUE_VIOLATION', 'MUTATION_REJECTED']);
 
 type Keyed = Exclude<Unit, Message>;
 
@@ -51,6 +56,7 @@ class Import {
   /** The id of the current blob's upload. */
   #upload = 0;
   #hasQueues = false;
+  #indexes: readonly { readonly name: string; readonly key: Uint8Array }[] = [];
 
   constructor(source: Source, database: Database, options: ImportOptions) {
     this.#source = source;
@@ -60,9 +66,13 @@ class Import {
   }
 
   async run(): Promise<void> {
-    const { isDryRun, restarts, onProgress, report } = this.#options;
+    const { isDryRun, restarts, notes, onProgress, report } = this.#options;
     const marker = this.#marker;
     await marker.load();
+    const indexes = await listIndexes(this.#database.kv);
+    this.#indexes = indexes.map(({ name }) => ({ name, key: encodeKey([name]) }));
+    if (isDryRun && indexes.length > 0)
+      notes?.add('a dry run does not find values that an index refuses, such as duplicates');
     if (marker.exists && !isDryRun) await marker.claim();
     const from = restarts ? noProgress : marker.progress;
     if (from.units > 0) onProgress('resuming', from);
@@ -108,7 +118,23 @@ class Import {
     onProgress('checking', this.#progress);
   }
 
+  /** Halves a refused batch: it may only have too many index entries, and otherwise that finds the entry to name. */
   async #write(batch: Batch): Promise<void> {
+    try {
+      await this.#commit(batch);
+    } catch (error) {
+      const isRefused =
+        error instanceof KvorumCallError &&
+        error.outcome === 'not-applied' &&
+        refusalCodes.has(error.code);
+      const [first, second] = batch.units;
+      if (!isRefused || first === undefined) throw error;
+      if (second === undefined) throw refused(first, error.message.replace(/\.$/, ''));
+      for (const half of halvesOf(batch)) await this.#write(half);
+    }
+  }
+
+  async #commit(batch: Batch): Promise<void> {
     const { ifExists, onProgress } = this.#options;
     onProgress('importing', this.#progress);
     if (!this.#marker.exists) await this.#marker.claim();
@@ -145,6 +171,14 @@ class Import {
       else if (unit.kind === 'chunk' && !unit.isLast) continue;
       else if ((unit.expireAtMs ?? Infinity) <= nowMs) expired += 1;
       else entries.push(unit);
+    }
+    for (const { name, key } of this.#indexes) {
+      const entry = entries.find((each) => isAtOrUnder(key, each.key));
+      if (entry === undefined) continue;
+      throw refused(
+        entry,
+        `the index ${name} maintains the keys under its name; choose the other entries with --prefix, or drop the index`,
+      );
     }
     if (messages.length > 0 && !this.#hasQueues) {
       // Fails on a node that is too old for queues, and would ignore the messages of a commit.
@@ -214,6 +248,10 @@ class Import {
       ? mutation
       : Object.assign(mutation, { expiry: { kind: 'at', ms: expireAtMs } as const });
   }
+}
+
+function refused(unit: Unit, reason: string): TransferError {
+  return new TransferError('ENTRY_REFUSED', `${describe(unit)} cannot be imported: ${reason}`);
 }
 
 function toEnqueue(message: Message): EnqueueRequest {

@@ -9,7 +9,8 @@ export async function writeSqlite(path: string, pages: Pages, notes: Notes): Pro
   const database = new Sqlite(pathToFileURL(path).href);
   try {
     database.exec(`pragma journal_mode = off; pragma synchronous = off; begin; ${schema}`);
-    const addEntry = database.prepare('insert into kv values (?, ?, ?, ?, 0, ?)');
+    // A list that went on in a later state may give a unique index key a second, newer owner.
+    const addEntry = database.prepare('insert or replace into kv values (?, ?, ?, ?, 0, ?)');
     const addMessage = database.prepare('insert into queue values (?, ?, ?, ?, ?)');
     const addNamed = database.prepare(`insert into ${namedQueues} values (?, ?, ?, ?, ?, ?)`);
     let lastVersion = 0n;

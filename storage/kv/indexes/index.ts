@@ -1,0 +1,27 @@
+/** Derives index keys outside a node, for an export. It does not load the storage engine. */
+import type { IndexDefinition, Value } from '../../../api/model/index.ts';
+import {
+  bytesOfText,
+  textOfBytes,
+  userDataPrefix,
+  userDataPrefixBytes,
+} from '../model/keyspace.ts';
+import { withSpans } from './index-record.ts';
+import { covers, partsOf, pointerKey } from './pointers.ts';
+
+/** Returns an entry's encoded keys in the index, or why it cannot be in it. */
+export type IndexKeysOf = (key: Uint8Array, value: Value) => readonly Uint8Array[] | string;
+
+export function indexKeysOf({ name, prefix, fields, unique }: IndexDefinition): IndexKeysOf {
+  const unstored = { slot: 0, id: 0, createdAt: 0, scanned: 0, isDropped: false, next: '' };
+  const index = withSpans({ name, prefix, fields, unique, state: 'ready', ...unstored });
+  const start = index.names.start.slice(userDataPrefixBytes);
+  return (key, value) => {
+    const dataKey = userDataPrefix(0) + textOfBytes(key);
+    const [parts = []] = covers(index, dataKey) ? partsOf([index], dataKey, value) : [];
+    if (typeof parts === 'string') return parts;
+    return parts.map((part) =>
+      bytesOfText(start + pointerKey(index, dataKey, part).slice(index.pointers.start.length)),
+    );
+  };
+}
