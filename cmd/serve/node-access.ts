@@ -12,7 +12,7 @@ import type { CatalogReads } from '../../storage/index.ts';
 import { findOutdatedAddresses } from './address-warning.ts';
 import type { NodeConfig } from '../config/config.ts';
 import { clientConnectionsWithin, readDescriptorLimit } from './descriptor-limit.ts';
-import { findDamage, findOpenPorts, logWarnings } from './node-warnings.ts';
+import { findDamage, findFailedIndexes, findOpenPorts, logWarnings } from './node-warnings.ts';
 import { FileTokens } from './file-tokens.ts';
 import { reloadInput } from '../process-io.ts';
 
@@ -90,6 +90,7 @@ export function startAccess(
       ...otherClusters.flatMap(({ warning }) => warning ?? []),
       ...open,
       ...findDamage(parts),
+      ...findFailedIndexes(parts.stores.stateMachine.indexes.all),
       ...findOutdatedAddresses(config, listed),
     ];
   };

@@ -3,6 +3,7 @@ import { BlockList, isIP } from 'node:net';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { NodeWarning } from '../../api/index.ts';
+import type { IndexStatus } from '../../api/model/index.ts';
 import { formatAddress } from '../input/address.ts';
 import type { Address } from '../input/address.ts';
 
@@ -68,6 +69,13 @@ export function findDamage(node: {
   const { pendingCount } = node.scrub;
   const message = `damaged records wait for an intact copy: ${pendingCount}. Start the voters that are down`;
   return pendingCount === 0 ? [] : [{ code: 'RECORDS_DAMAGED', message }];
+}
+
+/** Names none, because the token of any database can read the status. */
+export function findFailedIndexes(indexes: readonly IndexStatus[]): NodeWarning[] {
+  const { length } = indexes.filter(({ state }) => state === 'failed');
+  const message = `indexes whose build has failed: ${length}. Correct the entries that kvorum index list names, and create each index again, or drop it`;
+  return length === 0 ? [] : [{ code: 'INDEX_FAILED', message }];
 }
 
 /** Logs each warning when it appears and when it clears. Returns a function that stops the checks. */

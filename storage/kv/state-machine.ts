@@ -25,6 +25,7 @@ import { CheckpointTiming } from './memtable/checkpoint-timing.ts';
 import type { CheckpointBounds } from './memtable/checkpoint-timing.ts';
 import type { Applied } from './model/command.ts';
 import { putFence } from './fence-marker.ts';
+import type { IndexSet } from './indexes/index-set.ts';
 import { reclaimKeysMaxDefault } from './ranges/reclaim.ts';
 import type { KeyText } from './model/keyspace.ts';
 import { repairLookupsIfNeeded } from './lookup-marker.ts';
@@ -237,6 +238,10 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
       }
       yield bytes;
     }
+  }
+
+  get indexes(): IndexSet {
+    return this.state.executor.indexes.set;
   }
 
   /** The damaged records that a salvage has skipped. */

@@ -38,6 +38,14 @@ const ratings: ReadonlyMap<string, Rating> = new Map<string, Rating>([
   ['SECOND_CLUSTER', { ...secondCluster, runbook: 'the-first-node-comes-back-empty' }],
   ['RECORDS_DAMAGED', { severity: 'warning', command: null, runbook: 'the-state-is-damaged' }],
   ['SALVAGING', { severity: 'warning', command: null, runbook: 'salvage-the-last-copy' }],
+  [
+    'INDEX_FAILED',
+    {
+      severity: 'warning',
+      command: 'kvorum index list --db DATABASE',
+      runbook: 'an-index-has-failed',
+    },
+  ],
   ['ADDRESS_OUTDATED', { severity: 'warning', command: null, runbook: 'move-a-node' }],
 ]);
 /** For a warning of a later version. */
