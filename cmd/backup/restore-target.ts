@@ -31,8 +31,6 @@ export type DatabaseTarget = {
   readonly replaces?: { readonly name: string; readonly id: string; readonly keptName: string };
 };
 
-const replaceClusterVersion = 3;
-
 export async function findTarget(
   context: BackupContext,
   raw: RawTarget,
@@ -72,11 +70,14 @@ async function planReplacement(
   const databases = await context.client.catalog.databases();
   const { id } = requireDatabase(databases, name);
   const keptName = chooseKeptName(databases, name, keepAs);
-  const { clusterVersion = 1 } = await findStatus(context);
-  if (clusterVersion < replaceClusterVersion)
-    throw new UpgradeRequiredError(replaceClusterVersion, clusterVersion);
+  await requireVersion3(context);
   const copy = findFreeName([...databases, { name: keptName }], name, 'restored');
   return { name: copy, replaces: { name, id, keptName } };
+}
+
+export async function requireVersion3(context: BackupContext): Promise<void> {
+  const { clusterVersion = 1 } = await findStatus(context);
+  if (clusterVersion < 3) throw new UpgradeRequiredError(3, clusterVersion);
 }
 
 /** Any node will do: its commit index and cluster version are lower bounds of the cluster's. */

@@ -19,7 +19,7 @@ import { changeExpiries, readExpiryChange } from './restore-expiries.ts';
 import { parseGoal } from './restore-goal.ts';
 import { findSource } from './restore-source.ts';
 import { buildState } from './restore-state.ts';
-import { findStatus, findTarget } from './restore-target.ts';
+import { findStatus, findTarget, requireVersion3 } from './restore-target.ts';
 import type { DatabaseTarget, RawTarget } from './restore-target.ts';
 
 export type RawRestoreOptions = RawTarget & {
@@ -137,6 +137,9 @@ async function intoDatabase(
     const { machine, header } = state;
     const from = options.database ?? replaces?.name ?? header.database?.name ?? defaultDatabaseName;
     const database = findDatabase(state, from);
+    // An older node would only call the definitions invalid.
+    if (machine.indexes.of(machine.catalog.slots.of(database)).length > 0)
+      await requireVersion3(context);
     const id = randomUUID();
     const overdue = await countOverdue(machine, clock.wall(), database);
     const entries = isDryRun

@@ -11,6 +11,7 @@ import {
   metaBlobsKey,
   metaCatalogKey,
   metaExpiringKey,
+  metaIndexesKey,
   metaVersionKey,
   queuesPrefixBytes,
   slotsPrefix,
@@ -54,7 +55,8 @@ export class Salvage {
       throw new DamagedRecordError(key);
     if (!this.#lost.has(key)) this.#logger.warn({ key }, 'salvaging: skipped a damaged entry');
     if (this.#lost.size < lostMax) this.#lost.add(key);
-    if (key === metaExpiringKey || key === metaBlobsKey) return String(many);
+    if (key === metaExpiringKey || key === metaBlobsKey || key === metaIndexesKey)
+      return String(many);
     if (isQueuesKey(key) && key.charAt(queuesPrefixBytes) === summaryType)
       return encodeQueueSummary({ ...emptySummary, messages: many, takenKeys: many });
     if (!key.startsWith(blobRecordsPrefix)) return undefined;

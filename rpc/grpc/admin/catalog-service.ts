@@ -141,6 +141,8 @@ export class CatalogService {
           );
         }
         if (command.action.kind === 'begin') throw tooManyDatabases();
+        if (command.action.kind === 'records')
+          throw new InvalidRequestError('Indexes must be loaded in step 1, and must not conflict.');
         throw new InvalidRequestError('The chunks of a blob must be loaded in order.');
       },
     };

@@ -1,7 +1,12 @@
 /** Checks a load step before it enters the log. Apply and every later read trust what it stores. */
 import { isCount } from '../../../base/brand.ts';
 import { CorruptionError } from '../../errors.ts';
-import { uploadedBlob, validateKey, type LoadAction } from '../../../api/model/index.ts';
+import {
+  indexesMax,
+  uploadedBlob,
+  validateKey,
+  type LoadAction,
+} from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import {
   bytesOfText,
@@ -33,6 +38,7 @@ import {
   scheduleKey,
 } from '../schedule/schedule-record.ts';
 import { decodeChunk } from '../snapshot/snapshot-format.ts';
+import { isDefinition, isValidDefinition } from './load-indexes.ts';
 
 /** Limits of one step, so that it never delays the entries after it. */
 export const loadRecordsMax = 1000;
@@ -60,13 +66,18 @@ export function findLoadProblem(action: LoadAction): string | undefined {
   if (typeof decoded === 'string' || decoded.kind !== 'records') return 'the records are malformed';
   const { records } = decoded;
   if (records.length > loadRecordsMax) return `a step has at most ${loadRecordsMax} records`;
+  if (records.some(isDefinition) && !(records.every(isDefinition) && records.length <= indexesMax))
+    return `a step with indexes has at most ${indexesMax}, and no other records`;
   const position = records.findIndex(([key, record]) => !isRecord(key, record));
-  return position === -1 ? undefined : `record ${position} is no valid entry or queue record`;
+  return position === -1
+    ? undefined
+    : `record ${position} is no valid entry, index or queue record`;
 }
 
 function isRecord(key: KeyText, record: RecordText): boolean {
   try {
     if (key.startsWith(userDataPrefix(0))) return isEntry(key, record);
+    if (isDefinition([key, record])) return isValidDefinition([key, record]);
     return key.startsWith(queuesPrefix(0)) && isQueueRecord(key, record);
   } catch (error) {
     if (error instanceof CorruptionError) return false;

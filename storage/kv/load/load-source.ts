@@ -17,6 +17,7 @@ import type { ReadView } from '../read/reader.ts';
 import { encodeRecords } from '../snapshot/snapshot-format.ts';
 import type { KvStateMachine } from '../state-machine.ts';
 import { loadRecordsMax } from './load-checks.ts';
+import { splitForIndexes, toDefinition } from './load-indexes.ts';
 
 /** A page exceeds this by less than its last record. */
 const pageBytes = 256 * 1024;
@@ -24,20 +25,30 @@ const pageBytes = 256 * 1024;
 /** An action, and the number of entries that it adds. */
 export type LoadPart = { readonly action: LoadAction; readonly entries: number };
 
-/** Yields the actions that copy a database into a staged one: its visible entries, their blobs, and its queues. */
+/** Yields the actions that copy a database into a staged one: its indexes, visible entries, blobs and queues. */
 export async function* readForLoad(
   machine: KvStateMachine,
   database: number,
 ): AsyncGenerator<LoadPart> {
   const view = machine.openView();
   try {
+    const slot = machine.catalog.slots.of(database);
+    const indexes = machine.indexes.of(slot);
+    if (indexes.length > 0)
+      yield {
+        action: { kind: 'records', chunk: encodeRecords(indexes.map(toDefinition)) },
+        entries: 0,
+      };
     const everything = { start: new Uint8Array(), end: Uint8Array.of(0xff), reverse: false };
     for await (const page of pagesOf(view.scan({ database, ...everything }))) {
-      const chunk = encodeRecords(page.map(({ key, record }) => [userDataPrefix(0) + key, record]));
-      yield { action: { kind: 'records', chunk }, entries: page.length };
+      for (const part of splitForIndexes(page, indexes)) {
+        const chunk = encodeRecords(
+          part.map(({ key, record }) => [userDataPrefix(0) + key, record]),
+        );
+        yield { action: { kind: 'records', chunk }, entries: part.length };
+      }
     }
     for await (const action of readBlobs(machine, view, database)) yield { action, entries: 0 };
-    const slot = machine.catalog.slots.of(database);
     const queues = { start: queuesPrefix(slot), end: queuesPrefix(slot + 1) };
     for await (const page of pagesOf(view.scanStored(queues))) {
       const chunk = encodeRecords(

@@ -3,13 +3,11 @@
  * (load-checks.ts). No client can reach a staged database, so watches and change feeds are not told of its writes.
  */
 import { asLogIndex } from '../../../base/brand.ts';
-import type { Blobs } from '../blobs/blobs.ts';
-import type { Catalog } from '../catalog/catalog.ts';
 import type { StagedDatabase } from '../catalog/catalog-record.ts';
 import { unknown } from '../codec-fields.ts';
-import type { Effects, FindRecord, Writes } from '../effects.ts';
+import type { Effects, Writes } from '../effects.ts';
 import { joinWrites, noWrites } from '../effects.ts';
-import type { Expiries } from '../expiry/expiries.ts';
+import type { Executor } from '../executor.ts';
 import { encodeBlobHeader } from '../model/blob.ts';
 import type { CatalogOutcome } from '../model/catalog-command.ts';
 import { formatVersionstamp, versionstampWithin } from '../../../api/model/index.ts';
@@ -26,19 +24,13 @@ import type { RecordText } from '../model/record.ts';
 import { encodeRecord } from '../model/record.ts';
 import { timerOf } from '../queue/queue-timers.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
-import { decodeChunk } from '../snapshot/snapshot-format.ts';
-
-type LoadState = {
-  readonly catalog: Catalog;
-  readonly expiries: Expiries;
-  readonly blobs: Blobs;
-  readonly find: FindRecord;
-};
+import { decodeChunk, type SnapshotRecord } from '../snapshot/snapshot-format.ts';
+import { indexBlobHeader, isDefinition, loadDefinitions } from './load-indexes.ts';
 
 /** No entry has this many commits, so no commit of any cluster has a versionstamp that ends like this. */
 const loadedOrder = 0xff_ff;
 
-export function executeLoad(command: LoadCommand, at: ApplyPosition, state: LoadState): Effects {
+export function executeLoad(command: LoadCommand, at: ApplyPosition, state: Executor): Effects {
   const { id, step, action } = command;
   const { catalog } = state;
   const end = (outcome: CatalogOutcome, unreported = noWrites): Effects => ({
@@ -55,9 +47,18 @@ export function executeLoad(command: LoadCommand, at: ApplyPosition, state: Load
   if (step < database.load.nextStep && action.kind !== 'publish') return end('done');
   if (step !== database.load.nextStep) return end('notFound');
   if (action.kind === 'publish') return catalog.publish(database);
+  const records = action.kind === 'records' ? recordsOf(action.chunk) : [];
+  if (records.some(isDefinition)) {
+    // After any other step, there may be entries that an index would lack.
+    if (step > 1) return end('limit');
+    const place = { slot: database.number, createdAt: at.index };
+    const { writes, isComplete } = loadDefinitions(records, place, state);
+    if (!isComplete) return end('limit', writes);
+    return end('done', joinWrites(writes, catalog.countStep(database, at)));
+  }
   const writes =
     action.kind === 'records'
-      ? loadRecords(action.chunk, database, at, state)
+      ? loadRecords(records, database, at, state)
       : loadBlobChunk(action, database, at, state);
   if (writes === undefined) return end('limit');
   return end('done', joinWrites(writes, catalog.countStep(database, at)));
@@ -68,18 +69,23 @@ function versionstampOf({ load }: StagedDatabase): string {
   return formatVersionstamp(versionstampWithin(asLogIndex(load.beganAt + 1), loadedOrder));
 }
 
-function loadRecords(
-  chunk: Uint8Array,
-  database: StagedDatabase,
-  { now }: ApplyPosition,
-  { expiries, blobs, find }: LoadState,
-): Writes {
+function recordsOf(chunk: Uint8Array): readonly SnapshotRecord[] {
   const decoded = decodeChunk(chunk);
   if (typeof decoded === 'string' || decoded.kind !== 'records') throw unknown('malformed records');
+  return decoded.records;
+}
+
+function loadRecords(
+  records: readonly SnapshotRecord[],
+  database: StagedDatabase,
+  { now }: ApplyPosition,
+  state: Executor,
+): Writes {
+  const { expiries, blobs, indexes, find } = state;
   const versionstamp = versionstampOf(database);
   const [entries, queues] = [userDataPrefix(database.number), queuesPrefix(database.number)];
   const writes = new Map<KeyText, RecordText | undefined>();
-  for (const [given, record] of decoded.records) {
+  for (const [given, record] of records) {
     const rest = given.slice(userDataPrefixBytes);
     if (isUserDataKey(given)) {
       const value = record.slice(1 + versionstamp.length);
@@ -93,7 +99,8 @@ function loadRecords(
     if (timer !== undefined) writes.set(timer, '');
     writes.set(key, record);
   }
-  return joinWrites(expiries.track(writes), blobs.track(writes.keys(), now));
+  const pointers = indexes.load(database.number, writes, state.sourceAt(now));
+  return joinWrites(joinWrites(expiries.track(writes), blobs.track(writes.keys(), now)), pointers);
 }
 
 /** Returns undefined if the chunk is not the blob's next. */
@@ -101,8 +108,9 @@ function loadBlobChunk(
   action: Extract<LoadAction, { readonly kind: 'blobChunk' }>,
   database: StagedDatabase,
   at: ApplyPosition,
-  { expiries, blobs }: LoadState,
+  state: Executor,
 ): Writes | undefined {
+  const { expiries, blobs } = state;
   const expiresAt = action.expiresAt === 0 ? undefined : action.expiresAt;
   // No reader will see this blob, and its earlier chunks may have been removed.
   if (expiresAt !== undefined && expiresAt <= at.now) return noWrites;
@@ -110,6 +118,7 @@ function loadBlobChunk(
   const appended = blobs.append({ ...action, key, database: database.number }, at);
   if (appended === undefined) return undefined;
   const value = { bytes: encodeBlobHeader(appended.bytes), encoding: 'v8' } as const;
-  const header = encodeRecord(value, versionstampOf(database), expiresAt);
-  return joinWrites(expiries.track(new Map([[key, header]])), appended.writes);
+  const header = new Map([[key, encodeRecord(value, versionstampOf(database), expiresAt)]]);
+  const pointers = indexBlobHeader(database.number, header, at.now, state);
+  return joinWrites(joinWrites(expiries.track(header), appended.writes), pointers);
 }

@@ -15,7 +15,7 @@ const batchKeysMax = 500;
 const deadlineMax = 8.64e15;
 
 type Shift = {
-  /** The state's log time. An entry that had expired by then stays so, whether or not it was removed yet. */
+  /** The state's log time. An entry that had expired by then stays so: another may have taken its unique values. */
   readonly now: number;
   /** A positive integer, or `Infinity` to clear the deadlines. */
   readonly byMs: number;

@@ -11,11 +11,14 @@ import {
   changeLogPrefix,
   databaseKey,
   expiryPrefix,
+  indexesPrefix,
   isReplicatedKey,
   metaBlobsKey,
   metaCatalogKey,
   metaExpiringKey,
+  metaIndexesKey,
   metaVersionKey,
+  pointersPrefix,
   queuesPrefix,
   queueTimersPrefix,
   retiredTokenKey,
@@ -141,6 +144,7 @@ async function* databaseRecords(database: number, slots: Slots, scan: Scan): Bat
   if (newest > 0) yield [[metaCatalogKey, encodeCounter(newest)]];
   yield* scan(spanOf(databaseKey(database)));
   if (expiringCount > 0) yield [[metaExpiringKey, String(expiringCount)]];
+  yield* scan(spanOf(metaIndexesKey));
   // They keep a token file from reviving a revoked token, and token files are for the default database.
   if (database === 0) yield* scan(spanOf(retiredTokenKey('')));
   // The default database exists in every state, and needs another slot if this one has taken its first.
@@ -152,6 +156,9 @@ async function* databaseRecords(database: number, slots: Slots, scan: Scan): Bat
     return token.database === database && token.tokenKind !== 'admin';
   });
   yield* scan(spanOf(metaVersionKey));
+
+  yield* scan(spanOf(indexesPrefix + textOfWord(slot)));
+  yield* scan(spanOf(pointersPrefix + textOfWord(slot)));
 
   const queues = queuesPrefix(slot);
   yield* scan(spanOf(queues));
