@@ -131,6 +131,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
     'storage',
     'base',
     'api/model',
+    'api/tagged-json',
   ],
   cmd: [
     'storage/backup',

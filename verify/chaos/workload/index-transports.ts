@@ -1,6 +1,7 @@
 /** The calls of the index workload over each transport. Unlike a `Store`, they have objects and keys of several parts. */
 import { deserialize, serialize } from 'node:v8';
 import { decodeKey, encodeKey, formatVersionstamp } from '../../../api/model/index.ts';
+import { parseKeyPath } from '../../../api/tagged-json/index.ts';
 import type { ClientEntry } from '../../../client/core/index.ts';
 import type { Kv, KvListSelector } from '../../../client/index.ts';
 import { fieldOf, type Row } from '../checks/indexes.ts';
@@ -79,7 +80,7 @@ export function jsonReader(url: string, token: string): IndexReader {
     const entries = fieldOf(await response.json(), 'entries');
     if (!Array.isArray(entries)) throw new Error(`the list has status ${response.status}`);
     return entries.map((entry: unknown) => ({
-      key: [fieldOf(entry, 'key')].flat(),
+      key: parseKeyPath(String(fieldOf(entry, 'key'))),
       value: fieldOf(entry, 'value'),
       versionstamp: String(fieldOf(entry, 'versionstamp')),
     }));
