@@ -78,7 +78,7 @@ export function validateIndex({ name, prefix, fields }: IndexDefinition): string
 }
 
 function validatePrefix(prefix: Uint8Array, name: string): string | undefined {
-  if (prefix.length === 0) return 'the prefix of an index needs at least one key part';
+  if (prefix.length === 0) return 'the prefix of an index ("on") needs at least one key part';
   if (prefix.length >= indexKeyBytesMax)
     return `the prefix of an index must be shorter than ${indexKeyBytesMax} bytes`;
   const malformed = validateKey(prefix);

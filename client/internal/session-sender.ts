@@ -19,15 +19,17 @@ export function sessionSender(calls: Calls, defer: (task: () => void) => void): 
   const entrySize = new SizeEstimate(2 * 1024);
   const rangeSize = new SizeEstimate(8 * 1024);
   return {
-    commit: (write, { timeoutMs, excludesQueueTime, signal }, onSent) =>
-      pacers.commit.run({
+    commit: (write, { timeoutMs, excludesQueueTime, signal }, onSent) => {
+      writes.onCommit(write);
+      return pacers.commit.run({
         bytes: () => bytesOfWrite(write),
         timeoutMs,
         excludesQueueTime,
         signal,
         start: (leftMs) =>
           writer.commit(write, { timeoutMs: leftMs, excludesQueueTime, signal }, onSent),
-      }),
+      });
+    },
     batching: {
       get: (key) => gets.add(key),
       write: (mutation) => writes.add(mutation),

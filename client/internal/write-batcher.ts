@@ -2,7 +2,7 @@
  * Batches the sets or deletes of one event-loop tick into one request of separate commits. Each gets its own
  * versionstamp, but together they cost one session request and one log entry.
  */
-import { fingerprintOf } from '../../base/byte-arrays.ts';
+import { compareBytes, fingerprintOf } from '../../base/byte-arrays.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { formatVersionstamp, versionstampsUpTo } from '../../api/model/index.ts';
 import type { Mutation, Refusal } from '../../api/model/index.ts';
@@ -38,6 +38,10 @@ export class WriteBatcher {
   readonly #defer: (task: () => void) => void;
   /** The batch that is not sent yet. */
   #open: Batch | undefined;
+  /** The sent batches of which a node may still postpone a part. */
+  readonly #unsettled = new Set<AtomicWrite>();
+  /** The oldest of those and every write since, so that batch's time limit bounds them. */
+  readonly #recent: AtomicWrite[] = [];
 
   /** If `commit` fails, every commit in the batch fails. */
   constructor(commit: Commit, defer: (task: () => void) => void) {
@@ -65,6 +69,11 @@ export class WriteBatcher {
     batch?.settle?.(this.#send(batch.mutations));
   }
 
+  /** Must be called with every write as it starts, a batch too. */
+  onCommit(write: AtomicWrite): void {
+    if (this.#unsettled.size > 0) this.#recent.push(write);
+  }
+
   #begin(kind: Mutation['kind']): Batch {
     let settle: Batch['settle'];
     const versionstamps = new Promise<Results>((resolve) => {
@@ -75,12 +84,19 @@ export class WriteBatcher {
   }
 
   async #send(mutations: readonly Mutation[]): Promise<Results> {
-    const outcome = await this.#commit({
-      checks: [],
-      mutations,
-      areSeparate: mutations.length > 1,
-      isPartial: true,
-    });
+    const write = { checks: [], mutations, areSeparate: mutations.length > 1, isPartial: true };
+    if (write.areSeparate) this.#unsettled.add(write);
+    try {
+      return await this.#conclude(write, await this.#commit(write));
+    } finally {
+      this.#unsettled.delete(write);
+      const oldest = this.#recent.findIndex((each) => this.#unsettled.has(each));
+      this.#recent.splice(0, oldest === -1 ? Infinity : oldest);
+    }
+  }
+
+  #conclude(write: AtomicWrite, outcome: AtomicOutcome): Results | Promise<Results> {
+    const { mutations } = write;
     if (outcome.kind !== 'committed') throw new TypeError('Failed to set value');
     // A single mutation, or an older node that applied the batch as one commit.
     if (outcome.areSeparate !== true)
@@ -95,12 +111,46 @@ export class WriteBatcher {
       .filter(({ code }) => code === 'OVERLOADED')
       .map(({ position }) => position);
     if (postponed.length === 0 || postponed.length === mutations.length) return results;
-    const resent = await this.#send(mutations.filter((_, at) => postponed.includes(at))).catch(
-      (error: unknown) =>
-        postponed.map(() => (error instanceof Error ? error : new Error(String(error)))),
+    this.flush();
+    const due = withoutOvertaken(
+      mutations.filter((_, at) => postponed.includes(at)),
+      this.#recent.slice(this.#recent.indexOf(write) + 1),
     );
-    return results.map((result, at) => resent[postponed.indexOf(at)] ?? result);
+    if (due.length === 0) return results;
+    return this.#send(due)
+      .catch((error: unknown) =>
+        due.map(() => (error instanceof Error ? error : new Error(String(error)))),
+      )
+      .then((resent) => {
+        for (const [at, mutation] of mutations.entries()) {
+          const result = resent[due.indexOf(mutation)];
+          if (result !== undefined) results[at] = result;
+        }
+        return results;
+      });
   }
+}
+
+/** Leaves out the mutations whose key a later write uses: sent again, they would be applied after it. */
+function withoutOvertaken(
+  postponed: readonly Mutation[],
+  later: readonly AtomicWrite[],
+): readonly Mutation[] {
+  // The fingerprints of a batch are distinct.
+  const due = new Map(postponed.map((mutation) => [fingerprintOf(mutation.key), mutation]));
+  for (const used of later.flatMap(({ checks, mutations }) => [...checks, ...mutations])) {
+    if ('end' in used) {
+      for (const [fingerprint, { key }] of due) {
+        if (compareBytes(used.key, key) <= 0 && compareBytes(key, used.end) < 0)
+          due.delete(fingerprint);
+      }
+    } else {
+      const fingerprint = fingerprintOf(used.key);
+      const same = due.get(fingerprint);
+      if (same !== undefined && compareBytes(same.key, used.key) === 0) due.delete(fingerprint);
+    }
+  }
+  return [...due.values()];
 }
 
 /** Returns the error that the commit would have had outside a batch. */

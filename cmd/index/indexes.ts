@@ -9,6 +9,7 @@ import { ProgressLine } from '../common/progress-line.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { decodeStoredKey, formatKey, parsePrefix } from '../kv/key-syntax.ts';
 import { encode } from '../kv/kv-context.ts';
+import { countEntries } from '../kv/kv-reads.ts';
 import { escapeControls } from '../kv/value-display.ts';
 
 export type CreateOptions = {
@@ -45,7 +46,22 @@ export async function createIndex(
     `${created ? `created ${name}` : `${name} exists`}: ${index && describeState(index)}`,
     { ok: true, created, ...(index && toJson(index)) },
   );
+  // The index exists, so a failed read must not fail the command.
+  if (index?.state === 'ready') await noteIfEmpty(context, index).catch(() => undefined);
   return exitCodes.done;
+}
+
+/** A mistyped prefix or field is valid, and gives an index that finds and enforces nothing. */
+async function noteIfEmpty({ client, output }: Context, index: IndexInfo): Promise<void> {
+  const hasEntries = async (prefix: Uint8Array): Promise<boolean> =>
+    (await countEntries(client, { prefix, limit: 1 })) > 0;
+  if (await hasEntries(encode([index.name]))) return;
+  const [on, fields] = [pathOf(index.prefix), escapeControls(index.fields.join(' and '))];
+  output.note(
+    (await hasEntries(index.prefix))
+      ? `it is empty: no entry under ${on}/ has a value to index in ${fields}; check the spelling, and write an array as tags[]`
+      : `it is empty: there are no entries under ${on}/ yet`,
+  );
 }
 
 export async function listIndexes({ client, output, options }: Context): Promise<ExitCode> {

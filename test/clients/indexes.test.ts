@@ -47,7 +47,7 @@ const violationOf = (name: string) => ({
 
 test('an unmodified Deno program uses an index that the command line created', async () => {
   expect(await kvorum('index create users_by_email --on users/ --field email --unique')).toBe(
-    '0 created users_by_email: ready\n',
+    '0 created users_by_email: ready\nit is empty: there are no entries under users/ yet\n',
   );
   const script = `
     const kv = await Deno.openKv('${url}');
@@ -97,6 +97,10 @@ test('the command line names duplicates, shows primary keys, verifies and drops'
     /^1 .*games.*scores\/#1, scores\/#2/,
   );
   expect(await kvorum('index create top --on scores/ --field game,points')).toMatch(/^2 .*repeat/);
+  expect(await kvorum('index create typo --on scores/ --field pionts')).toMatch(
+    /^0 created typo: ready\nit is empty: no entry under scores\/ has .*pionts/,
+  );
+  await kv.dropIndex('typo');
   const create = 'index create top --on scores/ --field game --field points';
   expect(await kvorum(`${create} --no-wait`)).toMatch(/^0 created top/);
   expect(await kvorum(`${create} --output json`)).toMatch(/"created":false.*"state":"ready"/);
@@ -268,4 +272,22 @@ test('the client of release 0.2.0 reads an index, and its batch of sets fails wh
     await Promise.allSettled([old.set(['cars', 3], 'C'), old.set(['cars', 4], 'A')]),
   ).toMatchObject([{ reason }, { reason }]);
   expect(await old.count({ prefix: ['cars'] })).toBe(2);
+});
+
+test('a set that a node postpones never undoes a later write', async () => {
+  await using kv = await openKv({ endpoints, timeoutMs: 60_000 });
+  await kv.createIndex('heavy_by_tag', { on: ['heavy'], fields: ['text', 'tags[]'] });
+  // A node takes nine of these from one batch.
+  const heavy = { text: 'x'.repeat(1900), tags: Array.from({ length: 256 }, (_, tag) => tag) };
+  const keys = Array.from({ length: 13 }, (_, id) => ['heavy', id]);
+  const [sets] = await Promise.all([
+    Promise.allSettled(keys.map(async (key) => await kv.set(key, heavy))),
+    kv.set(['heavy', 9], 'later'),
+    kv.atomic().delete(['heavy', 10]).commit(),
+    kv.deleteRange({ start: ['heavy', 11], end: ['heavy', 12] }),
+  ]);
+  const entries = await kv.getMany(keys.slice(9));
+  expect(entries.map(({ value }) => value)).toEqual(['later', null, null, heavy]);
+  const refused = { reason: { code: 'OVERLOADED', outcome: 'not-applied' } };
+  expect(sets.slice(9)).toMatchObject([refused, refused, refused, { value: { ok: true } }]);
 });

@@ -4,6 +4,7 @@ import type { FindRecord } from '../effects.ts';
 import type { AtomicCommand } from '../model/command.ts';
 import { bytesOfText, textOfBytes, userDataPrefix } from '../model/keyspace.ts';
 import type { IndexSet } from './index-set.ts';
+import { readOnly } from './pointer-draft.ts';
 import { pointerKeyOfName } from './pointers.ts';
 
 /**
@@ -28,6 +29,11 @@ export function resolveChecks(
     const pointer = find(pointerKeyOfName(index, dataKey));
     if (pointer !== undefined)
       checks = checks.with(position, { key: bytesOfText(pointer), versionstamp });
+  }
+  // A new expiry checks that its key is stored. That conflict would make a retry loop spin.
+  for (const { kind, key } of command.mutations) {
+    const index = kind === 'setExpiry' ? indexes.findByKey(prefix + textOfBytes(key)) : undefined;
+    if (index !== undefined) return { kind: 'rejected', ...readOnly(index) };
   }
   return checks === command.checks ? command : { ...command, checks };
 }

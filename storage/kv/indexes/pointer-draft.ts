@@ -72,6 +72,12 @@ const tooMany: Refusal = {
   message: `Too many index entries in one commit (max ${indexEntriesPerCommitMax}, of ${indexBytesPerCommitMax} bytes together); write or delete fewer entries at once`,
 };
 
+export function readOnly({ name }: StoredIndex): Refusal {
+  return {
+    message: `The keys of index "${name}" are read-only; write the entries that it covers, or drop it`,
+  };
+}
+
 /** Counts index entries against the limits of a commit (Y-11). */
 class Tally {
   #count = 0;
@@ -124,10 +130,7 @@ export class PointerDraft {
     for (const [key, given] of writes) {
       if (!isUserDataKey(key)) continue;
       const named = this.#indexes.findByKey(key);
-      if (named !== undefined)
-        return {
-          message: `The keys of index "${named.name}" are read-only; write the entries that it covers, or drop it`,
-        };
+      if (named !== undefined) return readOnly(named);
       const indexes = this.#covering(key);
       if (indexes.length === 0) continue;
       // Checked first, so that one entry can always be deleted.

@@ -256,6 +256,15 @@ test('a check on an index key fails once it has moved between entries that share
   expect(check()).toMatchObject(committed);
 });
 
+test('a new expiry for an index key is refused, not reported as an absent entry', async () => {
+  const { driven } = await open({});
+  driven.commit(set(1, { email: 'a' }));
+  expect(driven.commit({ kind: 'setExpiry', key: encodeKey(['by', 'a']) })).toEqual({
+    kind: 'rejected',
+    message: saying('read-only'),
+  });
+});
+
 test('an undelivered message skips the keys that an index refuses, and its dead letter says so', async () => {
   const { driven, pointers, enqueue, rejectAll } = await open({});
   enqueue({ email: 'old' }, [1]);
