@@ -23,8 +23,8 @@ export function deleteUsers(from: number, to: number): Mutation {
   return { kind: 'deleteRange', key: key('users', from), end: key('users', to) };
 }
 
-export function creationOf(name: string, field = 'email', unique = true): Command {
-  return { kind: 'createIndex', database: 0, name, prefix: key('users'), fields: [field], unique };
+export function creationOf(name: string, field = 'email', unique = true, database = 0): Command {
+  return { kind: 'createIndex', database, name, prefix: key('users'), fields: [field], unique };
 }
 
 export function rangeOf(name: string): {
