@@ -136,7 +136,8 @@ function applyFirstCommits(
   const command = entry.kind === 'normal' ? decodeCommand(entry.command) : undefined;
   if (command?.kind !== 'atomic' || command.areSeparate !== true) return undefined;
   const kept = command.mutations.slice(0, Math.min(order, command.mutations.length - 1));
-  if (kept.length === 0) return undefined;
+  // Without the write that an index refused, the others would succeed.
+  if (kept.length === 0 || machine.refusesBatch(command, entry)) return undefined;
   // The last commit takes the entry's own versionstamp, so one that does nothing stands in: no key is empty.
   const mutations = [...kept, { kind: 'delete', key: new Uint8Array() } as const];
   machine.apply([{ ...entry, command: encodeCommand({ ...command, mutations }) }]);

@@ -1,11 +1,13 @@
 /** The synchronous queries of the state machine. They change nothing, and all see the same state within one turn. */
 import type { LogIndex, Term, WallMs } from '../../../base/brand.ts';
 import type { Entry, Fence, SnapshotMeta } from '../../../raft/index.ts';
-import type { AppliedState } from '../applied-state.ts';
+import { laterOf, type AppliedState } from '../applied-state.ts';
 import type { CatalogReads } from '../catalog/catalog.ts';
 import type { StateFormat } from '../checked-engine.ts';
 import type { ChangeHistory, ChangeReads } from '../changes/change-log.ts';
 import type { BackupState } from '../model/backup.ts';
+import type { AtomicCommand } from '../model/command.ts';
+import { findRefusals } from '../separate-commits.ts';
 import { findFence } from '../fence-marker.ts';
 import { chunkKey, findBlobRecord, findOwnedBlob } from '../blobs/blob-record.ts';
 import { bytesOfText, textOfBytes, userDataPrefix } from '../model/keyspace.ts';
@@ -64,6 +66,14 @@ export abstract class StateQueries {
   /** Log time: the highest timestamp of any applied entry (N-2). */
   get now(): WallMs {
     return this.state.applied.now;
+  }
+
+  /** Returns true if an index would fail all these separate commits, were they the next entry. */
+  refusesBatch(command: AtomicCommand, { stampedAt }: Entry): boolean {
+    const { executor } = this.state;
+    const pointers = executor.draftPointers(laterOf(stampedAt, this.now));
+    if (pointers === undefined || command.isPartial === true) return false;
+    return findRefusals(executor.catalog.slots.resolve(command), pointers).length > 0;
   }
 
   /** Returns the state hash at `index` (H-1), if it is among the last 1024 entries applied since the start. */

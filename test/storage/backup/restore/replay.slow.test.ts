@@ -11,7 +11,8 @@ import { openEngines, seedDataDirectory } from '../../../../node/index.ts';
 import { encodeKey, formatVersionstamp } from '../../../../api/model/index.ts';
 import { NodeDisk, type EngineDirectory } from '../../../../storage/index.ts';
 import { immediateClock as clock } from '../../../support/immediate-clock.ts';
-import { atomic, setOf } from '../../../support/storage/kv-fixture.ts';
+import { term } from '../../../support/storage/driven-machine.ts';
+import { atomic, bytesValue, setOf } from '../../../support/storage/kv-fixture.ts';
 import { MemoryDirectory } from '../../../support/storage/memory-directory.ts';
 import { backUp } from './history.ts';
 import type { Objects } from './history.ts';
@@ -91,6 +92,29 @@ test('a point inside the last entry of a full backup is restored from an earlier
   const objects = await backUp([2, 4], [[3, 6]]);
   expect(await restore(objects, at(3, 1))).toBe('30001 a=4@30001 b=3@30000');
 });
+
+test.each([
+  [true, '80001 a=9@80001 b=4@30002 c=6@60000'],
+  [false, '80000 b=4@30002 c=6@60000'],
+])(
+  'a point inside a batch with a later duplicate has only what was committed (partial: %s)',
+  async (isPartial, expected) => {
+    const mutations = [['a'], ['n', 1], ['n', 2]].map((key) => setOf(key, bytesValue(9)));
+    const objects = await backUp([2], [[3, 9]], undefined, [
+      { kind: 'raiseClusterVersion', term, version: 3 },
+      {
+        kind: 'createIndex',
+        database: 0,
+        name: 'i',
+        prefix: encodeKey(['n']),
+        fields: ['.'],
+        unique: true,
+      },
+      { ...atomic({ mutations }), areSeparate: true, ...(isPartial && { isPartial }) },
+    ]);
+    expect(await restore(objects, at(8, 1))).toBe(expected);
+  },
+);
 
 test('a point in a gap is refused, and one after it is not', async () => {
   const objects = await backUp(
