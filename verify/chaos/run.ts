@@ -128,7 +128,6 @@ class ChaosRun {
           : undefined;
       const now = (): number => this.#now();
       const live = new LiveReport(report, this.#stalls);
-      const loadBegan = this.#now();
       const workload = await startWorkload({
         target: cluster,
         hasQuorum: () => cluster.hasMajority,
@@ -141,6 +140,8 @@ class ChaosRun {
           live.onCall(call);
         },
       });
+      // Its setup takes seconds across regions, and records no calls.
+      const loadBegan = this.#now();
       const monitor = new Monitor(cluster, { now, onNoQuorum: (at) => live.onNoQuorum(at) });
       const probes = new HealthProbes(cluster, now);
       const reporting = new Loops();
