@@ -18,11 +18,13 @@ import { findLeftovers } from './oracle/leftovers.ts';
 import { loadIdleMs } from './oracle/model/catalog-model.ts';
 import { modelValue, splitModelKey, textOf } from './oracle/model/model-key.ts';
 import { findMisplacement } from './oracle/misplacement.ts';
-import { between, chance, pick, streamOf } from './seeded-random.ts';
+import { RacePhase } from './race-phase.ts';
+import { between, chance, isWorkloadEnabled, pick, streamOf } from './seeded-random.ts';
 import { expireInMsMax } from './workload/expiry-script.ts';
 import type { OperationResult, Operation } from './workload/operation.ts';
 import type { QueueUsers } from './workload/queue-users.ts';
 import type { Users } from './workload/users.ts';
+import { watchMs } from './workload/watcher.ts';
 import type { Findings } from './world/findings.ts';
 import type { Host } from './world/host.ts';
 
@@ -44,8 +46,6 @@ const drainMs = 30_000;
 const indexingMs = 30_000;
 /** Time limit for the slowest member to catch up. */
 const catchUpMs = 15_000;
-/** Time limit for a watcher to detect a silent connection and try every node. */
-const watchMs = 75_000;
 const stepMs = 50;
 /**
  * At the end all peer connections are broken this often. The next two bound the silence before a reset, and the time
@@ -151,6 +151,15 @@ export class Recovery {
       () => 'a change reader never receives the last changes',
     );
     await backups?.checkEnd(async (holds) => await this.#until(serviceMs, holds));
+  }
+
+  /** In some runs without regions, stages races on the recovered cluster. */
+  async stageRaces(): Promise<void> {
+    const { cluster, findings, seed } = this.#deps;
+    const isDue = cluster.geography === undefined && isWorkloadEnabled(seed, 'races');
+    if (!isDue || findings.first !== undefined) return;
+    const random = streamOf(seed, 'race phase');
+    await new RacePhase({ ...this.#deps, random, until: this.#until.bind(this) }).run();
   }
 
   /** Returns the members once all serve requests and report so, or undefined after a violation. */

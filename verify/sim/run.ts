@@ -319,6 +319,7 @@ class Run implements NodeProbe {
     const gray = pick(random, [...grayFailures, slowSync, slowSync]);
     const isGray = chance(random, grayShare) && !this.#options.faults.without.has(gray.name);
     await recovery.wholeCluster(isGray ? gray : undefined);
+    await recovery.stageRaces();
   }
 
   async #runFor(durationMs: number): Promise<void> {

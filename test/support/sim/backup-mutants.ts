@@ -8,6 +8,7 @@ export const backupMutants: readonly SimMutant[] = [
     find: `await repository.putSegment(segment, signal, onProgress)`,
     replace: `await repository.putSegment(segment, signal, onProgress).catch(() => undefined)`,
     seedsMax: 80,
+    knownSeed: 3,
   },
   {
     rule: 'backup: compaction ignores the shipped index',
@@ -15,6 +16,7 @@ export const backupMutants: readonly SimMutant[] = [
     find: `use.kept ?? Infinity`,
     replace: `Infinity`,
     seedsMax: 80,
+    knownSeed: 3,
   },
   {
     rule: 'backup: a gap is not recorded in the store',
@@ -22,6 +24,7 @@ export const backupMutants: readonly SimMutant[] = [
     find: `hasUnstoredGap: true`,
     replace: `hasUnstoredGap: false`,
     seedsMax: 160,
+    knownSeed: 27,
   },
   {
     rule: 'backup: progress entries are shipped for ever',
@@ -29,6 +32,7 @@ export const backupMutants: readonly SimMutant[] = [
     find: `entries.every(isProgress)`,
     replace: `false`,
     seedsMax: 40,
+    knownSeed: 3,
   },
   {
     rule: 'backup: retention removes the log of the oldest point that it must keep',
@@ -36,6 +40,7 @@ export const backupMutants: readonly SimMutant[] = [
     find: `.filter(({ last }) => last.index <= base)`,
     replace: `.filter(({ first }) => first <= base)`,
     seedsMax: 80,
+    knownSeed: 3,
   },
   {
     rule: 'replace: a write goes to the replaced data',
@@ -43,6 +48,7 @@ export const backupMutants: readonly SimMutant[] = [
     find: `executeAtomic(resolved,`,
     replace: `executeAtomic(command,`,
     seedsMax: 80,
+    knownSeed: 22,
   },
   {
     rule: 'backup: a leader takes the segments of its predecessor for another history',
@@ -50,6 +56,7 @@ export const backupMutants: readonly SimMutant[] = [
     find: `entry.term === unshippedTerm`,
     replace: `entry.term !== unshippedTerm`,
     seedsMax: 80,
+    knownSeed: 3,
   },
   {
     rule: 'load: a step is applied out of order',
@@ -57,5 +64,6 @@ export const backupMutants: readonly SimMutant[] = [
     find: `step !== database.load.nextStep`,
     replace: `false`,
     seedsMax: 160,
+    knownSeed: 47,
   },
 ];

@@ -8,6 +8,7 @@ export const grayMutants: readonly SimMutant[] = [
     find: `Math.max(config.electionTimeoutMs, promisedMs)`,
     replace: `config.electionTimeoutMs`,
     seedsMax: 800,
+    knownSeed: 3,
   },
   {
     rule: "Q-13: the lease ignores a peer's shorter promise",
@@ -15,6 +16,7 @@ export const grayMutants: readonly SimMutant[] = [
     find: `this.#deps.rounds.promiseMsMin`,
     replace: `Infinity`,
     seedsMax: 1500,
+    knownSeed: 57,
   },
   {
     rule: 'Q-10: a leader steps down although no voter would do better',
@@ -22,6 +24,7 @@ export const grayMutants: readonly SimMutant[] = [
     find: `!this.#role.delaysQuorum(now)`,
     replace: `false`,
     seedsMax: 600,
+    knownSeed: 6,
   },
   {
     rule: 'Q-10: a leader with a stalled disk stays',
@@ -29,6 +32,7 @@ export const grayMutants: readonly SimMutant[] = [
     find: `!this.#role.delaysQuorum(now)`,
     replace: `true`,
     seedsMax: 600,
+    knownSeed: 5,
   },
   {
     rule: 'Q-12: leadership stays on a much slower disk',
@@ -36,6 +40,7 @@ export const grayMutants: readonly SimMutant[] = [
     find: `this.#transfer.checkSpeed(now);`,
     replace: ``,
     seedsMax: 2000,
+    knownSeed: 87,
   },
   {
     rule: 'Q-12: leadership returns to a slow disk in the preferred region',
@@ -52,6 +57,7 @@ export const grayMutants: readonly SimMutant[] = [
     find: `if (this.#attempts > 0) {`,
     replace: `if (false) {`,
     seedsMax: 1000,
+    knownSeed: 57,
   },
   {
     rule: 'G-9: a holder with a much slower disk keeps its lease',
@@ -65,6 +71,7 @@ export const grayMutants: readonly SimMutant[] = [
     },
     regions: true,
     seedsMax: 2000,
+    knownSeed: 124,
   },
   {
     rule: 'connections: the timeout for an accept never grows',
@@ -72,6 +79,7 @@ export const grayMutants: readonly SimMutant[] = [
     find: `setup.grow(this.#address, timeoutMs);`,
     replace: ``,
     seedsMax: 1000,
+    knownSeed: 10,
   },
   {
     rule: 'health: a node does not notice that its disk hangs',
@@ -79,6 +87,7 @@ export const grayMutants: readonly SimMutant[] = [
     find: `stalledMs > limitMs`,
     replace: `false`,
     seedsMax: 200,
+    knownSeed: 36,
   },
   {
     rule: 'health: a slow disk counts as stalled',
@@ -86,6 +95,7 @@ export const grayMutants: readonly SimMutant[] = [
     find: `stalledMs > limitMs`,
     replace: `stalledMs > limitMs / 20`,
     seedsMax: 200,
+    knownSeed: 6,
   },
   {
     rule: 'health: a node that has caught up once stays ready',
@@ -93,6 +103,7 @@ export const grayMutants: readonly SimMutant[] = [
     find: `this.#isBehind = true;`,
     replace: `void 0;`,
     seedsMax: 400,
+    knownSeed: 69,
   },
   {
     rule: 'health: impaired voters count towards the tolerated failures',
@@ -108,6 +119,7 @@ export const grayMutants: readonly SimMutant[] = [
     find: `isOwn(member) ||`,
     replace: ``,
     seedsMax: 200,
+    knownSeed: 14,
   },
   {
     rule: 'M-13: no spare replaces a dead voter',
@@ -115,5 +127,6 @@ export const grayMutants: readonly SimMutant[] = [
     find: `await healer.replaceDead()`,
     replace: `undefined`,
     seedsMax: 200,
+    knownSeed: 21,
   },
 ];

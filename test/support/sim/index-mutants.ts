@@ -9,6 +9,7 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `hasPointers ? [] : old`,
     indexes: true,
     seedsMax: 100,
+    knownSeed: 1,
   },
   {
     rule: 'Y-1: an undelivered message gets no pointers',
@@ -17,6 +18,7 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `undefined`,
     indexes: true,
     seedsMax: 100,
+    knownSeed: 1,
   },
   {
     rule: 'Y-4: a commit takes the unique value of a stored entry',
@@ -25,6 +27,7 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `isNew`,
     indexes: true,
     seedsMax: 100,
+    knownSeed: 1,
   },
   {
     rule: 'Y-4: a swap is checked against the state before its commit',
@@ -33,6 +36,7 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `this.#staged.get(pointer) ? this.#staged : this.writes`,
     indexes: true,
     seedsMax: 100,
+    knownSeed: 1,
   },
   {
     rule: 'Y-4: a refused set of a batch is acknowledged',
@@ -41,6 +45,7 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `of []`,
     indexes: true,
     seedsMax: 100,
+    knownSeed: 1,
   },
   {
     rule: 'Y-5: an entry that is gone keeps its unique values',
@@ -49,6 +54,7 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `true`,
     indexes: true,
     seedsMax: 100,
+    knownSeed: 1,
   },
   {
     rule: 'Y-5: a list of an index shows entries that are gone',
@@ -57,6 +63,7 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `true`,
     indexes: true,
     seedsMax: 100,
+    knownSeed: 1,
   },
   {
     rule: 'Y-5: an expired entry leaves its pointers behind',
@@ -65,6 +72,7 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `false`,
     indexes: true,
     seedsMax: 100,
+    knownSeed: 1,
   },
   {
     rule: 'Y-6: an index is read while it is building',
@@ -73,6 +81,7 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `state !== 'failed'`,
     indexes: true,
     seedsMax: 100,
+    knownSeed: 1,
   },
   {
     rule: 'Y-6: a write takes an entry as indexed before the build has read it',
@@ -81,6 +90,7 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `before.isLive`,
     indexes: true,
     seedsMax: 100,
+    knownSeed: 2,
   },
   {
     rule: 'Y-6: a dropped index keeps its pointers',
@@ -89,6 +99,7 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `''`,
     indexes: true,
     seedsMax: 100,
+    knownSeed: 1,
   },
   {
     rule: 'Y-8: a check takes every index key as absent',
@@ -97,6 +108,7 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `false`,
     indexes: true,
     seedsMax: 100,
+    knownSeed: 1,
   },
   {
     rule: 'Y-9: a write under the indexed prefix does not touch the index',
@@ -106,6 +118,7 @@ export const indexMutants: readonly SimMutant[] = [
     indexes: true,
     regions: true,
     seedsMax: 100,
+    knownSeed: 1,
   },
   {
     rule: 'Y-9: a write to an entry does not touch its index keys',
@@ -115,5 +128,6 @@ export const indexMutants: readonly SimMutant[] = [
     indexes: true,
     regions: true,
     seedsMax: 100,
+    knownSeed: 1,
   },
 ];

@@ -57,6 +57,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `return options.termAt(index) === options.term ? index : undefined;`,
     replace: `return index;`,
     seedsMax: 1000,
+    knownSeed: 17,
   },
   {
     rule: 'N-8: declaring a schedule again loses its overdue ticks',
@@ -80,6 +81,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `return candidate.term > own.term;`,
     replace: `return candidate.index >= own.index;`,
     seedsMax: 2400,
+    knownSeed: 79,
   },
   {
     rule: 'E-7: a second vote is given in a term',
@@ -87,6 +89,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `const isFree = voter.votedFor === undefined || voter.votedFor === request.candidate;`,
     replace: `const isFree = true;`,
     seedsMax: 1000,
+    knownSeed: 16,
   },
   {
     rule: 'E-10: a node votes although it has just heard from a leader',
@@ -110,6 +113,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `now < quorumSentAt + leaseMs;`,
     replace: `now < quorumSentAt + 1.5 * leaseMs;`,
     seedsMax: 480,
+    knownSeed: 199,
   },
   {
     rule: 'lease: it is measured from the response instead of the request',
@@ -117,6 +121,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `this.#quorumSentAt = this.#sentAt[round % rememberedMax];`,
     replace: `this.#quorumSentAt = this.#sentAt[this.#current % rememberedMax];`,
     seedsMax: 100,
+    knownSeed: 2,
   },
   {
     rule: 'Q-1: a leader serves reads before its first commit',
@@ -124,6 +129,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `commitIndex < this.#deps.startIndex || !this.isLeaseValid(now)`,
     replace: `!this.isLeaseValid(now)`,
     seedsMax: 480,
+    knownSeed: 6,
   },
   {
     rule: 'Q-6: a leader serves reads without asking for its lease',
@@ -131,6 +137,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `return quorumSentAt !== undefined && now < quorumSentAt + leaseMs;`,
     replace: `return quorumSentAt !== undefined;`,
     seedsMax: 1000,
+    knownSeed: 57,
   },
   {
     rule: 'Q-8: a transfer leaves the lease in force',
@@ -138,6 +145,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `this.#isLeaseRevoked = true;`,
     replace: ``,
     seedsMax: 330,
+    knownSeed: 10,
   },
   {
     rule: 'M-5: in a joint membership one half commits',
@@ -145,6 +153,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `: Math.min(value, majorityValue(sets.votersOld, valueOf));`,
     replace: `: value;`,
     seedsMax: 120,
+    knownSeed: 11,
   },
   {
     rule: 'L-2.4: an append truncates although nothing conflicts',
@@ -152,6 +161,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (newFrom === undefined && !log.holds(entry)) {`,
     replace: `if (newFrom === undefined && (!log.holds(entry) || entry.index > commitIndex)) {`,
     seedsMax: 40,
+    knownSeed: 7,
   },
   {
     rule: 'P-11: the commit index of a heartbeat is not capped at the match index',
@@ -183,6 +193,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `settle({ kind: 'unknown', logEnd });`,
     replace: `settle({ kind: 'refused', code: 'NOT_LEADER', message: '' });`,
     seedsMax: 220,
+    knownSeed: 16,
   },
   {
     rule: 'outcomes: a forwarded write that times out counts as not applied',
@@ -190,6 +201,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `: new OutcomeUnknownError('the deadline passed before the outcome was known')`,
     replace: `: new NoLeaderError()`,
     seedsMax: 80,
+    knownSeed: 4,
   },
   {
     rule: 'outcomes: a write is retried before it is proven lost',
@@ -197,6 +209,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `state.kind === 'forwarded' && state.term < term`,
     replace: `state.kind === 'forwarded' && state.term <= term`,
     seedsMax: 40,
+    knownSeed: 5,
   },
   {
     rule: 'outcomes: a leader does not report its log end after a reconnect',
@@ -204,6 +217,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `encodeForwardAcceptance(logEnd)`,
     replace: `encodeForwardAcceptance(undefined)`,
     seedsMax: 40,
+    knownSeed: 5,
   },
   {
     rule: 'outcomes: a late rejection counts for the current attempt',
@@ -211,6 +225,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (outcome.kind === 'result' || write.state === attempt)`,
     replace: `if (this.#writes.has(write.requestId))`,
     seedsMax: 1000,
+    knownSeed: 111,
   },
   {
     rule: 'R-4: a full window is never freed',
@@ -218,6 +233,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `else if (this.#matchIndex < lastIndex)`,
     replace: `else if (this.#matchIndex > lastIndex)`,
     seedsMax: 1080,
+    knownSeed: 3,
   },
   {
     rule: 'I-22: appends are sent although the window is full',
@@ -233,6 +249,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `const isNew = index > this.#matchIndex;`,
     replace: `const isNew = index !== this.#matchIndex;`,
     seedsMax: 40,
+    knownSeed: 3,
   },
   {
     rule: 'I-21: neither leader nor state keeps log time from going back',
@@ -253,6 +270,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (ticket.readIndex <= this.#options.lastApplied()) {`,
     replace: `if (ticket.readIndex >= 0) {`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'X-2: a repeated request is executed again',
@@ -268,6 +286,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `return refused('expired');`,
     replace: `return run();`,
     seedsMax: 40,
+    knownSeed: 1,
   },
   {
     rule: 'X-3: a request that its client has acknowledged is executed',
@@ -275,6 +294,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (seq <= ackedUpTo)`,
     replace: `if (seq < 0)`,
     seedsMax: 40,
+    knownSeed: 1,
   },
   {
     rule: 'S-1: the log is compacted beyond the durable state',
@@ -282,6 +302,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `use.durable,`,
     replace: `Number.POSITIVE_INFINITY,`,
     seedsMax: 40,
+    knownSeed: 3,
   },
   {
     rule: 'R-10: learners count for a commit',
@@ -289,6 +310,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `sets: this.#membership,`,
     replace: `sets: { voters: [...this.#membership.voters, ...this.#membership.learners] },`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'K-2: a leader that is not a voter counts itself',
@@ -296,6 +318,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `sets: this.#membership,`,
     replace: `sets: { ...this.#membership, voters: [...new Set([...this.#membership.voters, nodeId])] },`,
     seedsMax: 200,
+    knownSeed: 8,
   },
   {
     rule: 'M-1: a leader uses a membership only once it is committed',
@@ -303,6 +326,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `memberships.append({ index, membership });`,
     replace: ``,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'E-13: a leader without a quorum does not step down',
@@ -310,6 +334,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (this.#role.hasLostQuorum(now))`,
     replace: `if (now < 0)`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'T-4: a lease outlasts a frozen clock',
@@ -317,6 +342,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `this.#core.suspectPause(clock.monotonic());`,
     replace: ``,
     seedsMax: 4000,
+    knownSeed: 118,
   },
   {
     rule: 'L-1: checksums of received entries are not verified',
@@ -324,6 +350,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (newFrom !== undefined && deps.checksum(entry) !== entry.crc)`,
     replace: `if (false)`,
     seedsMax: 40,
+    knownSeed: 7,
   },
   {
     rule: 'M-3: one voter is changed without a joint membership',
@@ -339,6 +366,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `membership.votersOld !== undefined && isCommitted && this.#isReady`,
     replace: `membership.votersOld !== undefined && this.#isReady`,
     seedsMax: 40,
+    knownSeed: 7,
   },
   {
     rule: 'M-1: a follower does not use the membership that it appends',
@@ -346,6 +374,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `history.append(next);`,
     replace: ``,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'M-7: a second change is begun before the first is committed',
@@ -353,6 +382,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `return index > this.#view.shared.persistence.commitIndex || membership.votersOld !== undefined;`,
     replace: `return membership.votersOld !== undefined;`,
     seedsMax: 280,
+    knownSeed: 36,
   },
   {
     rule: 'M-10: a snapshot is installed without its membership',
@@ -360,6 +390,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `memberships.replace(membership);`,
     replace: `memberships.replace({ ...membership, membership: memberships.latest.membership });`,
     seedsMax: 400,
+    knownSeed: 2,
   },
   {
     rule: 'M-10: a snapshot carries a later membership',
@@ -367,6 +398,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `membership: this.#core.membershipAt(index),`,
     replace: `membership: this.#core.membershipAt(2 ** 50),`,
     seedsMax: 1370,
+    knownSeed: 593,
   },
   {
     rule: 'M-10: a compacted log keeps a later membership',
@@ -374,6 +406,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `membership: membershipAt(target)`,
     replace: `membership: membershipAt(2 ** 50)`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'outcomes: a write that a snapshot may cover counts as lost',
@@ -381,6 +414,7 @@ export const simMutants: readonly SimMutant[] = [
     find: ` state.isProvable = false;`,
     replace: ` void state;`,
     seedsMax: 800,
+    knownSeed: 184,
   },
   {
     rule: 'watch: a write is missed while the reader is busy',
@@ -388,6 +422,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `waiter.isDue = true;`,
     replace: `if (waiter.callee !== undefined) waiter.isDue = true;`,
     seedsMax: 90,
+    knownSeed: 2,
   },
   {
     rule: 'watch: a client goes back to the older state of another node',
@@ -395,6 +430,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `const isOld = isBefore(versionstamp, this.#versionstamp);`,
     replace: `const isOld = false;`,
     seedsMax: 50,
+    knownSeed: 11,
   },
   {
     rule: 'watch: a client never leaves a partitioned node',
@@ -402,6 +438,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (endpointCount === 1 ||`,
     replace: `if (true ||`,
     seedsMax: 100,
+    knownSeed: 4,
   },
   {
     rule: 'N-3: reads return expired entries',
@@ -448,7 +485,13 @@ export const simMutants: readonly SimMutant[] = [
     file: 'storage/kv/applied-state',
     find: `this.#setMemtables([this.#memtables[0]]);`,
     replace: `this.#memtables = [this.#memtables[0]];`,
+    also: {
+      file: 'storage/kv/read/engine-epoch',
+      find: `const snapshot = this.#engine.snapshot();`,
+      replace: `return (this.#snapshot = this.#engine.snapshot()).iterate(range);`,
+    },
     seedsMax: 120,
+    knownSeed: 4,
   },
   {
     rule: 'databases: a dropped database accepts writes',
@@ -456,6 +499,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `if (!this.catalog.isLive(command.database))`,
     replace: `if (false)`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'N-3: entries of a cleared database stay in the expiry index',
@@ -471,6 +515,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `return record !== undefined && attemptsOfMessage(record) === attempts;`,
     replace: `return record !== undefined || attempts >= 0;`,
     seedsMax: 100,
+    knownSeed: 7,
   },
   {
     rule: 'N-4: messages are delivered before they are due',
@@ -502,6 +547,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `this.#forfeit([...consumer.claims]);`,
     replace: ``,
     seedsMax: 40,
+    knownSeed: 1,
   },
   {
     rule: 'N-4: a consumer keeps its claims when its node is lost',
@@ -509,6 +555,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `this.#forfeit(expiredOf(orphan.claims, now));`,
     replace: ``,
     seedsMax: 120,
+    knownSeed: 7,
   },
   {
     rule: 'N-4: a drained queue is not scanned again when a message is due',
@@ -516,6 +563,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `wakeAt >= this.#wakeAt`,
     replace: `this.#next !== ''`,
     seedsMax: 40,
+    knownSeed: 1,
   },
   {
     rule: 'changes: a reader with pending changes is notified that it missed nothing',
@@ -523,6 +571,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `const isIdle = callee !== undefined && !isDue`,
     replace: `const isIdle = callee !== undefined || isDue`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'changes: a client resumes on the next node from its original position',
@@ -538,6 +587,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `({ isSealed }) => !isSealed`,
     replace: `() => false`,
     seedsMax: 40,
+    knownSeed: 4,
   },
   {
     rule: 'caches: a write does not invalidate a cached record',
@@ -545,6 +595,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `this.#rows.invalidate(key);`,
     replace: ``,
     seedsMax: 40,
+    knownSeed: 1,
   },
   {
     rule: 'caches: a write does not invalidate a cached range',
@@ -552,6 +603,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `cache.invalidate(key);`,
     replace: `void cache;`,
     seedsMax: 40,
+    knownSeed: 1,
   },
   {
     rule: 'tokens: a revoked token is created again',
@@ -567,6 +619,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `const isRolledBack = seen.isRolledBack || isRepeated;`,
     replace: `const isRolledBack = false;`,
     seedsMax: 400,
+    knownSeed: 66,
   },
   ...rangeAndBlobMutants,
   ...readLeaseMutants,

@@ -8,6 +8,7 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `isHidden(this.#tombstones, pair.key, pair.record)`,
     replace: `false`,
     seedsMax: 40,
+    knownSeed: 4,
   },
   {
     rule: 'ranges: checks and sums see deleted entries',
@@ -23,6 +24,7 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `cache.invalidateRange(range);`,
     replace: `void cache;`,
     seedsMax: 120,
+    knownSeed: 4,
   },
   {
     rule: 'ranges: lists skip separate commits into a deleted range',
@@ -30,6 +32,7 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `this.deletedRanges.trackSets(keys)`,
     replace: `new Map()`,
     seedsMax: 40,
+    knownSeed: 4,
   },
   {
     rule: 'ranges: reclamation deletes a newer write',
@@ -37,6 +40,7 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `&& !this.#isVisible(tombstone, key, find)`,
     replace: ``,
     seedsMax: 120,
+    knownSeed: 4,
   },
   {
     rule: 'ranges: a deletion does not wake a watch',
@@ -44,6 +48,7 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `this.#deps.watchedKeys.onRangeDeleted(range);`,
     replace: ``,
     seedsMax: 120,
+    knownSeed: 29,
   },
   {
     rule: 'ranges: a feed skips a deletion instead of a resync',
@@ -51,6 +56,7 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `deletedRanges.length > 0`,
     replace: `false`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'ranges: a feed omits a deletion',
@@ -58,6 +64,7 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `{ result, writes, deletedRanges }, areSeparate`,
     replace: `{ result, writes }, areSeparate`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'N-3: an entry stays in the expiry index when its expiry is cleared',
@@ -73,6 +80,7 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `findOwnedBlob(key, this.#stored)`,
     replace: `undefined`,
     seedsMax: 120,
+    knownSeed: 4,
   },
   {
     rule: 'blobs: the blob of an expired entry is never freed',
@@ -88,6 +96,7 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `upload.chunkCount !== upload.chunkEnd || upload.bytes !== bytes`,
     replace: `false`,
     seedsMax: 40,
+    knownSeed: 2,
   },
   {
     rule: 'blobs: there is no grace period for readers',
@@ -95,6 +104,7 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `now + uploadedBlob.graceMs`,
     replace: `now`,
     seedsMax: 120,
+    knownSeed: 4,
   },
   {
     rule: 'N-6: a command is proposed before its cluster version',
@@ -102,5 +112,6 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `needed <= this.state.clusterVersion`,
     replace: `true`,
     seedsMax: 40,
+    knownSeed: 1,
   },
 ];

@@ -8,6 +8,7 @@ const mutants: readonly SimMutant[] = [
     find: `this.#onGrant(readLease);`,
     replace: `{ if (this.#askedAt.has(readLease.stamp)) this.#askedAt.set(readLease.stamp, now); this.#onGrant(readLease); }`,
     seedsMax: 200,
+    knownSeed: 4,
   },
   {
     rule: 'G-2: the holder does not allow for a slow clock',
@@ -15,6 +16,7 @@ const mutants: readonly SimMutant[] = [
     find: `durationMs * (1 - this.#shared.config.clockDriftMax)`,
     replace: `durationMs`,
     seedsMax: 400,
+    knownSeed: 34,
   },
   {
     rule: 'G-2: the leader does not allow for a fast clock',
@@ -22,6 +24,7 @@ const mutants: readonly SimMutant[] = [
     find: ` / (1 + clockDriftMax)`,
     replace: ``,
     seedsMax: 400,
+    knownSeed: 34,
   },
   {
     rule: "G-3: a grant outlasts the leader's lease",
@@ -29,12 +32,13 @@ const mutants: readonly SimMutant[] = [
     find: `Math.min(reads.leaseEnd, healthyAt + leaseMs)`,
     replace: `healthyAt + leaseMs`,
     seedsMax: 400,
+    knownSeed: 9,
   },
   {
     rule: 'G-3: a transfer does not wait for the holders',
     file: 'raft/core/leader',
     find: `new TransferCoordinator(shared, peers, this)`,
-    replace: `new TransferCoordinator(shared, peers, { reconfiguration: this.reconfiguration, grantor: { hasHolders: false } })`,
+    replace: `new TransferCoordinator(shared, peers, { reconfiguration: this.reconfiguration, speeds: this.speeds, grantor: { hasHolders: false } })`,
     seedsMax: 200,
   },
   {
@@ -43,6 +47,7 @@ const mutants: readonly SimMutant[] = [
     find: `this.state.revokeLease();`,
     replace: `this.state.revokeLease(); const next = this.#findSuccessor(now); if (next) this.#sendTimeoutNow(next);`,
     seedsMax: 1000,
+    knownSeed: 133,
   },
   {
     rule: 'G-3: a sole voter that restarts leads at once',
@@ -50,6 +55,7 @@ const mutants: readonly SimMutant[] = [
     find: `!mayHaveHolders(memberships.latest.membership, nodeId)`,
     replace: `true`,
     seedsMax: 200,
+    knownSeed: 46,
   },
   {
     rule: 'G-4: the commit index does not wait for holders',
@@ -81,6 +87,7 @@ const mutants: readonly SimMutant[] = [
     find: `read.spans.some((span) => holdsAny(span, entry.keys))`,
     replace: `false`,
     seedsMax: 40,
+    knownSeed: 1,
   },
   {
     rule: 'G-7: log time touches no read',
@@ -128,6 +135,7 @@ const mutants: readonly SimMutant[] = [
     find: `holder.confirm()`,
     replace: `true`,
     seedsMax: 200,
+    knownSeed: 3,
   },
   {
     rule: 'G-9: the leader waits too long for a dead holder',
@@ -135,6 +143,7 @@ const mutants: readonly SimMutant[] = [
     find: `this.#count(peer, until, `,
     replace: `this.#count(peer, until + leaseMs, `,
     seedsMax: 200,
+    knownSeed: 6,
   },
   {
     rule: 'T-4: a holder trusts its lease after a freeze',
@@ -142,6 +151,7 @@ const mutants: readonly SimMutant[] = [
     find: `role.holder.drop();`,
     replace: `void role;`,
     seedsMax: 1000,
+    knownSeed: 50,
   },
   {
     rule: 'placement: leadership never returns to the preferred region',
@@ -149,6 +159,7 @@ const mutants: readonly SimMutant[] = [
     find: `rank < this.#ownRank`,
     replace: `false`,
     seedsMax: 40,
+    knownSeed: 9,
   },
   {
     rule: 'placement: a dead replica stays a member',
@@ -156,6 +167,7 @@ const mutants: readonly SimMutant[] = [
     find: `count * checkMs > replicaTimeoutMs`,
     replace: `false`,
     seedsMax: 100,
+    knownSeed: 1,
   },
 ];
 

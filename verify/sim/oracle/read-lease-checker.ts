@@ -1,6 +1,6 @@
 /**
  * Checks read leases directly, so that a violation needs no read at the right moment:
- * - G-3: no leader of a later term commits while a holder serves.
+ * - G-3: while a holder serves, its leader names no successor, and no leader of a later term commits.
  * - I-25: a holder that serves has every committed entry. G-2, G-4 and G-5 exist for that.
  * - G-9: a dead holder delays a commit by at most one lease, and a slow one by at most two.
  */
@@ -35,6 +35,8 @@ export class ReadLeaseChecker {
   /** The leader that has sent a heartbeat in this event, and so has handled its timers. */
   #ticked: Host | undefined;
   #checkedIndex = 0;
+  /** The term of a leader that has sent TimeoutNow in this event. */
+  #handedOverTerm: number | undefined;
 
   constructor(timeouts: Timeouts, log: CommittedLog, findings: Findings) {
     this.#log = log;
@@ -42,20 +44,22 @@ export class ReadLeaseChecker {
     this.#timeouts = timeouts;
   }
 
-  onSent(host: Host, { message }: Envelope): void {
+  onSent(host: Host, { term, message }: Envelope): void {
     if (message.kind === 'heartbeat') this.#ticked = host;
+    if (message.kind === 'timeoutNow') this.#handedOverTerm = term;
   }
 
   /** Call it after each event on a node. */
   check(host: Host, status: CoreStatus): void {
     if (status.holdsReadLease) this.#holders.add(host);
     this.#checkHolder(host, status);
-    if (this.#log.committedIndex > this.#checkedIndex) {
+    if (this.#log.committedIndex > this.#checkedIndex || this.#handedOverTerm !== undefined) {
       this.#checkedIndex = this.#log.committedIndex;
       for (const holder of this.#holders) this.#checkHolder(holder, this.#log.statusOf(holder));
     }
     if (this.#ticked === host) this.#checkDelay(host, status);
     this.#ticked = undefined;
+    this.#handedOverTerm = undefined;
   }
 
   #checkHolder(host: Host, status: CoreStatus | undefined): void {
@@ -70,6 +74,11 @@ export class ReadLeaseChecker {
       this.#findings.report(
         'G-3',
         `${host.name} holds a read lease of term ${status.term} although term ${topCommittedTerm} has committed`,
+      );
+    } else if (status.term === this.#handedOverTerm) {
+      this.#findings.report(
+        'G-3',
+        `${host.name} holds a read lease of term ${status.term} although its leader has named a successor`,
       );
     } else if (!this.#log.hasCommitted(host)) {
       this.#findings.report(

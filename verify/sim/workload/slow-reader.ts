@@ -59,15 +59,29 @@ export class SlowReader {
     });
   }
 
+  /** Opens one view while a checkpoint is written, and another as soon as it is durable. */
+  readAcrossCheckpoint(host: Host): void {
+    this.#enter(host, async (process) => {
+      const written = process.stateMachine.checkpoint();
+      void this.#read(host, process);
+      await written;
+      if (!process.isClosing) await this.#read(host, process);
+    });
+  }
+
   #readSomewhere(): void {
     const { cluster } = this.#deps;
     const isSame = chance(this.#random, sameNodeShare);
     const host = (isSame ? this.#host : undefined) ?? pick(this.#random, cluster.hosts);
     this.#host = host;
-    const process = host.isAlive ? cluster.processOn(host.number) : undefined;
+    this.#enter(host, async (process) => await this.#read(host, process));
+  }
+
+  #enter(host: Host, read: (process: NodeProcess) => Promise<void>): void {
+    const process = host.isAlive ? this.#deps.cluster.processOn(host.number) : undefined;
     if (process === undefined) return;
     host.enter(0, () => {
-      if (!process.isClosing) void this.#read(host, process);
+      if (!process.isClosing) void read(process);
     });
   }
 

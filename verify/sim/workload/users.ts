@@ -53,6 +53,7 @@ export class Users {
   readonly queueUsers: QueueUsers;
   readonly schedules: ScheduleUser;
   readonly backups: BackupOperator | undefined;
+  readonly slowReader: SlowReader | undefined;
   readonly #chaser: ChangeChaser | undefined;
   readonly #indexUsers: IndexUsers | undefined;
   readonly #seed: number;
@@ -60,7 +61,6 @@ export class Users {
   readonly #deps: UsersDeps;
   readonly #writers: ReadonlyMap<number | undefined, SessionWriter>;
   readonly #ranges: RangeUsers;
-  readonly #slowReader: SlowReader | undefined;
 
   constructor(seed: number, plan: Plan & { readonly indexes: boolean }, deps: UsersDeps) {
     this.#seed = seed;
@@ -99,13 +99,13 @@ export class Users {
     this.tokenAdmin = new TokenAdmin(seed, cluster);
     this.queueUsers = new QueueUsers(seed, { cluster, checker: oracle.queues });
     this.schedules = new ScheduleUser(seed, deps);
-    this.#slowReader = isFull ? new SlowReader(seed, shared) : undefined;
+    this.slowReader = isFull ? new SlowReader(seed, shared) : undefined;
     this.backups = isFull ? new BackupOperator(seed, cluster, findings) : undefined;
   }
 
   start(): void {
     const { clients, watchers, changeReaders, owner, tokenAdmin, queueUsers, backups } = this;
-    const others = [owner, tokenAdmin, queueUsers, this.#slowReader, backups];
+    const others = [owner, tokenAdmin, queueUsers, this.slowReader, backups];
     for (const each of [...clients, ...watchers, ...changeReaders, ...others]) each?.start();
     this.schedules.start();
   }
@@ -145,7 +145,7 @@ export class Users {
         0,
       ),
       statesWatched: this.watchers.reduce((sum, { count }) => sum + count, 0),
-      viewsRead: this.#slowReader?.count ?? 0,
+      viewsRead: this.slowReader?.count ?? 0,
       databases: this.owner.count,
       commitsStreamed: this.changeReaders.reduce((sum, { count }) => sum + count, 0),
       blobsRead: this.#ranges.blobReader?.count ?? 0,

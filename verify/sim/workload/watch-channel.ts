@@ -11,14 +11,17 @@ import { decodeRequest, encodeResponse } from '../../../rpc/index.ts';
 /** How long a node may take to find a blob. */
 const blobDeadlineMs = 1500;
 
-/** Returns a round-robin over all nodes, starting at a random one. */
-export function nodesInTurn(deps: ClientStreamDeps): {
+/** Returns a round-robin over all nodes, starting at `first` or a random one. */
+export function nodesInTurn(
+  deps: ClientStreamDeps,
+  first?: Host,
+): {
   readonly count: number;
   readonly current: () => ClientChannel;
   readonly moveOn: () => void;
 } {
   const { cluster, random } = deps;
-  let at = Math.floor(random.next() * cluster.hosts.length);
+  let at = first ? cluster.hosts.indexOf(first) : Math.floor(random.next() * cluster.hosts.length);
   return {
     get count() {
       return cluster.hosts.length;

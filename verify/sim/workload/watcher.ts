@@ -9,10 +9,13 @@ import { indexOfVersionstamp, modelValue } from '../oracle/model/model-key.ts';
 import { WatchChecker, type WatchedModel } from '../oracle/watch-checker.ts';
 import { between, chance, pick, streamOf } from '../seeded-random.ts';
 import type { Findings } from '../world/findings.ts';
+import type { Host } from '../world/host.ts';
 import { clientClock } from './client-channel.ts';
 import { bytesOf } from './client.ts';
 import { nodesInTurn } from './watch-channel.ts';
 
+/** Time limit for a watcher to detect a silent connection and try every node. */
+export const watchMs = 75_000;
 /** The pause after a watch has failed on an index that is not ready. */
 const notReadyMs = 500;
 
@@ -27,6 +30,7 @@ type WatcherOptions = {
   readonly keys: readonly string[];
   /** The longest pause after a state. */
   readonly restMs: number;
+  readonly firstHost?: Host;
 };
 
 /** Draws the watchers of a run, each with its own random stream. */
@@ -85,10 +89,10 @@ export class Watcher {
 
   async #run(): Promise<void> {
     const { cluster, random } = this.#deps;
-    const { name, keys, restMs } = this.#options;
+    const { name, keys, restMs, firstHost } = this.#options;
     const { scheduler } = cluster;
     const clock = clientClock(scheduler);
-    const endpoints = nodesInTurn({ cluster, random });
+    const endpoints = nodesInTurn({ cluster, random }, firstHost);
     const options = { keys: keys.map(bytesOf), timeoutMs: Infinity, signal: undefined };
     for await (const { entries, versionstamp } of watchKeys(options, { clock, endpoints })) {
       const index = versionstamp === undefined ? 0 : indexOfVersionstamp(versionstamp);

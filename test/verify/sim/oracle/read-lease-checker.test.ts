@@ -42,6 +42,15 @@ test.each([
   expect(findings.first?.rule).toBe(rule);
 });
 
+test('a TimeoutNow while a holder serves violates G-3', () => {
+  const { checker, leader, findings } = makeChecker();
+  const { term } = holding;
+  const message = { kind: 'timeoutNow', last: { index: asLogIndex(1), term } } as const;
+  checker.onSent(leader, { from: voter, to: learner, term, message });
+  checker.check(leader, leading);
+  expect(findings.first?.rule).toBe('G-3');
+});
+
 test('a lease that has ended by the clock of its holder delays nothing', () => {
   const { checker, log, leader, findings } = makeChecker();
   Object.assign(log, { committedIndex: 2, statusOf: () => statusOf('follower', membership) });
