@@ -47,7 +47,7 @@ export const backupMutants: readonly SimMutant[] = [
     file: 'storage/kv/executor',
     find: `executeAtomic(resolved,`,
     replace: `executeAtomic(command,`,
-    seedsMax: 80,
+    seedsMax: 220,
     knownSeed: 22,
   },
   {

@@ -538,7 +538,7 @@ export const simMutants: readonly SimMutant[] = [
     file: 'storage/kv/queue/queue-commit',
     find: `id, message, error }`,
     replace: `id, message }`,
-    seedsMax: 100,
+    seedsMax: 340,
     knownSeed: 34,
   },
   {

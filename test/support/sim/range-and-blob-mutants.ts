@@ -15,7 +15,7 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     file: 'storage/kv/executor',
     find: `{ versionstamp, now, hasRawValues }, this.findVisible)`,
     replace: `{ versionstamp, now, hasRawValues }, this.find)`,
-    seedsMax: 40,
+    seedsMax: 290,
     knownSeed: 29,
   },
   {

@@ -40,6 +40,7 @@ const mutants: readonly SimMutant[] = [
     find: `new TransferCoordinator(shared, peers, this)`,
     replace: `new TransferCoordinator(shared, peers, { reconfiguration: this.reconfiguration, speeds: this.speeds, grantor: { hasHolders: false } })`,
     seedsMax: 200,
+    knownSeed: 3,
   },
   {
     rule: 'G-3: a leader that steps down names a successor at once',
