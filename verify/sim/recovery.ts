@@ -261,7 +261,6 @@ export class Recovery {
       clearedMs,
       onAll(({ tombstoneCount }) => tombstoneCount === 0),
     );
-    const isIndexing = ({ sweeps }: KvStateMachine): boolean => sweeps.unfinishedIndexCount > 0;
     if (this.#machinesOn(healthy).some(isIndexing))
       await this.#until(
         indexingMs,
@@ -484,4 +483,8 @@ export class Recovery {
       })
       .join('; ');
   }
+}
+
+function isIndexing({ sweeps }: KvStateMachine): boolean {
+  return sweeps.unfinishedIndexCount > 0;
 }
