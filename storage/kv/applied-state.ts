@@ -161,7 +161,7 @@ export class AppliedState {
     this.#journal = stored.journal;
     this.executor = new Executor(
       stored,
-      { find: this.find, findHead: this.#findHead },
+      { find: this.find, findHead: this.#findHead, findUncached: this.findUncached },
       this.#writes,
     );
     this.changeLog = stored.changeLog;
@@ -317,11 +317,11 @@ export class AppliedState {
     return this.#rows.has(key) ? this.#rows.get(key) : this.engine.getHead(key);
   };
 
-  /** Like `find`, for a large record that is read once and should not fill the row cache. */
-  findUncached(key: KeyText): RecordText | undefined {
+  /** Like `find`, for a record that is read once and should not fill the row cache. */
+  readonly findUncached = (key: KeyText): RecordText | undefined => {
     const found = findInMemtables(this.#memtables, key, this.#applied.index);
     return found === undefined ? this.engine.get(key) : found.record;
-  }
+  };
 
   /** Returns a user key's entry unless it has expired by log time. Blocks for one lookup, or two in an index. */
   get(database: number, key: Uint8Array): StoredEntry | undefined {

@@ -53,12 +53,13 @@ export class Executor {
   readonly backup: BackupRecord;
   readonly find: FindRecord;
   readonly findHead: FindRecord;
+  readonly #findUncached: FindRecord;
   readonly #separateWrites: EncodedWrites;
 
   /** `find` also returns hidden records. Separate commits go straight into `separateWrites`, before their effects. */
   constructor(
     state: ExecutorState,
-    { find, findHead }: Record<'find' | 'findHead', FindRecord>,
+    { find, findHead, findUncached }: Record<'find' | 'findHead' | 'findUncached', FindRecord>,
     separateWrites: EncodedWrites,
   ) {
     this.version = state.version;
@@ -75,6 +76,7 @@ export class Executor {
     this.backup = new BackupRecord(find);
     this.find = find;
     this.findHead = findHead;
+    this.#findUncached = findUncached;
     this.#separateWrites = separateWrites;
   }
 
@@ -149,7 +151,8 @@ export class Executor {
   }
 
   sourceAt(now: WallMs, deletedRanges?: readonly Span[]): DraftSource {
-    const { find, findHead } = this;
+    // A build reads each entry once, and a pointer is read just before it is written.
+    const [find, findHead] = [this.#findUncached, this.findHead];
     return { find, findHead, tombstones: this.deletedRanges.tombstones, now, deletedRanges };
   }
 

@@ -187,6 +187,8 @@ async function measureIndexes(options: Options): Promise<void> {
   const peaks = [memoryMiB.slice(half), memoryMiB.slice(0, half)].map((some) => Math.max(...some));
   reportRatio('peak MiB of a node, second half of it / first', peaks, 'at most', 1.25);
   print(`        the peak with a tenth was ${Math.max(...small.memoryMiB).toFixed(1)} MiB`);
+  const [after = Number.NaN] = await ratesOf(options, users.update);
+  print(`        once the index was ready, there were ${after.toFixed(1)} writes/s`);
   begin('the other build, without writers');
   const idle = [await users.build('city'), smallIdleSeconds];
   reportRatio('seconds of an idle build, all / a tenth', idle, 'at most', 12);
