@@ -36,7 +36,10 @@ export function openBlob(
   const bytes = entry.value.encoding === 'v8' ? readInlineBlobSize(entry.value.bytes) : undefined;
   if (bytes === undefined) throw new NotABlobError('this key holds no blob; read it with get');
   const { chunkBytes } = inlineBlob;
-  const chunkKeys = inlineChunkKeys(entry.primaryKey ?? key).slice(0, Math.ceil(bytes / chunkBytes));
+  const chunkKeys = inlineChunkKeys(entry.primaryKey ?? key).slice(
+    0,
+    Math.ceil(bytes / chunkBytes),
+  );
   const chunks = chunkKeys.map((chunkKey, number) => {
     const chunk = state.get(database, chunkKey);
     const isIntact =

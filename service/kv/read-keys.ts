@@ -21,7 +21,8 @@ export function readKeys(
   let bytes = 0;
   const entries = keys.map((key) => {
     const entry = state.get(database, key);
-    if (entry !== undefined) bytes += key.length + entry.value.bytes.length + (entry.primaryKey?.length ?? 0);
+    if (entry !== undefined)
+      bytes += key.length + entry.value.bytes.length + (entry.primaryKey?.length ?? 0);
     if (bytes > limits.getResponseBytesMax) {
       throw new AnswerTooLargeError(
         `the response exceeds ${limits.getResponseBytesMax} bytes; request fewer keys`,

@@ -79,7 +79,7 @@ export type EntrySummary = {
 };
 
 /** A key part under a prefix. It may have an entry, keys under it, or both. */
-export type Row = {
+type Row = {
   readonly part: Part;
   readonly entry: EntrySummary | null;
   readonly isFolder: boolean;
