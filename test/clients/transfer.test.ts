@@ -223,14 +223,15 @@ test('an export with --indexes has what the cluster reads, in both formats and f
 });
 
 test('an import names a duplicate and resumes there, and splits a batch with too many index entries', async () => {
-  await using kv = await createDatabase('refusing');
+  const name = 'refusing';
+  await using kv = await createDatabase(name);
   await kv.createIndex('by_value', { on: ['n'], fields: ['.'], unique: true });
   await kv.set(['n', 'mine'], 37);
   const lines = Array.from({ length: 50 }, (_, number) =>
     number % 10 === 0 ? messageLine(number) : typedLine(number),
   );
   const run = async (given: string[], ...args: string[]) =>
-    await kvorum('refusing', ['import', '-', ...args], { stdin: given.join('') });
+    await kvorum(name, ['import', '-', ...args], { stdin: given.join('') });
   expect(await run(lines, '--dry-run')).toContain('such as duplicates');
   expect(await run(lines)).toMatch(
     /^exit 4: .*line 38: the key \["n",37\] .*"by_value".*resumes it$/,

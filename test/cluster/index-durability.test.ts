@@ -89,7 +89,7 @@ test('a restore to a moment of the build completes it', async () => {
   await waitForBackup(midBuild);
   await run('backup', 'restore', at('backups/'), '--at', midBuild, '--data', at('restored'));
   await using restored = await openKv(at('restored'));
-  await untilReady(restored);
+  expect(await untilReady(restored)).toMatchObject({ name: 'by_email' });
   await expectIndex(restored);
 });
 
@@ -118,4 +118,5 @@ test('a recovered survivor has the index', async () => {
     async () => await openKv({ endpoints: [survivor.endpoint] }),
   );
   await expectIndex(recovered);
+  expect(await recovered.indexes()).toHaveLength(2);
 });

@@ -99,7 +99,11 @@ test('the index workload catches a stale page, and a unique index that refuses n
     });
   };
   const stale = await start(cached);
-  await waitFor('a stale page', () => stale.violations[0]).finally(async () => await stale.stop());
+  try {
+    await waitFor('a stale page', () => stale.violations[0]);
+  } finally {
+    await stale.stop();
+  }
   expect(stale.violations[0]).toContain('through a cache: it has');
   expect((await stale.check()).passed).toBe(false);
 
@@ -109,7 +113,11 @@ test('the index workload catches a stale page, and a unique index that refuses n
     .mockResolvedValueOnce();
   await kv.dropIndex('by_email');
   const lax = await start(async () => await Promise.reject(new Error('off')));
-  await waitFor('two owners', () => lax.violations[0]).finally(async () => await lax.stop());
+  try {
+    await waitFor('two owners', () => lax.violations[0]);
+  } finally {
+    await lax.stop();
+  }
   expect(lax.violations[0]).toContain('has two owners');
 });
 

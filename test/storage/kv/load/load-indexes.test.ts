@@ -181,6 +181,7 @@ test('a snapshot carries them', async () => {
   const sink = await copy.machine.receiveSnapshot(metaOf(machine));
   await receive(sink, await readAll(machine.openSnapshot(metaOf(machine))));
   await sink.install();
+  expect(copy.machine.lastApplied).toBe(machine.lastApplied);
   await expectCopy(copy);
 });
 
