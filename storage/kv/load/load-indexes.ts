@@ -2,11 +2,7 @@
  * Indexes in a load. Its first step has only their definitions, and apply derives the pointers from the entries that
  * follow. So a ready index is ready when the database is published, and no input can make the two disagree.
  */
-import {
-  indexKeyBytesMax,
-  validateIndex,
-  validateKey,
-} from '../../../api/model/index.ts';
+import { indexKeyBytesMax, validateIndex, validateKey } from '../../../api/model/index.ts';
 import { asWallMs, type WallMs } from '../../../base/brand.ts';
 import { joinWrites, noWrites, type Writes } from '../effects.ts';
 import type { Executor } from '../executor.ts';
