@@ -6,6 +6,7 @@
  * The log stores exactly these bytes, so it can verify an entry in place.
  */
 import { crc32 } from 'node:zlib';
+import { crcOfPart } from '../../base/crc32.ts';
 import type { Entry, EntryKind } from '../../raft/index.ts';
 import { writeU64 } from './u64.ts';
 
@@ -41,6 +42,20 @@ export function entryChecksum(entry: Omit<Entry, 'crc'>): number {
     return crc32(scratch.subarray(0, end));
   }
   return crc32(entry.command, crc32(scratch.subarray(0, ENTRY_FIELDS_BYTES)));
+}
+
+/** Returns `crc32(value)`. A value that is most of the entry's command is not read: its checksum follows from the entry's. */
+export function valueChecksum(entry: Entry, value: Uint8Array): number {
+  const { command } = entry;
+  const start = value.byteOffset - command.byteOffset;
+  const isDerivable =
+    2 * value.length > command.length + SCRATCH_BYTES &&
+    value.buffer === command.buffer &&
+    start >= 0 &&
+    start + value.length <= command.length;
+  if (!isDerivable) return crc32(value);
+  writeEntryFields(scratchView, 0, entry);
+  return crcOfPart(command, entry.crc, value, crc32(scratch.subarray(0, ENTRY_FIELDS_BYTES)));
 }
 
 /** Writes the `ENTRY_FIELDS_BYTES` bytes that precede the command. */
