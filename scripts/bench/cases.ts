@@ -5,7 +5,8 @@ import type { CallWorkload } from './load/workloads.ts';
 
 /**
  * The watches count events, and the others calls. `restart` is the time until a restarted follower serves a strong get,
- * and `first-second` the rate of `mixed` at that follower right afterwards.
+ * and `first-second` the rate of `mixed` at that follower right afterwards. A `catch-up` is a restart of a follower that
+ * missed all keys. The `cold` workloads follow a restart of all nodes and a short warm-up.
  */
 export type Case = {
   readonly workload:
@@ -15,16 +16,21 @@ export type Case = {
     | 'enqueue'
     | 'dequeue'
     | 'restart'
-    | 'first-second';
+    | 'first-second'
+    | 'catch-up'
+    | 'catch-up-default'
+    | 'cold-put'
+    | 'cold-cas';
   /** Callers, watches or consumers. */
   readonly concurrency: number;
 };
 
 /**
  * The target of a run: either database over gRPC from the load generator, or Kvorum over KV Connect (HTTP/2) or through
- * its client library. `follower` is `kvorum` at one follower, which forwards writes and uses ReadIndex.
+ * its client library. `follower` is `kvorum` at one follower, which forwards writes and uses ReadIndex. `baseline` is
+ * `kvorum` of another build.
  */
-export type Subject = 'etcd' | 'kvorum' | 'follower' | 'connect' | 'client';
+export type Subject = 'etcd' | 'baseline' | 'kvorum' | 'follower' | 'connect' | 'client';
 
 export type DataSet = {
   readonly keys: number;
@@ -32,16 +38,26 @@ export type DataSet = {
   readonly hasMixedSizes?: boolean;
   /** Its cases only write large values. etcd then needs no reset, and Kvorum time to collect its value log. */
   readonly isGrowing?: boolean;
+  /** Its one case writes the keys, while a follower is down. So it has one round. */
+  readonly isMissed?: boolean;
+  /** The entries after which both databases compact their logs, instead of 100,000. */
+  readonly logEntriesMax?: number;
 };
 
 /** Each gets clusters of its own. */
 export const dataSets = {
+  /** The follower needs a snapshot, as after a million commits, although the fill has 100 keys in each. */
+  compacted: { keys: 1_000_000, isMissed: true, logEntriesMax: 1000 },
+  /** The logs still have the whole fill. */
+  logged: { keys: 1_000_000, isMissed: true },
   /** The default: several times the size of a node's caches. */
   large: { keys: 1_000_000, hasMixedSizes: true },
   /** Fits the caches. */
   small: { keys: 100_000 },
   /** Is overwritten with large values. */
   growing: { keys: 100_000, isGrowing: true },
+  /** Its cases restart the nodes, which would undo the warm-up of others. */
+  cold: { keys: 100_000 },
 } as const satisfies Record<string, DataSet>;
 
 export type ListedCase = Case & {
@@ -53,7 +69,7 @@ export type ListedCase = Case & {
   readonly isLate?: boolean;
 };
 
-const both = ['etcd', 'kvorum'] as const;
+const both = ['etcd', 'baseline', 'kvorum'] as const;
 const all = [...both, 'connect', 'client'] as const;
 
 function on(data: keyof typeof dataSets, listed: readonly ListedCase[]): readonly ListedCase[] {
@@ -66,6 +82,8 @@ function on(data: keyof typeof dataSets, listed: readonly ListedCase[]): readonl
  * drift.
  */
 export const cases: readonly ListedCase[] = [
+  { workload: 'catch-up', concurrency: 1, subjects: both, data: 'compacted' },
+  { workload: 'catch-up-default', concurrency: 1, subjects: both, data: 'logged' },
   { workload: 'get-uncached', concurrency: 64, subjects: both },
   { workload: 'list-uncached', concurrency: 64, subjects: both },
   { workload: 'ycsb-a', concurrency: 64, subjects: both, isLate: true },
@@ -100,15 +118,27 @@ export const cases: readonly ListedCase[] = [
     },
     { workload: 'dequeue', concurrency: 64, subjects: ['kvorum', 'client'], isLate: true },
   ]),
+  ...on('cold', [
+    { workload: 'cold-put', concurrency: 64, subjects: both },
+    { workload: 'cold-cas', concurrency: 64, subjects: both },
+  ]),
 ];
+
+/** What `headline` stands for in a list of cases. */
+const headline =
+  'catch-up:1,list-uncached:64,put:256,get:64,prefix-watch:100,first-second:64,' +
+  'put-4k:64,put-60k:16,cold-put:64,cold-cas:64';
 
 /** Parses a list of cases, each named as `workload:callers`. */
 export function chooseCases(names: string): typeof cases {
-  return names.split(',').map((name) => {
-    const found = cases.find((one) => nameOf(one) === name.trim());
-    if (found !== undefined) return found;
-    throw new InvalidArgumentError(`The cases are ${cases.map(nameOf).join(', ')}.`);
-  });
+  return names
+    .replace('headline', headline)
+    .split(',')
+    .map((name) => {
+      const found = cases.find((one) => nameOf(one) === name.trim());
+      if (found !== undefined) return found;
+      throw new InvalidArgumentError(`The cases are headline, ${cases.map(nameOf).join(', ')}.`);
+    });
 }
 
 function nameOf({ workload, concurrency }: Case): string {
@@ -145,6 +175,10 @@ export function inRounds(chosen: readonly ListedCase[], rounds: number): readonl
 
 function inSlices(one: ListedCase, round: number): readonly Step[] {
   return Array.from({ length: one.slices ?? 1 }, (_, slice) => ({ one, round, slice }));
+}
+
+export function isCold(workload: Case['workload']): workload is 'cold-put' | 'cold-cas' {
+  return workload.startsWith('cold');
 }
 
 export function isReadOnly(workload: Case['workload']): boolean {

@@ -3,7 +3,14 @@ import type { NodeStatus } from '../../api/index.ts';
 import { openKv } from '../../client/index.ts';
 import type { Kv } from '../../client/index.ts';
 import { ClusterMonitor } from '../../cmd/bench/cluster-monitor.ts';
-import { kvorumDialect, startFill, type Dialect } from '../../cmd/bench/index.ts';
+import {
+  callOnce,
+  kvorumDialect,
+  startFill,
+  type Dialect,
+  type LoadTarget,
+  type Operation,
+} from '../../cmd/bench/index.ts';
 import {
   nodeCommand,
   planJoiningNode,
@@ -13,9 +20,9 @@ import {
 } from '../../tools/launcher/index.ts';
 import type { LocalProcess, NodePlan } from '../../tools/launcher/index.ts';
 import { ConnectError } from '../../net/socket/errors.ts';
-import { findEtcdLeader, planEtcdNodes, waitForEtcd } from './etcd-nodes.ts';
+import { findEtcdLeader, planEtcdNodes } from './etcd-nodes.ts';
 import { etcdDialect } from './load/etcd-dialect.ts';
-import { clock, loadAt, random } from './load/grpc-load.ts';
+import { clock, loadAt, random, tryAt } from './load/grpc-load.ts';
 import { makeMixedValues, valueBytes } from './load/workloads.ts';
 import type { Processes } from './processes.ts';
 import { KvorumClient } from '../../client/transport/client.ts';
@@ -24,6 +31,10 @@ const defaultBasePort = 25_790;
 /** From the ports of etcd to those of Kvorum. */
 export const kvorumPortOffset = 722;
 const fillMsMax = 3_600_000;
+const fillAttemptsMax = 3;
+const unconfirmedMax = 1000;
+/** A new node of a large cluster must receive a snapshot first. */
+const servingMsMax = 1_800_000;
 const quiet = '--log-level=error';
 
 export type ClusterName = 'etcd' | 'kvorum';
@@ -32,10 +43,12 @@ export type BenchClusterOptions = {
   readonly processes: Processes;
   /** Start of the range of about 750 ports that the two databases use. */
   readonly basePort?: number | undefined;
+  /** The entries after which a node compacts its log. */
+  readonly logEntriesMax?: number;
   /** For Kvorum: options of Node.js, flags of `kvorum start`, and the program of another build. */
   readonly nodeArgs?: readonly string[];
   readonly flags?: readonly string[];
-  readonly program?: string;
+  readonly program?: string | undefined;
   readonly environment?: Readonly<Record<string, string>>;
   /** Returns the words to put before a node's command. */
   readonly wrapperOf?: (endpoint: string) => readonly string[];
@@ -55,9 +68,26 @@ export async function fillThrough(
   const nextValue = fill.hasMixedSizes === true ? makeMixedValues(random) : undefined;
   const next = startFill({ keys, valueBytes }, { dialect, random, nextValue });
   const options = { concurrency, warmupMs: 0, durationMs: fillMsMax };
-  const { errors } = await loadAt(endpoint, next, options);
-  if (Object.keys(errors).length > 0)
-    throw new Error(`filling through ${endpoint} failed: ${JSON.stringify(errors)}`);
+  // An election fails some commits, which are then sent again.
+  const unconfirmed = new Set<Operation>();
+  const tracked = (commit: Operation | undefined): Operation | undefined => {
+    if (commit === undefined) return undefined;
+    unconfirmed.add(commit);
+    return {
+      ...commit,
+      accepts: (message) => commit.accepts(message) && unconfirmed.delete(commit),
+    };
+  };
+  for (let attempt = 1; ; attempt += 1) {
+    const again = [...unconfirmed];
+    unconfirmed.clear();
+    const nextTracked = (): Operation | undefined =>
+      unconfirmed.size < unconfirmedMax ? tracked(again.pop() ?? next()) : undefined;
+    const { errors } = await loadAt(endpoint, nextTracked, options);
+    if (unconfirmed.size === 0) return;
+    if (attempt === fillAttemptsMax)
+      throw new Error(`filling through ${endpoint} failed: ${JSON.stringify(errors)}`);
+  }
 }
 
 export class BenchCluster {
@@ -77,7 +107,9 @@ export class BenchCluster {
 
   /** Spawns all nodes without waiting for them. `processes` stops them. */
   constructor(name: ClusterName, options: BenchClusterOptions) {
-    const { processes, basePort = defaultBasePort, flags = [] } = options;
+    const { processes, basePort = defaultBasePort, flags = [], logEntriesMax } = options;
+    const compactionFlag = name === 'etcd' ? '--snapshot-count' : '--compact-after';
+    const compaction = logEntriesMax === undefined ? [] : [`${compactionFlag}=${logEntriesMax}`];
     this.name = name;
     this.dialectFor = name === 'etcd' ? etcdDialect : kvorumDialect;
     this.dialect = this.dialectFor(valueBytes);
@@ -85,10 +117,13 @@ export class BenchCluster {
     this.#kvorumPort = basePort + kvorumPortOffset;
     if (name === 'etcd') {
       const nodes = planEtcdNodes((node) => processes.folder(node), basePort);
-      this.#commands = new Map(nodes.map(({ client, args }) => [client, ['etcd', ...args]]));
+      this.#commands = new Map(
+        nodes.map(({ client, command }) => [client, [...command, ...compaction]]),
+      );
     } else {
       this.#plans = planNodes({ nodes: 3, basePort: this.#kvorumPort }, this.#folder, [
         quiet,
+        ...compaction,
         ...flags,
       ]);
       this.#commands = new Map(
@@ -99,9 +134,11 @@ export class BenchCluster {
     for (const endpoint of this.endpoints) this.start(endpoint);
   }
 
-  /** In the order of `endpoints`. */
+  /** Of the nodes that run, in the order of `endpoints`. */
   get pids(): readonly number[] {
-    return [...this.#running.values()].flatMap(({ pid }) => pid ?? []);
+    return [...this.#running.values()].flatMap(({ pid, exit }) =>
+      exit === undefined ? (pid ?? []) : [],
+    );
   }
 
   /** Empty for etcd. */
@@ -159,12 +196,19 @@ export class BenchCluster {
     await Promise.all(this.endpoints.map(async (endpoint) => await this.stop(endpoint, 'SIGKILL')));
   }
 
-  /** Restarts all etcd nodes at once, and waits until they serve. */
-  async restartEtcd(): Promise<void> {
+  /** Restarts all nodes at once, and waits until they serve. */
+  async restartAll(): Promise<void> {
     // In a graceful stop, each would spend seconds transferring leadership to nodes that are gone.
     await this.kill();
     for (const endpoint of this.endpoints) this.start(endpoint);
-    await waitForEtcd(this.endpoints);
+    for (const endpoint of this.endpoints) await this.waitUntilServing(endpoint);
+  }
+
+  /** Waits until a strong get at the node finds `key`. */
+  async waitUntilServing(endpoint: string, { key = 0, intervalMs = 10 } = {}): Promise<void> {
+    const get = async (client: LoadTarget): Promise<true | undefined> =>
+      (await callOnce(client, this.dialect.get(key, 'strong'))) === undefined || undefined;
+    await waitFor(endpoint, () => tryAt(endpoint, get), { timeoutMs: servingMsMax, intervalMs });
   }
 
   /** Waits for a leader and returns its endpoint. */

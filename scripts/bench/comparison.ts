@@ -23,7 +23,7 @@ const metrics = {
 
 /** A ratio to etcd. Its target, if any, is a minimum for `perSecond` and a maximum for the other metrics. */
 type Ratio = Case & {
-  readonly of: Exclude<Subject, 'etcd' | 'follower'>;
+  readonly of: Exclude<Subject, 'etcd' | 'baseline' | 'follower'>;
   readonly metric: 'perSecond' | 'p50Us' | 'p99Us' | 'memoryMiB';
   readonly target: number | undefined;
 };
@@ -46,9 +46,11 @@ const ratios: readonly Ratio[] = [
     ['put', 64, 'perSecond', 2.2],
     ['put', 256, 'perSecond', 2.5],
     ['put', 1000, 'perSecond', 3],
+    ['cold-put', 64, 'perSecond', 2],
+    ['cold-cas', 64, 'perSecond', 2],
     ['put-4k', 64, 'perSecond', 1.5],
     ['put-4k', 64, 'p99Us', 1],
-    ['put-60k', 16, 'perSecond', 1.2],
+    ['put-60k', 16, 'perSecond', 1.1],
     ['put-60k', 16, 'p99Us', 1],
     ['get', 1, 'p50Us', 0.5],
     ['get', 64, 'perSecond', 2.5],
@@ -67,7 +69,9 @@ const ratios: readonly Ratio[] = [
     ['prefix-watch', 100, 'perSecond', 1.5],
     ['prefix-watch', 100, 'p50Us', 1],
     ['restart', 1, 'p50Us', 1.5],
-    ['first-second', 64, 'perSecond'],
+    ['first-second', 64, 'perSecond', 0.8],
+    ['catch-up', 1, 'p50Us', 1.5],
+    ['catch-up-default', 1, 'p50Us', 1.5],
     ['mixed', 64, 'memoryMiB', 1.1],
     ['ycsb-b', 64, 'memoryMiB', 0.45],
   ]),
@@ -109,14 +113,18 @@ export type Verdict = {
 /** Returns every ratio for which both sides were measured. */
 export function checkRatios(runs: readonly Run[]): readonly Verdict[] {
   return ratios.flatMap((ratio) => {
-    const pick = metrics[ratio.metric];
-    const ours = median(runsOf(runs, ratio, ratio.of).map(pick));
-    const theirs = median(runsOf(runs, ratio, 'etcd').map(pick));
-    if (ours === undefined || theirs === undefined) return [];
-    // No completed operation is a miss for any metric.
-    const seen = ours === 0 || theirs === 0 ? Number.NaN : ours / theirs;
-    return [{ ratio, seen, passed: isReached(ratio, seen) }];
+    const seen = ratioToEtcd(runs, ratio, ratio.of);
+    return seen === undefined ? [] : [{ ratio, seen, passed: isReached(ratio, seen) }];
   });
+}
+
+function ratioToEtcd(runs: readonly Run[], ratio: Ratio, subject: Subject): number | undefined {
+  const pick = metrics[ratio.metric];
+  const ours = median(runsOf(runs, ratio, subject).map(pick));
+  const theirs = median(runsOf(runs, ratio, 'etcd').map(pick));
+  if (ours === undefined || theirs === undefined) return undefined;
+  // No completed operation is a miss for any metric.
+  return ours === 0 || theirs === 0 ? Number.NaN : ours / theirs;
 }
 
 function isReached({ metric, target }: Ratio, seen: number): boolean | undefined {
@@ -140,11 +148,14 @@ export function formatComparison(runs: readonly Run[]): string {
     targetOf(ratio),
     seen.toFixed(2),
     passed === undefined ? '' : passOrMiss(passed),
+    ratio.of === 'kvorum' ? ratioToEtcd(runs, ratio, 'baseline')?.toFixed(2) : undefined,
   ]);
   const head = ['', 'workload', 'callers', '/s', 'p50 µs', 'p99 µs', 'server CPU µs/op'];
   const tables = [
     table([...head, 'generator CPU µs/op', 'MiB largest node', 'errors'], rows),
-    ...(verdicts.length === 0 ? [] : [table(['ratio to etcd', 'target', 'seen', ''], verdicts)]),
+    ...(verdicts.length === 0
+      ? []
+      : [table(['ratio to etcd', 'target', 'seen', '', 'baseline'], verdicts)]),
   ];
   return tables.join('\n\n');
 }

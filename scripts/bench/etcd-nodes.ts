@@ -1,5 +1,6 @@
 /** etcd nodes on loopback: their arguments, leader discovery and compaction. */
 import { spawnSync } from 'node:child_process';
+import { delimiter, join } from 'node:path';
 
 import type { UnaryResult } from '../../net/grpc/load-client.ts';
 import { waitFor } from '../../tools/launcher/index.ts';
@@ -15,18 +16,43 @@ export type EtcdNode = {
   readonly peerPort: number;
   /** Where its peers dial it. */
   readonly advertisedPort: number;
-  readonly args: readonly string[];
+  readonly command: readonly string[];
 };
 
-/** Returns a version such as `3.4.23`. Throws if etcd is not installed. */
-export function etcdVersion(): string {
-  const { status, stdout } = spawnSync('etcd', ['--version'], { encoding: 'utf8' });
-  if (status !== 0) {
+/** Returns the newest etcd on `PATH`. Throws if there is none. */
+function findEtcd(): { readonly program: string; readonly version: string } {
+  const [newest] = (process.env['PATH'] ?? '')
+    .split(delimiter)
+    .flatMap((folder) => {
+      const program = join(folder, 'etcd');
+      const { status, stdout } = spawnSync(program, ['--version'], { encoding: 'utf8' });
+      const version = status === 0 ? /Version: (\S+)/.exec(stdout)?.[1] : undefined;
+      return version === undefined ? [] : [{ program, version }];
+    })
+    .toSorted((a, b) => compareVersions(b.version, a.version));
+  if (newest === undefined) {
     throw new Error(
       'etcd was not found; install it: apt-get update && apt-get install etcd-server',
     );
   }
-  return /Version: (\S+)/.exec(stdout)?.[1] ?? 'of an unknown version';
+  return newest;
+}
+
+function compareVersions(a: string, b: string): number {
+  return a.localeCompare(b, 'en', { numeric: true });
+}
+
+/** Returns a version such as `3.5.16`. Throws if etcd is not installed. */
+export function etcdVersion(): string {
+  return findEtcd().version;
+}
+
+/**
+ * Before 3.5, etcd copies a buffer for each read that is as large as the biggest write burst since its start
+ * (https://github.com/etcd-io/etcd/pull/12933), which would cut its reads to a quarter.
+ */
+export function etcdNeedsRestarts(): boolean {
+  return compareVersions(etcdVersion(), '3.5') < 0;
 }
 
 /**
@@ -38,7 +64,7 @@ export function planEtcdNodes(
   basePort: number,
   { count, isProxied } = { count: 3, isProxied: false },
 ): readonly EtcdNode[] {
-  etcdVersion();
+  const { program } = findEtcd();
   const nodes = Array.from({ length: count }, (_, at) => ({
     name: `e${at + 1}`,
     client: `127.0.0.1:${basePort + at * 10}`,
@@ -53,7 +79,8 @@ export function planEtcdNodes(
     client,
     peerPort,
     advertisedPort,
-    args: [
+    command: [
+      program,
       `--name=${name}`,
       `--data-dir=${folderOf(name)}`,
       `--listen-client-urls=http://${client}`,

@@ -8,7 +8,6 @@ import { serialize } from 'node:v8';
 import { invariant } from '../../base/invariant.ts';
 import { openKv } from '../../client/index.ts';
 import {
-  callOnce,
   runLoad,
   Tally,
   type LoadResult,
@@ -21,14 +20,14 @@ import {
 } from '../../cmd/bench/index.ts';
 import type { Field } from '../../net/index.ts';
 import { stateMachineDefaults } from '../../storage/index.ts';
-import { waitFor } from '../../tools/launcher/index.ts';
 import { BenchCluster, type BenchClusterOptions, type ClusterName } from './cluster.ts';
-import { isReadOnly, type Case, type DataSet, type Subject } from './cases.ts';
+import { isCold, isReadOnly, type Case, type DataSet, type Subject } from './cases.ts';
 import { callInTurn, callOf, clientWatches, runClientConsumers } from './load/client-load.ts';
 import type { Run } from './comparison.ts';
-import { etcdPrefixWatch, etcdWatch } from './load/etcd-dialect.ts';
-import { compactEtcd } from './etcd-nodes.ts';
-import { clock, connectionsPerNode, connectTo, loadAt, random, tryAt } from './load/grpc-load.ts';
+import { kvorumSetIfUnchanged, startCompareAndSet } from './load/compare-and-set.ts';
+import { etcdPrefixWatch, etcdSetIfUnchanged, etcdWatch } from './load/etcd-dialect.ts';
+import { compactEtcd, etcdNeedsRestarts } from './etcd-nodes.ts';
+import { clock, connectionsPerNode, connectTo, loadAt, random } from './load/grpc-load.ts';
 import {
   connectDialect,
   connectEnqueue,
@@ -55,8 +54,6 @@ const lastCheckpointMs = 2 * stateMachineDefaults.checkpointIntervalMs;
 
 /** The compactor notices a pause in the writes within two of its ticks. */
 const collectionMs = 6000;
-/** A new node of a large cluster must receive a snapshot first. */
-const servingMsMax = 1_800_000;
 const prefixWriters = 16;
 
 type Options = BenchClusterOptions &
@@ -74,7 +71,7 @@ export class MeasuredCluster extends BenchCluster {
   /** Starts a cluster and preloads `keys` keys, which the workloads read and write. */
   static async start(name: ClusterName, options: Options): Promise<MeasuredCluster> {
     const cluster = new MeasuredCluster(name, options);
-    await cluster.fill(options.keys, options.hasMixedSizes);
+    await cluster.fill(options.isMissed === true ? 1 : options.keys, options.hasMixedSizes);
     return cluster;
   }
 
@@ -112,8 +109,12 @@ export class MeasuredCluster extends BenchCluster {
     one: Case,
     time: MeasuredTime & { readonly isContinuation?: boolean },
   ): Promise<Run> {
-    if (time.isContinuation !== true) await this.#resetEtcd(one);
-    await this.settle();
+    if (isCold(one.workload)) {
+      await this.restartAll();
+    } else {
+      if (time.isContinuation !== true) await this.#resetEtcd(one);
+      await this.settle();
+    }
     const leader = await this.findLeader();
     const { endpoints } = this;
     const follower = endpoints.find((each) => each !== leader);
@@ -143,7 +144,13 @@ export class MeasuredCluster extends BenchCluster {
   }
 
   async #restart(load: Load, { follower }: Route): Promise<LoadResult> {
+    const { keys, isMissed = false } = this.#options;
+    if (isMissed) await this.waitUntilServing(follower);
     await this.stop(follower, 'SIGTERM');
+    if (isMissed) {
+      await this.fill(keys);
+      await this.quiesce();
+    }
     const spawn = (): string => {
       this.start(follower);
       load.onMeasure?.();
@@ -157,23 +164,16 @@ export class MeasuredCluster extends BenchCluster {
     const tally = new Tally(clock);
     tally.begin();
     const startedAt = clock.monotonic();
-    const endpoint = spawn();
-    const get = async (client: LoadTarget): Promise<true | undefined> =>
-      (await callOnce(client, this.dialect.get(0, 'strong'))) === undefined || undefined;
-    await waitFor(endpoint, () => tryAt(endpoint, get), { timeoutMs: servingMsMax, intervalMs });
+    await this.waitUntilServing(spawn(), { key: this.#options.keys - 1, intervalMs });
     tally.succeed(startedAt);
     return tally.result();
   }
 
-  /**
-   * Compacts and restarts etcd after writes. Older versions copy a buffer for each read that is as large as the biggest
-   * write burst since their start (https://github.com/etcd-io/etcd/pull/12933), which would cut their reads to a
-   * quarter.
-   */
+  /** Drops etcd's old revisions after writes. */
   async #resetEtcd({ workload }: Case): Promise<void> {
     if (this.name === 'etcd' && this.#wasWritten && this.#options.isGrowing !== true) {
       await compactEtcd(this.endpoints, await this.findLeader(), () => this.settle());
-      await this.restartEtcd();
+      if (etcdNeedsRestarts()) await this.restartAll();
     }
     this.#wasWritten = !isReadOnly(workload);
   }
@@ -187,7 +187,9 @@ export class MeasuredCluster extends BenchCluster {
   async #loadOverGrpc(load: Load, route: Route): Promise<LoadResult> {
     const { dialectFor, endpoints } = this;
     const { workload } = load;
-    if (workload === 'restart') return await this.#restart(load, route);
+    if (workload === 'restart' || workload === 'catch-up' || workload === 'catch-up-default')
+      return await this.#restart(load, route);
+    if (isCold(workload)) return await loadAt(route.nodes, this.#coldCalls(workload), load);
     if (workload === 'first-second') {
       await this.#restart(load, route);
       const mixed = { ...load, workload: 'mixed', warmupMs: 0, durationMs: 1000 } as const;
@@ -204,6 +206,14 @@ export class MeasuredCluster extends BenchCluster {
         ? always(enqueue(1))
         : startCalls(workload, this.#options.keys, { dialectFor, random });
     return await loadAt(route.nodes, next, load);
+  }
+
+  #coldCalls(workload: 'cold-put' | 'cold-cas'): NextOperation {
+    const { dialect, dialectFor } = this;
+    const { keys } = this.#options;
+    if (workload === 'cold-put') return startCalls('put', keys, { dialectFor, random });
+    const setIfUnchanged = this.name === 'etcd' ? etcdSetIfUnchanged : kvorumSetIfUnchanged;
+    return startCompareAndSet(keys, { dialect, setIfUnchanged, random });
   }
 
   /** The client gets all endpoints and finds the leader itself. */

@@ -27,7 +27,11 @@ const workloads = {
   watch: 'watch of a key',
   'prefix-watch': 'watch of a prefix',
   restart: 'restart of a follower',
-  'first-second': 'first second after it',
+  'first-second': "a follower's first second",
+  'catch-up': 'catch-up from a snapshot',
+  'catch-up-default': 'catch-up, log not compacted',
+  'cold-put': 'put on cold nodes',
+  'cold-cas': 'compare-and-set on cold nodes',
   enqueue: 'enqueue',
   dequeue: 'dequeue',
 } as const satisfies Record<Verdict['ratio']['workload'], string>;
@@ -50,8 +54,10 @@ export type PlotRow = {
 export function rowsOf(verdicts: readonly Verdict[]): readonly PlotRow[] {
   return verdicts.map(({ ratio: { workload, concurrency, of, metric, target }, seen }) => {
     const advantage = (value: number): number => (metric === 'perSecond' ? value : 1 / value);
+    const isOneEvent = /^(?:restart|catch-up)/.test(workload);
     return {
-      label: `${workloads[workload]}, ${concurrency}${ways[of]}${metrics[metric]}`,
+      label:
+        workloads[workload] + (isOneEvent ? '' : `, ${concurrency}${ways[of]}${metrics[metric]}`),
       seen: advantage(seen),
       target: target === undefined ? undefined : advantage(target),
     };

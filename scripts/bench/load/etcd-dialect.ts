@@ -8,6 +8,7 @@ import {
   type Dialect,
   type Operation,
 } from '../../../cmd/bench/index.ts';
+import type { SetIfUnchanged } from './compare-and-set.ts';
 import { countField, type WatchDialect } from './watch-load.ts';
 
 /** The fields of etcdserverpb that the benchmarks use. */
@@ -15,7 +16,9 @@ export const { root: etcdSchema } = protobuf.parse(`
   edition = "2023";
   message Put { bytes key = 1; bytes value = 2; }
   message Range { bytes key = 1; bytes end = 2; int64 limit = 3; bool serializable = 7; }
-  message Compare { int32 target = 2; bytes key = 3; int64 createRevision = 5; }
+  message Compare { int32 target = 2; bytes key = 3; int64 createRevision = 5; int64 modRevision = 6; }
+  message Found { int64 modRevision = 3; }
+  message RangeResponse { Found found = 2; }
   message Op { Put put = 2; }
   message Txn { repeated Compare compare = 1; repeated Op success = 2; }
   message Watch { Range create = 1; }
@@ -34,6 +37,7 @@ const putPath = '/etcdserverpb.KV/Put';
 const rangePath = '/etcdserverpb.KV/Range';
 const txnPath = '/etcdserverpb.KV/Txn';
 const targetCreateRevision = 1;
+const targetModRevision = 2;
 const acceptAny = (): boolean => true;
 
 export function etcdDialect(valueBytes: number): Dialect {
@@ -75,6 +79,14 @@ export function etcdDialect(valueBytes: number): Dialect {
     },
   };
 }
+
+const rangeResponse = etcdSchema.lookupType('RangeResponse');
+
+export const etcdSetIfUnchanged: SetIfUnchanged = (key, value, read) => {
+  const { found }: { readonly found?: object } = rangeResponse.toObject(rangeResponse.decode(read));
+  const compare = [{ target: targetModRevision, key, ...found }];
+  return txn(encodeEtcd('Txn', { compare, success: [{ put: { key, value } }] }));
+};
 
 export const etcdWatch: WatchDialect = {
   path: '/etcdserverpb.Watch/Watch',

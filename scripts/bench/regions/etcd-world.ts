@@ -56,8 +56,8 @@ export class EtcdWorld {
         '127.0.0.1',
       ),
     );
-    this.#children = nodes.map(({ args }, at) =>
-      processes.start(['etcd', ...args, ...(at === 0 ? [] : followerFlags)]),
+    this.#children = nodes.map(({ command }, at) =>
+      processes.start([...command, ...(at === 0 ? [] : followerFlags)]),
     );
   }
 

@@ -15,9 +15,10 @@ import {
   chooseCases,
   dataSets,
   inRounds,
+  isCold,
   isReadOnly,
 } from '../cases.ts';
-import type { DataSet, ListedCase, Step } from '../cases.ts';
+import type { DataSet, ListedCase, Step, Subject } from '../cases.ts';
 import { checkRatios, formatComparison, type Run } from '../comparison.ts';
 import { etcdVersion } from '../etcd-nodes.ts';
 import { MeasuredCluster } from '../measured-cluster.ts';
@@ -29,11 +30,16 @@ import type { ClusterName } from '../cluster.ts';
 
 /**
  * Warm-up before each run, the same for both databases. Three nodes on two cores need 15 s or more to compile a workload's code, and compile
- * some of it again later. `first-second` measures a cold node.
+ * some of it again later. `first-second` and the `cold` cases measure nodes that have just started.
  * Writes warm up for about a checkpoint interval, so that they pay their share of checkpoints. The first reads of a freshly filled queue
  * trigger seconds of LevelDB compaction, so dequeues always get the longest warm-up.
  */
 const warmupMs = { first: 15_000, later: 2000, laterOfManyReaders: 500, laterSlice: 300 };
+
+/** From the ports of this build to those of the baseline. */
+const baselinePortOffset = -100;
+
+type Side = ClusterName | 'baseline';
 
 type Options = {
   rounds: number;
@@ -43,6 +49,7 @@ type Options = {
   target: 'spread' | 'leader';
   grpcOnly?: true;
   program?: string;
+  baseline?: string;
   basePort: number;
   only?: ClusterName;
   cases?: readonly ListedCase[];
@@ -52,17 +59,21 @@ type Options = {
   scrape?: true;
 };
 
-/** Prints the results, also those before a failure, and returns the ratios. */
+/** Reports after each data set, so that a failure or an interruption loses little. Returns the ratios. */
 export async function compareWithEtcd(options: Options): Promise<readonly PlotRow[]> {
+  const { output, plot } = options;
   const runs: Run[] = [];
-  try {
-    for (const { data, cases } of byDataSet(options.cases ?? allCases, options.keys))
+  print(sidesOf(options).map(describe).join(', '));
+  for (const { data, cases } of byDataSet(options.cases ?? allCases, options.keys)) {
+    const first = runs.length;
+    try {
       await measureOn(data, cases, { options, runs });
-  } finally {
-    if (runs.length > 0) {
-      print(`${namesOf(options).map(describe).join(', ')}\n\n${formatComparison(runs)}`);
-      if (options.output !== undefined)
-        writeFileSync(options.output, JSON.stringify(runs, null, 1));
+    } finally {
+      if (runs.length > first) {
+        print(`\n${formatComparison(runs.slice(first))}`);
+        if (output !== undefined) writeFileSync(output, JSON.stringify(runs, null, 1));
+        if (plot !== undefined) writeFileSync(plot, plotRatios(rowsOf(checkRatios(runs))));
+      }
     }
   }
   return rowsOf(checkRatios(runs));
@@ -75,8 +86,7 @@ async function main(options: Options): Promise<void> {
     print(await comparePeerTls(plan, { keys, basePort }));
     return;
   }
-  const rows = await compareWithEtcd(options);
-  if (options.plot !== undefined) writeFileSync(options.plot, plotRatios(rows));
+  await compareWithEtcd(options);
 }
 
 /** Starts clusters with `data`, and adds to `runs` as it goes. */
@@ -98,16 +108,23 @@ async function measureOn(
     isSpread: options.target === 'spread',
   };
   try {
-    const clusters: MeasuredCluster[] = [];
-    for (const name of namesOf(options)) {
-      progress(`starting and filling ${describe(name)} with ${data.keys} keys`);
-      clusters.push(await MeasuredCluster.start(name, launch));
+    const clusters = new Map<Side, MeasuredCluster>();
+    for (const side of sidesOf(options)) {
+      progress(`starting and filling ${describe(side)} with ${data.keys} keys`);
+      const other = { program: options.baseline, basePort: basePort + baselinePortOffset };
+      const cluster = await (side === 'baseline'
+        ? MeasuredCluster.start('kvorum', { ...launch, ...other })
+        : MeasuredCluster.start(side, launch));
+      clusters.set(side, cluster);
     }
-    scraper?.start(clusters.flatMap(({ httpUrls }) => httpUrls));
-    const plan = inRounds(chosen, rounds).flatMap((step) =>
+    scraper?.start([...clusters.values()].flatMap(({ httpUrls }) => httpUrls));
+    // These have no long warm-up, in which the other clusters would come to rest.
+    if (chosen.some(({ workload }) => isCold(workload)))
+      await Promise.all([...clusters.values()].map((cluster) => cluster.quiesce()));
+    const plan = inRounds(chosen, data.isMissed === true ? 1 : rounds).flatMap((step) =>
       step.one.subjects.flatMap((subject) => {
-        const cluster = clusters.find(({ name }) => name === clusterOf(subject));
-        const isSkipped = options.grpcOnly === true && subject !== cluster?.name;
+        const cluster = clusters.get(sideOf(subject));
+        const isSkipped = options.grpcOnly === true && subject !== sideOf(subject);
         return cluster === undefined || isSkipped ? [] : [{ step, subject, cluster }];
       }),
     );
@@ -125,34 +142,39 @@ async function measureOn(
         },
       );
       runs.push(run);
-      await cluster.quiesce();
       progress(
         `${at + 1} of ${plan.length}  ${subject} ${workload} ${concurrency}: ` +
-          `${run.perSecond}/s, ${run.serverCpuUs} µs CPU`,
+          `${run.perSecond}/s, p50 ${(run.latency.p50Us / 1000).toFixed(1)} ms, ${run.serverCpuUs} µs CPU`,
       );
+      const isUsedAgain = plan.slice(at + 1).some((later) => later.cluster === cluster);
+      await (isUsedAgain || scraper !== undefined ? cluster.quiesce() : cluster.kill());
     }
   } finally {
     if (scraper !== undefined) print(scraper.stop());
   }
 }
 
-function namesOf({ only }: Options): readonly ClusterName[] {
-  return (['etcd', 'kvorum'] as const).filter((name) => name === (only ?? name));
+function sidesOf({ only, baseline }: Options): readonly Side[] {
+  return (['etcd', 'baseline', 'kvorum'] as const).filter((side) =>
+    side === 'baseline' ? baseline !== undefined : side === (only ?? side),
+  );
 }
 
 function warmupMsOf({ one, round, slice }: Step): number {
   if (slice > 0) return warmupMs.laterSlice;
+  if (isCold(one.workload)) return warmupMs.later;
   if (round === 0 || one.workload === 'dequeue') return warmupMs.first;
   const areManyReaders = one.concurrency > 1 && isReadOnly(one.workload);
   return areManyReaders ? warmupMs.laterOfManyReaders : warmupMs.later;
 }
 
-function describe(name: ClusterName): string {
-  return name === 'etcd' ? `etcd ${etcdVersion()}` : `Kvorum on Node.js ${process.versions.node}`;
+function describe(side: Side): string {
+  if (side === 'baseline') return 'the baseline';
+  return side === 'etcd' ? `etcd ${etcdVersion()}` : `Kvorum on Node.js ${process.versions.node}`;
 }
 
-function clusterOf(subject: Run['cluster']): ClusterName {
-  return subject === 'etcd' ? 'etcd' : 'kvorum';
+function sideOf(subject: Subject): Side {
+  return subject === 'etcd' || subject === 'baseline' ? subject : 'kvorum';
 }
 
 export const command = new Command()
@@ -167,9 +189,10 @@ export const command = new Command()
   )
   .option('--base-port <port>', 'start of the range of about 750 ports to use', integer(), 23_790)
   .addOption(new Option('--only <cluster>', 'measure only one').choices(['etcd', 'kvorum']))
-  .option('--cases <list>', 'measure only these, such as put:1,list:64', chooseCases)
+  .option('--cases <list>', 'measure only these, such as put:1,list:64, or headline', chooseCases)
   .option('--grpc-only', 'leave out the runs over KV Connect, the client library and one follower')
   .option('--program <file>', 'measure another build: its bin/kvorum.js')
+  .option('--baseline <file>', 'also measure another build, in turn: its bin/kvorum.js')
   .option('--peer-tls', 'compare Kvorum with and without a cluster secret instead (put:64)')
   .option('--scrape', 'scrape the metrics of each Kvorum node every second')
   .option('--plot <file>', 'draw the ratios to etcd as SVG')

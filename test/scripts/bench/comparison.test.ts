@@ -31,6 +31,25 @@ test('a run without operations misses, whatever the metric', () => {
   expect(formatComparison(runs)).toContain('| kvorum: get, 1: p50Us | ≤ 0.5 | NaN | MISS |');
 });
 
+test('the baseline has a ratio of its own, and no part in the verdict', () => {
+  const catchUp: Case = { workload: 'catch-up', concurrency: 1 };
+  const runs = [
+    makeRun('etcd', catchUp, { p50Us: 4e6 }),
+    makeRun('baseline', catchUp, { p50Us: 30e6 }),
+    makeRun('kvorum', catchUp, { p50Us: 5e6 }),
+  ];
+  expect(formatComparison(runs)).toContain('catch-up, 1: p50Us | ≤ 1.5 | 1.25 | pass | 7.50 |');
+});
+
+test('each catch-up has clusters of its own, which start empty', () => {
+  const groups = byDataSet(chooseCases('headline,catch-up-default:1'), undefined);
+  const missed = groups.filter(({ data }) => data.isMissed === true);
+  expect(missed.map((group) => group.cases.map(({ workload }) => workload))).toEqual([
+    ['catch-up'],
+    ['catch-up-default'],
+  ]);
+});
+
 test('a ratio needs both sides', () => {
   expect(checkRatios([makeRun('kvorum', put64, {})])).toEqual([]);
   expect(formatComparison([makeRun('kvorum', put64, {})])).not.toContain('ratio');
@@ -38,10 +57,10 @@ test('a ratio needs both sides', () => {
 
 test('a full run checks every ratio and lists every case', () => {
   const runs = cases.flatMap((one) => one.subjects.map((subject) => makeRun(subject, one, {})));
-  expect(checkRatios(runs)).toHaveLength(41);
+  expect(checkRatios(runs)).toHaveLength(45);
   const rows = formatComparison(runs)
     .split('\n')
-    .filter((line) => /^\| (?:etcd|kvorum|follower|connect|client) /.test(line));
+    .filter((line) => /^\| (?:etcd|baseline|kvorum|follower|connect|client) /.test(line));
   expect(rows).toHaveLength(runs.length);
 });
 
