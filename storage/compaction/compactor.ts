@@ -10,7 +10,7 @@ import type { Backlog, RunningTask, Scheduler, Step } from '../../base/scheduler
 import type { DiskRoom } from '../disk-room.ts';
 import type { Engine } from '../engine/engine.ts';
 import { checkTable } from '../engine/table-check.ts';
-import { ValueLogEngine } from '../engine/value-log/value-log-engine.ts';
+import { hostOf, ValueLogEngine } from '../engine/value-log/value-log-engine.ts';
 import { bytesOf, garbageBytesOf, withGarbage, worthBytes } from './garbage-share.ts';
 import { planStep } from './step-plan.ts';
 import { TableSurvey } from './table-survey.ts';
@@ -54,7 +54,7 @@ type CompactorDeps = {
   readonly engine: () => Engine;
   /** Returns a number that changes with every write to the engine. */
   readonly writeMark: () => number;
-  /** Is told the size of the tables and value files, at every tick. */
+  /** Is told the size of the tables and the live values, at every tick. */
   readonly onTableBytes: (bytes: number) => Promise<void>;
   /** The first step of a requested compaction. */
   readonly cutLogs?: () => Promise<void>;
@@ -307,7 +307,11 @@ export class Compactor {
   async #tidy({ isQuiet }: { readonly isQuiet: boolean }): Promise<void> {
     const { room, onTableBytes } = this.#deps;
     await this.#breathe();
-    await onTableBytes(this.#stateBytes);
+    const engine = this.#engine;
+    const valueBytes =
+      engine instanceof ValueLogEngine ? await engine.measureLive(this.#breathe) : 0;
+    await this.#breathe();
+    await onTableBytes(this.#tableBytes + valueBytes);
     if (!(isQuiet || this.#mayHaveLeftovers) || !(await room.hasRoom(0))) return;
     await this.#breathe();
     this.#mayHaveLeftovers = (await this.#engine.hasObsoleteTables?.()) ?? false;
@@ -323,8 +327,10 @@ export class Compactor {
   }
 
   #newSurvey(): TableSurvey {
-    const host = this.#engine instanceof ValueLogEngine ? this.#engine.host : this.#engine;
-    return new TableSurvey(host, { disk: this.#deps.room.disk, breathe: this.#breathe });
+    return new TableSurvey(hostOf(this.#engine), {
+      disk: this.#deps.room.disk,
+      breathe: this.#breathe,
+    });
   }
 
   /** Yields to the event loop if the turn is used up. Throws `Interrupted` unless the engine may still be used. */

@@ -19,3 +19,6 @@ export function garbageBytesOf(items: readonly Surveyed[]): number {
 export function bytesOf(items: readonly Pick<Surveyed, 'sizeBytes'>[]): number {
   return items.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
 }
+
+/** Collecting a file with this share of garbage copies no more than it frees. */
+export const cheapShare = 0.5;

@@ -1,10 +1,7 @@
 /** Collects value garbage where no `Compactor` gets to it: in a restore, and in a process that lives only for seconds. */
 import type { Engine } from '../engine/engine.ts';
 import { ValueLogEngine } from '../engine/value-log/value-log-engine.ts';
-import { garbageBytesOf, withGarbage, worthBytes } from './garbage-share.ts';
-
-/** Collecting a file then copies no more than it frees. */
-const cheapShare = 0.5;
+import { cheapShare, garbageBytesOf, withGarbage, worthBytes } from './garbage-share.ts';
 
 /** Collects the files that are mostly garbage, of those that `choose` picks from the ascending numbers. */
 export async function collectValueGarbage(
@@ -14,7 +11,8 @@ export async function collectValueGarbage(
   if (!(engine instanceof ValueLogEngine) || engine.valueBytes < worthBytes) return;
   const chosen = choose([...engine.fileLengths.keys()]);
   await engine.survey(chosen);
-  const due = withGarbage(engine.garbage.files, cheapShare).filter(({ number }) =>
+  const { files, expiring } = engine.garbage;
+  const due = withGarbage([...files, ...expiring], cheapShare).filter(({ number }) =>
     chosen.includes(number),
   );
   if (garbageBytesOf(due) < worthBytes) return;

@@ -5,7 +5,7 @@ import type { DiskRoom } from '../disk-room.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { SurveyedValueFile } from '../engine/value-log/value-collector.ts';
 import { ValueLogEngine } from '../engine/value-log/value-log-engine.ts';
-import { garbageBytesOf, withGarbage, worthBytes } from './garbage-share.ts';
+import { cheapShare, garbageBytesOf, withGarbage, worthBytes } from './garbage-share.ts';
 
 const idleMs = 1000;
 /** Writes have paused after this long. */
@@ -72,8 +72,10 @@ export class ValueTask implements Task {
 
   /** Returns true unless a pass is unfinished. */
   async #surveySome(log: ValueLogEngine): Promise<boolean> {
-    const [mark, now] = [this.#deps.writeMark(), this.#deps.clock.monotonic()];
-    if (mark !== this.#lastWrite.mark) this.#lastWrite = { mark, seenAt: now };
+    const [written, now] = [this.#deps.writeMark(), this.#deps.clock.monotonic()];
+    if (written !== this.#lastWrite.mark) this.#lastWrite = { mark: written, seenAt: now };
+    // Trimming the change log makes garbage without a checkpoint.
+    const mark = written + log.writeCount;
     let pass = this.#pass;
     if (
       pass?.log !== log ||
@@ -89,14 +91,16 @@ export class ValueTask implements Task {
 
   #findDue(log: ValueLogEngine, lastRequested: number): readonly SurveyedValueFile[] {
     const { room, clock } = this.#deps;
-    const { bytes, limitBytes, files } = log.garbage;
+    const { bytes, limitBytes, files, expiring } = log.garbage;
     // At `limitBytes` the writes pay their own way, so the task is behind only well above it.
     this.#backlog = { amount: Math.round(bytes), ratio: bytes / (2 * limitBytes) };
-    if (lastRequested > 0) return files.filter(({ number }) => number <= lastRequested);
+    if (lastRequested > 0)
+      return [...files, ...expiring].filter(({ number }) => number <= lastRequested);
     if (bytes > leadFraction * limitBytes) return files;
     const load = clock.monotonic() - this.#lastWrite.seenAt >= quietMs ? 'quiet' : 'busy';
     const due = withGarbage(files, dueShares[room.budget.pressure === 'full' ? 'full' : load]);
-    return load === 'quiet' || garbageBytesOf(due) >= worthBytes ? due : [];
+    if (load === 'quiet') return [...due, ...withGarbage(expiring, cheapShare)];
+    return garbageBytesOf(due) >= worthBytes ? due : [];
   }
 }
 

@@ -58,6 +58,8 @@ import type { EncodedList, ListLimit } from './read/list-cache.ts';
 import { ListCache } from './read/list-cache.ts';
 import type { ListEncoding } from './read/list-page.ts';
 import { putLookupMarker } from './lookup-marker.ts';
+import { stubsClusterVersion } from './memtable/large-record.ts';
+import { ValueChecksums } from './memtable/value-checksums.ts';
 import { Memtable } from './memtable/memtable.ts';
 import type { CacheWriter } from './read/caching-scan.ts';
 import { OpenViews } from './read/open-views.ts';
@@ -199,7 +201,10 @@ export class AppliedState {
     const sessionIndex = await readSessionIndex(engine).catch(salvageWith(new SessionIndex()));
     // Never salvaged: without its admin token the node would accept unauthenticated clients.
     const catalog = await Catalog.read(engine);
-    const stored = { engine, files: deps.directory.files };
+    const findRecent = (alias: KeyText): RecordText | undefined =>
+      state.#memtables[0].findAliased(alias) ?? state.#memtables[1]?.findAliased(alias);
+    const sources = { findRecent, stored: directory.engine, checked: engine, logger: deps.logger };
+    const stored = { engine, files: directory.files, sources };
     const changeLog = await ChangeLog.open(options, stored, mark.index).catch(
       async (error: unknown) => {
         if (!(error instanceof CorruptionError)) throw error;
@@ -210,7 +215,7 @@ export class AppliedState {
         return await ChangeLog.open(options, stored, mark.index);
       },
     );
-    return new AppliedState(options, deps, {
+    const state: AppliedState = new AppliedState(options, deps, {
       engine,
       mark,
       version,
@@ -225,6 +230,7 @@ export class AppliedState {
       idempotencyCount: readCount(engine, metaIdempotencyKey, 'idempotency keys'),
       blobCount: readCount(engine, metaBlobsKey, 'blobs'),
     });
+    return state;
   }
 
   get applied(): Position {
@@ -276,7 +282,8 @@ export class AppliedState {
     const now = laterOf(stampedAt, this.#applied.now);
     const command = commandOf(entry);
     const writes = this.#writes;
-    writes.clear(this.hasFormat5);
+    const hasStubs = this.clusterVersion >= stubsClusterVersion;
+    writes.clear(this.hasFormat5, hasStubs ? new ValueChecksums(entry) : undefined);
     const indexes = this.executor.indexes.set;
     const effects =
       command === undefined

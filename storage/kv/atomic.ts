@@ -23,6 +23,7 @@ import { QueueCommit } from './queue/queue-commit.ts';
 export type AtomicOutcome = Effects & {
   readonly result: AtomicResult;
   readonly blobOwners?: CommitDraft['blobOwners'];
+  readonly largeValues?: CommitDraft['largeValues'];
 };
 
 export function rejected(message: string): AtomicOutcome {
@@ -35,7 +36,7 @@ export const databaseNotFound = rejected('The database does not exist; it was dr
 /** The commit's versionstamp and log time. */
 type CommitAt = { readonly versionstamp: Uint8Array; readonly now: WallMs };
 
-/** `hasRawValues` only saves work: apply converts large records anyway (`inRawForm`). */
+/** With `hasRawValues`, the outcome may have `largeValues`. */
 type AtomicAt = CommitAt & { readonly hasRawValues?: boolean };
 
 /** Evaluates `command` against `stored`, treating expired records as absent (N-3). Does not handle separate commits. */
@@ -78,12 +79,13 @@ export function executeAtomic(
   const message = queues?.execute(command);
   if (message !== undefined) return rejected(message);
   const reported = command.returnsValues === true ? { values } : {};
-  const { deletedRanges, blobOwners } = draft;
+  const { deletedRanges, blobOwners, largeValues } = draft;
   return {
     result: { kind: 'committed', versionstamp, ...reported, ...(counters && { counters }) },
     writes,
     deletedRanges,
     blobOwners,
+    largeValues,
   };
 }
 

@@ -1,13 +1,21 @@
 /** The writes of one atomic operation so far. Each mutation reads the state through it, and so sees the earlier ones. */
+import type { Value } from '../../api/model/index.ts';
 import type { WallMs } from '../../base/brand.ts';
 import { findBlobRecord, findOwnedBlob } from './blobs/blob-record.ts';
 import type { FindRecord } from './effects.ts';
+import { wholeRecord } from './memtable/large-record.ts';
 import { encodeBlobHeader } from './model/blob.ts';
 import { encodeKey, inlineBlob } from '../../api/model/index.ts';
 import type { KeyText } from './model/keyspace.ts';
 import { textOfBytes } from './model/keyspace.ts';
 import type { RecordText } from './model/record.ts';
-import { decodeRecord, encodeRecord, isExpired, recordVersionstamp } from './model/record.ts';
+import {
+  decodeRecord,
+  encodeRawHeader,
+  encodeRecord,
+  isExpired,
+  recordVersionstamp,
+} from './model/record.ts';
 import { contains } from './ranges/tombstone.ts';
 import type { Span } from './read/range-scan.ts';
 
@@ -18,7 +26,8 @@ export const inlineChunkSuffixes = Array.from({ length: inlineBlob.chunksMax }, 
 
 export class CommitDraft {
   readonly writes = new Map<KeyText, RecordText | undefined>();
-  /** These two stay undefined in most commits. */
+  /** These three stay undefined in most commits. */
+  largeValues: Map<KeyText, Value> | undefined;
   deletedRanges: Span[] | undefined;
   /** The uploaded blob that each written key owns after the commit. */
   blobOwners: Map<KeyText, number> | undefined;
@@ -39,13 +48,19 @@ export class CommitDraft {
     if (this.writes.has(key)) record = this.writes.get(key);
     else if (this.deletedRanges?.some((span) => contains(span, key)) !== true)
       record = this.#stored(key);
-    return record === undefined || isExpired(record, this.#now) ? undefined : record;
+    if (record === undefined || isExpired(record, this.#now)) return undefined;
+    return wholeRecord(this.largeValues, key, record);
   }
 
   /** `record` is undefined for a deletion. */
   put(key: KeyText, record: RecordText | undefined): void {
     this.writes.set(key, record);
     this.blobOwners?.delete(key);
+  }
+
+  putLarge(key: KeyText, value: Value, deadline: number | undefined): void {
+    this.put(key, encodeRawHeader(value, this.#versionstamp, deadline));
+    (this.largeValues ??= new Map()).set(key, value);
   }
 
   /** A tombstone hides only older commits, so this commit's earlier writes are deleted here. */

@@ -13,6 +13,7 @@ import { resolveChecks } from './indexes/index-checks.ts';
 import type { Indexes } from './indexes/indexes.ts';
 import { PointerDraft, type DraftSource } from './indexes/pointer-draft.ts';
 import type { EncodedWrites } from './memtable/encoded-writes.ts';
+import { wholeRecord } from './memtable/large-record.ts';
 import type { AtomicCommand } from './model/command.ts';
 import type { KeyText } from './model/keyspace.ts';
 import { isUserDataKey, userDataPrefix } from './model/keyspace.ts';
@@ -97,7 +98,13 @@ export class Executor {
       );
     }
     if (session === undefined) return this.#commit(command, at);
-    return this.sessions.execute({ ...command, session }, at, () => this.#commit(command, at));
+    const { checksums } = this.#separateWrites;
+    return this.sessions.execute(
+      { ...command, session },
+      at,
+      () => this.#commit(command, at),
+      checksums,
+    );
   }
 
   #commit(command: AtomicCommand, at: ApplyPosition): AtomicOutcome {
@@ -112,10 +119,11 @@ export class Executor {
     const versionstamp = versionstampAt(index);
     const { hasRawValues } = this.#separateWrites;
     const outcome = executeAtomic(resolved, { versionstamp, now, hasRawValues }, this.findVisible);
-    const { result, deletedRanges, blobOwners } = outcome;
+    const { result, deletedRanges, blobOwners, largeValues } = outcome;
+    this.#separateWrites.largeValues = largeValues;
     // Every refusal must come before the first change to what is mirrored in memory.
     const pointers = hasIndexes ? this.draftPointers(now, deletedRanges) : undefined;
-    const refusal = pointers?.commit(outcome.writes);
+    const refusal = pointers?.commit(wholeWrites(outcome));
     if (refusal !== undefined) return refused(refusal);
     const writes = joinWrites(outcome.writes, pointers?.writes);
     if (deletedRanges === undefined) return { result, writes: this.track(writes, now, blobOwners) };
@@ -190,6 +198,11 @@ export class Executor {
       unreported: new Map(all.filter((write) => !isReported(write))),
     };
   }
+}
+
+function wholeWrites({ writes, largeValues }: AtomicOutcome): Writes {
+  if (largeValues === undefined) return writes;
+  return new Map([...writes].map(([key, record]) => [key, wholeRecord(largeValues, key, record)]));
 }
 
 function refused(refusal: Refusal): AtomicOutcome {

@@ -7,7 +7,7 @@
 import type { EngineWrite } from '../engine/engine.ts';
 import type { TablesCheck } from '../engine/table-check.ts';
 import type { CheckedEngine } from './checked-engine.ts';
-import { keysEnd, lookupMarkerKey, migrationMarkerKey } from './model/keyspace.ts';
+import { changeValuesPrefix, lookupMarkerKey, migrationMarkerKey } from './model/keyspace.ts';
 import { inRawForm } from './model/record.ts';
 
 /** The first cluster version that uses format 5. */
@@ -66,7 +66,7 @@ export class FormatMigration {
     bytes: number,
   ): Promise<{ readonly puts: readonly EngineWrite[]; readonly next: string | undefined }> {
     const snapshot = this.#engine.snapshot();
-    const iterator = snapshot.iterate({ start, end: keysEnd, reverse: false });
+    const iterator = snapshot.iterate({ start, end: changeValuesPrefix, reverse: false });
     const puts: EngineWrite[] = [];
     try {
       for (let left = bytes; ;) {

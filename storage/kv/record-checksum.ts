@@ -9,9 +9,11 @@
  * The header is ASCII, which LevelDB's binding converts fastest. No format 4 value starts with 05.
  */
 import { crc32 } from 'node:zlib';
+import { joinCrcs } from '../../base/crc32.ts';
 import { isVerifiedHead } from '../engine/engine.ts';
 import type { EngineWrite } from '../engine/engine.ts';
 import { PutOfBytes } from '../engine/put-of-bytes.ts';
+import { AliasPut } from '../engine/value-log/alias-put.ts';
 
 type Pair = readonly [key: string, value: string];
 type Put = Extract<EngineWrite, { readonly kind: 'put' }>;
@@ -42,16 +44,24 @@ export function isLargeWithoutEnvelope(stored: string): boolean {
   return stored.length >= envelopeLength + rawLengthMin && crcIn(stored) === undefined;
 }
 
+/** A large record got its envelope when it was applied. */
 export function withEnvelope(put: Put): Put {
   if (put instanceof PutOfBytes) {
+    if (put.head !== '') return put;
     const { source, keyStart, valueStart, end } = put;
     const { buffer, byteOffset } = source.view;
     const crc = crc32(new Uint8Array(buffer, byteOffset + keyStart, end - keyStart));
     return put.withHead(headerOf(crc), end - valueStart >= rawLengthMin);
   }
+  if (put instanceof AliasPut) return put;
   const { key, value } = put;
   const head = headerOf(crc32(bytesOf(key + value)));
   return { kind: 'put', key, value: head + value, isRaw: value.length >= rawLengthMin };
+}
+
+/** Returns the envelope of a record that consists of `head` and then bytes with the given checksum and length. */
+export function envelopeOf(key: string, head: string, tailCrc: number, tailLength: number): string {
+  return headerOf(joinCrcs(crc32(bytesOf(key + head)), tailCrc, tailLength));
 }
 
 function headerOf(crc: number): string {

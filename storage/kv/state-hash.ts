@@ -4,6 +4,8 @@
  * (H-5). Hashing the stored data instead would need a scan and would not show when the replicas diverged.
  *
  *     chain(i) = digest(chain(i - 1), index, term, entry CRC, result kind, key and record of each write)
+ *
+ * A large record is represented by its stub, which has its checksum (memtable/large-record.ts).
  */
 import type { LogIndex } from '../../base/brand.ts';
 import { asLogIndex } from '../../base/brand.ts';

@@ -8,12 +8,15 @@ import { integer, positiveNumber, randomSeed } from '../../scripts/lib/runner.ts
 import { Violation } from './storage/model.ts';
 import { noTotals, runSoak } from './storage/run.ts';
 import type { SoakTotals } from './storage/run.ts';
+import { runValueHistory } from './storage/value-history.ts';
 
 const mib = 1024 * 1024;
 /** Each seed writes about this many times the size of its live data. */
 const roundsPerMiB = 8;
 /** One seed in this many runs with the table sizes of production, and a value log. */
 const productionEvery = 4;
+/** Each seed first runs the value log and the change log through this many crashes of a simulated disk. */
+const simulatedCrashes = 100;
 
 type Options = {
   readonly minutes: number;
@@ -43,6 +46,7 @@ async function main(options: Options): Promise<void> {
     const hasSmallTables = seed % productionEvery !== 0;
     print(`seed ${seed}: ${dataMiB} MiB in ${hasSmallTables ? 'small' : 'full-size'} tables`);
     try {
+      totals.collectedFiles += await runValueHistory(seed, simulatedCrashes);
       const rounds = roundsPerMiB * dataMiB;
       await runSoak({ seed, directory, dataMiB, rounds, hasSmallTables, shouldStop }, totals);
     } catch (error) {

@@ -24,6 +24,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   'storage/kv': [
     'storage',
     'storage/engine',
+    'storage/wal',
     'raft',
     'base',
     'protos/gen',

@@ -7,6 +7,7 @@ import {
   collectValueGarbage,
   decodeCommand,
   encodeCommand,
+  entryChecksum,
   KvStateMachine,
   stateMachineDefaults,
   writeState,
@@ -140,7 +141,9 @@ function applyFirstCommits(
   if (kept.length === 0 || machine.refusesBatch(command, entry)) return undefined;
   // The last commit takes the entry's own versionstamp, so one that does nothing stands in: no key is empty.
   const mutations = [...kept, { kind: 'delete', key: new Uint8Array() } as const];
-  machine.apply([{ ...entry, command: encodeCommand({ ...command, mutations }) }]);
+  const part = { ...entry, command: encodeCommand({ ...command, mutations }) };
+  // Apply derives the checksum of a large value from its entry's.
+  machine.apply([{ ...part, crc: entryChecksum(part) }]);
   return kept.length;
 }
 

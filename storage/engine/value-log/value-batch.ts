@@ -2,6 +2,7 @@
 import { invariant } from '../../../base/invariant.ts';
 import type { EngineWrite } from '../engine.ts';
 import { PutOfBytes } from '../put-of-bytes.ts';
+import { AliasPut } from './alias-put.ts';
 import { headCheckOf, headedBytesMin } from './value-head.ts';
 import { pointerTo, putFileRecord, putHeadRecord, putValueRecord } from './value-index.ts';
 import type { PlacedValue } from './value-index.ts';
@@ -44,11 +45,22 @@ export class ValueBatch {
   /** Yields what LevelDB stores for `writes`. Call it once. */
   *separate(writes: Iterable<EngineWrite>): Generator<EngineWrite> {
     const values: PlacedValue[] = [];
+    let previous: Put | undefined;
     for (const write of writes) {
       if (write.kind === 'delete' || write.isRaw !== true) {
         yield write;
         continue;
       }
+      if (write instanceof AliasPut) {
+        const shared = write.original === previous ? values.pop() : undefined;
+        const { key, file, position, length } = shared ?? this.#place(write.original);
+        const value = { key, file, position, length, alias: write.key };
+        values.push(value);
+        previous = undefined;
+        yield { kind: 'put', key: write.key, value: pointerTo(value) };
+        continue;
+      }
+      previous = write;
       const value = this.#place(write);
       values.push(value);
       yield { kind: 'put', key: value.key, value: pointerTo(value) };

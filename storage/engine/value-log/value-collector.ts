@@ -2,6 +2,8 @@
  * Collects the garbage of the value log by file: its live values are written again, byte for byte and so with their
  * checksums, and it is removed when no snapshot can read it. The file with the largest share of garbage goes first.
  *
+ * A value that only its alias keeps is history. It moves like a live one, so no history holds a file on disk.
+ *
  * Background work normally does that. Over the limit, each write also collects in proportion to its size, so no load
  * outruns the collection, whether on a leader, on a follower or in a restore.
  *
@@ -10,9 +12,10 @@
 import type { Clock } from '../../../base/clock.ts';
 import { CorruptionError, IoError } from '../../errors.ts';
 import type { Engine, EngineWrite } from '../engine.ts';
+import { AliasPut } from './alias-put.ts';
 import type { ValueFiles } from './value-files.ts';
 import type { ValuePut } from './value-head.ts';
-import { deleteRecords, findHeadCheck, isLive, readValues } from './value-index.ts';
+import { deleteRecords, findHeadCheck, isAliased, isLive, readValues } from './value-index.ts';
 import type { PlacedValue } from './value-index.ts';
 import type { ValueReaders } from './value-readers.ts';
 import type { ValueSpace } from './value-space.ts';
@@ -45,6 +48,8 @@ export type ValueGarbage = {
   readonly limitBytes: number;
   /** Those with garbage, in the order in which to collect them. */
   readonly files: readonly SurveyedValueFile[];
+  /** The file of the oldest history, which is not counted above: under writes, what it holds expires before a move pays. */
+  readonly expiring: readonly SurveyedValueFile[];
 };
 
 export type StepOutcome = 'moved' | 'collected' | 'lacksSpace' | 'damaged';
@@ -82,20 +87,42 @@ export class ValueCollector {
     const { lastHeldFile } = this.#deps.readers;
     const now = this.#deps.clock.monotonic();
     const files: SurveyedValueFile[] = [];
+    const expiring: SurveyedValueFile[] = [];
+    const spared = this.#deps.space.pressure === 'none' ? this.#survey.expiringFile : undefined;
     let [bytes, liveBytes] = [0, 0];
     for (const [number, sizeBytes] of this.#deps.files.lengths) {
       if (number <= lastHeldFile || now < (this.#restsUntil.get(number) ?? now)) continue;
       const garbageBytes = this.#survey.garbageBytesOf(number);
-      bytes += garbageBytes;
-      liveBytes += sizeBytes - garbageBytes;
-      if (garbageBytes > 0)
-        files.push({ number, sizeBytes, garbageShare: garbageBytes / sizeBytes });
+      liveBytes += this.#liveBytesOf(number, sizeBytes);
+      if (garbageBytes === 0) continue;
+      const isSpared = number === spared && number !== this.#job?.file;
+      if (!isSpared) bytes += garbageBytes;
+      (isSpared ? expiring : files).push({
+        number,
+        sizeBytes,
+        garbageShare: garbageBytes / sizeBytes,
+      });
     }
     // A file that is partly moved takes space twice, so only one with nothing to move goes before it.
     const rank = ({ number, garbageShare }: SurveyedValueFile): number =>
       number === this.#job?.file ? Math.max(garbageShare, 0.99) : garbageShare;
     files.sort((a, b) => rank(b) - rank(a));
-    return { bytes, limitBytes: this.#deps.space.garbageLimitFor(liveBytes), files };
+    return { bytes, limitBytes: this.#deps.space.garbageLimitFor(liveBytes), files, expiring };
+  }
+
+  /** The files that are new or have grown since their last survey. */
+  get unsurveyed(): readonly number[] {
+    const all = [...this.#deps.files.lengths];
+    return all.filter(([file, size]) => !this.#survey.covers(file, size)).map(([file]) => file);
+  }
+
+  get liveBytes(): number {
+    const all = [...this.#deps.files.lengths];
+    return all.reduce((sum, [file, size]) => sum + this.#liveBytesOf(file, size), 0);
+  }
+
+  #liveBytesOf(file: number, sizeBytes: number): number {
+    return sizeBytes - this.#survey.garbageBytesOf(file) - this.#survey.historyBytesOf(file);
   }
 
   /** Must follow a failed write, after which the file of the current job may take values again. */
@@ -194,9 +221,19 @@ export class ValueCollector {
       job.next += 1;
       this.#passedBytes += value.length;
       await this.#breathe();
-      if (!isLive(host, value)) continue;
+      const isCurrent = isLive(host, value);
+      const alias = isAliased(host, value) ? value.alias : undefined;
+      if (!isCurrent && alias === undefined) continue;
       const headCheck = findHeadCheck(host, value) ?? '';
-      puts.push({ kind: 'put', key: value.key, value: files.read(value), isRaw: true, headCheck });
+      const put: ValuePut = {
+        kind: 'put',
+        key: value.key,
+        value: files.read(value),
+        isRaw: true,
+        headCheck,
+      };
+      if (isCurrent) puts.push(put);
+      if (alias !== undefined) puts.push(new AliasPut(alias, put));
       bytes += value.length;
     }
     return puts;

@@ -4,6 +4,7 @@
  *     pointer        the value's own key   06, file, position, length, check
  *     file record    7f "f", file          CRC, length
  *     value record   7f "v", file, end     CRC, length, key
+ *       with an alias                      CRC, "=", length of the alias, alias, length, key
  *     head record    7f "h", file, end     CRC of key and head (value-head.ts)
  *
  * Value records list what a file holds, so that its garbage can be told from its live values. Their keys sort after
@@ -19,13 +20,18 @@ export type ValuePlace = {
   readonly position: number;
   readonly length: number;
 };
-export type PlacedValue = ValuePlace & { readonly key: string };
+export type PlacedValue = ValuePlace & {
+  readonly key: string;
+  /** See `AliasPut`. */
+  readonly alias?: string;
+};
 
 type Pair = readonly [key: string, value: string];
 
 /** No other stored value begins with this byte. */
 const pointerByte = 6;
 const digits = 8;
+const aliasMark = '=';
 const filePrefix = '\x7ff';
 const valuePrefix = '\x7fv';
 const headPrefix = '\x7fh';
@@ -46,7 +52,18 @@ export function pointerTo({ file, position, length }: ValuePlace): string {
 
 /** Returns false if the value was replaced or deleted. Blocks for one lookup. Throws `CorruptionError`. */
 export function isLive(engine: Engine, value: PlacedValue): boolean {
-  const stored = engine.get(value.key);
+  return pointsAt(engine.get(value.key), value);
+}
+
+/** Like `isLive`, for the value's alias. */
+export function isAliased(
+  engine: Engine,
+  value: PlacedValue,
+): value is PlacedValue & { readonly alias: string } {
+  return value.alias !== undefined && pointsAt(engine.get(value.alias), value);
+}
+
+function pointsAt(stored: string | undefined, value: ValuePlace): boolean {
   // A repair of the table may bring the pointer back, so the value must stay.
   if (stored !== undefined && isPointer(stored) && placeOf(stored) === undefined)
     throw new CorruptionError('a pointer into the value log is damaged');
@@ -67,7 +84,9 @@ export function putFileRecord(file: number, length: number): EngineWrite {
 }
 
 export function putValueRecord(value: PlacedValue): EngineWrite {
-  return putChecked(keyOfValueRecord(value), hex(value.length) + value.key);
+  const { alias } = value;
+  const named = alias === undefined ? '' : aliasMark + hex(alias.length) + alias;
+  return putChecked(keyOfValueRecord(value), named + hex(value.length) + value.key);
 }
 
 export function putHeadRecord(place: ValuePlace, check: string): EngineWrite {
@@ -165,10 +184,12 @@ function keyOfHeadRecord({ file, position, length }: ValuePlace): string {
 
 function decodeValueRecord(pair: Pair): PlacedValue {
   const text = checked(pair);
-  const length = numberAt(text, 0);
+  const aliasEnd = text.startsWith(aliasMark) ? 1 + digits + numberAt(text, 1) : 0;
+  const length = numberAt(text, aliasEnd);
   const file = numberAt(pair[0], valuePrefix.length);
   const end = numberAt(pair[0], valuePrefix.length + digits);
-  return { file, position: end - length, length, key: text.slice(digits) };
+  const value = { file, position: end - length, length, key: text.slice(aliasEnd + digits) };
+  return aliasEnd === 0 ? value : Object.assign(value, { alias: text.slice(1 + digits, aliasEnd) });
 }
 
 function putChecked(key: string, text: string): EngineWrite {

@@ -41,8 +41,15 @@ export async function openDiskEngine(
   return await ValueLogEngine.open(await LevelEngine.open(options, deps), options, deps);
 }
 
+/** Returns the engine in which a scan reads pointers instead of large values. */
+export function hostOf(engine: Engine): Engine {
+  return engine instanceof ValueLogEngine ? engine.host : engine;
+}
+
 export class ValueLogEngine implements Engine {
   readonly host: HostEngine;
+  /** Counts the batches that may have made garbage. */
+  writeCount = 0;
   readonly #files: ValueFiles;
   readonly #clock: Clock;
   readonly #isSalvaged: boolean;
@@ -137,6 +144,7 @@ export class ValueLogEngine implements Engine {
     invariant(!this.#isClosed, 'write on an engine that is closed');
     await this.#inTurn(async () => {
       const { bytes } = await this.#commit(writes);
+      this.writeCount += 1;
       if (!this.#isSalvaged) await this.#collector.keepUp(bytes);
     });
   }
@@ -151,6 +159,15 @@ export class ValueLogEngine implements Engine {
     await this.#inTurn(async () => {
       if (!this.#isClosed) await this.#collector.survey(files);
     });
+  }
+
+  /** Estimates the size of the values that are neither garbage nor history. Calls `breathe` between files. */
+  async measureLive(breathe: () => Promise<void>): Promise<number> {
+    for (const file of this.#collector.unsurveyed) {
+      await this.survey([file]);
+      await breathe();
+    }
+    return this.#collector.liveBytes;
   }
 
   /** Takes one step in the collection of a file, between writes. */

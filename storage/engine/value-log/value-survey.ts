@@ -1,13 +1,18 @@
 /** Estimates how much of each value file is garbage, by looking up a sample of its values. */
 import type { Engine } from '../engine.ts';
 import { samplePositions } from '../table-sample.ts';
-import { findValueAt, isLive } from './value-index.ts';
+import { findValueAt, isAliased, isLive } from './value-index.ts';
 import type { PlacedValue } from './value-index.ts';
 
 const valuesPerFile = 32;
 
-/** Garbage never becomes live again, so only the live values are kept. */
-type Sample = { readonly sizeBytes: number; readonly live: readonly PlacedValue[] };
+/** Garbage never becomes live again, so it is not kept. */
+type Sample = {
+  readonly sizeBytes: number;
+  readonly live: readonly PlacedValue[];
+  /** Kept only by their aliases. */
+  readonly history: readonly Required<PlacedValue>[];
+};
 
 export class ValueSurvey {
   readonly #host: Engine;
@@ -21,13 +26,40 @@ export class ValueSurvey {
   /** As of the file's last `update`; 0 before the first. */
   garbageBytesOf(file: number): number {
     const sample = this.#samples.get(file);
-    return sample === undefined ? 0 : sample.sizeBytes * (1 - sample.live.length / valuesPerFile);
+    return sample === undefined
+      ? 0
+      : sample.sizeBytes * (1 - (sample.live.length + sample.history.length) / valuesPerFile);
+  }
+
+  /** Like `garbageBytesOf`, for the values that only an alias keeps. */
+  historyBytesOf(file: number): number {
+    const sample = this.#samples.get(file);
+    return sample === undefined ? 0 : (sample.sizeBytes * sample.history.length) / valuesPerFile;
+  }
+
+  /** The file with the lowest alias that alone keeps a value. Aliases are deleted in ascending order. */
+  get expiringFile(): number | undefined {
+    let first: Required<PlacedValue> | undefined;
+    for (const { history } of this.#samples.values())
+      for (const value of history)
+        if (first === undefined || value.alias < first.alias) first = value;
+    return first?.file;
+  }
+
+  covers(file: number, sizeBytes: number): boolean {
+    return this.#samples.get(file)?.sizeBytes === sizeBytes;
   }
 
   async update(file: number, sizeBytes: number): Promise<void> {
     const known = this.#samples.get(file);
-    const values = known?.sizeBytes === sizeBytes ? known.live : await this.#draw(file, sizeBytes);
-    this.#samples.set(file, { sizeBytes, live: values.filter((each) => isLive(this.#host, each)) });
+    const before =
+      known?.sizeBytes === sizeBytes
+        ? known
+        : { live: await this.#draw(file, sizeBytes), history: [] };
+    const live = before.live.filter((each) => isLive(this.#host, each));
+    const replaced = [...before.history, ...before.live.filter((each) => !live.includes(each))];
+    const history = replaced.filter((each) => isAliased(this.#host, each));
+    this.#samples.set(file, { sizeBytes, live, history });
   }
 
   forget(file: number): void {

@@ -6,14 +6,17 @@ import type { LogIndex } from '../../../base/brand.ts';
 import { asLogIndex, isCount } from '../../../base/brand.ts';
 import type { Engine, EngineWrite } from '../../engine/engine.ts';
 import type { TextPlace } from '../../engine/text-files.ts';
+import { hostOf } from '../../engine/value-log/value-log-engine.ts';
 import { CorruptionError } from '../../errors.ts';
 import {
   changeChunkKey,
   changeChunksPrefix,
+  changeValuesPrefix,
   changeWindowKey,
   legacyChangeKeys,
 } from '../model/keyspace.ts';
 import { forEachRecord } from '../read/engine-scan.ts';
+import type { LoggedValues } from './logged-values.ts';
 
 /** A run of consecutive commits that changed user keys. */
 export type Chunk = TextPlace & {
@@ -22,6 +25,7 @@ export type Chunk = TextPlace & {
   readonly last: LogIndex;
   /** Log time of the last append, in Unix ms. */
   readonly at: number;
+  readonly values?: readonly LoggedValues[] | undefined;
 };
 
 /** The chunks hold every change in (`after`, `last`]. */
@@ -29,7 +33,8 @@ export type ChangeWindow = { readonly after: LogIndex; readonly last: LogIndex }
 
 export function putChunk(chunk: Chunk): EngineWrite {
   const { first, last, at, file, position, characters, crc } = chunk;
-  const value = [first, last, at, file, position, characters, crc].join(' ');
+  let value = [first, last, at, file, position, characters, crc].join(' ');
+  for (const { index, count, bytes } of chunk.values ?? []) value += `,${index} ${count} ${bytes}`;
   return { kind: 'put', key: changeChunkKey(first), value };
 }
 
@@ -52,10 +57,17 @@ export function findWindow(engine: Engine): ChangeWindow | undefined {
 /** Returns all chunks in order. Throws `CorruptionError` if a record is malformed. */
 export async function readChunks(engine: Engine): Promise<Chunk[]> {
   return (await readAll(engine, changeChunksPrefix)).map(([, text]) => {
-    const [first, last, at, file, position, characters, crc] = readCounts(text, 7);
+    const [own = '', ...others] = text.split(',');
+    const [first, last, at, file, position, characters, crc] = readCounts(own, 7);
+    const values = others.length === 0 ? undefined : others.map(decodeValues);
     const place = { file, position, characters, crc };
-    return { first: asLogIndex(first), last: asLogIndex(last), at, ...place };
+    return { first: asLogIndex(first), last: asLogIndex(last), at, values, ...place };
   });
+}
+
+function decodeValues(text: string): LoggedValues {
+  const [index, count, bytes] = readCounts(text, 3);
+  return { index, count, bytes };
 }
 
 /**
@@ -71,10 +83,12 @@ export async function deleteLegacyChunks(engine: Engine): Promise<readonly Engin
   return [window, ...keys].map((key) => ({ kind: 'delete', key }));
 }
 
-/** Deletes the window and all chunks. `engine` must not verify checksums, because the records may be damaged. */
+/** Deletes the window, chunks and aliases. `engine` must not verify checksums, because the records may be damaged. */
 export async function dropChunks(engine: Engine): Promise<void> {
-  const keys = (await readAll(engine, changeChunksPrefix)).map(([key]) => key);
-  await engine.write([changeWindowKey, ...keys].map((key) => ({ kind: 'delete', key })));
+  const keys = [changeWindowKey];
+  for (const prefix of [changeChunksPrefix, changeValuesPrefix])
+    await forEachRecord(hostOf(engine), prefix, (key) => keys.push(key));
+  await engine.write(keys.map((key) => ({ kind: 'delete', key })));
 }
 
 async function readAll(
@@ -87,6 +101,7 @@ async function readAll(
 }
 
 function readCounts(text: string, count: 2): readonly [number, number];
+function readCounts(text: string, count: 3): readonly [number, number, number];
 function readCounts(
   text: string,
   count: 7,

@@ -10,6 +10,7 @@
  *
  * The text is kept out of LevelDB to avoid its write amplification. Locations and checkpoint mark share a batch, so
  * after a crash the change log ends exactly at the checkpoint, and replay neither loses nor duplicates a change.
+ * Large values are not in the text (logged-values.ts), but count towards every size here.
  */
 import type { LogIndex, WallMs } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
@@ -30,6 +31,13 @@ import type { ChangeRange, CommittedChanges } from './change-range.ts';
 import { RangeCommits } from './change-range.ts';
 import type { EncodedEffects } from '../effects.ts';
 import { ChunkBuilder } from './chunk-builder.ts';
+import {
+  deleteValues,
+  findLoggedValue,
+  logValues,
+  sumOf,
+  type ValueSources,
+} from './logged-values.ts';
 import { partitionPoint } from '../search.ts';
 
 export type ChangeLogOptions = {
@@ -74,6 +82,7 @@ const chunkAgeFraction = 1 / 16;
 const chunkOverheadBytes = 256;
 /** Chunks trimmed and deleted per checkpoint: more than a checkpoint can add. */
 const deletedChunksMax = 2048;
+const deletedValuesMax = 32_768;
 /** A file rolls over at this size or this fraction of the size limit, whichever is larger. */
 const fileBytesMin = 8 * 1024 * 1024;
 const fileFraction = 1 / 32;
@@ -83,7 +92,7 @@ const shrunkBytesMin = 16 * 1024 * 1024;
 const recentMs = 60_000;
 
 /** The part of an open chunk that a checkpoint writes. The chunk may keep growing meanwhile. */
-type FrozenChunk = Pick<Chunk, 'first' | 'last' | 'at'> & {
+type FrozenChunk = Pick<Chunk, 'first' | 'last' | 'at' | 'values'> & {
   readonly builder: ChunkBuilder;
   readonly length: number;
   /** The prefix that is already durable. */
@@ -101,7 +110,10 @@ type Freeze = {
 export class ChangeLog implements ChangeReads {
   readonly #options: ChangeLogOptions;
   readonly #files: TextFiles;
+  readonly #sources: ValueSources;
   #oldest: LogIndex;
+  /** The last entry with a value that was found damaged. Readers must start after it. */
+  #lostAt: LogIndex | undefined;
   #newest: LogIndex;
   /** Durable chunks, in order. */
   readonly #chunks: Chunk[];
@@ -124,6 +136,7 @@ export class ChangeLog implements ChangeReads {
   private constructor(
     options: ChangeLogOptions,
     files: TextFiles,
+    sources: ValueSources,
     found: {
       readonly oldest: LogIndex;
       readonly newest: LogIndex;
@@ -134,6 +147,7 @@ export class ChangeLog implements ChangeReads {
   ) {
     this.#options = options;
     this.#files = files;
+    this.#sources = sources;
     this.#legacyDeletes = found.legacyDeletes;
     this.#oldest = found.oldest;
     this.#newest = found.newest;
@@ -149,7 +163,7 @@ export class ChangeLog implements ChangeReads {
    */
   static async open(
     options: ChangeLogOptions,
-    store: Pick<EngineDirectory, 'engine' | 'files'>,
+    store: Pick<EngineDirectory, 'engine' | 'files'> & { readonly sources: ValueSources },
     applied: LogIndex,
   ): Promise<ChangeLog> {
     const { engine } = store;
@@ -163,7 +177,7 @@ export class ChangeLog implements ChangeReads {
     const oldest = isOn && window?.last === applied ? window.after : applied;
     const count = chunks.findIndex(({ first }) => first > oldest);
     const kept = count === -1 ? [] : chunks.splice(count);
-    return new ChangeLog(options, files, {
+    return new ChangeLog(options, files, store.sources, {
       oldest,
       newest: applied,
       chunks: kept,
@@ -177,14 +191,14 @@ export class ChangeLog implements ChangeReads {
   }
 
   get oldest(): LogIndex {
-    return this.#oldest;
+    return this.#lostAt !== undefined && this.#lostAt > this.#oldest ? this.#lostAt : this.#oldest;
   }
 
   get newest(): LogIndex {
     return this.#newest;
   }
 
-  /** Must be called once per entry, in log order. */
+  /** Must be called once per entry, in log order, and before the memtable gets the writes. */
   onApplied(
     index: LogIndex,
     { result, writes, deletedRanges }: EncodedEffects,
@@ -197,15 +211,19 @@ export class ChangeLog implements ChangeReads {
     }
     const length = lengthOfCommit(writes, deletedRanges);
     if (length === 0) return;
+    const values = logValues(index, writes.large);
+    const sizeBytes = length + (values?.bytes ?? 0);
     let chunk = this.#open.at(-1);
-    if (chunk === undefined || chunk.isSealed || chunk.length + length > chunkBytesMax) {
+    if (chunk === undefined || chunk.isSealed || chunk.sizeBytes + sizeBytes > chunkBytesMax) {
       // If one chunk filled up between checkpoints, the next probably will too.
-      chunk = new ChunkBuilder(chunk?.isSealed === false ? chunkBytesMax : undefined);
+      const isFilling = chunk?.isSealed === false && chunk.values === undefined;
+      chunk = new ChunkBuilder(isFilling ? chunkBytesMax : undefined);
       this.#open.push(chunk);
     }
     chunk.add(
       { index, isExpiry: result?.kind === 'entriesExpired', areSeparate, writes, deletedRanges },
       length,
+      values,
     );
   }
 
@@ -237,12 +255,17 @@ export class ChangeLog implements ChangeReads {
     this.#trim(now);
     this.#splitFirst(now);
     const chunks = this.#freezeOpen(now);
-    const removed = this.#trimmed.splice(0, deletedChunksMax);
+    const removed = this.#takeTrimmed();
+    const aliases = removed.flatMap(({ values = [] }) => values.flatMap(deleteValues));
     this.#trimmedBytes -= totalBytesOf(removed);
     const window = { after: this.#oldest, last: this.#newest };
     this.#freeze = {
       chunks,
-      records: [...removed.map(deleteChunk), ...(this.isEnabled ? [putWindow(window)] : [])],
+      records: [
+        ...removed.map(deleteChunk),
+        ...aliases,
+        ...(this.isEnabled ? [putWindow(window)] : []),
+      ],
       oldest: this.#trimmed[0] ?? this.#chunks[0],
     };
   }
@@ -257,9 +280,9 @@ export class ChangeLog implements ChangeReads {
       })),
       isHurried,
     );
-    this.#written = chunks.flatMap(({ first, last, at }, position) => {
+    this.#written = chunks.flatMap(({ first, last, at, values }, position) => {
       const place = places[position];
-      return place === undefined ? [] : [{ first, last, at, ...place }];
+      return place === undefined ? [] : [{ first, last, at, values, ...place }];
     });
     return [...this.#legacyDeletes, ...records, ...this.#written.map(putChunk)];
   }
@@ -296,11 +319,17 @@ export class ChangeLog implements ChangeReads {
       after <= this.#newest,
       () => `cannot read changes after ${after}: the last index is ${this.#newest}`,
     );
-    if (after < this.#oldest) return { kind: 'compacted' };
-    const found = new RangeCommits(range);
+    if (after < this.oldest) return { kind: 'compacted' };
+    const found = new RangeCommits(range, (index, key, stub) =>
+      findLoggedValue(this.#sources, index, key, stub),
+    );
     const chunk = this.#findChunk(after);
     const upTo =
       chunk === undefined ? this.#readMemory(found, after) : this.#readChunk(found, after, chunk);
+    if (found.lostAt !== undefined) {
+      this.#lostAt = found.lostAt;
+      return { kind: 'compacted' };
+    }
     return { kind: 'changes', commits: found.finish(), upTo, characters: found.characters };
   }
 
@@ -365,6 +394,18 @@ export class ChangeLog implements ChangeReads {
     if (count < deletedChunksMax) this.#goal = undefined;
   }
 
+  /** Returns the trimmed chunks that one checkpoint deletes. */
+  #takeTrimmed(): readonly Chunk[] {
+    let count = 0;
+    for (
+      let valueCount = 0;
+      count < Math.min(this.#trimmed.length, deletedChunksMax) && valueCount < deletedValuesMax;
+      count += 1
+    )
+      valueCount += sumOf('count', this.#trimmed[count]?.values);
+    return this.#trimmed.splice(0, count);
+  }
+
   /** Splits off the unwritten tail of the first open chunk if its durable prefix was trimmed or is too old. */
   #splitFirst(now: WallMs): void {
     const [chunk, ...others] = this.#open;
@@ -383,11 +424,11 @@ export class ChangeLog implements ChangeReads {
     const frozen: FrozenChunk[] = [];
     for (const builder of this.#open) {
       builder.beganAt ??= now;
-      builder.isSealed = builder !== last || builder.length >= chunkBytesMin;
+      builder.isSealed = builder !== last || builder.sizeBytes >= chunkBytesMin;
       if (builder.last <= durable) continue;
-      const { first, last: newest, length } = builder;
+      const { first, last: newest, length, values } = builder;
       const before = this.#chunks.at(-1)?.first === first ? this.#chunks.at(-1) : undefined;
-      frozen.push({ builder, first, last: newest, at: now, length, before });
+      frozen.push({ builder, first, last: newest, at: now, length, before, values });
     }
     return frozen;
   }
@@ -402,6 +443,6 @@ function totalBytesOf(chunks: readonly Chunk[]): number {
   return chunks.reduce((sum, chunk) => sum + bytesOf(chunk), 0);
 }
 
-function bytesOf({ characters }: Chunk): number {
-  return characters + chunkOverheadBytes;
+function bytesOf({ characters, values }: Chunk): number {
+  return characters + sumOf('bytes', values) + chunkOverheadBytes;
 }

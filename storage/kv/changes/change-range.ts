@@ -5,6 +5,7 @@ import type { KeyText } from '../model/keyspace.ts';
 import { textOfBytes, userDataPrefix, userDataPrefixBytes } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { intersection } from '../ranges/tombstone.ts';
+import { hasEnvelope } from '../record-checksum.ts';
 
 /** A range of encoded keys in one database. */
 export type ChangeRange = {
@@ -48,14 +49,21 @@ type CollectedCommit = Pick<CommittedChanges, 'index' | 'order'> & {
   deletedRanges?: KeyTextRange[];
 };
 
+/** Returns the record for a stub, unless it is lost. */
+type Resolve = (index: LogIndex, key: KeyText, stub: string) => RecordText | undefined;
+
 /** Collects the commits in one range. Call `enter` for each entry in log order, then `onChange` for its changes. */
 export class RangeCommits {
+  /** The last entry with a lost value. If there is one, the commits are wrong. */
+  lostAt: LogIndex | undefined;
   readonly #range: KeyTextRange;
+  readonly #resolve: Resolve | undefined;
   readonly #commits: CollectedCommit[] = [];
   #entered: CollectedCommit | undefined;
   #characters = 0;
 
-  constructor(range: ChangeRange) {
+  constructor(range: ChangeRange, resolve?: Resolve) {
+    this.#resolve = resolve;
     this.#range = storageRange(range);
   }
 
@@ -68,10 +76,15 @@ export class RangeCommits {
     this.#entered = { index, changes: [] };
   }
 
-  readonly onChange: OnChange = (key, record, isExpired, order) => {
+  readonly onChange: OnChange = (key, logged, isExpired, order) => {
     const { start, end } = this.#range;
     const entered = this.#entered;
     if (entered === undefined || key < start || key >= end) return;
+    let record = logged;
+    if (logged !== undefined && hasEnvelope(logged)) {
+      record = this.#resolve?.(entered.index, key, logged);
+      if (record === undefined) this.lostAt = entered.index;
+    }
     const commit: CollectedCommit =
       order === 0 ? entered : { index: entered.index, order, changes: [] };
     if (this.#commits.at(-1) !== commit) this.#commits.push(commit);

@@ -7,6 +7,7 @@ import { invariant } from '../../../base/invariant.ts';
 import { enlarged } from '../memtable/encoded-writes.ts';
 import type { LoggedCommit, OnChange } from './change-codec.ts';
 import { walkCommits, writeCommit } from './change-codec.ts';
+import { sumOf, type LoggedValues } from './logged-values.ts';
 import type { Span } from '../read/range-scan.ts';
 import { partitionPoint } from '../search.ts';
 
@@ -19,6 +20,8 @@ export class ChunkBuilder {
   isSealed = false;
   #text: Buffer;
   #length = 0;
+  #values: readonly LoggedValues[] | undefined;
+  #valueBytes = 0;
   /** Each commit's log index and offset. */
   readonly #indexes: LogIndex[] = [];
   readonly #starts: number[] = [];
@@ -45,8 +48,22 @@ export class ChunkBuilder {
     return this.#length;
   }
 
+  /** Later commits do not change the result. */
+  get values(): readonly LoggedValues[] | undefined {
+    return this.#values;
+  }
+
+  /** Of the text and the large values. */
+  get sizeBytes(): number {
+    return this.#length + this.#valueBytes;
+  }
+
   /** `length` is the commit's encoded length. */
-  add(commit: LoggedCommit, length: number): void {
+  add(commit: LoggedCommit, length: number, values?: LoggedValues): void {
+    if (values !== undefined) {
+      this.#values = [...(this.#values ?? []), values];
+      this.#valueBytes += values.bytes;
+    }
     const end = this.#length + length;
     if (end > this.#text.length)
       this.#text = enlarged(this.#text, { used: this.#length, needed: end });
@@ -69,6 +86,8 @@ export class ChunkBuilder {
     rest.#length = this.#text.copy(rest.#text, 0, start, this.#length);
     rest.#indexes.push(...this.#indexes.slice(position));
     rest.#starts.push(...this.#starts.slice(position).map((each) => each - start));
+    rest.#values = this.#values?.filter(({ index }) => index > after);
+    rest.#valueBytes = sumOf('bytes', rest.#values);
     return rest;
   }
 

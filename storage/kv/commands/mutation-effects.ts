@@ -5,7 +5,7 @@ import { combine } from '../combine.ts';
 import type { CommitDraft } from '../commit-draft.ts';
 import type { Counter, Expiry, Value } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import { decodeRecord, encodeRawRecord, encodeRecord, isLarge } from '../model/record.ts';
+import { decodeRecord, encodeRecord, isLarge } from '../model/record.ts';
 
 /** What the mutations of one operation have read and have to report. */
 export type Tally = {
@@ -44,8 +44,9 @@ export function executeSet(
   key: KeyText,
   { hasRawValues, draft, stampText, now }: Commit,
 ): undefined {
-  const encode = hasRawValues && isLarge(value) ? encodeRawRecord : encodeRecord;
-  draft.put(key, encode(value, stampText, deadlineOf(expiry, now)));
+  const deadline = deadlineOf(expiry, now);
+  if (hasRawValues && isLarge(value)) draft.putLarge(key, value, deadline);
+  else draft.put(key, encodeRecord(value, stampText, deadline));
 }
 
 /** The new value has no expiry, as in Deno KV. */

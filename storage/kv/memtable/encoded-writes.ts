@@ -4,19 +4,23 @@
  *
  *     write   kind (1), key length (3), record length (4), storage key, record
  *
- * Numbers are big-endian base 128. The change log uses the same layout on disk.
+ * Numbers are big-endian base 128. The change log uses the same layout on disk. large-record.ts describes stubs.
  */
 import { invariant } from '../../../base/invariant.ts';
-import type { Value } from '../../../api/model/index.ts';
-import type { KeyText } from '../model/keyspace.ts';
+import { formatVersionstamp, type Value } from '../../../api/model/index.ts';
+import { isUserDataKey, textOfBytes, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import {
+  encodeRawHeader,
   inRawForm,
   isLarge,
   recordLengthOf,
-  writeRawRecord,
   writeRecord,
 } from '../model/record.ts';
+import { envelopeOf } from '../record-checksum.ts';
+import { findLargeValue, isLargeRecord, stubLength, stubOrdinalAt } from './large-record.ts';
+import type { LargeRecord, LargeValues } from './large-record.ts';
+import type { ValueChecksums } from './value-checksums.ts';
 
 /** The first byte of a write. */
 export const writeKinds = { set: 0x73, deleted: 0x64 } as const;
@@ -24,13 +28,19 @@ export const writeKinds = { set: 0x73, deleted: 0x64 } as const;
 export const writeHeaderLength = 8;
 
 const firstCapacity = 1024;
+const noBytes = new Uint8Array();
 
 export class EncodedWrites {
+  /** Completes the headers that `add` is given. */
+  largeValues: LargeValues | undefined;
   #bytes = Buffer.allocUnsafeSlow(firstCapacity);
   #view = viewOf(this.#bytes);
   #length = 0;
   #keys: KeyText[] = [];
   #hasRawValues = false;
+  #checksums: ValueChecksums | undefined;
+  #large: LargeRecord[] = [];
+  #largeValueCount = 0;
 
   /** The buffer; its first `length` bytes are valid. Adding may replace it, and after `clear` it is overwritten. */
   get bytes(): Buffer {
@@ -55,9 +65,22 @@ export class EncodedWrites {
     return this.#hasRawValues;
   }
 
-  /** With `hasRawValues`, records added afterwards are converted by `inRawForm`. */
-  clear(hasRawValues = false): void {
+  get checksums(): ValueChecksums | undefined {
+    return this.#checksums;
+  }
+
+  /** The record of each stub, in order. */
+  get large(): readonly LargeRecord[] {
+    return this.#large;
+  }
+
+  /** With `hasRawValues`, records added afterwards are converted by `inRawForm`. With `checksums`, large ones get stubs. */
+  clear(hasRawValues = false, checksums?: ValueChecksums): void {
     this.#hasRawValues = hasRawValues;
+    this.#checksums = checksums;
+    this.largeValues = undefined;
+    if (this.#large.length > 0) this.#large = [];
+    this.#largeValueCount = 0;
     this.#length = 0;
     this.#keys = [];
   }
@@ -65,6 +88,10 @@ export class EncodedWrites {
   /** `given` is undefined for a deletion. */
   add(key: KeyText, given: RecordText | undefined): void {
     const record = this.#hasRawValues && given !== undefined ? inRawForm(key, given) : given;
+    if (this.#hasRawValues && record !== undefined && isLargeRecord(key, record)) {
+      this.#addLarge(key, record, findLargeValue(this.largeValues, key, record)?.bytes ?? noBytes);
+      return;
+    }
     const keyStart = this.#begin(key.length, record?.length);
     const recordStart = this.#writeText(key, keyStart);
     if (record !== undefined) this.#bytes.write(record, recordStart, 'latin1');
@@ -73,14 +100,35 @@ export class EncodedWrites {
 
   /** Equivalent to `add` with `encodeRecord(value, …)`, but allocates no record string. */
   addValue(prefix: KeyText, key: Uint8Array, value: Value, versionstamp: Uint8Array): void {
-    const asRaw = this.#hasRawValues && isLarge(value);
-    const keyStart = this.#begin(prefix.length + key.length, recordLengthOf(value, asRaw));
+    if (this.#hasRawValues && isLarge(value)) {
+      const header = encodeRawHeader(value, formatVersionstamp(versionstamp));
+      this.#addLarge(prefix + textOfBytes(key), header, value.bytes);
+      return;
+    }
+    const keyStart = this.#begin(prefix.length + key.length, recordLengthOf(value));
     const userKeyStart = this.#writeText(prefix, keyStart);
     const recordStart = userKeyStart + key.length;
     this.#bytes.set(key, userKeyStart);
-    if (asRaw) writeRawRecord(this.#view, recordStart, value, versionstamp);
-    else writeRecord(this.#view, recordStart, value, versionstamp);
+    writeRecord(this.#view, recordStart, value, versionstamp);
     this.#keys.push(this.#bytes.toString('latin1', keyStart, recordStart));
+  }
+
+  #addLarge(key: KeyText, head: string, tail: Uint8Array): void {
+    const [start, length, checksums] = [this.#length, head.length + tail.length, this.#checksums];
+    const at = this.#writeText(
+      key,
+      this.#begin(key.length, checksums === undefined ? length : stubLength),
+    );
+    this.#keys.push(key);
+    if (checksums === undefined) {
+      this.#bytes.set(tail, at + this.#bytes.write(head, at, 'latin1'));
+      return;
+    }
+    const envelope = envelopeOf(key, head, tail === noBytes ? 0 : checksums.of(tail), tail.length);
+    writeDigits(this.#bytes, this.#writeText(envelope, at), 4, length);
+    writeDigits(this.#bytes, at + stubOrdinalAt, 3, this.#largeValueCount);
+    if (isUserDataKey(key)) this.#largeValueCount += 1;
+    this.#large.push({ start, key, envelope, head, tail, alias: undefined });
   }
 
   /** Reserves space for a write and encodes its header. Returns the offset of its key. */

@@ -7,7 +7,8 @@
  */
 import type { LogIndex } from '../../../base/brand.ts';
 import type { EngineWrite } from '../../engine/engine.ts';
-import { PutOfBytes, sourceOf } from '../../engine/put-of-bytes.ts';
+import { PutOfBytes, sourceOf, type ByteSource } from '../../engine/put-of-bytes.ts';
+import { AliasPut } from '../../engine/value-log/alias-put.ts';
 import type { EncodedWrites } from './encoded-writes.ts';
 import {
   enlarged,
@@ -15,6 +16,7 @@ import {
   keyLengthAt,
   keyTextAt,
   recordTextAt,
+  writeDigits,
   writeEndAt,
   writeHeaderLength,
   writeKinds,
@@ -22,6 +24,7 @@ import {
 import { orderByKey } from './key-order.ts';
 import type { KeyOwner } from './key-slots.ts';
 import { KeySlots, noValue } from './key-slots.ts';
+import type { LargeRecord } from './large-record.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 
@@ -42,7 +45,7 @@ const insertMax = 8;
 const noBytes = Buffer.alloc(0);
 
 export class Memtable implements KeyOwner {
-  /** Each version's write, in the layout of `EncodedWrites`. */
+  /** Each version's write, in the layout of `EncodedWrites` without stubs. */
   #writes: Buffer = noBytes;
   #length = 0;
   /** A version is identified by the offset of its fields in this array. */
@@ -56,6 +59,9 @@ export class Memtable implements KeyOwner {
   #sortedEnd = 0;
   #greatest: KeyText = '';
   #earlierBytes = 0;
+  /** The large records by the offset of their writes, and those offsets by alias. */
+  readonly #large = new Map<number, Pick<LargeRecord, 'key' | 'envelope' | 'alias'>>();
+  readonly #aliases = new Map<KeyText, number>();
 
   /** Approximate memory of all versions. */
   get bytes(): number {
@@ -79,7 +85,7 @@ export class Memtable implements KeyOwner {
     this.#ensureCapacity(writes);
     const versions = this.#versions;
     let start = this.#length;
-    this.#length += writes.bytes.copy(this.#writes, start, 0, writes.length);
+    this.#append(writes);
     for (const key of writes.keys) {
       const version = this.#versionsEnd;
       this.#versionsEnd += fieldCount;
@@ -104,6 +110,11 @@ export class Memtable implements KeyOwner {
     return { record: recordTextAt(this.#writes, this.#startOf(version)) };
   }
 
+  findAliased(alias: KeyText): RecordText | undefined {
+    const start = this.#aliases.get(alias);
+    return start === undefined ? undefined : recordTextAt(this.#writes, start);
+  }
+
   hasKey(version: number, key: KeyText): boolean {
     const start = this.#startOf(version);
     if (keyLengthAt(this.#writes, start) !== key.length) return false;
@@ -113,11 +124,11 @@ export class Memtable implements KeyOwner {
     return true;
   }
 
-  /** Returns each key's newest version, nearly sorted. The memtable must not change while the result is in use. */
+  /** Returns each key's newest version, nearly sorted, and all aliases. The memtable must not change while the result is in use. */
   async newest(pause: () => Promise<void>): Promise<Iterable<EngineWrite>> {
     const starts = this.#newestStarts();
     await orderByKey(this.#writes, starts, pause);
-    return { [Symbol.iterator]: () => writesAt(this.#writes, starts) };
+    return { [Symbol.iterator]: () => this.#writesAt(starts) };
   }
 
   /** Empties the memtable but keeps its memory. No view may still reference it. */
@@ -126,6 +137,8 @@ export class Memtable implements KeyOwner {
     this.#length = 0;
     this.#versionsEnd = 0;
     this.#newest.clear();
+    this.#large.clear();
+    this.#aliases.clear();
     this.#sorted = [];
     this.#sortedEnd = 0;
     this.#greatest = '';
@@ -200,8 +213,48 @@ export class Memtable implements KeyOwner {
     return starts;
   }
 
-  #ensureCapacity({ length, keys }: EncodedWrites): void {
-    const needed = this.#length + length;
+  /** Copies the writes, with each large record in place of its stub. */
+  #append({ bytes, length, large }: EncodedWrites): void {
+    const target = this.#writes;
+    let from = 0;
+    for (const { start, key, envelope, head, tail, alias } of large) {
+      const at = this.#length + start - from;
+      this.#length += bytes.copy(target, this.#length, from, keyEndAt(bytes, start));
+      writeDigits(target, at + 4, 4, head.length + tail.length);
+      this.#length += target.write(head, this.#length, 'latin1');
+      target.set(tail, this.#length);
+      this.#length += tail.length;
+      from = writeEndAt(bytes, start);
+      this.#large.set(at, { key, envelope, alias });
+      if (alias !== undefined) this.#aliases.set(alias, at);
+    }
+    this.#length += bytes.copy(target, this.#length, from, length);
+  }
+
+  *#writesAt(starts: Int32Array): Generator<EngineWrite> {
+    const writes = this.#writes;
+    const source = sourceOf(writes);
+    for (const start of starts) {
+      const large = this.#large.size === 0 ? undefined : this.#large.get(start);
+      if (writes[start] === writeKinds.deleted)
+        yield { kind: 'delete', key: keyTextAt(writes, start) };
+      else if (large === undefined) yield putAt(source, start);
+      else {
+        const put = putAt(source, start).withHead(large.envelope, true);
+        yield put;
+        if (large.alias !== undefined) yield new AliasPut(large.alias, put);
+      }
+    }
+    // The change log also needs the values that were replaced since.
+    for (const [start, { key, envelope, alias }] of this.#large) {
+      if (alias !== undefined && this.#startOf(this.#newest.get(key)) !== start)
+        yield new AliasPut(alias, putAt(source, start).withHead(envelope, true));
+    }
+  }
+
+  #ensureCapacity({ length, keys, large }: EncodedWrites): void {
+    let needed = this.#length + length;
+    for (const { head, tail } of large) needed += head.length + tail.length;
     if (needed > this.#writes.length) {
       this.#writes = enlarged(this.#writes, { used: this.#length, needed });
     }
@@ -214,18 +267,14 @@ export class Memtable implements KeyOwner {
   }
 }
 
-function* writesAt(writes: Buffer, starts: Int32Array): Generator<EngineWrite> {
-  const source = sourceOf(writes);
-  for (const start of starts) {
-    yield writes[start] === writeKinds.deleted
-      ? { kind: 'delete', key: keyTextAt(writes, start) }
-      : new PutOfBytes(
-          source,
-          start + writeHeaderLength,
-          keyEndAt(writes, start),
-          writeEndAt(writes, start),
-        );
-  }
+function putAt(source: ByteSource, start: number): PutOfBytes {
+  const { bytes } = source;
+  return new PutOfBytes(
+    source,
+    start + writeHeaderLength,
+    keyEndAt(bytes, start),
+    writeEndAt(bytes, start),
+  );
 }
 
 /** Returns the first position before `end` whose key is at or above `key`, else `end`. */

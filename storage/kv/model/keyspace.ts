@@ -171,6 +171,14 @@ export const changeWindowKey = `${prefix.changeLog}b`;
 /** Chunk metadata. Followed by the chunk's first log index. */
 export const changeChunksPrefix = `${prefix.changeLog}p`;
 
+/** The aliases of the change log's large values. They sort last, and their checksums cover the values' own keys. */
+export const changeValuesPrefix = `${prefix.changeLog}v`;
+
+/** `ordinal` counts the large user values of the entry at `index`. */
+export function changeValueKey(index: number, ordinal: number): KeyText {
+  return changeValuesPrefix + textOfIndex(index) + textOfWord(ordinal);
+}
+
 /** Keys of the legacy change log layout, which kept the texts in the engine. */
 export const legacyChangeKeys = {
   window: `${prefix.changeLog}a`,

@@ -50,21 +50,24 @@ const rawBytesMin = 2048;
 /** `versionstamp` is already hex, because a commit's records share it. `expiresAt` is a safe integer in Unix ms. */
 export function encodeRecord(value: Value, versionstamp: string, expiresAt?: number): RecordText {
   const text = asBuffer(value.bytes).toString('base64url');
-  const number = encodingNumber(value.encoding);
-  if (expiresAt === undefined) return `${number}${versionstamp}${text}`;
-  invariant(isCount(expiresAt), () => `not a deadline: ${expiresAt}`);
-  const deadline = expiresAt.toString(16).padStart(deadlineLength, '0');
-  return `${number + expiringOffset}${versionstamp}${deadline}${text}`;
+  return encodeHeader(encodingNumber(value.encoding), versionstamp, expiresAt) + text;
 }
 
-/** Equivalent to `inRawForm` of `encodeRecord`, for a large value. */
-export function encodeRawRecord(
-  value: Value,
-  versionstamp: string,
-  expiresAt?: number,
-): RecordText {
-  const header = encodeRecord({ ...value, bytes: new Uint8Array() }, versionstamp, expiresAt);
-  return withRawValue(header, value.bytes);
+/** Returns what precedes the bytes of a large value in `inRawForm` of `encodeRecord`. */
+export function encodeRawHeader(value: Value, versionstamp: string, expiresAt?: number): string {
+  return encodeHeader(rawOffset + encodingNumber(value.encoding), versionstamp, expiresAt);
+}
+
+/** Returns true for a result of `encodeRawHeader`, which no user record equals. */
+export function isRawHeader(record: RecordText): boolean {
+  return record.length < rawBytesMin && isRaw(record);
+}
+
+function encodeHeader(kind: number, versionstamp: string, expiresAt?: number): string {
+  if (expiresAt === undefined) return String.fromCharCode(digitZero + kind) + versionstamp;
+  invariant(isCount(expiresAt), () => `not a deadline: ${expiresAt}`);
+  const deadline = expiresAt.toString(16).padStart(deadlineLength, '0');
+  return String.fromCharCode(digitZero + kind + expiringOffset) + versionstamp + deadline;
 }
 
 /** Returns the record as cluster version 2 stores it: large user values become raw, all else is unchanged. */
@@ -90,8 +93,8 @@ export function hasLargeValue(record: RecordText): boolean {
 }
 
 /** Returns the length of a record without a deadline. */
-export function recordLengthOf(value: Value, asRaw = false): number {
-  return stampEnd + (asRaw ? value.bytes.length : base64urlLength(value.bytes.length));
+export function recordLengthOf(value: Value): number {
+  return stampEnd + base64urlLength(value.bytes.length);
 }
 
 /** Encodes a record without a deadline into `target` at `start`, which must have `recordLengthOf` bytes free. */
@@ -103,17 +106,6 @@ export function writeRecord(
 ): void {
   writeHeader(target, start, digitZero + encodingNumber(value.encoding), versionstamp);
   writeBase64url(value.bytes, target, start + stampEnd);
-}
-
-/** Like `writeRecord`, with a raw value. */
-export function writeRawRecord(
-  target: DataView,
-  start: number,
-  value: Value,
-  versionstamp: Uint8Array,
-): void {
-  writeHeader(target, start, digitZero + rawOffset + encodingNumber(value.encoding), versionstamp);
-  new Uint8Array(target.buffer, target.byteOffset + start + stampEnd).set(value.bytes);
 }
 
 function writeHeader(

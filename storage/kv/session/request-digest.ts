@@ -2,11 +2,14 @@
  * A 64-bit digest of a request. A session stores it with the result, to detect a sequence number that is reused for a
  * different request (X-2). It excludes the origin and `ackedUpTo`, which differ between retries.
  */
+import { addExpiry } from '../commands/mutation-fields.ts';
 import { mutationOf } from '../commands/mutations.ts';
 import type { AtomicCommand } from '../model/command.ts';
-import type { Enqueue } from '../../../api/model/index.ts';
+import { encodingNumber, type Enqueue } from '../../../api/model/index.ts';
 import type { DigestLanes } from '../digest.ts';
 import { Digest } from '../digest.ts';
+import type { ValueChecksums } from '../memtable/value-checksums.ts';
+import { isLarge } from '../model/record.ts';
 
 /** Digests are stored, so these numbers must never change. */
 const enqueueNumber = 30;
@@ -15,15 +18,19 @@ const acknowledgementNumber = 61;
 const returnsValuesNumber = 80;
 const separateNumber = 81;
 
-export function digestRequest({
-  database,
-  checks,
-  mutations,
-  enqueues = [],
-  acknowledgements = [],
-  returnsValues,
-  areSeparate,
-}: AtomicCommand): DigestLanes {
+/** With `checksums`, a large value that is set counts only with its length and checksum. */
+export function digestRequest(
+  {
+    database,
+    checks,
+    mutations,
+    enqueues = [],
+    acknowledgements = [],
+    returnsValues,
+    areSeparate,
+  }: AtomicCommand,
+  checksums?: ValueChecksums,
+): DigestLanes {
   const digest = new Digest();
   digest.addWord(database);
   digest.addWord(checks.length);
@@ -36,7 +43,13 @@ export function digestRequest({
     const definition = mutationOf(mutation);
     digest.addWord(definition.digestTag);
     digest.addBytes(mutation.key);
-    definition.digest(mutation, digest);
+    if (checksums !== undefined && mutation.kind === 'set' && isLarge(mutation.value)) {
+      const { bytes, encoding } = mutation.value;
+      digest.addWord(encodingNumber(encoding));
+      digest.addWord(bytes.length);
+      digest.addWord(checksums.of(bytes));
+      addExpiry(digest, mutation.expiry);
+    } else definition.digest(mutation, digest);
   }
   for (const enqueue of enqueues) addEnqueue(digest, enqueue);
   for (const delivery of acknowledgements) {

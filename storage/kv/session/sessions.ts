@@ -16,6 +16,7 @@ import type { KeyText } from '../model/keyspace.ts';
 import { idOfSessionKey, sessionKey, sessionsPrefix } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { forEachRecord } from '../read/engine-scan.ts';
+import type { ValueChecksums } from '../memtable/value-checksums.ts';
 import { digestRequest, isSame } from './request-digest.ts';
 import { SessionIndex } from './session-index.ts';
 import type { ResponseText, Session } from './session-record.ts';
@@ -117,6 +118,7 @@ export class Sessions {
     command: AtomicCommand & { readonly session: SessionRequest },
     at: ApplyPosition,
     run: () => Effects & { readonly result: AtomicResult },
+    checksums?: ValueChecksums,
   ): Effects {
     const { id, seq } = command.session;
     const session = this.#findSession(id, command.database);
@@ -125,10 +127,16 @@ export class Sessions {
     if (seq <= ackedUpTo) return refused('stale');
     if (seq > ackedUpTo + outstandingMax) return refused('ahead');
 
-    const digest = digestRequest(command);
+    const digest = digestRequest(command, checksums);
     const stored = session.responses.find((response) => responseSeq(response) === seq);
     const known = stored === undefined ? undefined : decodeResponse(stored);
-    if (known !== undefined && !isSame(known.digest, digest)) return refused('reused');
+    // The first attempt may be from before the cluster version that digests checksums.
+    if (
+      known !== undefined &&
+      !isSame(known.digest, digest) &&
+      !isSame(known.digest, digestRequest(command))
+    )
+      return refused('reused');
     const { result, writes, deletedRanges } =
       known === undefined ? run() : { ...known, writes: noWrites, deletedRanges: undefined };
 

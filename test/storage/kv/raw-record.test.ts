@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { userDataPrefix } from '../../../storage/kv/model/keyspace.ts';
-import { encodeRawRecord, encodeRecord, inRawForm } from '../../../storage/kv/model/record.ts';
+import { textOfBytes, userDataPrefix } from '../../../storage/kv/model/keyspace.ts';
+import { encodeRawHeader, encodeRecord, inRawForm } from '../../../storage/kv/model/record.ts';
 
 test('a large value is encoded directly to the record that the state hash expects', () => {
   const values = fc.record({
@@ -16,7 +16,9 @@ test('a large value is encoded directly to the record that the state hash expect
         `${userDataPrefix(0)}k`,
         encodeRecord(value, versionstamp, deadline),
       );
-      expect(encodeRawRecord(value, versionstamp, deadline)).toBe(converted);
+      expect(encodeRawHeader(value, versionstamp, deadline) + textOfBytes(value.bytes)).toBe(
+        converted,
+      );
     }),
     { seed: 45, numRuns: 30 },
   );

@@ -12,7 +12,13 @@ import { encodeKey, formatVersionstamp } from '../../../../api/model/index.ts';
 import { NodeDisk, type EngineDirectory } from '../../../../storage/index.ts';
 import { immediateClock as clock } from '../../../support/immediate-clock.ts';
 import { term } from '../../../support/storage/driven-machine.ts';
-import { atomic, bytesValue, setOf } from '../../../support/storage/kv-fixture.ts';
+import {
+  atomic,
+  bytesValue,
+  openMachine,
+  setOf,
+  valueOf,
+} from '../../../support/storage/kv-fixture.ts';
 import { MemoryDirectory } from '../../../support/storage/memory-directory.ts';
 import { backUp } from './history.ts';
 import type { Objects } from './history.ts';
@@ -86,6 +92,19 @@ test.each<[Goal, string]>([
   [{ kind: 'time', time: 1007 }, 'refused'],
 ])('a restore at %j over overlapping segments gives %s', async (goal, expected) => {
   expect(await restore(whole, goal)).toBe(expected);
+});
+
+test('a point inside a batch stores a large value with its own checksum', async () => {
+  const large = { bytes: Buffer.alloc(5000, 7), encoding: 'bytes' } as const;
+  const objects = await backUp([2], [[3, 8]], undefined, [
+    { kind: 'raiseClusterVersion', term, version: 3 },
+    { ...atomic({ mutations: [setOf(['a'], large), setOf(['b'], large)] }), areSeparate: true },
+  ]);
+  const directory = new MemoryDirectory();
+  await restore(objects, at(7, 1), directory);
+  const machine = await openMachine(directory.reopen(), clock);
+  expect(valueOf(machine, 'a')).toBe('07'.repeat(5000));
+  await machine.close();
 });
 
 test('a point inside the last entry of a full backup is restored from an earlier one', async () => {

@@ -1,34 +1,15 @@
 /** Writes and collections on a disk that loses power. After each crash the engine holds an exact prefix (D-4). */
 import { expect, test } from 'vitest';
 import { SimDisk, SimulatedCrash } from '../../../../verify/sim/disk/sim-disk.ts';
-import { SimEngine } from '../../../../verify/sim/disk/sim-engine.ts';
 import { between, chance, pick, seededRandom } from '../../../../verify/sim/seeded-random.ts';
 import type { Disk } from '../../../../storage/disk/disk.ts';
 import { retryingDisk } from '../../../../storage/disk/retrying-disk.ts';
 import type { EngineWrite } from '../../../../storage/engine/engine.ts';
-import { ValueLogEngine } from '../../../../storage/engine/value-log/value-log-engine.ts';
-import { immediateClock } from '../../../support/immediate-clock.ts';
+import { openSimValueLog } from '../../../support/storage/large-values.ts';
 
 const keys = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
 const seeds = Array.from({ length: 30 }, (_, at) => at + 1);
 const noPause = async () => await Promise.resolve();
-
-async function open(disk: SimDisk, valueDisk: Disk) {
-  const sim = await SimEngine.open({ directory: '/host', isBarrierOn: true }, disk);
-  const host = {
-    get: (key: string) => sim.get(key),
-    snapshot: () => sim.snapshot(),
-    write: async (writes: Iterable<EngineWrite>, beforeCommit?: () => Promise<void>) => {
-      const batch = [...writes];
-      await beforeCommit?.();
-      await sim.write(batch);
-    },
-    close: noPause,
-  };
-  await disk.makeDirectory('/values');
-  const deps = { disk: valueDisk, clock: immediateClock };
-  return await ValueLogEngine.open(host as never, { path: '/values', fileBytesMax: 3000 }, deps);
-}
 
 /** Returns the number of files that were collected. Throws if a crash leaves a wrong state. */
 async function run(seed: number, weaken: (disk: Disk) => Disk = (disk) => disk) {
@@ -37,7 +18,7 @@ async function run(seed: number, weaken: (disk: Disk) => Disk = (disk) => disk) 
   let [acknowledged, attempted] = [new Map<string, string>(), new Map<string, string>()];
   let collectedCount = 0;
   for (let life = 0; life < 8; life += 1) {
-    const engine = await open(disk, weaken(disk));
+    const engine = await openSimValueLog(disk, 3000, { valueDisk: weaken });
     const holds = (model: typeof attempted) =>
       keys.every((key) => engine.get(key) === model.get(key));
     if (holds(attempted)) acknowledged = attempted;
