@@ -18,6 +18,7 @@ import type { AtomicCommand } from './model/command.ts';
 import type { KeyText } from './model/keyspace.ts';
 import { isUserDataKey, userDataPrefix } from './model/keyspace.ts';
 import { formatVersionstamp, versionstampAt, type Refusal } from '../../api/model/index.ts';
+import { commitBulkOfSets, isBulkOfSets } from './load/bulk-sets.ts';
 import type { DeletedRanges } from './ranges/deleted-ranges.ts';
 import { isHidden } from './ranges/tombstone.ts';
 import type { Span } from './read/range-scan.ts';
@@ -114,6 +115,10 @@ export class Executor {
     const hasIndexes = this.indexes.set.of(inSlot.database).length > 0;
     if (command.areSeparate === true)
       return this.#commitSeparately(inSlot, at, hasIndexes ? this.draftPointers(now) : undefined);
+    if (!hasIndexes && isBulkOfSets(inSlot)) {
+      const result = commitBulkOfSets(inSlot, at, this.findVisible, this.#separateWrites);
+      return { result, writes: this.#trackSeparate(now) };
+    }
     const resolved = hasIndexes ? resolveChecks(inSlot, this.indexes.set, this.find) : inSlot;
     if (resolved.kind !== 'atomic') return { result: resolved, writes: noWrites };
     const versionstamp = versionstampAt(index);

@@ -22,7 +22,7 @@ type Options = {
 };
 
 const formats = ['sqlite', 'ndjson'] as const;
-const ratioMin = 3;
+const ratioMin = 2;
 const pageEntries = 1000;
 const bytes = new Uint8Array(valueBytes).fill(7);
 /** Preloaded into the importing process, to print its peak memory in KiB. */

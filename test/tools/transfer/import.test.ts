@@ -114,3 +114,19 @@ test('a repeated key is a conflict, and leaves no marker', async () => {
   await expect(run([typedLine(1), typedLine(1)])).rejects.toThrow('line 2: the key ["n",1] exists');
   expect(await totals()).toEqual({ entries: 0, messages: 0 });
 });
+
+const sorted = (from: number, count: number) =>
+  Array.from({ length: count }, (_, at) => typedLine(from + at));
+
+test('finds a key that the batch before is still committing', async () => {
+  const { run } = await start();
+  await expect(run([...sorted(0, 999), ...sorted(998, 5)])).rejects.toThrow(
+    'line 1000: the key ["n",998] exists',
+  );
+});
+
+test('finds an existing key in a batch that is checked ahead', async () => {
+  const { run } = await start();
+  await run([typedLine(1002)]);
+  await expect(run(sorted(0, 1005))).rejects.toThrow('the key ["n",1002] exists');
+});

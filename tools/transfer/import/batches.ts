@@ -22,12 +22,14 @@ type BatchOptions = {
   readonly from: Progress;
   /** Each entry gets a check, and a commit has far fewer checks than mutations. */
   readonly hasChecks: boolean;
+  /** Otherwise the positions are never stored, and their checksums stay that of `from`. */
+  readonly isWritten: boolean;
   readonly nowMs: number;
 };
 
 export async function* batchesOf(
   pages: Pages,
-  { from, hasChecks, nowMs }: BatchOptions,
+  { from, hasChecks, isWritten, nowMs }: BatchOptions,
 ): AsyncGenerator<Batch> {
   const slotsMax = (hasChecks ? limits.checksMax : limits.mutationsMax) - 1;
   let [count, checksum] = [0, 0];
@@ -53,7 +55,7 @@ export async function* batchesOf(
         bytes += unitBytes;
       }
       count += 1;
-      checksum = addToChecksum(checksum, unit);
+      if (isWritten || count <= from.units) checksum = addToChecksum(checksum, unit);
       if (count === from.units && checksum !== from.checksum) throw changed(from);
     }
   }

@@ -1,14 +1,19 @@
 /** Finds the keys of a batch that the target already has. */
 import { limits } from '../../../api/index.ts';
+import type { Clock } from '../../../base/clock.ts';
 import { KvorumCallError } from '../../../client/core/index.ts';
 import { encodeKey } from '../../../api/model/index.ts';
+import type { Unit } from '../blobs.ts';
 import type { Database } from '../database.ts';
-import { asBuffer } from '../item.ts';
+import { asBuffer, type Entry } from '../item.ts';
 
 /** So many of the largest entries fit one response. */
 const safeKeysMax = 100;
 /** Appended to a key, it gives the next possible key. */
 const leastPart = encodeKey([new Uint8Array()]);
+
+/** An older result would leave other clients too long to create a key unnoticed. */
+const vacancyAgeMsMax = 100;
 
 type Keyed = { readonly key: Uint8Array };
 type Client = Database['kv'];
@@ -28,6 +33,35 @@ export async function findExisting<T extends Keyed>(
   return new Set(entries.filter((entry, at) => exists[at] === true || repeated.has(entry)));
 }
 
+/** Resolves to true if a batch is known to have no existing key. Otherwise `findExisting` must decide. */
+export type Vacancy = () => Promise<boolean>;
+
+/** Returns a function for each batch in turn. It checks a sorted batch while the one before it is being committed. */
+export function lookAhead(
+  client: Client,
+  clock: Clock,
+): (units: readonly Unit[]) => Vacancy | undefined {
+  let greatest: Uint8Array | undefined;
+  return (units) => {
+    const before = greatest;
+    const isSorted = units.every(isPlainEntry) && isAscending(units);
+    greatest = isSorted ? units.at(-1)?.key : undefined;
+    // The check may not see the batch before, so their keys must not overlap.
+    if (!isSorted || before === undefined || !isBefore(before, units[0]?.key ?? before))
+      return undefined;
+    const askedAt = clock.monotonic();
+    const isEmpty = isRangeEmpty(client, units).catch(() => false);
+    return async () => {
+      const isRecent = clock.monotonic() - askedAt <= vacancyAgeMsMax;
+      return isRecent && (await isEmpty);
+    };
+  };
+}
+
+function isPlainEntry(unit: Unit): unit is Entry {
+  return unit.kind === 'entry' && unit.parts === undefined;
+}
+
 export function findRepeated<T extends Keyed>(entries: readonly T[]): ReadonlySet<T> {
   const seen = new Set<string>();
   return new Set(
@@ -38,10 +72,18 @@ export function findRepeated<T extends Keyed>(entries: readonly T[]): ReadonlySe
 function isAscending(entries: readonly Keyed[]): boolean {
   let previous: Uint8Array = new Uint8Array();
   for (const { key } of entries) {
-    if (Buffer.compare(previous, key) >= 0) return false;
+    if (!isBefore(previous, key)) return false;
     previous = key;
   }
   return true;
+}
+
+/** A loop, because most keys are too short to repay a native call. */
+function isBefore(left: Uint8Array, right: Uint8Array): boolean {
+  const shared = Math.min(left.length, right.length);
+  for (let at = 0; at < shared; at += 1)
+    if (left[at] !== right[at]) return (left[at] ?? 0) < (right[at] ?? 0);
+  return left.length < right.length;
 }
 
 async function isRangeEmpty(client: Client, sorted: readonly Keyed[]): Promise<boolean> {

@@ -1,4 +1,5 @@
 /** An import: one pass that validates, where the source can be read twice, and one that commits batch by batch. */
+import { setImmediate } from 'node:timers/promises';
 import { keyBytesMax } from '../../../api/index.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { KvorumCallError } from '../../../client/core/index.ts';
@@ -11,7 +12,7 @@ import { isAtOrUnder, listIndexes } from '../indexes.ts';
 import { describe, type Message, type Notes } from '../item.ts';
 import type { Source } from '../source.ts';
 import { batchesOf, halvesOf, type Batch } from './batches.ts';
-import { findExisting, findRepeated } from './existing.ts';
+import { findExisting, findRepeated, lookAhead, type Vacancy } from './existing.ts';
 import { Marker, noProgress, type ImportCounts, type Progress } from './marker.ts';
 
 export type ImportOptions = {
@@ -77,9 +78,8 @@ class Import {
     const from = restarts ? noProgress : marker.progress;
     if (from.units > 0) onProgress('resuming', from);
     try {
-      if (isDryRun || this.#source.isRepeatable)
-        await this.#pass(from, async (batch) => await this.#check(batch));
-      if (!isDryRun) await this.#pass(from, async (batch) => await this.#write(batch));
+      if (isDryRun || this.#source.isRepeatable) await this.#pass(from, { isWritten: false });
+      if (!isDryRun) await this.#pass(from, { isWritten: true });
     } catch (error) {
       // There is nothing to resume. After any other error, the cluster may not respond.
       const isUntouched = error instanceof TransferError && marker.progress.units === 0;
@@ -90,18 +90,28 @@ class Import {
     if (!isDryRun) await marker.remove();
   }
 
-  /** Reads the next batch while `handle` waits for the cluster. */
-  async #pass(from: Progress, handle: (batch: Batch) => Promise<void>): Promise<void> {
-    const { ifExists, isDryRun, clock } = this.#options;
-    const options = { from, hasChecks: ifExists === 'skip' && !isDryRun, nowMs: clock.wall() };
+  /** Reads the next batch while the one before waits for the cluster. */
+  async #pass(from: Progress, { isWritten }: { readonly isWritten: boolean }): Promise<void> {
+    const { ifExists, clock } = this.#options;
+    const options = {
+      from,
+      hasChecks: ifExists === 'skip' && isWritten,
+      isWritten,
+      nowMs: clock.wall(),
+    };
+    const checkEarly =
+      ifExists === 'fail' && isWritten ? lookAhead(this.#database.kv, clock) : undefined;
     this.#progress = from;
     let handling = Promise.resolve();
     try {
       for await (const batch of batchesOf(this.#source.read(), options)) {
+        const isVacant = checkEarly?.(batch.units);
         await handling;
-        handling = handle(batch);
+        handling = isWritten ? this.#write(batch, isVacant) : this.#check(batch);
         // The next `await handling` reports a failure.
         handling.catch(() => undefined);
+        // Lets the request leave before parsing blocks the thread.
+        await setImmediate();
       }
     } finally {
       await handling;
@@ -119,9 +129,9 @@ class Import {
   }
 
   /** Halves a refused batch: it may only have too many index entries, and otherwise that finds the entry to name. */
-  async #write(batch: Batch): Promise<void> {
+  async #write(batch: Batch, isVacant?: Vacancy): Promise<void> {
     try {
-      await this.#commit(batch);
+      await this.#commit(batch, isVacant);
     } catch (error) {
       const isRefused =
         error instanceof KvorumCallError &&
@@ -134,7 +144,7 @@ class Import {
     }
   }
 
-  async #commit(batch: Batch): Promise<void> {
+  async #commit(batch: Batch, isVacant?: Vacancy): Promise<void> {
     const { ifExists, onProgress } = this.#options;
     onProgress('importing', this.#progress);
     if (!this.#marker.exists) await this.#marker.claim();
@@ -145,7 +155,7 @@ class Import {
     }
     const plan = await this.#plan(batch);
     let { entries } = plan;
-    if (ifExists === 'fail') await this.#requireAbsent(entries);
+    if (ifExists === 'fail' && (await isVacant?.()) !== true) await this.#requireAbsent(entries);
     if (ifExists === 'skip') {
       const repeated = findRepeated(entries);
       entries = entries.filter((entry) => !repeated.has(entry));

@@ -20,6 +20,7 @@ import { keyToTyped, opaque, valueToTyped } from './typed-writer.ts';
 
 /** A smaller number is most likely a time in seconds, or a duration. */
 const unixMsMin = 1e11;
+const usualFields = new Set(['key', 'value', 'versionstamp', 'expireAt']);
 
 /** `head` is the start of `bytes`. */
 export async function* readNdjson(
@@ -63,7 +64,7 @@ function toItem(text: string, line: number, dialect: Dialect): Item {
   }
   if (json['value'] === undefined) throw new RangeError('the entry has no "value"');
   for (const name in json) {
-    if (name !== 'expireAt' && /^(?:expir|ttl$)/i.test(name)) {
+    if (!usualFields.has(name) && /^(?:expir|ttl$)/i.test(name)) {
       throw new RangeError(
         `the field ${shorten(name)} is unknown; an expiry is a time in "expireAt"`,
       );

@@ -29,12 +29,13 @@ export function valueFromTyped(json: unknown): Value {
 
 /** `Buffer.from` alone would skip what is not base64. */
 export function fromBase64(text: unknown): Buffer {
-  const isValid =
-    typeof text === 'string' &&
-    /^[\w+/-]*={0,2}$/.test(text) &&
-    text.replace(/=+$/, '').length % 4 !== 1;
+  if (typeof text !== 'string') throw wrong(text, 'base64');
+  const bytes = Buffer.from(text, 'base64url');
+  // Encoding again is faster than the patterns, and proves the usual form.
+  if (bytes.toString('base64url') === text) return bytes;
+  const isValid = /^[\w+/-]*={0,2}$/.test(text) && text.replace(/=+$/, '').length % 4 !== 1;
   if (!isValid) throw wrong(text, 'base64');
-  return Buffer.from(text, 'base64url');
+  return bytes;
 }
 
 export function listOf(json: unknown): readonly unknown[] {

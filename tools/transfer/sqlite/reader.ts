@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import Sqlite from 'libsql';
 import { isCount } from '../../../base/brand.ts';
+import { viewAt } from '../../../base/bytes.ts';
 import { briefReasonOf } from '../../../base/errors.ts';
 import { invalidSource, TransferError } from '../errors.ts';
 import { describe, encodings, rangeOf } from '../item.ts';
@@ -16,6 +17,7 @@ const fetchedEntries = 250;
 const pageItemsMax = 500;
 const pageBytesMax = 1024 * 1024;
 const busyTimeoutMs = 5000;
+const notBlobs = 'a key or value in the table kv is not a blob';
 
 type Row = readonly unknown[];
 
@@ -59,16 +61,10 @@ export class SqliteReader {
 
   /** May be called again, and then yields the same. */
   async *read(prefix: Uint8Array): Pages {
-    let page: Item[] = [];
-    let bytes = 0;
     try {
-      for (const item of this.#items(prefix)) {
-        page.push(item);
-        bytes += (item.kind === 'entry' ? item.value.bytes : item.payload).length;
-        if (page.length < pageItemsMax && bytes < pageBytesMax) continue;
+      for (const page of this.#pages(prefix)) {
         this.#requireUnchanged();
         yield page;
-        [page, bytes] = [[], 0];
         // SQLite blocks, and responses and signals are waiting.
         await setImmediate();
       }
@@ -76,16 +72,27 @@ export class SqliteReader {
       this.#requireUnchanged();
       throw explain(error);
     }
-    this.#requireUnchanged();
-    yield page;
   }
 
   close(): void {
     this.#database.close();
   }
 
-  *#items(prefix: Uint8Array): Generator<Item> {
+  *#pages(prefix: Uint8Array): Generator<readonly Item[]> {
     yield* this.#entries(prefix);
+    let page: Message[] = [];
+    let bytes = 0;
+    for (const message of this.#messages()) {
+      page.push(message);
+      bytes += message.payload.length;
+      if (page.length < pageItemsMax && bytes < pageBytesMax) continue;
+      yield page;
+      [page, bytes] = [[], 0];
+    }
+    yield page;
+  }
+
+  *#messages(): Generator<Message> {
     const fields = 'data, cast(backoff_schedule as blob), cast(keys_if_undelivered as blob)';
     const queues = {
       // A message whose handler had not finished is due again.
@@ -99,22 +106,25 @@ export class SqliteReader {
   }
 
   /** Fetches many entries as one row, because a buffer from the library costs more than importing an entry. */
-  *#entries(prefix: Uint8Array): Generator<Entry> {
+  *#entries(prefix: Uint8Array): Generator<readonly Entry[]> {
     const expiry = this.#version < schemaVersion ? '-1' : 'expiration_ms';
     const query = this.#database.prepare(`
       select
-        json_group_array(json_array(length(k), length(v), v_encoding, ${expiry})),
         cast(group_concat(k || v, '') as blob),
-        max(k)
+        max(k),
+        json_group_array(length(k)),
+        json_group_array(length(v)),
+        json_group_array(v_encoding),
+        json_group_array(${expiry})
       from (select * from kv where k > ? and k < ? order by k limit ${fetchedEntries})`);
     const [start, end] = rangeOf(prefix);
     // A number sorts before any text or blob, so that malformed keys show up too.
     let after: unknown = prefix.length === 0 ? -Number.MAX_VALUE : start;
     for (query.raw(); ;) {
       const [row] = query.all([after, end]);
-      const [fields, bytes, last] = asRow(row);
+      const [bytes, last, ...columns] = asRow(row);
       if (!(bytes instanceof Uint8Array)) return;
-      yield* toEntries(parseList(fields) ?? [], bytes);
+      yield toEntries(columns.map(parseList), bytes);
       after = last;
     }
   }
@@ -140,20 +150,27 @@ export class SqliteReader {
 }
 
 /** `bytes` has each key and its value. */
-function toEntries(rows: readonly unknown[], bytes: Uint8Array): readonly Entry[] {
+function toEntries(columns: readonly (Row | undefined)[], bytes: Uint8Array): readonly Entry[] {
+  const [keyLengths = [], valueLengths = [], numbers = [], expiries = []] = columns;
+  const { buffer, byteOffset } = bytes;
   let at = 0;
-  const take = (length: unknown): Uint8Array => bytes.subarray(at, (at += Number(length)));
-  const entries = rows.map((row): Entry => {
-    const [keyBytes, valueBytes, number, expiry] = asRow(row);
+  const take = (length: unknown): Uint8Array => {
+    const start = at;
+    at += Number(length);
+    if (at > bytes.length) throw invalidSource(notBlobs);
+    return viewAt(buffer, byteOffset + start, at - start);
+  };
+  const entries = keyLengths.map((keyBytes, row): Entry => {
     const key = take(keyBytes);
-    const encoding = encodings[Number(number)];
+    const encoding = encodings[Number(numbers[row])];
+    const expiry = expiries[row];
     if (encoding === undefined || typeof expiry !== 'number') {
       throw invalidSource(`${describe({ key })} has an unknown encoding or a malformed expiry`);
     }
     const expireAtMs = expiry < 0 ? undefined : Math.min(expiry, Number.MAX_SAFE_INTEGER);
-    return { kind: 'entry', key, value: { encoding, bytes: take(valueBytes) }, expireAtMs };
+    return { kind: 'entry', key, value: { encoding, bytes: take(valueLengths[row]) }, expireAtMs };
   });
-  if (at !== bytes.length) throw invalidSource('a key or value in the table kv is not a blob');
+  if (at !== bytes.length) throw invalidSource(notBlobs);
   return entries;
 }
 
