@@ -58,13 +58,20 @@ export class DiskUsage {
   }
 }
 
-async function directoryBytes(directory: string): Promise<number> {
+async function directoryBytes(directory: string, seen = new Set<number>()): Promise<number> {
   const entries = await readdir(directory, { withFileTypes: true });
   let bytes = 0;
   for (const entry of entries) {
     const path = join(directory, entry.name);
-    // Count blocks, not length: a preallocated file already takes its space.
-    bytes += entry.isDirectory() ? await directoryBytes(path) : (await stat(path)).blocks * 512;
+    bytes += entry.isDirectory() ? await directoryBytes(path, seen) : await fileBytes(path, seen);
   }
   return bytes;
+}
+
+/** Counts blocks, since a preallocated file already takes its space, and a file with hard links only once. */
+async function fileBytes(path: string, seen: Set<number>): Promise<number> {
+  const { blocks, nlink, ino } = await stat(path);
+  if (seen.has(ino)) return 0;
+  if (nlink > 1) seen.add(ino);
+  return blocks * 512;
 }

@@ -50,6 +50,7 @@ export type {
   SnapshotSender,
   SnapshotSink,
   SnapshotSource,
+  StateFiles,
   StateMachine,
   StoredState,
   Transport,

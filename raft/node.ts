@@ -22,6 +22,7 @@ import type { TransferOutcome } from './requests/pending-transfer.ts';
 import { Requests } from './requests/requests.ts';
 import type { CompactionConfig } from './snapshot/compaction.ts';
 import { LogCompactor } from './snapshot/log-compactor.ts';
+import { prefersSnapshot } from './snapshot/log-or-snapshot.ts';
 import { untilFenced } from './snapshot/shared-state.ts';
 import type { SharedState } from './snapshot/shared-state.ts';
 import { SnapshotInstaller } from './snapshot/snapshot-installer.ts';
@@ -66,7 +67,11 @@ export class RaftNode<Result> {
         fence: stateMachine.fence,
         promisedMs: options.promisedMs,
       },
-      { random: deps.random, checksum: deps.checksum },
+      {
+        random: deps.random,
+        checksum: deps.checksum,
+        prefersSnapshot: (matchIndex) => prefersSnapshot(matchIndex, deps),
+      },
       clock.monotonic(),
     );
     const requests = new Requests<Result>(
@@ -183,7 +188,7 @@ export class RaftNode<Result> {
     const isUsable = this.#loop.isRunning && !this.#loop.isPaused && !core.lacksState;
     if (!isUsable || core.isFenced || stateMachine.lastApplied < Math.max(1, minIndex))
       return undefined;
-    const source = stateMachine.openSnapshot(this.#describeSnapshot());
+    const source = stateMachine.openSnapshot(this.#describeSnapshot(minIndex));
     return { term: core.term, source: untilFenced(source, core) };
   }
 
@@ -340,10 +345,12 @@ export class RaftNode<Result> {
     }
   }
 
-  /** Describes a snapshot at the applied index, with the membership in force there and not a later one (M-10). */
-  #describeSnapshot(): SnapshotMeta {
+  /** Describes a snapshot that includes `minIndex`, with the membership in force at its end and not a later one (M-10). */
+  #describeSnapshot(minIndex = 1): SnapshotMeta {
     const { log, stateMachine } = this.#deps;
-    const index = stateMachine.lastApplied;
+    const files = stateMachine.findFiles?.();
+    const isFiles = files !== undefined && files.index >= minIndex;
+    const index = isFiles ? files.index : stateMachine.lastApplied;
     const term = log.termAt(index);
     invariant(term !== undefined, 'the log reaches back to the applied index');
     this.#snapshotCount += 1;
@@ -351,6 +358,7 @@ export class RaftNode<Result> {
       id: `${this.#options.nodeId}-${this.#options.incarnation}-${this.#snapshotCount}`,
       last: { index, term },
       membership: this.#core.membershipAt(index),
+      ...(isFiles && { isFiles }),
     };
   }
 }

@@ -28,6 +28,8 @@ export interface LogStore extends LogReader {
   readonly syncedAt?: number;
   /** The log's size on disk. */
   readonly sizeBytes: number;
+  /** The size of the stored entries in (after, last]. */
+  bytesBetween?(after: LogIndex, last: LogIndex): number;
   /**
    * Durably discards entries up to `to.index`, where `to.membership` is in force, and frees whole segments. Does
    * nothing if `to.index <= base.index`. May overlap appends and reads of later entries. A rejection is fatal.
@@ -73,11 +75,16 @@ export interface StateMachine<Result> {
   storeFence?(fence: Fence): void;
   /** Effects up to this index survive a crash without the log, so compaction stops here (S-3). */
   readonly durableIndex: LogIndex;
-  /** Opens a view of the state at the current `lastApplied`, without copying it (S-4). */
+  /** Describes the snapshot of files that could be opened in this turn, if any (S-16). */
+  findFiles?(): StateFiles | undefined;
+  /** Opens that snapshot, or else a view of the state at `lastApplied`, without copying it (S-4). */
   openSnapshot(meta: SnapshotMeta): SnapshotSource;
   /** Starts receiving, or resumes after a crash or a broken stream (S-5). Discards any other staged snapshot (S-10). */
   receiveSnapshot(meta: SnapshotMeta): Promise<SnapshotSink>;
 }
+
+/** `index` is from `durableIndex` to `lastApplied`. The size is approximate. */
+export type StateFiles = { readonly index: LogIndex; readonly sizeBytes: number };
 
 export type SnapshotMeta = {
   /** Globally unique: sender, incarnation and counter. Letters, digits and '-'. */
@@ -86,6 +93,8 @@ export type SnapshotMeta = {
   readonly last: EntryId;
   /** In force at `last`, joint or not, with the index of its entry (M-10). */
   readonly membership: IndexedMembership;
+  /** The chunks hold the state machine's files instead of its records. */
+  readonly isFiles?: boolean;
 };
 
 /** Chunks are numbered from 0 without gaps. */
@@ -104,6 +113,8 @@ export interface SnapshotSource {
   read(number: number): Promise<SnapshotChunk | undefined>;
   /** The state machine had to drop this view; further reads throw a `KvorumError`. */
   readonly hasEnded: boolean;
+  /** A receiver cannot use these files. The source ends, and the next one has records. */
+  onRejected?(reason: string): void;
   close(): void;
 }
 

@@ -1,5 +1,6 @@
 /** The parts of `startNode` that concern read replicas: being one, and sending snapshots to them. */
 import { asMonotonicMs } from '../../base/brand.ts';
+import { pause } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import {
   fetchSnapshot,
@@ -68,7 +69,7 @@ export function startReplica(
 
 export function startSnapshotSharing(
   { dataDir, clock, logger, opened, onFatal }: NodePorts,
-  { node, gateway }: CoreParts,
+  { node, gateway, stores: { stateMachine } }: CoreParts,
 ): SnapshotSharing {
   const sharing = new SnapshotSharing({
     clock,
@@ -80,6 +81,11 @@ export function startSnapshotSharing(
       await gateway.whenApplied(index, { deadline }).catch((error: unknown) => {
         if (!(error instanceof KvorumError)) throw error;
       });
+      // The files lack the entry while an earlier checkpoint is written. The state machine reports its own failure.
+      if ((stateMachine.findFiles()?.index ?? index) < index) {
+        const written = stateMachine.checkpoint().catch(() => undefined);
+        await Promise.race([written, pause(clock, applyWaitMs)]);
+      }
     },
     // A salvaged state may have lost records.
     open: (minIndex) => (dataDir.isSalvaged ? undefined : node.shareSnapshot(minIndex)),

@@ -302,12 +302,22 @@ export class Leader {
     const progress = this.#recordContact(from, message.round, now);
     const { log } = this.#shared.persistence;
     if (progress === undefined || message.matchIndex > log.last.index) return;
+    const maySkip = progress.maySkipLog;
     const hasAdvanced = progress.onAccepted(message.matchIndex, this.#rounds.current);
     this.reconfiguration.onContact(from, undefined, now);
     if (hasAdvanced) this.#advanceCommit();
     // A peer whose log connects to ours no longer needs the snapshot.
-    if (progress.state === 'snapshot' && progress.matchIndex >= log.base.index) {
+    if (
+      progress.state === 'snapshot' &&
+      !progress.isSkippingLog &&
+      progress.matchIndex >= log.base.index
+    ) {
       progress.probeFrom(asLogIndex(progress.matchIndex + 1));
+    }
+    if (progress.matchIndex + 1 >= log.windowStart) progress.onCaughtUp();
+    else if (maySkip && this.#shared.deps.prefersSnapshot?.(progress.matchIndex) === true) {
+      progress.skipLog();
+      this.#shared.snapshots.push(from);
     }
     this.#transfer.sendIfCaughtUp();
   }

@@ -33,7 +33,7 @@ export type SnapshotSendingDeps = {
   readonly logger: Logger;
   /** The log begins after this index. */
   readonly logBase: () => LogIndex;
-  /** Opens a view at the applied index. */
+  /** Opens a view at or shortly before the applied index. */
   readonly open: () => SnapshotSource;
   /** Called once per request, with the installed index, or undefined if it failed or was deferred. */
   readonly onSent: (peer: NodeId, index: LogIndex | undefined) => void;
@@ -108,9 +108,9 @@ export class SnapshotSending {
     const controller = new AbortController();
     this.#running.set(peer, { ...request, controller });
     const view = this.#join(peer);
-    const { id, last } = view.source.meta;
+    const { id, last, isFiles } = view.source.meta;
     const startedAt = clock.monotonic();
-    const fields = { peer, snapshot: id, index: last.index };
+    const fields = { peer, snapshot: id, index: last.index, ...(isFiles === true && { isFiles }) };
     if (isReplica) logger.debug(fields, 'offering a snapshot to a replica');
     else logger.info(fields, 'sending a snapshot');
     const outcome = await sender.send({ peer, term }, view.source, controller.signal);

@@ -26,16 +26,16 @@ export type SnapshotClientDeps = {
   readonly onDamage?: (error: KvorumError) => void;
 };
 
-/** Unacknowledged chunks: 6 MiB of memory on each side, which sustains the full rate over a round trip of 300 ms. */
+/** Unacknowledged chunks: 6 MiB of memory on each side, which sustains 20 MiB/s over a round trip of 300 ms. */
 const chunksAheadMax = 12;
-/** 256 MiB takes 16 s, which leaves the disk and the event loop time for other work. */
-const bytesPerSecondMax = 16 * 1024 * 1024;
 /**
- * Reading takes at most this share of the time, so a slow or busy node sends more slowly. The rate has a floor, because
- * the leader retains only a bounded amount of log for the receiver meanwhile.
+ * Reading takes at most `readingShare` of the time, so a slow or busy node sends more slowly. The rates are in MiB/s.
+ * They have a floor, because the leader retains only a bounded amount of log for the receiver meanwhile.
  */
-const readingShareMax = 1 / 8;
-const bytesPerSecondMin = 6 * 1024 * 1024;
+const paces = {
+  records: { readingShare: 1 / 8, slowest: 6, fastest: 16 },
+  files: { readingShare: 1 / 4, slowest: 12, fastest: 256 },
+};
 /** Long, because the receiver is silent while it verifies and installs a large state. */
 const responseTimeoutMs = 60_000;
 
@@ -131,6 +131,10 @@ export class SnapshotTransfer {
         case 'refused':
           this.#fail(`the peer refused the snapshot in term ${response.term}`);
           return;
+        case 'rejected':
+          this.#transfer.source.onRejected?.(response.reason);
+          this.#fail(response.reason);
+          return;
         case 'deferred':
           this.#end(response);
           return;
@@ -171,7 +175,7 @@ export class SnapshotTransfer {
         }
         this.#write({ kind: 'chunk', chunk });
         this.#next += 1;
-        dueAt += paceMs(chunk.bytes.length, clock.monotonic() - readAt);
+        dueAt += paceMs(chunk.bytes.length, clock.monotonic() - readAt, source.meta.isFiles);
         await this.#pauseUntil(dueAt);
       }
     } catch (error) {
@@ -217,8 +221,8 @@ export class SnapshotTransfer {
 }
 
 /** Returns the time from the start of a chunk, which took `readMs` to read, to the start of the next. */
-export function paceMs(bytes: number, readMs: number): number {
-  const fastestMs = (bytes / bytesPerSecondMax) * 1000;
-  const slowestMs = (bytes / bytesPerSecondMin) * 1000;
-  return Math.min(Math.max(readMs / readingShareMax, fastestMs), slowestMs);
+export function paceMs(bytes: number, readMs: number, isFiles = false): number {
+  const { readingShare, slowest, fastest } = isFiles ? paces.files : paces.records;
+  const msAt = (rate: number): number => (bytes / (rate * 1024 * 1024)) * 1000;
+  return Math.min(Math.max(readMs / readingShare, msAt(fastest)), msAt(slowest));
 }

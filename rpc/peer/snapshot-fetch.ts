@@ -137,7 +137,7 @@ class Fetch {
   /** Closing the stream takes the place of the last response. */
   #respond(bytes: Uint8Array): void {
     const { kind } = decodeSnapshotResponse(bytes);
-    if (kind === 'wanted') this.#stream.write(bytes, () => undefined);
+    if (kind === 'wanted' || kind === 'rejected') this.#stream.write(bytes, () => undefined);
     else this.end({ kind: kind === 'done' ? 'installed' : 'unable' });
   }
 

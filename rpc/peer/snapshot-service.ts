@@ -27,6 +27,7 @@ export class SnapshotSession {
   readonly #from: NodeId;
   readonly #deps: SnapshotSessionDeps;
   #snapshot: IncomingSnapshot | undefined;
+  #isFiles = false;
 
   constructor(from: NodeId, deps: SnapshotSessionDeps) {
     this.#from = from;
@@ -39,7 +40,9 @@ export class SnapshotSession {
       this.#deps.write(encodeSnapshotResponse(await this.#handle(request)));
     } catch (error) {
       if (!(error instanceof KvorumError)) throw error;
-      this.#deps.end(error);
+      if (this.#isFiles && error.code === 'SNAPSHOT_REJECTED')
+        this.#deps.write(encodeSnapshotResponse({ kind: 'rejected', reason: error.message }));
+      else this.#deps.end(error);
     }
   }
 
@@ -60,6 +63,7 @@ export class SnapshotSession {
 
   async #onOffer({ term, meta }: SnapshotOffer): Promise<SnapshotResponse> {
     if (this.#snapshot !== undefined) throw new PeerProtocolError('received a second offer');
+    this.#isFiles = meta.isFiles === true;
     const result = await this.#deps.offerSnapshot({ from: this.#from, term, meta });
     switch (result.kind) {
       case 'held':

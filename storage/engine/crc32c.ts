@@ -4,12 +4,17 @@
 const POLYNOMIAL = 0x82f63b78;
 const MASK_DELTA = 0xa282ead8;
 
+const TABLES = slicingTables(POLYNOMIAL);
+
 /** Slicing-by-8: table n holds the CRC of each byte followed by n zero bytes. */
-const TABLES = new Int32Array(8 * 256);
-for (let at = 0; at < TABLES.length; at += 1) {
-  let crc = at < 256 ? at : (TABLES[at - 256] ?? 0);
-  for (let bit = 0; bit < 8; bit += 1) crc = (crc >>> 1) ^ ((crc & 1) * POLYNOMIAL);
-  TABLES[at] = crc;
+export function slicingTables(polynomial: number): Int32Array {
+  const tables = new Int32Array(8 * 256);
+  for (let at = 0; at < tables.length; at += 1) {
+    let crc = at < 256 ? at : (tables[at - 256] ?? 0);
+    for (let bit = 0; bit < 8; bit += 1) crc = (crc >>> 1) ^ ((crc & 1) * polynomial);
+    tables[at] = crc;
+  }
+  return tables;
 }
 
 export function crc32c(bytes: Uint8Array): number {

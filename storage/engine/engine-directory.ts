@@ -1,6 +1,6 @@
 /** Holds the state machine's current engine and stages its replacement. `generations.ts` implements it on disk. */
 import type { Disk } from '../disk/disk.ts';
-import type { Engine } from './engine.ts';
+import type { Engine, LinkedFile } from './engine.ts';
 
 export interface EngineDirectory {
   /** The current engine, closed by `close`. */
@@ -13,12 +13,24 @@ export interface EngineDirectory {
    * Opens the staged engine `id`, empty or as a crash left it, and removes all others. Only one may be open at a time.
    */
   stage(id: string): Promise<StagedEngine>;
+  /** Like `stage`, but only returns the path, where the caller may put an engine's files first. */
+  stagingPath?(id: string): Promise<string>;
+  /** Runs `Engine.linkFiles`, if the engine has it. The next start removes links that a crash leaves. */
+  linkFiles?(id: string): Promise<LinkedDirectory | undefined>;
   /** Removes staged engines left by a crash. None may be open, and `stage` must not run concurrently. */
   clearStaged(): Promise<void>;
   /** Closes and removes the engine that the last install replaced. A failed removal is only logged. */
   retire(): Promise<void>;
   /** Closes every engine and keeps staged data. Idempotent. */
   close(): Promise<void>;
+}
+
+export interface LinkedDirectory {
+  readonly files: readonly LinkedFile[];
+  /** Blocks. Returns undefined if the file is gone. */
+  read(name: string, position: number, length: number): Uint8Array | undefined;
+  /** A failure is only logged. */
+  remove(): Promise<void>;
 }
 
 export interface StagedEngine {

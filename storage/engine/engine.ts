@@ -60,6 +60,12 @@ export type EngineFile = {
   readonly level: number;
 };
 
+/** The first `sizeBytes` of a file, which never change. */
+export type LinkedFile = { readonly name: string; readonly sizeBytes: number };
+
+/** `release` reports that the links are gone. */
+export type EngineLinks = { readonly files: readonly LinkedFile[]; readonly release?: () => void };
+
 export interface Engine {
   /** Returns the value as of the last completed write. Blocks for one lookup. */
   get(key: string): string | undefined;
@@ -76,6 +82,10 @@ export interface Engine {
   endTable?(): Promise<void>;
   /** The size of the value log. */
   readonly valueBytes?: number;
+  /** An estimate of the garbage in it. */
+  readonly garbage?: { readonly bytes: number };
+  /** Between two writes, links the files that hold the engine's contents into the new directory `target`. */
+  linkFiles?(target: string): Promise<EngineLinks>;
   /** Lists LevelDB's current tables, for the scrub. */
   tables?(): readonly EngineFile[];
   /**

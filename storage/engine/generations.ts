@@ -6,6 +6,7 @@
  *     state/<16 hex digits>/          one generation: the engine's files
  *     state/<16 hex digits>/changes/  its change log
  *     state/staging/<snapshot id>/    an engine that is receiving a snapshot
+ *     state/outgoing-<snapshot id>/   hard links to the files of a snapshot that is being sent
  *
  * The current engine's lock excludes older builds that do not use `../directory-lock.ts`. It is released only after the
  * next generation is current and locked, and `open` rereads CURRENT after taking a lock.
@@ -18,10 +19,11 @@ import { replaceFile } from '../disk/replace-file.ts';
 import { CorruptionError, LockedError, UnknownFormatError } from '../errors.ts';
 import { decodeSealedText, encodeSealedText } from '../sealed-text.ts';
 import type { Engine } from './engine.ts';
-import type { EngineDirectory, StagedEngine } from './engine-directory.ts';
+import type { EngineDirectory, LinkedDirectory, StagedEngine } from './engine-directory.ts';
 
 const CURRENT = 'CURRENT';
 const STAGING = 'staging';
+const OUTGOING = 'outgoing-';
 const CHANGES = 'changes';
 const TITLE = 'kvorum state 1';
 const FIRST_GENERATION = 1;
@@ -104,14 +106,44 @@ export class Generations implements EngineDirectory {
     await syncEngineFiles(this.#deps.disk, this.#path(this.#generation));
   }
 
-  async stage(id: string): Promise<StagedEngine> {
+  async linkFiles(id: string): Promise<LinkedDirectory | undefined> {
+    const { disk, logger } = this.#deps;
+    const path = `${this.#directory}/${OUTGOING}${id}`;
+    const remove = async (): Promise<void> => {
+      await disk.removeDirectory(path).catch((error: unknown) => {
+        logger.warn({ error, path }, 'could not remove an old state');
+      });
+    };
+    const links = await this.#engine.linkFiles?.(path).catch(async (error: unknown) => {
+      await remove();
+      throw error;
+    });
+    if (links === undefined) return undefined;
+    return {
+      files: links.files,
+      read: (name, ...range) => disk.readSync?.(`${path}/${name}`, ...range),
+      remove: async () => await remove().then(links.release),
+    };
+  }
+
+  async stagingPath(id: string): Promise<string> {
+    const path = this.#requireStageable(id);
+    await this.#removeStaged((name) => name !== id);
+    return path;
+  }
+
+  /** Returns the path. */
+  #requireStageable(id: string): string {
     invariant(/^[\w-]+$/.test(id), () => `invalid staging id: ${id}`);
     invariant(this.#staged === undefined, 'another engine is already staged');
     invariant(this.#closing === undefined, 'stage after close');
+    return `${this.#directory}/${STAGING}/${id}`;
+  }
+
+  async stage(id: string): Promise<StagedEngine> {
     const { disk } = this.#deps;
-    const staging = `${this.#directory}/${STAGING}`;
+    const path = this.#requireStageable(id);
     await this.#removeStaged((name) => name !== id);
-    const path = `${staging}/${id}`;
     const engine = await this.#openStaged(path);
     const staged = new Staged(path, engine, {
       disk,
@@ -325,11 +357,11 @@ async function requireGeneration(disk: Disk, directory: string, named: number): 
   throw new CorruptionError(`${path} is missing or empty, although ${CURRENT} names it`);
 }
 
-/** Removes the generations left by an interrupted install. */
+/** Removes the generations left by an interrupted install, and the links of interrupted transfers. */
 async function removeOthers(disk: Disk, directory: string, generation: number): Promise<void> {
   for (const name of await disk.list(directory)) {
     const found = findGeneration(name);
-    if (found !== undefined && found !== generation) {
+    if (found === undefined ? name.startsWith(OUTGOING) : found !== generation) {
       await disk.removeDirectory(`${directory}/${name}`);
     }
   }

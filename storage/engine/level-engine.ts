@@ -15,12 +15,13 @@ import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import { IoError } from '../errors.ts';
-import type { Engine, EngineFile, EngineSnapshot, EngineWrite } from './engine.ts';
+import type { Engine, EngineFile, EngineLinks, EngineSnapshot, EngineWrite } from './engine.ts';
 import { openFailure, readFailure } from './level-errors.ts';
 import { LevelSnapshot } from './level-snapshot.ts';
 import {
   countTableFiles,
   findNewestLog,
+  linkLevelFiles,
   makeStandby,
   removeStandby,
   standbyPath,
@@ -169,6 +170,23 @@ export class LevelEngine implements Engine {
     };
     await this.#inTurn(begin).catch(() => undefined);
     await compacting;
+  }
+
+  async linkFiles(target: string): Promise<EngineLinks> {
+    const path = this.#path;
+    return await new Promise((resolve, reject) => {
+      // The turn itself must not fail, or so would every later write.
+      this.#inTurn(async () => {
+        await linkLevelFiles({ path, target }, this.#clock).then(
+          (files) => resolve({ files }),
+          reject,
+        );
+      }).catch((cause: unknown) => {
+        reject(
+          new IoError(`cannot link the files in ${path} after a failed write`, { path, cause }),
+        );
+      });
+    });
   }
 
   async hasObsoleteTables(): Promise<boolean> {

@@ -6,6 +6,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disk, DiskFile } from '../disk/disk.ts';
 import { CorruptionError } from '../errors.ts';
+import { fileName } from './level-directory.ts';
 import { readLevelLog } from './level-log.ts';
 import type { Manifest } from './level-manifest.ts';
 import { readManifest } from './level-manifest.ts';
@@ -128,10 +129,6 @@ async function withFile<Result>(
   } finally {
     await file.close();
   }
-}
-
-function fileName(number: number, suffix: string): string {
-  return `${String(number).padStart(6, '0')}.${suffix}`;
 }
 
 function damage(what: string): CorruptionError {

@@ -24,11 +24,23 @@ const tags = {
 
 /** Returns undefined if the file is damaged. Ignores a broken last edit, which a crash may have torn. */
 export function readManifest(file: Pick<DiskFile, 'readSync'>): Manifest | undefined {
+  const steps = readManifestInSteps(file);
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+  }
+}
+
+/** Yields after each edit. The file grows for as long as LevelDB is open. */
+export function* readManifestInSteps(
+  file: Pick<DiskFile, 'readSync'>,
+): Generator<void, Manifest | undefined> {
   const found = { logNumber: -1, lastSequence: -1, tables: new Map<number, number>() };
   let isBroken = false;
   for (const item of readLevelLog(file)) {
     if (item.kind === 'broken') isBroken = true;
     else if (isBroken || !applyEdit(item.bytes, found)) return undefined;
+    yield;
   }
   return found.logNumber < 0 || found.lastSequence < 0 ? undefined : found;
 }

@@ -25,6 +25,8 @@ export const stepBytes = 256 * 1024;
 const TAG_BYTES = 8;
 const DELETION = 0;
 
+export type ReadableFile = Pick<DiskFile, 'path' | 'readSync'>;
+
 /** Includes the trailer. */
 type Block = { readonly position: number; readonly end: number };
 
@@ -68,11 +70,11 @@ export async function openIfThere(
 }
 
 export class TableReader {
-  readonly #file: DiskFile;
+  readonly #file: ReadableFile;
   readonly #blocksEnd: number;
   readonly #chunkBytes: number;
 
-  constructor(file: DiskFile, size: number, chunkBytes: number) {
+  constructor(file: ReadableFile, size: number, chunkBytes: number) {
     this.#file = file;
     this.#blocksEnd = size - FOOTER_BYTES;
     this.#chunkBytes = chunkBytes;
@@ -94,15 +96,17 @@ export class TableReader {
     }
   }
 
-  *run(): Generator<number, void, undefined> {
+  /** Verifies all blocks, and passes those with records to `visit` in order. */
+  *run(visit?: (block: Uint8Array) => void): Generator<number, void, undefined> {
     const { index, metaindex } = this.#readFooter();
-    const blocks = [
-      ...blocksIn(yield* this.#readBlocks([index])),
-      ...blocksIn(yield* this.#readBlocks([metaindex])),
-    ];
+    const ofRecords = blocksIn(yield* this.#readBlocks([index]));
+    const blocks = [...ofRecords, ...blocksIn(yield* this.#readBlocks([metaindex]))];
     for (let next = 0; next < blocks.length;) {
       const group = this.#groupFrom(blocks, next);
-      yield* this.#readBlocks(group);
+      const bytes = yield* this.#readBlocks(group);
+      const start = group[0]?.position ?? 0;
+      for (const { position, end } of ofRecords.slice(next, next + group.length))
+        visit?.(bytes.subarray(position - start, end - start));
       next += group.length;
     }
   }
@@ -180,9 +184,7 @@ function* entriesIn(block: Uint8Array): Generator<{
   readonly end: number;
 }> {
   const cursor = new Cursor(block);
-  const contentsEnd = block.length - TRAILER_BYTES;
-  const restarts = cursor.view.getUint32(contentsEnd - 4, true);
-  const end = contentsEnd - 4 - 4 * restarts;
+  const end = entriesEndOf(cursor.view);
   while (cursor.at < end) {
     const sharedBytes = cursor.takeVarint();
     const keyBytes = cursor.takeVarint();
@@ -195,7 +197,13 @@ function* entriesIn(block: Uint8Array): Generator<{
   }
 }
 
-class Cursor {
+/** Returns where a block's restarts begin. */
+export function entriesEndOf(block: DataView): number {
+  const countAt = block.byteLength - TRAILER_BYTES - 4;
+  return countAt - 4 * block.getUint32(countAt, true);
+}
+
+export class Cursor {
   readonly view: DataView;
   at = 0;
   readonly #bytes: Uint8Array;

@@ -5,14 +5,22 @@
  * applied index in one synced batch, so the engine always holds an exact prefix of the log (D-1, D-4). After a crash,
  * the log replays the rest. One checkpoint runs at a time, concurrently with apply.
  *
- * A snapshot is sent from a view and received into a staged engine. Installing it replaces the whole state in one turn
+ * A snapshot is sent from a view or as files, and received into a staged engine. Installing it replaces the whole state in one turn
  * and ends every view (S-4, S-11).
  */
+import { asLogIndex } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
-import type { Entry, Fence, SnapshotMeta, SnapshotSource, StateMachine } from '../../raft/index.ts';
+import type {
+  Entry,
+  Fence,
+  SnapshotMeta,
+  SnapshotSource,
+  StateFiles,
+  StateMachine,
+} from '../../raft/index.ts';
 import type { DiskRoom } from '../disk-room.ts';
 import type { EngineDirectory, StagedEngine } from '../engine/engine-directory.ts';
 import { SnapshotRejectedError, ViewEndedError } from '../errors.ts';
@@ -32,8 +40,11 @@ import { repairLookupsIfNeeded } from './lookup-marker.ts';
 import { pinnedBytesMaxDefault } from './memtable/pinned-memtables.ts';
 import { QueueChanges } from './queue/queue-changes.ts';
 import type { ReadView } from './read/reader.ts';
+import { FileSnapshotSink } from './snapshot/files/file-sink.ts';
+import { FileSources } from './snapshot/files/file-sources.ts';
 import { StagedSnapshotSink } from './snapshot/snapshot-sink.ts';
 import { ViewSnapshotSource } from './snapshot/snapshot-source.ts';
+import type { StagingSink } from './snapshot/staging-sink.ts';
 import { StateRecords } from './snapshot/state-records.ts';
 import { StateQueries } from './read/state-queries.ts';
 import { SweepSearches } from './sweep-searches.ts';
@@ -100,7 +111,10 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
   #writing: Promise<void> | undefined;
   #failure: { readonly error: unknown } | undefined;
   /** The snapshot being received; at most one (S-10). */
-  #sink: StagedSnapshotSink | undefined;
+  #sink: StagingSink | undefined;
+  readonly #fileSources: FileSources;
+  /** The last index of the latest checkpoint that has begun. */
+  #frozenIndex = 0;
   readonly #leftoversTimer: Timer;
   #clearing: Promise<void> | undefined;
   #installing: Promise<void> | undefined;
@@ -120,6 +134,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     this.#options = options;
     this.#deps = deps;
     this.#stateDeps = stateDeps;
+    this.#fileSources = new FileSources(deps);
     this.repairs = stateDeps.repairs ?? {};
     this.state = state;
     this.#timing = new CheckpointTiming(options, {
@@ -263,7 +278,26 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     return isReplaced;
   }
 
+  findFiles(): StateFiles | undefined {
+    const busy = this.#installing ?? this.#closing ?? this.#failure;
+    if (busy !== undefined || this.#options.isSalvaged === true) return undefined;
+    const sizeBytes = this.#fileSources.sizeOf(this.state);
+    if (sizeBytes === undefined) return undefined;
+    // Apply goes on during a write, so no later checkpoint would be at the applied index.
+    const written = asLogIndex(Math.max(this.#frozenIndex, this.state.checkpointed));
+    return { index: this.#writing === undefined ? this.lastApplied : written, sizeBytes };
+  }
+
+  override get isBeingCopied(): boolean {
+    return super.isBeingCopied || !this.#fileSources.isEmpty;
+  }
+
   openSnapshot(meta: SnapshotMeta): SnapshotSource {
+    if (meta.isFiles === true) {
+      if (this.#writing === undefined && this.durableIndex < meta.last.index)
+        this.#startCheckpoint();
+      return this.#fileSources.open(meta, this.state, this.#writing);
+    }
     const { index, term } = this.state.applied;
     invariant(
       meta.last.index === index && meta.last.term === term,
@@ -289,14 +323,16 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     return new StateRecords(state.openViewForPeer(), { ...options, slots: this.catalog.slots });
   }
 
-  async receiveSnapshot(meta: SnapshotMeta): Promise<StagedSnapshotSink> {
+  async receiveSnapshot(meta: SnapshotMeta): Promise<StagingSink> {
     invariant(this.#closing === undefined, 'receiveSnapshot on a closed state machine');
     this.#leftoversTimer.cancel();
     await this.#clearing;
     const before = this.#sink;
     if (before?.isUsable === true && isSameSnapshot(before.meta, meta)) return before;
     await before?.discard();
-    this.#sink = await StagedSnapshotSink.open(meta, {
+    const form = meta.isFiles === true ? FileSnapshotSink : StagedSnapshotSink;
+    this.#sink = await form.open(meta, {
+      clock: this.#deps.clock,
       directory: this.#deps.directory,
       room: this.#deps.room,
       install: async (staged, mark) => await this.#install(staged, mark),
@@ -324,6 +360,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     this.#leftoversTimer.cancel();
     await this.#clearing;
     await this.#sink?.stop();
+    if (!this.#fileSources.isEmpty) await this.#fileSources.closeAll();
     await this.#fencing;
     if (typeof this.#migrationPause === 'object') this.#migrationPause.cancel();
     if (this.#failure === undefined) {
@@ -373,6 +410,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
   #startCheckpoint(): void {
     invariant(this.#writing === undefined, 'a checkpoint is already in progress');
     this.#timing.reset();
+    this.#frozenIndex = this.lastApplied;
     this.#writing = this.#write(this.state.freeze());
   }
 
@@ -383,6 +421,16 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     } catch (error) {
       this.#deps.logger.warn({ err: error }, 'could not remove a partly received snapshot');
     }
+  }
+
+  /** A leader whose transfer of files failed may send the log instead (S-17). */
+  #discardOvertaken(): void {
+    const sink = this.#sink;
+    if (sink?.meta.isFiles !== true || !sink.isUsable || sink.meta.last.index > this.lastApplied)
+      return;
+    sink.discard().catch((error: unknown) => {
+      this.#deps.logger.warn({ err: error }, 'could not remove a partly received snapshot');
+    });
   }
 
   /** Runs between checkpoints, since batches must not overlap (D-4). Never rejects. Calls must not overlap. */
@@ -437,6 +485,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
   async #replaceState(staged: StagedEngine): Promise<void> {
     await this.#writing;
     if (this.#failure !== undefined) throw this.#failure.error;
+    if (!this.#fileSources.isEmpty) await this.#fileSources.closeAll();
     await staged.install();
     const state = await AppliedState.open(this.#options, this.#stateDeps);
     const before = this.state;
@@ -462,6 +511,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     const { logger } = this.#deps;
     const state = this.state;
     try {
+      if (!this.#fileSources.isEmpty) await this.#fileSources.whenLinked();
       await state.write(checkpoint);
     } catch (error) {
       this.#writing = undefined;
@@ -472,6 +522,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     logger.debug({ after, last: target.index, keyCount: frozen.keyCount }, 'checkpoint written');
     this.#writing = undefined;
     state.onWritten(checkpoint);
+    this.#discardOvertaken();
     const ended = state.endOldestViews(this.#options.pinnedBytesMax);
     if (ended > 0) logger.warn({ count: ended }, 'ended views that were read too slowly');
     if (this.#closing === undefined) this.#schedule();

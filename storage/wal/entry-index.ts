@@ -114,6 +114,15 @@ export class EntryIndex {
     return this.#holds(index) ? runValue(this.#terms, index) : undefined;
   }
 
+  /** Sums the stored entries in (after, last]. */
+  bytesBetween(after: number, last: number): number {
+    const end = Math.min(last, this.#lastIndex) - this.#origin;
+    let bytes = 0;
+    for (let slot = Math.max(after + 1, this.#firstIndex) - this.#origin; slot <= end; slot += 1)
+      bytes += this.#blocks[Math.floor(slot / BLOCK_ENTRIES)]?.lengths[slot % BLOCK_ENTRIES] ?? 0;
+    return bytes;
+  }
+
   getPlace(index: number): StoredPlace {
     const slot = index - this.#origin;
     const block = this.#blocks[Math.floor(slot / BLOCK_ENTRIES)];

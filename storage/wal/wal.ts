@@ -250,6 +250,10 @@ export class Wal implements LogStore {
     return this.#chain.sizeBytes;
   }
 
+  bytesBetween(after: LogIndex, last: LogIndex): number {
+    return this.#index.bytesBetween(after, last);
+  }
+
   /** In order, for the scrub. */
   get segments(): readonly WrittenSegment[] {
     return this.#chain.segments;

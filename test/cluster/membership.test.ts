@@ -102,6 +102,9 @@ test('a follower behind the compacted log, and one that lost its state, each get
   await cluster.waitForCatchUp(other);
   await untilInstalled(other);
   expect(await other.client.getText(`k${writes - 1}`)).toBe(valueOf(writes - 1));
+  expect(cluster.nodes.map((node) => node.process.output).join()).not.toContain(
+    'snapshots as records',
+  );
 });
 
 /** The log line may come a moment after the state is installed. */

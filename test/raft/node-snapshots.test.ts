@@ -232,3 +232,47 @@ it('a running snapshot transfer survives a failed leadership transfer (Q-8)', as
   expect(node.status()).toMatchObject({ role: 'leader', term: term + 1, leaseHeld: true });
   expect(sending.map(({ aborted }) => aborted)).toEqual([false]);
 });
+
+it.each([
+  { missedMiB: 40, filesMiB: 100, kind: 'installed', attempts: 1 },
+  { missedMiB: 40, filesMiB: 100, kind: 'failed', attempts: 3 },
+  { missedMiB: 40, filesMiB: 200, kind: 'installed', attempts: 0 },
+  { missedMiB: 20, filesMiB: 1, kind: 'installed', attempts: 0 },
+] as const)(
+  'a peer that missed $missedMiB MiB of log is offered $filesMiB MiB of files $attempts times, then the log (S-17)',
+  async ({ missedMiB, filesMiB, kind, attempts }) => {
+    const offers: SnapshotMeta[] = [];
+    const { clock, node, sent, log, machine } = startNode(voters, {
+      config: { windowBytesMax: 1, inflightMessagesMax: 1 },
+      snapshots: {
+        send: async (_to, { meta }) => {
+          offers.push(meta);
+          return await Promise.resolve({ kind, reason: '' });
+        },
+      },
+    });
+    const entries = log.entries.bind(log);
+    log.entries = (range) => entries(range).slice(0, 1);
+    Object.assign(log, {
+      bytesBetween: (after: number, last: number) => (after === last ? 0 : missedMiB * 2 ** 20),
+    });
+    Object.assign(machine, { findFiles: () => ({ index: 10, sizeBytes: filesMiB * 2 ** 20 }) });
+    let handled = 0;
+    const pass = async (peers: readonly string[]): Promise<void> => {
+      for (let turn = 0; turn < 150; turn += 1) {
+        await clock.advance(10);
+        const requests = sent.slice(handled).filter(({ to }) => peers.includes(to));
+        handled = sent.length;
+        node.receive(requests.flatMap(agree));
+      }
+    };
+    await pass([other]);
+    for (let count = 0; count < 20; count += 1) node.propose(bytes('a'), () => undefined);
+    await pass([other]);
+    await pass([other, third]);
+    expect(offers).toMatchObject(
+      Array.from({ length: attempts }, () => ({ isFiles: true, last: { index: 10 } })),
+    );
+    expect(node.status().peers).toMatchObject([{ matchIndex: 22 }, { matchIndex: 22 }]);
+  },
+);

@@ -1,4 +1,4 @@
-/** A short run of `npm run soak -- storage`, and the proof that it finds the stale look-up that LevelDB gives when a snapshot is held across writes. */
+/** A short run of `npm run soak -- storage`, and the proof that it finds its mutants. */
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -30,10 +30,37 @@ test('the state machine on LevelDB agrees with the model', { timeout: timeoutMs 
   expect(totals.deepestLevel).toBeGreaterThanOrEqual(2);
 });
 
-test(
-  'an engine that leaves its snapshots registered is caught',
+const mutants = [
+  {
+    rule: 'LevelDB snapshots stay registered across writes',
+    file: 'storage/engine/level-engine',
+    find: '#unregisterSnapshots(): void {',
+    replace: '#unregisterSnapshots(): void { return;',
+    options: short,
+    failure: /^a get of key \d+ returned|with failed checks of keys/,
+  },
+  {
+    rule: 'unsynced: the files of a snapshot',
+    file: 'storage/kv/snapshot/files/file-sink',
+    find: 'await this.#files.sync(slice.name);',
+    replace: ';',
+    options: { dataMiB: 16, rounds: 90, hasSmallTables: false },
+    failure: /the received files fail their check/,
+  },
+  {
+    rule: 'unsynced: large values',
+    file: 'storage/engine/value-log/value-files',
+    find: 'await file.sync();',
+    replace: '',
+    options: { dataMiB: 4, rounds: 30, hasSmallTables: false },
+    failure: /does not match its checksum/,
+  },
+];
+
+test.each(mutants)(
+  'catches a mutant: $rule',
   { timeout: timeoutMs },
-  async () => {
+  async ({ options, failure, ...change }) => {
     // In the checkout, so that packages are found.
     const folder = makeDirectory(join(root, '.tmp'));
     for (const part of ['storage', 'test/soak/storage']) {
@@ -42,24 +69,16 @@ test(
     for (const part of ['api', 'base', 'protos', 'raft', 'verify', 'test/support']) {
       symlinkSync(join(root, part), join(folder, part));
     }
-    const mutant = {
-      rule: 'LevelDB snapshots stay registered across writes',
-      file: 'storage/engine/level-engine',
-      find: '#unregisterSnapshots(): void {',
-      replace: '#unregisterSnapshots(): void { return;',
-      seedsMax: 10,
-    };
+    const mutant = { ...change, seedsMax: 10 };
     applyMutant(mutant, { folder, ending: '.ts' });
     const faulty = (await import(join(folder, 'test/soak/storage/run.ts'))) as typeof soak;
     // Where tables end depends on the timing of compactions, so no single seed is certain to show it.
     const runSeeds = async (): Promise<void> => {
       for (let seed = 1; seed <= mutant.seedsMax; seed += 1) {
         const directory = makeDirectory(tmpdir());
-        await faulty.runSoak({ ...short, seed, directory }, faulty.noTotals());
+        await faulty.runSoak({ ...options, seed, directory }, faulty.noTotals());
       }
     };
-    await expect(runSeeds()).rejects.toThrow(
-      /^a get of key \d+ returned|with failed checks of keys/,
-    );
+    await expect(runSeeds()).rejects.toThrow(failure);
   },
 );

@@ -29,8 +29,8 @@ function describe(totals: SoakTotals): string {
   return (
     `${Math.round(totals.writtenBytes / mib)} MiB in ${totals.commits} commits, ${totals.rounds} checkpoints, ` +
     `${totals.checks} checks, ${totals.gets} gets, ${totals.expired} entries expired, ${totals.slowLists} slow lists, ` +
-    `${totals.listedEntries} entries listed, ${totals.snapshots} snapshots installed, ${totals.restarts} restarts, ` +
-    `${totals.crashes} crashes, ${totals.migrations} format migrations, ${totals.collectedFiles} value files collected, ` +
+    `${totals.listedEntries} entries listed, ${totals.snapshots} snapshots installed (${totals.fileSnapshots} of files), ${totals.restarts} restarts, ` +
+    `${totals.crashes} crashes, ${totals.powerCuts} power cuts, ${totals.migrations} format migrations, ${totals.collectedFiles} value files collected, ` +
     `tables down to level ${totals.deepestLevel}`
   );
 }

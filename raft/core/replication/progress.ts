@@ -4,7 +4,7 @@
  *            accepted
  *   probe ------------> replicate      probe: one append at a time, until one is accepted
  *    |  ^                   |          replicate: pipelined appends, `nextIndex` runs ahead
- *    |  +-------------------+          snapshot: no appends, the entries it needs are compacted
+ *    |  +-------------------+          snapshot: no appends, the entries it needs are compacted or too many
  *    |  |rejected, unreachable: nextIndex = matchIndex + 1
  *    v  | sent or failed
  *   snapshot                           lost: the peer lost acknowledged entries and gets no more appends
@@ -33,6 +33,8 @@ export type LogPosition = {
 
 /** Further probes are empty: the entries may be waiting for a slow link or disk, and copies would add to that (R-5). */
 const fullProbesMax = 2;
+/** Attempts at a snapshot that the peer could do without. */
+const skipsMax = 3;
 
 export class Progress {
   readonly inflight: InflightWindow;
@@ -48,6 +50,8 @@ export class Progress {
   /** An append is due even if it is empty (R-4, R-5). */
   #isNudgeDue = false;
   #isSpare = false;
+  #isSkippingLog = false;
+  #skipsLeft = skipsMax;
   /** When the peer last responded in this term. */
   lastContact: MonotonicMs | undefined;
   /** The stamp of its latest heartbeat response, to echo back (see `Freshness`). */
@@ -123,6 +127,26 @@ export class Progress {
     this.inflight.clear();
   }
 
+  /** Only a peer that returns may skip entries, and only once until it has caught up, or it might never (S-17). */
+  get maySkipLog(): boolean {
+    return this.#state === 'probe' && this.#skipsLeft > 0;
+  }
+
+  /** It awaits a snapshot although the log has what it lacks. */
+  get isSkippingLog(): boolean {
+    return this.#isSkippingLog;
+  }
+
+  skipLog(): void {
+    this.awaitSnapshot();
+    this.#isSkippingLog = true;
+    this.#skipsLeft -= 1;
+  }
+
+  onCaughtUp(): void {
+    this.#skipsLeft = skipsMax;
+  }
+
   awaitSnapshot(): void {
     this.#state = 'snapshot';
     this.#isAwaitingProbe = false;
@@ -132,7 +156,9 @@ export class Progress {
 
   /** The peer installed a snapshot up to `index`; the next append confirms it. */
   onSnapshotInstalled(index: LogIndex): void {
-    if (this.#state === 'snapshot') this.probeFrom(asLogIndex(index + 1));
+    if (this.#state !== 'snapshot') return;
+    this.#skipsLeft = 0;
+    this.probeFrom(asLogIndex(index + 1));
   }
 
   /** Sends nothing until the peer next responds, then tries again. */
@@ -146,6 +172,7 @@ export class Progress {
   probeFrom(nextIndex: LogIndex): void {
     this.#state = 'probe';
     this.#probeCount = 0;
+    this.#isSkippingLog = false;
     this.#isAwaitingProbe = false;
     this.inflight.clear();
     this.#nextIndex = asLogIndex(Math.max(nextIndex, this.#matchIndex + 1));

@@ -22,6 +22,7 @@ export type SnapshotResponse =
   | { readonly kind: 'wanted'; readonly next: number }
   | { readonly kind: 'done' }
   | { readonly kind: 'refused'; readonly term: Term }
+  | { readonly kind: 'rejected'; readonly reason: string }
   | { readonly kind: 'deferred' };
 
 /** The first message of a FetchSnapshot stream. */
@@ -31,6 +32,7 @@ type FetchReply = SnapshotRequest | { readonly kind: 'declined'; readonly isBusy
 
 /** A snapshot id is a node id and two numbers, joined by dashes. It becomes part of a file name. */
 const idPattern = /^[0-9A-Za-z-]{1,64}$/;
+const reasonLengthMax = 1000;
 
 export function encodeSnapshotRequest(
   request: SnapshotRequest,
@@ -48,6 +50,7 @@ export function encodeSnapshotRequest(
         lastTerm: toU64(meta.last.term),
         membership: encodeMembership(meta.membership.membership),
         membershipIndex: toU64(meta.membership.index),
+        ...(meta.isFiles === true && { isFiles: true }),
       };
       return wire.SnapshotRequest.encode({ offer }).finish();
     }
@@ -104,6 +107,8 @@ export function encodeSnapshotResponse(response: SnapshotResponse): Uint8Array {
       return wire.SnapshotResponse.encode({ done: {} }).finish();
     case 'refused':
       return wire.SnapshotResponse.encode({ refused: { term: toU64(response.term) } }).finish();
+    case 'rejected':
+      return wire.SnapshotResponse.encode({ rejected: response.reason }).finish();
     case 'deferred':
       return wire.SnapshotResponse.encode({ deferred: {} }).finish();
     default:
@@ -117,6 +122,8 @@ export function decodeSnapshotResponse(bytes: Uint8Array): SnapshotResponse {
   if (response.done) return { kind: 'done' };
   if (response.deferred) return { kind: 'deferred' };
   if (response.refused) return { kind: 'refused', term: asTerm(fromU64(response.refused.term)) };
+  if (typeof response.rejected === 'string')
+    return { kind: 'rejected', reason: response.rejected.slice(0, reasonLengthMax) };
   // `wanted` is in a oneof, so 0 is present on the wire too.
   if (typeof response.wanted !== 'number') {
     throw new PeerProtocolError('the snapshot response is empty');
@@ -156,6 +163,11 @@ function offerFromWire(
     throw new PeerProtocolError('the membership index of the snapshot exceeds its last index');
   return {
     term: asTerm(fromU64(offer.term)),
-    meta: { id, last, membership: { index, membership } },
+    meta: {
+      id,
+      last,
+      membership: { index, membership },
+      ...(offer.isFiles === true && { isFiles: true }),
+    },
   };
 }

@@ -202,6 +202,11 @@ function checked([key, stored]: Pair): string {
   throw damage('a record of the value log does not match its checksum');
 }
 
+/** A head record always passes: one that does not match is ignored. */
+export function isIntactRecord([key, stored]: Pair): boolean {
+  return key.startsWith(headPrefix) || numberAt(stored, 0) === crc32(key + stored.slice(digits));
+}
+
 function hex(value: number): string {
   return value.toString(16).padStart(digits, '0');
 }

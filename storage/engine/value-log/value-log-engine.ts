@@ -11,7 +11,8 @@ import type { DiskPressure } from '../../disk-budget.ts';
 import type { Disk } from '../../disk/disk.ts';
 import { isNoSpace } from '../../disk/no-space.ts';
 import { ViewEndedError } from '../../errors.ts';
-import type { Engine, EngineFile, EngineSnapshot, EngineWrite } from '../engine.ts';
+import type { Engine, EngineFile, EngineLinks, EngineSnapshot, EngineWrite } from '../engine.ts';
+import { fileName, linkAll } from '../level-directory.ts';
 import { LevelEngine } from '../level-engine.ts';
 import type { LevelEngineOptions } from '../level-engine.ts';
 import { ValueBatch } from './value-batch.ts';
@@ -27,7 +28,10 @@ import { ValueSpace } from './value-space.ts';
 import type { ValueSpaceOptions } from './value-space.ts';
 
 /** The engine that holds the pointers and all small values. */
-export type HostEngine = Pick<LevelEngine, Exclude<keyof Engine, 'valueBytes' | 'findHead'>>;
+export type HostEngine = Pick<
+  LevelEngine,
+  Exclude<keyof Engine, 'valueBytes' | 'garbage' | 'findHead'>
+>;
 
 type Pair = readonly [key: string, value: string];
 type Options = ValueFilesOptions & ValueSpaceOptions;
@@ -51,6 +55,7 @@ export class ValueLogEngine implements Engine {
   /** Counts the batches that may have made garbage. */
   writeCount = 0;
   readonly #files: ValueFiles;
+  readonly #path: string;
   readonly #clock: Clock;
   readonly #isSalvaged: boolean;
   readonly #space: ValueSpace;
@@ -66,6 +71,7 @@ export class ValueLogEngine implements Engine {
   private constructor(host: HostEngine, options: Options, { disk, clock, logger }: Deps) {
     this.host = host;
     this.#files = new ValueFiles(options, disk);
+    this.#path = options.path;
     this.#clock = clock;
     this.#space = new ValueSpace(options, disk);
     this.#readers = new ValueReaders(clock);
@@ -202,6 +208,23 @@ export class ValueLogEngine implements Engine {
       // The failed batch may have survived or not.
       await this.#files.load(this.host);
       this.#failure = undefined;
+    });
+  }
+
+  async linkFiles(target: string): Promise<EngineLinks> {
+    return await this.#inTurn(async () => {
+      const { files } = await this.host.linkFiles(target);
+      const values = Array.from(this.fileLengths, ([number, sizeBytes]) => ({
+        name: fileName(number, 'values'),
+        sizeBytes,
+      }));
+      await linkAll(
+        { path: this.#path, target },
+        values.map(({ name }) => name),
+      );
+      // Collecting a linked file would take space instead of freeing it.
+      const reader = this.#readers.open(this.#files.newest);
+      return { files: [...values, ...files], release: () => this.#readers.close(reader) };
     });
   }
 

@@ -150,6 +150,9 @@ export function isUserDataKey(key: KeyText): boolean {
 export const journalPrefix = prefix.journal;
 export const journalEnd = String.fromCharCode(prefix.journal.charCodeAt(0) + 1);
 
+/** The markers below. */
+export const localPrefix = prefix.local;
+
 /** The snapshot that is staged or was installed last; see snapshot/snapshot-marker.ts. */
 export const snapshotMarkerKey = `${prefix.local}snapshot`;
 

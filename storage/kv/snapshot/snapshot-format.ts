@@ -1,5 +1,5 @@
 /**
- * The wire format of a snapshot: chunk 0 is the header, the last chunk has the totals, and those between hold the
+ * The wire format of a snapshot of records: chunk 0 is the header, the last chunk has the totals, and those between hold the
  * records in key order. docs/internals/formats.md has the bytes.
  *
  *     header   text: title "kvorum snapshot 1" or 2, id, index, term, membership, checkpoint mark, crc
@@ -48,7 +48,14 @@ export const noTotals: SnapshotTotals = { records: 0, bytes: 0, crc: 0 };
 
 const headerTitle = 'kvorum snapshot 1';
 const format5Title = 'kvorum snapshot 2';
-const headerFields = ['id', 'index', 'term', 'membershipIndex', 'membership', 'mark'] as const;
+export const headerFields = [
+  'id',
+  'index',
+  'term',
+  'membershipIndex',
+  'membership',
+  'mark',
+] as const;
 const endTitle = 'kvorum snapshot-end 1';
 const endFields = ['records', 'bytes', 'crc32'] as const;
 const recordsType = 'R';
@@ -71,15 +78,25 @@ export function isChunkIntact(id: string, chunk: SnapshotChunk): boolean {
   return crc32(chunk.bytes, chunkSeed(id, chunk.number)) === chunk.crc;
 }
 
-export function encodeHeader({ meta, mark, hasFormat5 = false }: SnapshotHeader): Uint8Array {
-  return encodeSealedText(hasFormat5 ? format5Title : headerTitle, [
+export function encodeHeader(header: SnapshotHeader): Uint8Array {
+  return encodeSealedText(
+    header.hasFormat5 === true ? format5Title : headerTitle,
+    fieldsOfHeader(header),
+  );
+}
+
+export function fieldsOfHeader({
+  meta,
+  mark,
+}: SnapshotHeader): readonly (readonly [string, string])[] {
+  return [
     [headerFields[0], meta.id],
     [headerFields[1], String(meta.last.index)],
     [headerFields[2], String(meta.last.term)],
     [headerFields[3], String(meta.membership.index)],
     [headerFields[4], new TextDecoder().decode(encodeMembership(meta.membership.membership))],
     [headerFields[5], asBuffer(encodeCheckpointMark(mark)).toString('hex')],
-  ]);
+  ];
 }
 
 /** Returns the header, or an error message. */
@@ -89,7 +106,14 @@ export function decodeHeader(bytes: Uint8Array): SnapshotHeader | string {
   const text = hasFormat5 ? newer : decodeSealedText(bytes, headerTitle, headerFields);
   if (text.kind === 'unknownVersion') return 'the snapshot has an unknown format';
   if (text.kind === 'damaged') return 'the header of the snapshot is malformed';
-  const [id = '', index, term, membershipIndex, membershipText = '', markText = ''] = text.values;
+  return headerOfValues(text.values, hasFormat5);
+}
+
+export function headerOfValues(
+  values: readonly string[],
+  hasFormat5: boolean,
+): SnapshotHeader | string {
+  const [id = '', index, term, membershipIndex, membershipText = '', markText = ''] = values;
   const numbers = [Number(index), Number(term), Number(membershipIndex)];
   const membership = findMembership(membershipText);
   const mark = findMark(markText);

@@ -7,17 +7,14 @@
  * extend every table to its key, so with large chunks it is written only periodically, in a table of its own. The
  * records of the value log do extend them, so a state with large values gets some compactions.
  */
-import type { SnapshotChunk, SnapshotMeta, SnapshotSink } from '../../../raft/index.ts';
-import { encodeMembership } from '../../../raft/index.ts';
+import type { SnapshotChunk, SnapshotMeta } from '../../../raft/index.ts';
 import { invariant } from '../../../base/invariant.ts';
-import type { DiskRoom } from '../../disk-room.ts';
-import type { EngineDirectory, StagedEngine } from '../../engine/engine-directory.ts';
+import type { StagedEngine } from '../../engine/engine-directory.ts';
 import type { Engine, EngineWrite } from '../../engine/engine.ts';
 import { CorruptionError, SnapshotRejectedError } from '../../errors.ts';
 import { journalOfSnapshot } from '../memtable/apply-journal.ts';
 import { CheckedEngine } from '../checked-engine.ts';
 import { encodeCheckpointMark } from '../memtable/checkpoint-mark.ts';
-import type { CheckpointMark } from '../memtable/checkpoint-mark.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import {
   isReplicatedKey,
@@ -27,21 +24,14 @@ import {
   textOfBytes,
 } from '../model/keyspace.ts';
 import { putLookupMarker } from '../lookup-marker.ts';
-import {
-  addToTotals,
-  decodeHeader,
-  decodeChunk,
-  isChunkIntact,
-  isSnapshotId,
-  noTotals,
-} from './snapshot-format.ts';
+import { addToTotals, decodeHeader, decodeChunk, noTotals } from './snapshot-format.ts';
 import type { SnapshotRecord, SnapshotTotals } from './snapshot-format.ts';
 import { findSnapshotMarker, putSnapshotMarker } from './snapshot-marker.ts';
 import type { SnapshotProgress } from './snapshot-marker.ts';
 import { SnapshotReadBack } from './snapshot-read-back.ts';
+import { isSame, requireSnapshotId, StagingSink } from './staging-sink.ts';
+import type { SinkDeps } from './staging-sink.ts';
 
-/** Several times the usual chunk plus the largest record. */
-const chunkBytesMax = 4 * 1024 * 1024;
 /** Every chunk of records but the last reaches this size. */
 const largeChunkBytes = 256 * 1024;
 /** Large chunks per marker. After a crash, up to 16 MiB are sent again. */
@@ -51,18 +41,10 @@ const readBackRatio = 2;
 /** Then a chunk fails, so that a newer snapshot, which may be smaller, can replace this one. */
 const roomWaitMsMax = 30_000;
 
-type SinkDeps = {
-  readonly directory: EngineDirectory;
-  readonly room?: DiskRoom | undefined;
-  /** Switches the state machine to a staged engine that holds the state at `mark`. */
-  readonly install: (staged: StagedEngine, mark: CheckpointMark) => Promise<void>;
-};
-
 /** The writes for one chunk. */
 type Step = { readonly marker: SnapshotProgress; readonly records: readonly SnapshotRecord[] };
 
-export class StagedSnapshotSink implements SnapshotSink {
-  readonly meta: SnapshotMeta;
+export class StagedSnapshotSink extends StagingSink {
   readonly #deps: SinkDeps;
   readonly #staged: StagedEngine;
   /** Wraps the engine of `#staged`. */
@@ -72,12 +54,10 @@ export class StagedSnapshotSink implements SnapshotSink {
   readonly #readBack: SnapshotReadBack;
   /** Records up to this key are in table files. Only they are read back early; others would come from memory. */
   #flushedKey: KeyText = '';
-  #state: 'open' | 'sealed' | 'installed' | 'discarded' | 'failed' = 'open';
-  #busy: Promise<unknown> = Promise.resolve();
 
   /** Starts receiving, or resumes after a crash. */
   static async open(meta: SnapshotMeta, deps: SinkDeps): Promise<StagedSnapshotSink> {
-    if (!isSnapshotId(meta.id)) throw new SnapshotRejectedError('the snapshot has an invalid id');
+    requireSnapshotId(meta);
     const staged = await deps.directory.stage(meta.id);
     const found = await readStagedMarker(staged);
     if (found.kind === 'none') return new StagedSnapshotSink(meta, staged, undefined, deps);
@@ -94,7 +74,7 @@ export class StagedSnapshotSink implements SnapshotSink {
     marker: SnapshotProgress | undefined,
     deps: SinkDeps,
   ) {
-    this.meta = meta;
+    super(meta);
     this.#staged = staged;
     this.#marker = marker;
     this.#deps = deps;
@@ -106,14 +86,9 @@ export class StagedSnapshotSink implements SnapshotSink {
     return this.#marker?.next ?? 0;
   }
 
-  /** False once it is installed, discarded or failed. */
-  get isUsable(): boolean {
-    return this.#state === 'open' || this.#state === 'sealed';
-  }
-
   async write(chunk: SnapshotChunk): Promise<void> {
-    await this.#run(async () => {
-      this.#assertOpen();
+    await this.run(async () => {
+      this.assertOpen();
       const step = this.#check(chunk);
       const { room } = this.#deps;
       // After a failed write the transfer starts over, so it would fill a small disk again and again (W-15).
@@ -128,7 +103,7 @@ export class StagedSnapshotSink implements SnapshotSink {
         else
           await this.#engine.write([...putRecords(step.records), putSnapshotMarker(step.marker)]);
       } catch (error) {
-        this.#state = 'failed';
+        this.state = 'failed';
         throw error;
       }
       this.#marker = step.marker;
@@ -136,9 +111,9 @@ export class StagedSnapshotSink implements SnapshotSink {
   }
 
   async finish(): Promise<void> {
-    await this.#run(async () => {
-      if (this.#state === 'sealed') return;
-      this.#assertOpen();
+    await this.run(async () => {
+      if (this.state === 'sealed') return;
+      this.assertOpen();
       const marker = this.#marker;
       // The sender announces the end, and may be wrong.
       if (marker === undefined || marker.stage === 'receiving') {
@@ -149,50 +124,38 @@ export class StagedSnapshotSink implements SnapshotSink {
         await this.#staged.seal();
       } catch (error) {
         // Never retry a failed sync: the retry may succeed although the data was lost (W-12).
-        this.#state = 'discarded';
+        this.state = 'discarded';
         await this.#staged.discard();
         throw error;
       }
-      this.#state = 'sealed';
+      this.state = 'sealed';
     });
   }
 
   async install(): Promise<void> {
-    await this.#run(async () => {
-      invariant(this.#state === 'sealed', () => `cannot install a snapshot that is ${this.#state}`);
+    await this.run(async () => {
+      invariant(this.state === 'sealed', () => `cannot install a snapshot that is ${this.state}`);
       const mark = this.#marker?.header.mark;
       invariant(mark !== undefined, 'the snapshot has no header');
-      this.#state = 'installed';
+      this.state = 'installed';
       await this.#deps.install(this.#staged, mark);
     });
   }
 
   async discard(): Promise<void> {
-    await this.#run(async () => {
-      if (this.#state === 'installed') return;
-      this.#state = 'discarded';
+    await this.run(async () => {
+      if (this.state === 'installed') return;
+      this.state = 'discarded';
       await this.#readBack.close();
       await this.#staged.discard();
     });
   }
 
-  /** Waits for pending work and accepts no more. Staged data is kept for the next start. */
   async stop(): Promise<void> {
-    await this.#run(async () => {
-      if (this.#state !== 'installed') this.#state = 'discarded';
+    await this.run(async () => {
+      if (this.state !== 'installed') this.state = 'discarded';
       await this.#readBack.close();
     });
-  }
-
-  /** Serializes operations, since a newer snapshot may discard this one during a write. */
-  async #run(work: () => Promise<void>): Promise<void> {
-    const before = this.#busy;
-    const running = (async () => {
-      await before;
-      await work();
-    })();
-    this.#busy = running.catch(() => undefined);
-    await running;
   }
 
   async #writeLarge({ number, bytes }: SnapshotChunk, { marker, records }: Step): Promise<void> {
@@ -208,22 +171,9 @@ export class StagedSnapshotSink implements SnapshotSink {
     await engine.write([putSnapshotMarker(marker)]);
   }
 
-  #assertOpen(): void {
-    if (this.#state === 'open') return;
-    throw new SnapshotRejectedError(`the snapshot ${this.meta.id} is ${this.#state}`);
-  }
-
   /** Validates and decodes a chunk. Throws `SnapshotRejectedError` if it is damaged or unexpected. */
   #check(chunk: SnapshotChunk): Step {
-    const { id } = this.meta;
-    if (chunk.number !== this.next) {
-      throw new SnapshotRejectedError(
-        `received chunk ${chunk.number}, expected chunk ${this.next}`,
-      );
-    }
-    if (chunk.bytes.length > chunkBytesMax || !isChunkIntact(id, chunk)) {
-      throw new SnapshotRejectedError(`chunk ${chunk.number} is damaged or too large`);
-    }
+    this.requireExpected(chunk);
     return this.#marker === undefined ? this.#begin(chunk) : nextStep(this.#marker, chunk);
   }
 
@@ -321,14 +271,4 @@ function tryFindMarker(
     if (error instanceof CorruptionError) return { kind: 'damaged' };
     throw error;
   }
-}
-
-function isSame(a: SnapshotMeta, b: SnapshotMeta): boolean {
-  return serializeMeta(a) === serializeMeta(b);
-}
-
-/** Serializes the metadata for comparison. */
-function serializeMeta({ id, last, membership }: SnapshotMeta): string {
-  const members = new TextDecoder().decode(encodeMembership(membership.membership));
-  return [id, last.index, last.term, membership.index, members].join('\n');
 }

@@ -1,6 +1,6 @@
 /** Both ends of FetchSnapshot, over a real connection. */
 import * as fc from 'fast-check';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { asLogIndex, asTerm } from '../../../base/brand.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { PeerProtocolError } from '../../../api/index.ts';
@@ -13,6 +13,7 @@ import {
   encodeReplicaStanding,
 } from '../../../rpc/peer/codec/join-codec.ts';
 import { decodeFetchRequest } from '../../../rpc/peer/codec/snapshot-codec.ts';
+import { SnapshotRejectedError } from '../../../storage/errors.ts';
 import { KeepingReceiver, sourceOf } from '../../support/raft/snapshot-fixtures.ts';
 import {
   Arrivals,
@@ -111,4 +112,16 @@ test.each([decodeFetchRequest, decodeReplicaReport])('%o rejects random bytes', 
     expect(() => decode(bytes)).toThrow(PeerProtocolError);
   });
   fc.assert(property, { seed: 7 });
+});
+
+test('the member learns that the replica rejects its files (S-16)', async () => {
+  const write = vi
+    .spyOn(KeepingReceiver.prototype, 'write')
+    .mockRejectedValue(new SnapshotRejectedError('damaged'));
+  onTestFinished(() => write.mockRestore());
+  const [source, onRejected] = [sourceOf(texts), vi.fn<(reason: string) => void>()];
+  const files = { ...source, meta: { ...source.meta, isFiles: true }, onRejected };
+  const { fetch } = await startMember(untilFenced(files, { isFenced: false }));
+  expect(await fetch(70)).toMatchObject({ kind: 'failed' });
+  expect(onRejected.mock.calls).toEqual([['damaged']]);
 });

@@ -1,19 +1,22 @@
 /** A state machine on LevelDB in a directory of its own. Checkpoints and migration steps begin only on request, so that the seed decides them. */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Clock, Timer } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/logger.ts';
+import type { Random } from '../../../base/random.ts';
 import {
   Generations,
   KvStateMachine,
-  NodeDisk,
   openDiskEngine,
   stateMachineDefaults,
 } from '../../../storage/index.ts';
 import type { Engine } from '../../../storage/index.ts';
 import { LevelEngine } from '../../../storage/engine/level-engine.ts';
 import { ValueLogEngine } from '../../../storage/engine/value-log/value-log-engine.ts';
+import { IoError } from '../../../storage/errors.ts';
 import { immediateClock } from '../../support/immediate-clock.ts';
+import { Violation } from './model.ts';
+import { PowerDisk } from './power-disk.ts';
 
 const mib = 1024 * 1024;
 const tickMs = 100;
@@ -52,6 +55,7 @@ class TickedClock implements Clock {
 
 export class Replica {
   readonly clock: TickedClock;
+  readonly disk: PowerDisk;
   readonly machine: KvStateMachine;
   readonly #generations: Generations;
   readonly #place: Place;
@@ -60,8 +64,9 @@ export class Replica {
     place: Place,
     generations: Generations,
     machine: KvStateMachine,
-    clock: TickedClock,
+    { clock, disk }: Pick<Replica, 'clock' | 'disk'>,
   ) {
+    this.disk = disk;
     this.clock = clock;
     this.#place = place;
     this.#generations = generations;
@@ -70,7 +75,7 @@ export class Replica {
 
   static async open(place: Place): Promise<Replica> {
     const clock = new TickedClock();
-    const disk = new NodeDisk();
+    const disk = new PowerDisk();
     // Small tables are meant to fill many levels, so they get the large values too.
     const openEngine = async (path: string): Promise<Engine> =>
       place.hasSmallTables
@@ -87,7 +92,10 @@ export class Replica {
       logger: silentLogger,
       onFatal: (): void => undefined,
     };
-    return new Replica(place, generations, await KvStateMachine.open(options, deps), clock);
+    return new Replica(place, generations, await KvStateMachine.open(options, deps), {
+      clock,
+      disk,
+    });
   }
 
   /** The deepest level that a compaction has filled since the engine was opened, from LevelDB's own log. */
@@ -107,6 +115,25 @@ export class Replica {
     const [oldest] = engine.fileLengths.keys();
     if (oldest === undefined) return false;
     return await engine.collect(oldest);
+  }
+
+  /** Rethrows any error that the cut does not explain. */
+  readonly ignoreCut = (error: unknown): void => {
+    if (!(this.disk.isCut && error instanceof IoError)) throw error;
+  };
+
+  /** Cuts the power, unless that has happened, and starts again. */
+  async losePower(random: Random): Promise<Replica> {
+    this.disk.cutAfter(-1);
+    await this.machine.checkpoint().catch(this.ignoreCut);
+    await this.machine.close();
+    this.disk.loseUnsynced(random);
+    const next = await Replica.open(this.#place);
+    if (next.machine.lastApplied < this.machine.durableIndex)
+      throw new Violation(`a power cut undid the checkpoint of entry ${this.machine.durableIndex}`);
+    if (readdirSync(this.#place.directory).some((name) => name.startsWith('outgoing')))
+      throw new Violation('the links of a snapshot outlived a restart');
+    return next;
   }
 
   /** A crash loses what was applied since the last one. */

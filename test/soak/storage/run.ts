@@ -39,6 +39,8 @@ const zeros = {
   listedEntries: 0,
   slowLists: 0,
   snapshots: 0,
+  fileSnapshots: 0,
+  powerCuts: 0,
   restarts: 0,
   crashes: 0,
   migrations: 0,
@@ -90,6 +92,7 @@ class Soak {
   readonly #options: SoakOptions;
   readonly #totals: SoakTotals;
   readonly #random: Random;
+  readonly #power: Random;
   readonly #model: Model;
   readonly #writer: Writer;
   #leader: Replica;
@@ -106,6 +109,7 @@ class Soak {
     this.#options = options;
     this.#totals = totals;
     this.#random = streamOf(options.seed, 'schedule');
+    this.#power = streamOf(options.seed, 'power');
     const keyCount = Math.ceil((options.dataMiB * mib) / bytesPerKey);
     this.#model = new Model(Array.from({ length: keyCount }, () => undefined));
     this.#writer = new Writer(this.#model, options.seed);
@@ -150,6 +154,8 @@ class Soak {
     // A restart abandons the transfer, and most should get to their end.
     if (chance(random, share / (this.#transfer === undefined ? 1 : 5)))
       await this.#restart(chance(random, 0.5) ? 'crash' : 'clean');
+    else if (chance(this.#power, share / (this.#transfer === undefined ? 0.5 : 5)))
+      await this.#cutLeader();
     const { machine } = this.#leader;
     const needed = Math.min(
       machine.durableIndex,
@@ -247,7 +253,8 @@ class Soak {
 
   async #beginTransfer(): Promise<void> {
     const { machine } = this.#leader;
-    const source = machine.openSnapshot(metaOf(machine, `soak-${this.#round}`));
+    const isFiles = machine.findFiles()?.index === machine.lastApplied && chance(this.#power, 0.9);
+    const source = machine.openSnapshot({ ...metaOf(machine, `soak-${this.#round}`), isFiles });
     const rounds = chance(this.#random, 0.7) ? between(this.#random, 1, slowRoundsMax) : 0;
     const model = this.#model.copy();
     const sink = await this.#follower.machine.receiveSnapshot(source.meta);
@@ -262,26 +269,58 @@ class Soak {
       transfer.sink = await this.#follower.machine.receiveSnapshot(transfer.source.meta);
       this.#totals.restarts += 1;
     }
-    const { source, sink } = transfer;
+    const { meta } = transfer.source;
     const count = this.#round < transfer.endsInRound ? chunks : Infinity;
-    for (let sent = 0; sent < count; sent += 1) {
-      const chunk = await source.read(sink.next);
-      if (chunk === undefined) return await this.#install(transfer);
-      await sink.write(chunk);
+    const isInstalled = (): boolean => this.#follower.machine.lastApplied === meta.last.index;
+    for (let sent = 0; sent < count && !isInstalled(); sent += 1) {
+      await this.#sendChunk(transfer).catch(this.#follower.ignoreCut);
+      if (!this.#follower.disk.isCut) continue;
+      this.#follower = await this.#follower.losePower(this.#power);
+      this.#totals.powerCuts += 1;
+      if (!isInstalled()) transfer.sink = await this.#follower.machine.receiveSnapshot(meta);
     }
+    if (isInstalled()) await this.#onInstalled(transfer);
+  }
+
+  /** Installs the snapshot after the last one. The receiver may lose power at any step. */
+  async #sendChunk({ source, sink }: Transfer): Promise<void> {
+    const { disk } = this.#follower;
+    const chunk = await source.read(sink.next);
+    const [share, stepsMax] = chunk === undefined ? [0.7, 30 + this.#options.dataMiB] : [0.04, 6];
+    if (chance(this.#power, share)) disk.cutAfter(Math.floor(between(this.#power, 0, stepsMax)));
+    if (chunk === undefined) {
+      await sink.finish();
+      await sink.install();
+    } else await sink.write(chunk);
+    disk.cutAfter(Infinity);
+  }
+
+  /** Cuts the power during a checkpoint and a collection, or after them. */
+  async #cutLeader(): Promise<void> {
+    const { machine, disk, ignoreCut } = this.#leader;
+    const hash = machine.hashAt(machine.lastApplied);
+    disk.cutAfter(Math.floor(between(this.#power, 0, 24)));
+    await Promise.all([
+      machine.checkpoint().catch(ignoreCut),
+      this.#leader.collectValues().catch(ignoreCut),
+    ]);
+    await this.#closeViews();
+    this.#leader = await this.#leader.losePower(this.#power);
+    this.#replay(this.#leader, hash);
+    await this.#verifyAll(this.#leader, this.#model);
+    this.#totals.powerCuts += 1;
   }
 
   /** Compares the follower with the model as of the snapshot, and with the leader after it has caught up. */
-  async #install({ source, sink, model }: Transfer): Promise<void> {
+  async #onInstalled({ source, model }: Transfer): Promise<void> {
     this.#transfer = undefined;
     source.close();
-    await sink.finish();
-    await sink.install();
+    if (source.meta.isFiles === true) this.#totals.fileSnapshots += 1;
     await this.#verifyAll(this.#follower, model);
     this.#replay(this.#follower, this.#leader.machine.hashAt(this.#leader.machine.lastApplied));
     await this.#follower.machine.checkpoint();
     this.#totals.snapshots += 1;
-    // Not always: an installed state has one version of each key, and its levels take time to fill again.
+    // Not always: a state from records has one version of each key, and its levels take time to fill again.
     if (!chance(this.#random, 0.25)) return;
     await this.#closeViews();
     [this.#leader, this.#follower] = [this.#follower, this.#leader];

@@ -1,0 +1,25 @@
+/** Decides whether a returning peer gets a snapshot although the log has the entries that it lacks (S-17). */
+import type { LogIndex } from '../../base/brand.ts';
+import type { LogStore, StateMachine } from '../ports.ts';
+
+/** Less is replayed in seconds, and the peer keeps its change log. */
+const missedBytesMin = 32 * 1024 * 1024;
+/** Files are copied faster still, but a slow link pays for every byte. */
+const filesPerMissedByteMax = 3;
+
+type Deps = {
+  readonly log: Pick<LogStore, 'bytesBetween'>;
+  readonly stateMachine: Pick<StateMachine<unknown>, 'findFiles'>;
+  readonly keptIndex?: (() => LogIndex | undefined) | undefined;
+};
+
+export function prefersSnapshot(matchIndex: LogIndex, deps: Deps): boolean {
+  const files = deps.stateMachine.findFiles?.();
+  if (files === undefined) return false;
+  const bytesAfter = (index: LogIndex): number => deps.log.bytesBetween?.(index, files.index) ?? 0;
+  // If the backup is that far behind too, the peer needs the entries to continue it as a leader.
+  if (bytesAfter(deps.keptIndex?.() ?? files.index) >= missedBytesMin) return false;
+  return (
+    bytesAfter(matchIndex) >= Math.max(missedBytesMin, files.sizeBytes / filesPerMissedByteMax)
+  );
+}
