@@ -261,7 +261,7 @@ export class PeerService {
       const content = decodeSnapshotRequest(bytes, membershipCodec.decode);
       if (content.kind !== 'handshake') {
         if (snapshot === undefined) throw new PeerProtocolError('expected a handshake');
-        return snapshot.receive(content);
+        return snapshot.enqueue(content);
       }
       if (snapshot !== undefined) throw new PeerProtocolError('received a second handshake');
       const { handshake } = content;

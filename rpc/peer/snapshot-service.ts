@@ -1,6 +1,6 @@
 /**
  * Receives a snapshot: offers it to the Raft node, stages its chunks, and acknowledges each once it is durable. The
- * stream is paused while a message is being handled.
+ * stream is paused while a message is being handled, except for chunks of files.
  */
 import type { NodeId, Term } from '../../base/brand.ts';
 import { KvorumError } from '../../base/errors.ts';
@@ -8,6 +8,11 @@ import type { IncomingSnapshot, SnapshotOfferResult, SnapshotMeta } from '../../
 import { PeerProtocolError } from '../../api/index.ts';
 import { encodeSnapshotResponse } from './codec/snapshot-codec.ts';
 import type { SnapshotOffer, SnapshotRequest, SnapshotResponse } from './codec/snapshot-codec.ts';
+
+/** More than the sender's window. */
+const queuedMax = 16;
+
+type Request = Exclude<SnapshotRequest, { readonly kind: 'handshake' }>;
 
 /** Asks the Raft node whether it wants the snapshot. */
 export type OfferSnapshot = (offer: {
@@ -28,14 +33,32 @@ export class SnapshotSession {
   readonly #deps: SnapshotSessionDeps;
   #snapshot: IncomingSnapshot | undefined;
   #isFiles = false;
+  #lastQueued: Promise<void> = Promise.resolve();
+  #queuedCount = 0;
 
   constructor(from: NodeId, deps: SnapshotSessionDeps) {
     this.#from = from;
     this.#deps = deps;
   }
 
+  /** Like `receive`, but returns undefined if the caller may read on. A paused stream copies its backlog for each message. */
+  enqueue(request: Request): Promise<void> | undefined {
+    if (!this.#isFiles) return this.receive(request);
+    // The stream may reuse its buffer.
+    const kept =
+      request.kind === 'chunk'
+        ? { ...request, chunk: { ...request.chunk, bytes: Buffer.from(request.chunk.bytes) } }
+        : request;
+    this.#queuedCount += 1;
+    this.#lastQueued = this.#lastQueued.then(async () => {
+      await this.receive(kept);
+      this.#queuedCount -= 1;
+    });
+    return this.#queuedCount < queuedMax ? undefined : this.#lastQueued;
+  }
+
   /** The caller must not read on until this resolves. A `KvorumError` ends the stream instead of rejecting. */
-  async receive(request: Exclude<SnapshotRequest, { readonly kind: 'handshake' }>): Promise<void> {
+  async receive(request: Request): Promise<void> {
     try {
       this.#deps.write(encodeSnapshotResponse(await this.#handle(request)));
     } catch (error) {
@@ -46,9 +69,7 @@ export class SnapshotSession {
     }
   }
 
-  async #handle(
-    request: Exclude<SnapshotRequest, { readonly kind: 'handshake' }>,
-  ): Promise<SnapshotResponse> {
+  async #handle(request: Request): Promise<SnapshotResponse> {
     if (request.kind === 'offer') return await this.#onOffer(request.offer);
     const snapshot = this.#snapshot;
     if (snapshot === undefined)

@@ -19,7 +19,7 @@ import {
   startPeer,
   systemClock,
 } from '../../support/rpc/peer-nodes.ts';
-import { KeepingReceiver, sourceOf } from '../../support/raft/snapshot-fixtures.ts';
+import { KeepingReceiver, snapshotMeta, sourceOf } from '../../support/raft/snapshot-fixtures.ts';
 
 const term = asTerm(4);
 
@@ -159,6 +159,7 @@ describe('over a real connection', () => {
   async function sendTo(
     result: SnapshotOfferResult,
     texts: readonly string[],
+    isFiles = false,
   ): Promise<SnapshotOutcome> {
     const offerSnapshot = async (): Promise<SnapshotOfferResult> => await Promise.resolve(result);
     const server = await startPeer({ id: nodeId(2), cluster: { offerSnapshot } });
@@ -170,13 +171,19 @@ describe('over a real connection', () => {
       addressOf: (peer) => (peer === nodeId(2) ? `127.0.0.1:${server.port}` : undefined),
     });
     const { signal } = new AbortController();
-    return await client.send({ peer: nodeId(2), term }, sourceOf(texts), signal);
+    return await client.send(
+      { peer: nodeId(2), term },
+      sourceOf(texts, { ...snapshotMeta(70), isFiles }),
+      signal,
+    );
   }
 
-  it('delivers every chunk in order', async () => {
+  it.each([false, true])('delivers every chunk in order (files: %s)', async (isFiles) => {
     const snapshot = new KeepingReceiver();
     const texts = Array.from({ length: 12 }, (_, number) => `${number}`.repeat(100_000));
-    expect(await sendTo({ kind: 'wanted', snapshot }, texts)).toEqual({ kind: 'installed' });
+    expect(await sendTo({ kind: 'wanted', snapshot }, texts, isFiles)).toEqual({
+      kind: 'installed',
+    });
     expect(snapshot.texts).toEqual(texts);
     expect(snapshot.isWhole).toBe(true);
   });

@@ -70,6 +70,7 @@ const writesPerRound = 10;
 const listsMax = 4;
 /** Bounds how long a view is held, and so the tables that it keeps on disk and the log that is kept in memory. */
 const slowRoundsMax = 60;
+const fileRoundsMax = 10;
 /** An inverted pair of versions may last only until the next compaction, so every round looks up many keys. */
 const getsPerRound = 1000;
 
@@ -150,7 +151,8 @@ class Soak {
     // A transfer or a restart reads all data, so they are rarer where there is more.
     const share = 1 / this.#options.dataMiB;
     if (this.#transfer !== undefined) await this.#stepTransfer(Math.floor(between(random, 0, 4)));
-    else if (chance(random, share)) await this.#beginTransfer();
+    else if (chance(random, (this.#leader.machine.findFiles() === undefined ? 1 : 3) * share))
+      await this.#beginTransfer();
     // A restart abandons the transfer, and most should get to their end.
     if (chance(random, share / (this.#transfer === undefined ? 1 : 5)))
       await this.#restart(chance(random, 0.5) ? 'crash' : 'clean');
@@ -255,7 +257,9 @@ class Soak {
     const { machine } = this.#leader;
     const isFiles = machine.findFiles()?.index === machine.lastApplied && chance(this.#power, 0.9);
     const source = machine.openSnapshot({ ...metaOf(machine, `soak-${this.#round}`), isFiles });
-    const rounds = chance(this.#random, 0.7) ? between(this.#random, 1, slowRoundsMax) : 0;
+    const rounds = chance(this.#random, 0.7)
+      ? between(this.#random, 1, isFiles ? fileRoundsMax : slowRoundsMax)
+      : 0;
     const model = this.#model.copy();
     const sink = await this.#follower.machine.receiveSnapshot(source.meta);
     this.#transfer = { source, sink, model, endsInRound: this.#round + rounds };
