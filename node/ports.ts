@@ -75,7 +75,7 @@ export type NodeSettings = {
     readonly compaction?: Partial<CompactionConfig>;
     readonly stateMachine?: Partial<typeof stateMachineDefaults>;
     readonly backup?: Partial<BackupLimits>;
-    readonly wal?: { readonly segmentBytes: number };
+    readonly wal?: { readonly segmentBytes: number; readonly bulkWriteBytes?: number | undefined };
   };
 };
 

@@ -2,7 +2,7 @@
  * The writer of the generated encoders. It produces the same bytes as protobufjs's, which allocates an object per tag,
  * length and value; one write passes through five encoders in a cluster. 64-bit integers are plain numbers.
  */
-import { allocate } from '../base/byte-arrays.ts';
+import { allocate, concatBytes } from '../base/byte-arrays.ts';
 
 const firstBytes = 16 * 1024;
 /** A larger buffer is not reused. */
@@ -10,10 +10,12 @@ const keptBytesMax = 2 * 1024 * 1024;
 const varintBytesMax = 10;
 /** Up to this length a loop copies faster than `set`. */
 const loopedBytesMax = 24;
+/** From this length, bytes are copied only by `finish`, instead of being shifted by every message around them. */
+const deferredBytesMin = 8192;
 const half = 2 ** 32;
 const utf8 = new TextEncoder();
 
-/** Must not be used after `finish`. */
+/** Must not be used after `finish`. The bytes that it is given must not change until then. */
 export class MessageWriter {
   /** The last finished writer, for reuse. A writer whose encoder throws is never reused. */
   static #spare: MessageWriter | undefined;
@@ -21,6 +23,8 @@ export class MessageWriter {
   #length = 0;
   /** The payload offsets of the open nested messages, innermost last. */
   readonly #starts: number[] = [];
+  /** Long values, each with the offset at which it belongs. */
+  readonly #deferred: [at: number, value: Uint8Array][] = [];
 
   static create(): MessageWriter {
     const writer = MessageWriter.#spare ?? new MessageWriter();
@@ -66,7 +70,12 @@ export class MessageWriter {
 
   bytes(value: Uint8Array): this {
     const { length } = value;
-    this.uint32(length).#reserve(length);
+    this.uint32(length);
+    if (length >= deferredBytesMin) {
+      this.#deferred.push([this.#length, value]);
+      return this;
+    }
+    this.#reserve(length);
     if (length > loopedBytesMax) this.#bytes.set(value, this.#length);
     else for (let at = 0; at < length; at += 1) this.#bytes[this.#length + at] = value[at] ?? 0;
     this.#length += length;
@@ -93,12 +102,15 @@ export class MessageWriter {
   ldelim(): this {
     const start = this.#starts.pop();
     if (start === undefined) throw new Error('ldelim was called without a matching fork');
-    const length = this.#length - start;
+    const inside = this.#deferred.length > 0 ? this.#deferredAfter(start) : undefined;
+    let length = this.#length - start;
+    if (inside) for (const each of inside) length += each[1].length;
     if (length > 0x7f) {
       const moreBytes = Math.floor((31 - Math.clz32(length)) / 7);
       this.#reserve(moreBytes);
       this.#bytes.copyWithin(start + moreBytes, start, this.#length);
       this.#length += moreBytes;
+      if (inside) for (const each of inside) each[0] += moreBytes;
     }
     this.#varintAt(start - 1, length);
     return this;
@@ -106,13 +118,33 @@ export class MessageWriter {
 
   /** Returns a copy that the caller owns. */
   finish(): Uint8Array {
+    const message = this.#deferred.length > 0 ? this.#merge() : this.#copy();
+    this.#length = 0;
+    if (this.#bytes.length <= keptBytesMax) MessageWriter.#spare = this;
+    return message;
+  }
+
+  #copy(): Uint8Array {
     const length = this.#length;
     const message = allocate(length);
     if (length > loopedBytesMax) message.set(this.#bytes.subarray(0, length));
     else for (let at = 0; at < length; at += 1) message[at] = this.#bytes[at] ?? 0;
-    this.#length = 0;
-    if (this.#bytes.length <= keptBytesMax) MessageWriter.#spare = this;
     return message;
+  }
+
+  #merge(): Uint8Array {
+    const parts: Uint8Array[] = [];
+    let start = 0;
+    for (const [at, value] of this.#deferred.splice(0)) {
+      parts.push(this.#bytes.subarray(start, at), value);
+      start = at;
+    }
+    parts.push(this.#bytes.subarray(start, this.#length));
+    return concatBytes(parts);
+  }
+
+  #deferredAfter(start: number): [number, Uint8Array][] {
+    return this.#deferred.slice(this.#deferred.findLastIndex((each) => each[0] < start) + 1);
   }
 
   /** Writes a 64-bit varint from the low 32 bits of each half. */

@@ -3,6 +3,7 @@
  * socket write: at the end of the read that caused them, in the next microtask, or on `flush`.
  */
 import type { Socket } from 'node:net';
+import { sliceOf } from '../../base/bytes.ts';
 import type { Call } from './call.ts';
 import {
   errorCode,
@@ -70,14 +71,17 @@ export class ClientOutput {
   /** Copies `message` and sends what flow control allows; the rest waits in `call.unsent`. */
   message(streamId: number, call: Call, message: Uint8Array, onWritten?: () => void): void {
     const bodyBytes = messagePrefixBytes + message.length;
-    const allowed = Math.min(this.#sendWindow, call.sendWindow, this.#peerFrameBytesMax);
+    const allowed = Math.min(this.#sendWindow, call.sendWindow);
     this.#scheduleFlush();
     if (call.unsent === undefined && bodyBytes <= allowed) {
       this.#sendWindow -= bodyBytes;
       call.sendWindow -= bodyBytes;
       const flags = call.isOpenEnded ? 0 : frameFlag.endStream;
-      this.#writer.frame(frameType.data, flags, streamId, bodyBytes);
-      this.#writer.appendMessage(message);
+      if (bodyBytes > this.#peerFrameBytesMax) this.#split(streamId, flags, message);
+      else {
+        this.#writer.frame(frameType.data, flags, streamId, bodyBytes);
+        this.#writer.appendMessage(message);
+      }
       if (onWritten !== undefined) this.#whenWritten.push(onWritten);
       return;
     }
@@ -183,6 +187,20 @@ export class ClientOutput {
   close(): void {
     this.#isClosed = true;
     this.#blocked.clear();
+  }
+
+  /** Writes a message that is longer than a frame. The last frame gets `flags`. */
+  #split(streamId: number, flags: number, message: Uint8Array): void {
+    const { length } = message;
+    const step = this.#peerFrameBytesMax;
+    this.#writer.preallocate(messagePrefixBytes + length);
+    this.#writer.frame(frameType.data, 0, streamId, step);
+    this.#writer.appendMessage(sliceOf(message, 0, step - messagePrefixBytes), length);
+    for (let at = step - messagePrefixBytes; at < length; at += step) {
+      const end = Math.min(at + step, length);
+      this.#writer.frame(frameType.data, end === length ? flags : 0, streamId, end - at);
+      this.#writer.append(sliceOf(message, at, end));
+    }
   }
 
   #resume(): void {

@@ -20,6 +20,9 @@ import type { ServerOutput } from '../http2/server-output.ts';
 import type { Stream, UnsentChunk } from '../http2/stream.ts';
 import type { StreamDeps, StreamStart } from '../http2/protocol.ts';
 
+/** A client's message takes at most this multiple of the bytes that have arrived. */
+const reservedFactorMax = 4;
+
 /** The request metadata that handlers can read. */
 export type CallHead = Pick<RequestHead, 'authorization' | 'database' | 'cluster'>;
 
@@ -126,6 +129,8 @@ export class ServerStream implements ServerCall, Stream {
   #sink: RequestSink | undefined = undefined;
   #request: Buffer | undefined = undefined;
   readonly #partial = new GrowingBuffer();
+  /** The length of that message with its prefix, or of the prefix while that is incomplete. */
+  #neededBytes = messagePrefixBytes;
   /** Bytes received while the sink was busy. */
   #held: GrowingBuffer | undefined = undefined;
   /** Also true while waiting for the read scheduler. */
@@ -395,8 +400,8 @@ export class ServerStream implements ServerCall, Stream {
       const end = this.#partial.length === 0 ? endOfMessage(payload, at) : undefined;
       let failure: CallFailure | undefined;
       if (end === undefined) {
-        const wanted = neededBytes(this.#partial) - this.#partial.length;
-        const chunk = payload.subarray(at, at + wanted);
+        const wanted = this.#neededBytes - this.#partial.length;
+        const chunk = sliceOf(payload, at, Math.min(at + wanted, payload.length));
         at += chunk.length;
         failure = this.#readFragment(chunk);
       } else {
@@ -413,11 +418,19 @@ export class ServerStream implements ServerCall, Stream {
 
   /** Appends to a fragmented message. `#read` splits the input so that one fragment ends with the prefix. */
   #readFragment(chunk: Buffer): CallFailure | undefined {
+    const length = this.#partial.length + chunk.length;
+    // One allocation for the whole message. Only a peer gets it on the word of its prefix.
+    if (this.#neededBytes <= reservedFactorMax * length || this.#sink?.isAuthenticated === true)
+      this.#partial.reserve(this.#neededBytes);
     this.#partial.append(chunk);
-    const { bytes } = this.#partial;
-    if (bytes.length < messagePrefixBytes) return undefined;
-    const failure = bytes.length === messagePrefixBytes ? this.#checkPrefix(bytes, 0) : undefined;
-    if (failure !== undefined || bytes.length < neededBytes(this.#partial)) return failure;
+    if (length === messagePrefixBytes) {
+      const { bytes } = this.#partial;
+      const failure = this.#checkPrefix(bytes, 0);
+      if (failure !== undefined) return failure;
+      this.#neededBytes += bytes.readUInt32BE(1);
+    }
+    if (length < this.#neededBytes) return undefined;
+    this.#neededBytes = messagePrefixBytes;
     this.#deliver(this.#partial.take().subarray(messagePrefixBytes));
     return undefined;
   }
@@ -474,11 +487,4 @@ function endOfMessage(payload: Buffer, at: number): number | undefined {
   if (payload.length - at < messagePrefixBytes) return undefined;
   const end = at + messagePrefixBytes + payload.readUInt32BE(at + 1);
   return end <= payload.length ? end : undefined;
-}
-
-/** Returns the length of the message with its prefix, or of the prefix while that is incomplete. */
-function neededBytes({ bytes }: GrowingBuffer): number {
-  return bytes.length < messagePrefixBytes
-    ? messagePrefixBytes
-    : messagePrefixBytes + bytes.readUInt32BE(1);
 }

@@ -5,7 +5,7 @@
  *     | length (24)  | type (8) | flags (8) | stream (31) | payload |
  *     +--------------+----------+-----------+-------------+---------+
  */
-import { copyOf, viewAt } from '../../base/bytes.ts';
+import { copyOf, sliceOf, viewAt } from '../../base/bytes.ts';
 import { PeerProtocolError } from '../socket/errors.ts';
 
 export const frameType = {
@@ -99,12 +99,12 @@ export class FrameWriter {
     storeUInt32(bytes, at + 5, streamId);
   }
 
-  /** Appends a gRPC message with its prefix. */
-  appendMessage(message: Uint8Array): void {
+  /** Appends a gRPC message with its prefix, or the start of one that has `length` bytes. */
+  appendMessage(message: Uint8Array, length = message.length): void {
     const at = this.#reserve(messagePrefixBytes + message.length);
     const bytes = this.#bytes;
     bytes[at] = 0;
-    storeUInt32(bytes, at + 1, message.length);
+    storeUInt32(bytes, at + 1, length);
     bytes.set(message, at + messagePrefixBytes);
   }
 
@@ -206,7 +206,9 @@ function storeUInt32(bytes: Uint8Array, at: number, value: number): void {
 
 /** Splits a byte stream into frames. Buffers at most one incomplete frame. */
 export class FrameReader {
+  /** Holds the incomplete frame. It is reused while every read ends inside one. */
   #rest = emptyBuffer;
+  #restLength = 0;
 
   /**
    * Calls `onFrame` for each complete frame. The caller may then overwrite `received`. Throws `PeerProtocolError` on an
@@ -219,37 +221,73 @@ export class FrameReader {
     onFrame: (frame: Frame) => void,
     stopsBefore?: (type: number) => boolean,
   ): Buffer | undefined {
-    const bytes = this.#rest.length === 0 ? received : Buffer.concat([this.#rest, received]);
-    const { buffer, byteOffset } = bytes;
     let at = 0;
-    while (bytes.length - at >= frameHeaderBytes) {
-      const lengthAndType = bytes.readUInt32BE(at);
-      const payloadBytes = lengthAndType >>> 8;
-      if (payloadBytes > frameBytesMax) {
-        throw new PeerProtocolError(
-          errorCode.frameSize,
-          `received a frame of ${payloadBytes} bytes; is this an HTTP/2 server?`,
-        );
-      }
-      const start = at + frameHeaderBytes;
-      const end = start + payloadBytes;
-      if (end > bytes.length) break;
-      const type = lengthAndType & 0xff;
-      if (stopsBefore?.(type) === true) {
-        this.#rest = emptyBuffer;
-        return bytes.subarray(at);
-      }
-      onFrame({
-        type,
-        flags: bytes.readUInt8(at + 4),
-        streamId: bytes.readUInt32BE(at + 5) & 0x7fffffff,
-        payload: viewAt(buffer, byteOffset + start, payloadBytes),
-      });
+    // Completes the header and then the payload, so that only this frame is copied.
+    while (this.#restLength > 0) {
+      if (at === received.length) return undefined;
+      const payloadBytes = this.#restLength < frameHeaderBytes ? 0 : this.#rest.readUIntBE(0, 3);
+      const end = Math.min(
+        received.length,
+        at + frameHeaderBytes + payloadBytes - this.#restLength,
+      );
+      this.#keep(sliceOf(received, at, end));
       at = end;
+      const rest = sliceOf(this.#rest, 0, this.#restLength);
+      const read = readFrames(rest, 0, onFrame, stopsBefore);
+      if (read !== 0) this.#restLength = 0;
+      if (typeof read !== 'number') return Buffer.concat([read, received.subarray(at)]);
     }
-    this.#rest = at === bytes.length ? emptyBuffer : Buffer.from(bytes.subarray(at));
+    const read = readFrames(received, at, onFrame, stopsBefore);
+    if (typeof read !== 'number') return read;
+    if (read === received.length) this.#rest = emptyBuffer;
+    else this.#keep(sliceOf(received, read, received.length));
     return undefined;
   }
+
+  #keep(bytes: Buffer): void {
+    const length = this.#restLength + bytes.length;
+    if (length > this.#rest.length) {
+      const grown = Buffer.allocUnsafe(Math.min(4 * length, frameHeaderBytes + frameBytesMax));
+      this.#rest.copy(grown, 0, 0, this.#restLength);
+      this.#rest = grown;
+    }
+    this.#rest.set(bytes, this.#restLength);
+    this.#restLength = length;
+  }
+}
+
+/** Returns the end of the last complete frame, or the unread bytes if `stopsBefore` stopped it. */
+function readFrames(
+  bytes: Buffer,
+  from: number,
+  onFrame: (frame: Frame) => void,
+  stopsBefore: ((type: number) => boolean) | undefined,
+): number | Buffer {
+  const { buffer, byteOffset } = bytes;
+  let at = from;
+  while (bytes.length - at >= frameHeaderBytes) {
+    const lengthAndType = bytes.readUInt32BE(at);
+    const payloadBytes = lengthAndType >>> 8;
+    if (payloadBytes > frameBytesMax) {
+      throw new PeerProtocolError(
+        errorCode.frameSize,
+        `received a frame of ${payloadBytes} bytes; is this an HTTP/2 server?`,
+      );
+    }
+    const start = at + frameHeaderBytes;
+    const end = start + payloadBytes;
+    if (end > bytes.length) break;
+    const type = lengthAndType & 0xff;
+    if (stopsBefore?.(type) === true) return bytes.subarray(at);
+    onFrame({
+      type,
+      flags: bytes.readUInt8(at + 4),
+      streamId: bytes.readUInt32BE(at + 5) & 0x7fffffff,
+      payload: viewAt(buffer, byteOffset + start, payloadBytes),
+    });
+    at = end;
+  }
+  return at;
 }
 
 /** Strips the padding of DATA or HEADERS (RFC 9113 §6.1). */

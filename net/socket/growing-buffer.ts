@@ -21,13 +21,18 @@ export class GrowingBuffer {
     if (length > this.#buffer.length) {
       // Most buffers get only one chunk, so size the first exactly.
       const isFirst = this.#length === 0;
-      const capacity = isFirst ? length : Math.max(length, this.#buffer.length * 2, grownBytesMin);
-      const grown = Buffer.allocUnsafe(capacity);
-      this.#buffer.copy(grown, 0, 0, this.#length);
-      this.#buffer = grown;
+      this.reserve(isFirst ? length : Math.max(length, this.#buffer.length * 2, grownBytesMin));
     }
-    chunk.copy(this.#buffer, this.#length);
+    this.#buffer.set(chunk, this.#length);
     this.#length = length;
+  }
+
+  /** Grows to exactly `capacity`, unless it is that large. */
+  reserve(capacity: number): void {
+    if (capacity <= this.#buffer.length) return;
+    const grown = Buffer.allocUnsafe(capacity);
+    this.#buffer.copy(grown, 0, 0, this.#length);
+    this.#buffer = grown;
   }
 
   /** Returns the contents, which the caller then owns, and resets. */

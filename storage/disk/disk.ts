@@ -11,8 +11,12 @@ export interface DiskFile {
    * sync; the caller must then abandon the file, because the kernel may have dropped the dirty pages (W-12).
    */
   writeDurable(bytes: Uint8Array, position: number): Promise<void>;
-  /** Writes all of `bytes`. They are durable after the next `sync`. */
-  write(bytes: Uint8Array, position: number): Promise<void>;
+  /** Writes all of `bytes`. They are durable after the next `sync`. Unless `mayWait` is false, it may wait for space (W-15). */
+  write(
+    bytes: Uint8Array,
+    position: number,
+    options?: { readonly mayWait: boolean },
+  ): Promise<void>;
   sync(): Promise<void>;
   /** Reads `length` bytes, or fewer at the end of the file. */
   readSync(position: number, length: number): Uint8Array;

@@ -26,7 +26,10 @@ export function retryingDisk(disk: Disk, retry: Retry): Disk {
 function retryingFile(file: DiskFile, retry: Retry): DiskFile {
   return {
     path: file.path,
-    write: (bytes, position) => retry(file.path, () => file.write(bytes, position)),
+    write: (bytes, position, options) =>
+      options?.mayWait === false
+        ? file.write(bytes, position)
+        : retry(file.path, () => file.write(bytes, position)),
     writeDurable: (bytes, position) => file.writeDurable(bytes, position),
     sync: () => file.sync(),
     readSync: (position, length) => file.readSync(position, length),

@@ -20,6 +20,7 @@
 import { crc32 } from 'node:zlib';
 import { asLogIndex, asNodeId, asTerm, asWallMs, isCount } from '../../base/brand.ts';
 import type { LogIndex } from '../../base/brand.ts';
+import { joinCrcs } from '../../base/crc32.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Entry, HardState, LogWrite } from '../../raft/index.ts';
 import { ENTRY_FIELDS_BYTES, findEntryKind, writeEntryFields } from './entry-checksum.ts';
@@ -32,6 +33,8 @@ export const ENTRY_HEADER_BYTES = 4 + ENTRY_FIELDS_BYTES;
 export const SEGMENT_END_BYTES = FRAME_HEADER_BYTES;
 /** Four times the Raft core's limit on uncommitted bytes. */
 const FRAME_BYTES_MAX = 256 * 1024 * 1024;
+/** From this size, deriving a command's share of the frame's checksum is cheaper than reading it. */
+const DERIVED_BYTES_MIN = 4096;
 
 const TYPE_NUMBERS = { batch: 1, snapshotMarker: 2, segmentEnd: 3 } as const;
 const TYPES: readonly (keyof typeof TYPE_NUMBERS | undefined)[] = [
@@ -120,16 +123,26 @@ export function encodeBatchFrame(
   }
   view.setUint32(offset, batch.entries.length);
   offset += 4;
+  writeFrameHeader(view, start, place, { length, type: 'batch', flags });
+  let crc = place.salt;
+  let summedEnd = start + 4;
   for (const entry of batch.entries) {
     view.setUint32(offset, entry.crc);
-    writeEntryFields(view, offset + 4, entry);
+    const fieldsStart = offset + 4;
+    writeEntryFields(view, fieldsStart, entry);
     target.set(entry.command, offset + ENTRY_HEADER_BYTES);
     offset += ENTRY_HEADER_BYTES + entry.command.length;
+    if (entry.command.length >= DERIVED_BYTES_MIN) {
+      crc = crc32(target.subarray(summedEnd, fieldsStart), crc);
+      crc = joinCrcs(crc, entry.crc, offset - fieldsStart);
+      summedEnd = offset;
+    }
   }
   const end = start + paddedLength(length);
   target.fill(0, offset, end);
-  writeFrameHeader(view, start, place, { length, type: 'batch', flags });
-  return sealFrame(target, view, { start, end, salt: place.salt });
+  if (summedEnd < end) crc = crc32(target.subarray(summedEnd, end), crc);
+  view.setUint32(start, crc);
+  return crc;
 }
 
 /** Writes a segment-end frame into `target` at `start` and returns its crc. */

@@ -29,7 +29,7 @@ export type ActiveSegment = {
   /** Where the next frame goes. */
   position: number;
   /** The file is zero-filled up to here. */
-  readonly capacity: number;
+  capacity: number;
   /** Crc of the last frame. */
   chain: number;
 };

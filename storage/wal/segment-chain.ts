@@ -3,6 +3,9 @@
  * full (W-4), and removes old ones. Frame payloads are opaque here. A published file changes only by appends, and the
  * active one always has space for its segment-end frame.
  *
+ * Small writes replace zeros, which makes their syncs cheap (W-2). For large ones the zeros cost more than they save, so
+ * they extend the file (W-3). The zero-filled spare then stays unused until writes are small again or the disk is full.
+ *
  * Writes must not overlap. `removeBefore` may overlap one, because it never touches the active file. After the log's
  * first failure `throwIfFailed` throws, which also fails a write in progress.
  */
@@ -13,6 +16,7 @@ import { Histogram } from '../../base/metrics.ts';
 import type { HardState } from '../../raft/index.ts';
 import type { Disk, DiskFile } from '../disk/disk.ts';
 import { measureSpace } from '../disk/measure-space.ts';
+import { isNoSpace } from '../disk/no-space.ts';
 import { HintWriter } from './durable-hint.ts';
 import {
   SEGMENT_END_BYTES,
@@ -40,6 +44,10 @@ export const GROUP_BYTES_MAX = 4 * 1024 * 1024;
 const freeFraction = 1 / 4;
 /** The next segment is begun when the active one is half full. Unless writes are large, it is ready before this. */
 const hurryFraction = 9 / 16;
+/** A bulk load ends after about this many small writes in a row. */
+const smallWritesMax = 32;
+/** A blank segment has zeros only for its header, its first frame and its end frame. */
+const blankBytes = 256;
 
 export type PlannedFrame = {
   /** With padding. */
@@ -56,6 +64,7 @@ type ChainOptions = {
   readonly directory: string;
   readonly owner: LogOwner;
   readonly segmentBytes: number;
+  readonly bulkWriteBytes: number;
   readonly incarnation: number;
 };
 
@@ -78,6 +87,8 @@ export type WrittenSegment = {
 };
 
 type Spare = { readonly file: DiskFile; readonly capacity: number };
+type Carried = { readonly hardState: HardState | undefined; readonly nextIndex: number };
+type Written = { readonly segment: number; readonly position: number };
 
 export class SegmentChain {
   readonly fsyncLatency = new Histogram();
@@ -96,6 +107,15 @@ export class SegmentChain {
   #durableFrame: number;
   #buffer = new Uint8Array();
   #spare: Promise<Spare | undefined> | undefined;
+  /** The capacity of the spare; 0 until it is ready. */
+  #spareBytes = 0;
+  /** The next segment of a bulk load. Writes never wait for it, because it may itself wait for space. */
+  #blank: Spare | undefined;
+  #makingBlank: Promise<void> | undefined;
+  /** The segment that was active at the last attempt. */
+  #blankBegunIn = 0;
+  /** By how much recent writes exceeded `bulkWriteBytes`, in that unit. Positive during a bulk load. */
+  #bulkScore = -smallWritesMax;
   #removing: Promise<void> = Promise.resolve();
   #isClosing = false;
 
@@ -154,7 +174,9 @@ export class SegmentChain {
 
   /** Returns true if frames totalling `length` bytes fit in one write to the active segment. */
   fits(length: number): boolean {
-    const freeBytes = this.#active.capacity - this.#active.position - SEGMENT_END_BYTES;
+    const { capacity, position } = this.#active;
+    const end = this.#mayGrow ? Math.max(capacity, this.#options.segmentBytes) : capacity;
+    const freeBytes = end - position - SEGMENT_END_BYTES;
     return length <= Math.min(freeBytes, GROUP_BYTES_MAX);
   }
 
@@ -162,29 +184,21 @@ export class SegmentChain {
    * Writes consecutive frames durably and returns their position. If it switches segments, the new one begins with
    * `carried`.
    */
-  async write(
-    frames: readonly PlannedFrame[],
-    carried: { readonly hardState: HardState | undefined; readonly nextIndex: number },
-  ): Promise<{ readonly segment: number; readonly position: number }> {
+  async write(frames: readonly PlannedFrame[], carried: Carried): Promise<Written> {
     const length = frames.reduce((sum, frame) => sum + frame.length, 0);
+    const score = this.#bulkScore + length / this.#options.bulkWriteBytes - 1;
+    this.#bulkScore = Math.max(-smallWritesMax, Math.min(smallWritesMax, score));
     if (this.#active.position + length + SEGMENT_END_BYTES > this.#active.capacity) {
-      await this.#switchSegment(carried);
+      const spare = await this.#spare;
+      const written = this.#mayGrow ? await this.#tryGrow(frames, length, carried) : undefined;
+      if (written !== undefined) return written;
+      await this.#switchSegment(spare ?? (await this.#makeSpare()), carried);
       await this.#extendTo(this.#active.position + length + SEGMENT_END_BYTES);
     }
-    const { file, position, number, salt } = this.#active;
     const bytes = this.#reserve(length);
-    let at = 0;
-    let { chain } = this.#active;
-    for (const frame of frames) {
-      chain = frame.encode(bytes, at, this.#nextPlace(chain, salt));
-      at += frame.length;
-    }
-    await this.#writeDurable(file, bytes, position);
-    this.#noteDurable();
-    this.#active.position = position + length;
-    this.#active.chain = chain;
-    this.#prepareSpare();
-    return { segment: number, position };
+    const chain = this.#encode(frames, bytes);
+    await this.#writeDurable(this.#active.file, bytes, this.#active.position);
+    return this.#advance(length, chain);
   }
 
   /**
@@ -218,10 +232,73 @@ export class SegmentChain {
     }
     const spare = await this.#spare;
     await spare?.file.close();
+    await this.#makingBlank;
+    await this.#blank?.file.close();
     for (const file of this.#files.values()) {
       await file.close();
     }
     await this.#hint.close();
+  }
+
+  /** The log always has half a segment of zeros for a full disk, once its segments have reached their size. */
+  get #mayGrow(): boolean {
+    return this.#bulkScore > 0 && this.#spareBytes >= this.#options.segmentBytes / 2;
+  }
+
+  /** Writes frames past the zeros (W-3). Returns undefined if they must go to the spare instead. */
+  async #tryGrow(
+    frames: readonly PlannedFrame[],
+    length: number,
+    carried: Carried,
+  ): Promise<Written | undefined> {
+    const { segmentBytes } = this.#options;
+    const neededBytes = length + SEGMENT_END_BYTES;
+    if (this.#active.position + neededBytes > segmentBytes) {
+      if (this.#blank === undefined) return undefined;
+      await this.#switchSegment(this.#blank, carried);
+    }
+    const active = this.#active;
+    const bytes = this.#reserve(neededBytes).fill(0, length);
+    const chain = this.#encode(frames, bytes);
+    const startedAt = this.#deps.clock.monotonic();
+    try {
+      // Apart from the sync, whose failure would end the process (W-12).
+      await active.file.write(bytes, active.position, { mayWait: false });
+    } catch (error) {
+      if (!isNoSpace(error)) throw error;
+      // The end frame replaces the start of what was written, and recovery reads nothing after it.
+      this.#lastFrame = this.#durableFrame;
+      return undefined;
+    }
+    await active.file.sync();
+    this.#noteSync(startedAt);
+    active.capacity = active.position + neededBytes;
+    return this.#advance(length, chain);
+  }
+
+  /** Numbers and chains the frames for the active segment. Returns the crc of the last. */
+  #encode(frames: readonly PlannedFrame[], target: Uint8Array): number {
+    let at = 0;
+    let { chain } = this.#active;
+    for (const frame of frames) {
+      chain = frame.encode(target, at, this.#nextPlace(chain, this.#active.salt));
+      at += frame.length;
+    }
+    return chain;
+  }
+
+  /** Moves past frames that have become durable. */
+  #advance(length: number, chain: number): Written {
+    const { number: segment, position } = this.#active;
+    this.#noteDurable();
+    this.#active.position = position + length;
+    this.#active.chain = chain;
+    this.#prepareSpare();
+    if (this.#bulkScore > 0 && this.#blank === undefined && this.#blankBegunIn !== segment) {
+      this.#blankBegunIn = segment;
+      this.#makingBlank ??= this.#makeBlank();
+    }
+    return { segment, position };
   }
 
   async #remove(end: number): Promise<void> {
@@ -237,17 +314,17 @@ export class SegmentChain {
   }
 
   /**
-   * Seals the active segment and switches to the preallocated spare (W-4). If a crash comes before the rename is
+   * Seals the active segment and switches to the spare or the blank (W-4). If a crash comes before the rename is
    * durable, recovery continues in the old segment; the new one held no acknowledged batch.
    */
-  async #switchSegment(carried: {
-    readonly hardState: HardState | undefined;
-    readonly nextIndex: number;
-  }): Promise<void> {
+  async #switchSegment(next: Spare, carried: Carried): Promise<void> {
     const { hardState, nextIndex } = carried;
     const { directory, owner, incarnation } = this.#options;
-    const spare = (await this.#spare) ?? (await this.#makeSpare());
-    this.#spare = undefined;
+    if (next === this.#blank) this.#blank = undefined;
+    else {
+      this.#spare = undefined;
+      this.#spareBytes = 0;
+    }
     const { disk } = this.#deps;
     const old = this.#active;
     const end = new Uint8Array(SEGMENT_END_BYTES);
@@ -274,15 +351,15 @@ export class SegmentChain {
     bytes.set(encodeSegmentHeader(header));
     const place = this.#nextPlace(prevChain, salt);
     const chain = encodeBatchFrame(bytes, SEGMENT_HEADER_BYTES, place, batch);
-    await this.#writeDurable(spare.file, bytes, 0);
+    await this.#writeDurable(next.file, bytes, 0);
     const name = segmentName(number, nextIndex);
-    const file = await publish(disk, spare.file, { directory, name });
+    const file = await publish(disk, next.file, { directory, name });
     this.syncedAt = this.#deps.clock.monotonic();
     // Only now: recovery cannot find the hinted frame until the file is published.
     this.#noteDurable();
     this.#files.set(number, file);
     this.#sizes.set(old.number, old.position);
-    this.#active = { number, file, salt, position, capacity: spare.capacity, chain };
+    this.#active = { number, file, salt, position, capacity: next.capacity, chain };
   }
 
   /** Makes room for a batch that exceeds a segment. Zeros can wait for disk space; a durable write cannot (W-15). */
@@ -291,7 +368,7 @@ export class SegmentChain {
     if (capacity <= active.capacity) return;
     const start = Math.max(active.capacity, active.position);
     await fillWithZeros(active.file, { start, end: capacity }, () => false);
-    this.#active = { ...active, capacity };
+    active.capacity = capacity;
   }
 
   /** Takes the next frame number. */
@@ -301,11 +378,14 @@ export class SegmentChain {
   }
 
   async #writeDurable(file: DiskFile, bytes: Uint8Array, position: number): Promise<void> {
-    const { clock, throwIfFailed } = this.#deps;
-    const startedAt = clock.monotonic();
+    const startedAt = this.#deps.clock.monotonic();
     await file.writeDurable(bytes, position);
-    throwIfFailed();
-    this.syncedAt = clock.monotonic();
+    this.#noteSync(startedAt);
+  }
+
+  #noteSync(startedAt: number): void {
+    this.#deps.throwIfFailed();
+    this.syncedAt = this.#deps.clock.monotonic();
     const durationMs = this.syncedAt - startedAt;
     this.#latencies.record(durationMs);
     this.fsyncLatency.observe(durationMs);
@@ -360,6 +440,21 @@ export class SegmentChain {
       await file.close();
       throw error;
     }
+    this.#spareBytes = capacity;
     return { file, capacity };
+  }
+
+  /** After a failure the log goes on in the spare, and tries again there. */
+  async #makeBlank(): Promise<void> {
+    let file: DiskFile | undefined;
+    try {
+      file = await createTemporary(this.#deps.disk, this.#options.directory, 'blank');
+      await fillWithZeros(file, { start: 0, end: blankBytes }, () => false);
+      this.#blank = { file, capacity: blankBytes };
+    } catch (error) {
+      this.#deps.logger.warn({ error }, 'could not prepare the next log segment');
+      await file?.close().catch(() => undefined);
+    }
+    this.#makingBlank = undefined;
   }
 }

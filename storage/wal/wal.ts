@@ -52,6 +52,7 @@ import { encodeMarkerFrame, markerFrameLength } from './snapshot-marker.ts';
 import type { SnapshotMarker } from './snapshot-marker.ts';
 
 const SEGMENT_BYTES = 64 * 1024 * 1024;
+const BULK_WRITE_BYTES = 32 * 1024;
 
 export type WalOptions = {
   /** Absolute path of a directory that holds only the log. */
@@ -62,6 +63,8 @@ export type WalOptions = {
   readonly incarnation: number;
   /** Maximum segment size. The first segment has at most 4 MiB. */
   readonly segmentBytes?: number;
+  /** While writes average more than this, they extend the file instead of replacing zeros (W-3). */
+  readonly bulkWriteBytes?: number | undefined;
 };
 
 export type WalDeps = { readonly disk: Disk; readonly clock: Clock; readonly logger: Logger };
@@ -134,7 +137,13 @@ export class Wal implements LogStore {
    * recovery throws `CorruptionError` for damage or `WrongOwnerError` for another node's log.
    */
   static async open(options: WalOptions, deps: WalDeps): Promise<Wal> {
-    const { directory, clusterId, nodeId, incarnation } = options;
+    const {
+      directory,
+      clusterId,
+      nodeId,
+      incarnation,
+      bulkWriteBytes = BULK_WRITE_BYTES,
+    } = options;
     const { disk, logger } = deps;
     const owner = { clusterId, nodeId };
     const startedAt = deps.clock.monotonic();
@@ -174,7 +183,7 @@ export class Wal implements LogStore {
     const markerSegment =
       log.markerSegment === last.header.number ? active.number : log.markerSegment;
     const opened = new Wal(deps, { ...log, markerSegment }, (chainDeps) => {
-      const chainOptions = { directory, owner, segmentBytes, incarnation };
+      const chainOptions = { directory, owner, segmentBytes, bulkWriteBytes, incarnation };
       return new SegmentChain(chainOptions, chainDeps, {
         active,
         files,

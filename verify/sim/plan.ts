@@ -86,6 +86,11 @@ export function drawPlan(seed: number): Plan {
       core: pick(random, [defaultCoreConfig, uncached, narrow(1), narrow(3)]),
       compaction: pick(random, [often, soon, soon, soon, seldom]),
       segmentBytes: pick(random, [1, 4, 16, 64]) * 1024,
+      // Near the size of the run's writes, so that bulk loads begin and end. The first seeds are those that tests name.
+      bulkWriteBytes:
+        seed > 50 && seed % 5 === 0
+          ? pick(streamOf(seed, 'bulk writes'), [16, 128, 256])
+          : undefined,
       checkpointBytesMax: pick(random, [2, 32]) * 1024,
       checkpointIntervalMs: pick(random, [50, 300, 1000]),
       raftTransport: chance(random, 0.65) ? ('datagrams' as const) : ('streams' as const),

@@ -7,7 +7,7 @@ import type { EntryId } from '../../../raft/index.ts';
 import type { Handshake } from '../handshake.ts';
 import { handshakeFromWire } from '../handshake.ts';
 import { PeerProtocolError } from '../../../api/index.ts';
-import { decodeCopy, decodeWire, fromU64, toU64 } from './raft-codec.ts';
+import { decodeCopy, decodeKept, decodeWire, fromU64, toU64 } from './raft-codec.ts';
 import type { ForwardOutcome } from '../../../service/index.ts';
 
 /** A command that only the leader of exactly this term may propose. */
@@ -36,9 +36,9 @@ export function encodeForwardCommands(commands: readonly NumberedCommand[]): Uin
   }).finish();
 }
 
-/** Copies `bytes`. Throws `PeerProtocolError`. */
+/** May keep `bytes`. Throws `PeerProtocolError`. */
 export function decodeForward(bytes: Uint8Array): ForwardContent {
-  const request = decodeCopy(wire.ForwardRequest, bytes);
+  const request = decodeKept(wire.ForwardRequest, bytes);
   if (request.handshake) {
     return { kind: 'handshake', handshake: handshakeFromWire(request.handshake) };
   }

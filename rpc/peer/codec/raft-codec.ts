@@ -3,8 +3,7 @@
  * in both directions. The decoder also validates what the core assumes: entries follow `prev` without gaps, and their
  * terms never decrease.
  *
- * A received message is copied once, as a whole. Entry commands are views of that copy, so they share one allocation
- * and never pin a network buffer.
+ * Entry commands are views of their message, so they share one allocation and never pin a network buffer.
  */
 import type { LogIndex, NodeId, Term } from '../../../base/brand.ts';
 import { asLogIndex, asTerm, asWallMs, isCount } from '../../../base/brand.ts';
@@ -27,6 +26,8 @@ import { PeerProtocolError } from '../../../api/index.ts';
 
 /** Length of a state hash. */
 const hashBytes = 8;
+/** Shorter buffers come from Node.js's pool. */
+const keptBytesMin = 4096;
 
 export type ExchangeContent =
   | { readonly kind: 'handshake'; readonly handshake: Handshake }
@@ -41,12 +42,12 @@ export function encodeExchangeMessages(envelopes: readonly Envelope[]): Uint8Arr
   return wire.ExchangeRequest.encode({ messages: { messages: envelopes.map(toWire) } }).finish();
 }
 
-/** Copies `bytes`. `route` is undefined before the handshake. Throws `PeerProtocolError`. */
+/** May keep `bytes`. `route` is undefined before the handshake. Throws `PeerProtocolError`. */
 export function decodeExchange(
   bytes: Uint8Array,
   route: { readonly from: NodeId; readonly to: NodeId } | undefined,
 ): ExchangeContent {
-  const request = decodeCopy(wire.ExchangeRequest, bytes);
+  const request = decodeKept(wire.ExchangeRequest, bytes);
   if (request.handshake) {
     return { kind: 'handshake', handshake: handshakeFromWire(request.handshake) };
   }
@@ -59,6 +60,14 @@ export function decodeExchange(
 /** Decodes a copy of `bytes`, so that the result does not pin a network buffer. Throws `PeerProtocolError`. */
 export function decodeCopy<T>(codec: { decode(bytes: Uint8Array): T }, bytes: Uint8Array): T {
   return decodeWire(() => codec.decode(new Uint8Array(bytes)));
+}
+
+/** Like `decodeCopy`, but keeps a long message that has its memory to itself. The caller must not change it. */
+export function decodeKept<T>(codec: { decode(bytes: Uint8Array): T }, bytes: Uint8Array): T {
+  const { length } = bytes;
+  if (length < keptBytesMin || bytes.buffer.byteLength > length + length / 8)
+    return decodeCopy(codec, bytes);
+  return decodeWire(() => codec.decode(new Uint8Array(bytes.buffer, bytes.byteOffset, length)));
 }
 
 /** Runs a generated decoder and converts its plain errors to `PeerProtocolError`. */

@@ -133,3 +133,13 @@ test('a peer that does not read is reported, and nothing is written after close'
   peer.output.flush();
   expect(peer.writes).toHaveLength(1);
 });
+
+test.each([16_379, 16_380, 32_763, 32_764])('a message of %i bytes arrives whole', (length) => {
+  const peer = new Peer();
+  const message = Buffer.alloc(length, 'abcdefg');
+  peer.output.message(1, openCall(1_000_000, false), message);
+  peer.output.flush();
+  const body = Buffer.concat(peer.data);
+  expect([body.readUInt32BE(1), body.subarray(5).equals(message)]).toEqual([length, true]);
+  expect(peer.flags.indexOf(frameFlag.endStream)).toBe(Math.ceil(body.length / 16_384) - 1);
+});

@@ -52,6 +52,24 @@ describe('a reader', () => {
     expect(readAll(chunks)).toEqual(expected);
   });
 
+  test('returns the bytes from the frame that it stops before, wherever the input is split', () => {
+    for (let at = 0; at < frames.length; at += 1) {
+      const reader = new FrameReader();
+      const types: number[] = [];
+      const read = (bytes: Buffer, stopType?: number): Buffer | undefined =>
+        reader.read(
+          bytes,
+          ({ type }) => types.push(type),
+          (type) => type === stopType,
+        );
+      read(frames.subarray(0, at), frameType.headers);
+      const unread = read(Buffer.concat([frames.subarray(at), frames]), frameType.headers);
+      expect(types).toEqual([4, 0]);
+      read(unread ?? Buffer.of());
+      expect(types).toEqual([4, 0, 1, 4, 0, 1]);
+    }
+  });
+
   test('ignores the reserved bit of the stream id', () => {
     const bytes = frame(frameType.data, 0, 5);
     bytes.writeUInt8(0x80, 5);

@@ -4,6 +4,7 @@ import {
   ENTRY_FIELDS_BYTES,
   entryChecksum,
   findEntryKind,
+  valueChecksum,
   writeEntryFields,
 } from '../../../storage/wal/entry-checksum.ts';
 import { makeEntry } from '../../support/wal/log-fixtures.ts';
@@ -46,4 +47,15 @@ test('each kind has its own number, and other numbers are invalid', () => {
     undefined,
     undefined,
   ]);
+});
+
+test('a value has its own checksum wherever it lies, and is not read if it is most of the command', () => {
+  const memory = Uint8Array.from({ length: 9000 }, (_, at) => at % 251);
+  const entry = makeEntry({ index: 1, command: memory.subarray(100, 8000) });
+  const value = memory.subarray(130, 7990);
+  const others = [memory.subarray(0, 7000), memory.subarray(200), memory.subarray(200, 300)];
+  for (const each of [value, value.toReversed(), entry.command, ...others])
+    expect(valueChecksum(entry, each)).toBe(crc32(each));
+  const intact = crc32(value);
+  expect(valueChecksum(entry, value.fill(0))).toBe(intact);
 });

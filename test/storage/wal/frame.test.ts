@@ -182,3 +182,15 @@ describe('an intact frame with a malformed payload', () => {
     }
   });
 });
+
+test.each([[[60_000]], [[4096, 3, 5001, 4100]], [[0, 4103, 9]], [[4103]]])(
+  'the checksum derived from commands of %j bytes is that of the frame',
+  (lengths) => {
+    const frame = frameOf({
+      entries: lengths.map((length, at) =>
+        makeEntry({ index: 4 + at, command: 'x'.repeat(length) }),
+      ),
+    });
+    expect(viewOf(frame).getUint32(0)).toBe(crc32(frame.subarray(4), SALT));
+  },
+);

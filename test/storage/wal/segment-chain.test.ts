@@ -40,7 +40,7 @@ async function openChain(disk: SimDisk, throwIfFailed: () => void = () => undefi
   const files = new Map([[active.number, active.file]]);
   const hintFile = await openHint(disk, directory);
   return new SegmentChain(
-    { directory, owner, segmentBytes, incarnation: 1 },
+    { directory, owner, segmentBytes, bulkWriteBytes: segmentBytes, incarnation: 1 },
     { disk, clock, logger: silentLogger, throwIfFailed, onFailure: () => undefined },
     { active, files, sizes: new Map(), lastFrame, hintFile },
   );

@@ -1,7 +1,8 @@
 /** Crashes or fails the disk at every operation of a log workload. */
 import { describe, expect, test } from 'vitest';
+import type { Disk } from '../../../storage/disk/disk.ts';
 import { Wal } from '../../../storage/wal/wal.ts';
-import { passThrough } from '../../support/wal/faulty-disks.ts';
+import { FillingDisk, passThrough } from '../../support/wal/faulty-disks.ts';
 import { sweepCrashes, sweepFaults } from '../../support/wal/log-crash-sweep.ts';
 import type { Crash, Fault } from '../../../verify/sim/disk/sim-disk.ts';
 
@@ -31,3 +32,18 @@ describe('after a fault at any operation, every acknowledged batch survives a po
     });
   }
 });
+
+describe.each(FAULT_SEEDS)(
+  'a bulk load on a disk that keeps filling up loses nothing (W-3), seed %i',
+  (seed) => {
+    const bulk = { Wal, onDisk: (disk: Disk) => new FillingDisk(disk), isBulk: true };
+
+    test.each(CRASHES)('%s', async (crash) => {
+      expect((await sweepCrashes(bulk, { seed, crash })).violations).toEqual([]);
+    });
+
+    test.each(FAULTS)('%s', async (fault) => {
+      expect((await sweepFaults(bulk, { seed, fault })).violations).toEqual([]);
+    });
+  },
+);

@@ -44,6 +44,14 @@ export const simMutants: readonly SimMutant[] = [
     knownSeed: 2,
   },
   {
+    rule: 'W-3: a write that extends a segment is not synced',
+    file: 'storage/wal/segment-chain',
+    find: `await active.file.sync();`,
+    replace: ``,
+    seedsMax: 400,
+    knownSeed: 55,
+  },
+  {
     rule: 'W-11: recovery does not rewrite the log',
     file: 'storage/wal/rewrite',
     find: `const file = await publish(disk, temporary, { directory, name });`,

@@ -108,3 +108,19 @@ export type OnDisk = (disk: Disk) => Disk;
 export const passThrough: OnDisk = (disk) => new PassThroughDisk(disk);
 export const withoutFileSync: OnDisk = (disk) => new NoFileSyncDisk(disk);
 export const withoutDirectorySync: OnDisk = (disk) => new NoDirectorySyncDisk(disk);
+
+/** Runs out of space just before the end of every fourth write that extends a segment, which leaves whole frames. */
+export class FillingDisk extends PassThroughDisk {
+  #count = 0;
+
+  override async open(path: string, options: { readonly create: boolean }): Promise<DiskFile> {
+    const file = await super.open(path, options);
+    if (!path.endsWith('.wal')) return file;
+    const write: DiskFile['write'] = async (bytes, position, how) => {
+      const isCut = how?.mayWait === false && ++this.#count % 4 === 0;
+      await file.write(isCut ? bytes.subarray(0, -8) : bytes, position);
+      if (isCut) throw new IoError(`cannot write ${path}: ENOSPC`, { path });
+    };
+    return Object.assign({}, file, { write });
+  }
+}

@@ -35,6 +35,8 @@ export const LOG_OPTIONS = {
 export type LogUnderTest = {
   readonly Wal: Pick<typeof Wal, 'create' | 'open'>;
   readonly onDisk: OnDisk;
+  /** Makes the workload one long session of a bulk load (W-3). */
+  readonly isBulk?: boolean;
 };
 
 /** One log on a simulated disk, with its model. */
@@ -60,8 +62,8 @@ export class LogWorkload {
   /** Runs the whole workload. Rejects with the first error. */
   async run(): Promise<void> {
     await this.create();
-    for (let session = 0; session < 3; session += 1) {
-      await this.session(3);
+    for (const bursts of this.#subject.isBulk === true ? [14] : [3, 3, 3]) {
+      await this.session(bursts);
     }
   }
 
@@ -100,7 +102,11 @@ export class LogWorkload {
     };
     const disk = this.#subject.onDisk(this.disk);
     this.#seq = 0;
-    return await this.#subject.Wal.open(LOG_OPTIONS, { disk, clock, logger: silentLogger });
+    const options = {
+      ...LOG_OPTIONS,
+      bulkWriteBytes: this.#subject.isBulk === true ? 8 : undefined,
+    };
+    return await this.#subject.Wal.open(options, { disk, clock, logger: silentLogger });
   }
 
   /** Issues a few concurrent batches, records the acknowledged ones, and rejects if any failed. */

@@ -62,6 +62,7 @@ export type NodeProcessOptions = {
   readonly compaction: CompactionConfig;
   readonly backup: BackupLimits;
   readonly segmentBytes: number;
+  readonly bulkWriteBytes?: number | undefined;
   readonly checkpointBytesMax: number;
   readonly checkpointIntervalMs: number;
   /** Datagrams can be lost, duplicated and reordered one by one; streams use the production transport. */
@@ -354,7 +355,13 @@ function settingsOf(options: NodeProcessOptions, deps: NodeProcessDeps): NodeSet
     get maxClusterVersion() {
       return deps.maxClusterVersion();
     },
-    limits: { core, compaction, stateMachine, backup: options.backup, wal: { segmentBytes } },
+    limits: {
+      core,
+      compaction,
+      stateMachine,
+      backup: options.backup,
+      wal: { segmentBytes, bulkWriteBytes: options.bulkWriteBytes },
+    },
   };
 }
 

@@ -121,3 +121,12 @@ function inField(tag: number, content: Uint8Array): Uint8Array {
 function inCommands(fields: Uint8Array): Uint8Array {
   return inField(0x12, inField(0x0a, fields));
 }
+
+test('a long command is copied only if it would pin other memory', () => {
+  const own = encodeForwardCommands([{ id: 1, term: asTerm(3), command: new Uint8Array(9000) }]);
+  const areKept = [own, Buffer.concat([own, own]).subarray(own.length)].map((bytes) => {
+    const content = decodeForward(bytes);
+    return content.kind === 'commands' && content.commands[0]?.command.buffer === bytes.buffer;
+  });
+  expect(areKept).toEqual([true, false]);
+});
