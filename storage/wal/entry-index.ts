@@ -44,6 +44,11 @@ export class EntryIndex {
     return this.#lastIndex;
   }
 
+  /** The segment of the first entry, if there is one. */
+  get firstSegment(): number | undefined {
+    return this.firstIndex > this.lastIndex ? undefined : this.getPlace(this.firstIndex).segment;
+  }
+
   append(term: number, place: StoredPlace): void {
     const index = this.#lastIndex + 1;
     const slot = index - this.#origin;

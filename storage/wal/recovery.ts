@@ -52,8 +52,11 @@ export type RecoveredLog = StoredState & {
   readonly index: EntryIndex;
   /** The position before the first entry. */
   readonly base: EntryId;
-  /** The segment that holds the marker of `base`; undefined if the log has no marker. */
-  readonly markerSegment: number | undefined;
+  /**
+   * The oldest segment that recovery needs: that of the first entry when the marker of `base` was written, even if the
+   * entry was truncated later, or else the marker's. Undefined if the log has no marker.
+   */
+  readonly baseSegment: number | undefined;
   /** In order; never empty. */
   readonly segments: readonly StoredSegment[];
   /** Segment files replaced by a rewrite (W-11). The caller removes them. */
@@ -193,7 +196,7 @@ class Scan {
   #memberships: IndexedMembership[] = [];
   #hardState: HardState | undefined;
   #base: EntryId = { index: asLogIndex(0), term: asTerm(0) };
-  #markerSegment: number | undefined;
+  #baseSegment: number | undefined;
   #chain = 0;
   #lastFrame = 0;
   /** The error for a gap in the log. A later marker clears it by proving that the missing part is obsolete. */
@@ -262,7 +265,7 @@ class Scan {
     return {
       index: this.#index,
       base: this.#base,
-      markerSegment: this.#markerSegment,
+      baseSegment: this.#baseSegment,
       hardState: this.#hardState,
       memberships: this.#memberships,
       lastFrame: this.#lastFrame,
@@ -400,7 +403,7 @@ class Scan {
       ...this.#memberships.filter(({ index }) => index > base.index),
     ];
     this.#base = base;
-    this.#markerSegment = segment.header.number;
+    this.#baseSegment = this.#index.firstSegment ?? segment.header.number;
     this.#gap = undefined;
     return undefined;
   }

@@ -85,8 +85,8 @@ export class Wal implements LogStore {
   #stored: StoredState;
   #index: EntryIndex;
   #base: EntryId;
-  /** Number of the segment that holds the marker of `#base`. */
-  #markerSegment: number | undefined;
+  /** See `RecoveredLog`. */
+  #baseSegment: number | undefined;
   /** The last hard state written. */
   #hardState: HardState | undefined;
   /** From a batch without `mustSync`; written with the next frame. */
@@ -180,9 +180,8 @@ export class Wal implements LogStore {
     files.delete(last.header.number);
     files.set(active.number, active.file);
     log.index.renameSegment(last.header.number, active.number);
-    const markerSegment =
-      log.markerSegment === last.header.number ? active.number : log.markerSegment;
-    const opened = new Wal(deps, { ...log, markerSegment }, (chainDeps) => {
+    const baseSegment = log.baseSegment === last.header.number ? active.number : log.baseSegment;
+    const opened = new Wal(deps, { ...log, baseSegment }, (chainDeps) => {
       const chainOptions = { directory, owner, segmentBytes, bulkWriteBytes, incarnation };
       return new SegmentChain(chainOptions, chainDeps, {
         active,
@@ -213,7 +212,7 @@ export class Wal implements LogStore {
     this.#stored = { hardState: log.hardState, memberships: log.memberships };
     this.#index = log.index;
     this.#base = log.base;
-    this.#markerSegment = log.markerSegment;
+    this.#baseSegment = log.baseSegment;
     this.#lastQueuedIndex = log.index.lastIndex;
     this.#hardState = log.hardState;
     this.#chain = openChain({
@@ -458,10 +457,10 @@ export class Wal implements LogStore {
     const { segment } = await this.#chain.write([plannedMarker(marker)], this.#carried());
     this.#hardState = marker.hardState;
     this.#deferredHardState = undefined;
-    this.#markerSegment = segment;
     this.#base = marker.base;
     if (marker.isRebase) this.#index = new EntryIndex(marker.base.index + 1);
     else this.#index.compact(marker.base.index);
+    this.#baseSegment = this.#index.firstSegment ?? segment;
     return 1;
   }
 
@@ -470,13 +469,9 @@ export class Wal implements LogStore {
     return { hardState: this.#hardState, nextIndex: this.#index.lastIndex + 1 };
   }
 
-  /** Removes the segments that precede both the first entry and the latest marker. */
+  /** Removes the segments that the latest marker made obsolete. */
   async #purge(): Promise<void> {
-    if (this.#markerSegment === undefined) return;
-    const { firstIndex, lastIndex } = this.#index;
-    const firstSegment =
-      firstIndex > lastIndex ? this.#markerSegment : this.#index.getPlace(firstIndex).segment;
-    await this.#chain.removeBefore(Math.min(this.#markerSegment, firstSegment));
+    if (this.#baseSegment !== undefined) await this.#chain.removeBefore(this.#baseSegment);
   }
 
   #throwIfFailed(): void {

@@ -86,7 +86,7 @@ export function drawPlan(seed: number): Plan {
       core: pick(random, [defaultCoreConfig, uncached, narrow(1), narrow(3)]),
       compaction: pick(random, [often, soon, soon, soon, seldom]),
       segmentBytes: pick(random, [1, 4, 16, 64]) * 1024,
-      // Near the size of the run's writes, so that bulk loads begin and end. The first seeds are those that tests name.
+      // Near the size of the run's writes, so that bulk loads begin and end. Tests name the seeds up to 50.
       bulkWriteBytes:
         seed > 50 && seed % 5 === 0
           ? pick(streamOf(seed, 'bulk writes'), [16, 128, 256])

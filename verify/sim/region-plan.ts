@@ -35,6 +35,7 @@ export function drawRegionPlan(seed: number): Plan {
       core,
       replicaTimeoutMs,
       segmentBytes: 64 * 1024,
+      bulkWriteBytes: undefined,
       checkpointIntervalMs: 2000,
     },
     upgradeAtMs: 0,

@@ -10,6 +10,7 @@ import {
   makeEntry,
   makeFirstEntry,
   makeHardState,
+  makeMembership,
   makeWrite,
 } from '../../support/wal/log-fixtures.ts';
 import { LOG_OPTIONS } from '../../support/wal/log-workload.ts';
@@ -68,6 +69,18 @@ describe('a log', () => {
     expect(log.stored.memberships.map(({ index }) => index)).toEqual([1]);
     expect([log.termAt(asLogIndex(0)), log.termAt(asLogIndex(1))]).toEqual([0, 1]);
     expect(log.termAt(asLogIndex(2))).toBeUndefined();
+  });
+
+  test('keeps opening after all entries that followed a compaction were replaced', async () => {
+    const disk = await newLogDisk();
+    const log = await openLog(disk);
+    const last = await appendUntilSwitch(disk, log);
+    const membership = { index: asLogIndex(1), membership: makeMembership() };
+    await log.compact({ index: asLogIndex(2), membership });
+    await log.append(makeWrite(last + 1, [makeEntry({ index: 3, term: 2 })], { truncateFrom: 3 }));
+    await log.close();
+    await (await openLog(disk)).close();
+    expect(outline(await openLog(disk))).toBe('3:2');
   });
 
   test('groups all appends that arrive during a write into the next write', async () => {
