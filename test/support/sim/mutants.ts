@@ -49,7 +49,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `await active.file.sync();`,
     replace: ``,
     seedsMax: 400,
-    knownSeed: 55,
+    knownSeed: 65,
   },
   {
     rule: 'W-11: recovery does not rewrite the log',
