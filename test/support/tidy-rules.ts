@@ -234,7 +234,7 @@ const packages: Readonly<Record<string, Allowed>> = {
 const builtins: Readonly<Record<string, Allowed>> = {
   'protos/gen': [],
   protos: [],
-  base: ['buffer', 'perf_hooks', 'timers'],
+  base: ['buffer', 'perf_hooks', 'timers', 'zlib'],
   'raft/core': [],
   raft: [],
   storage: ['zlib'],
