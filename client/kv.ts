@@ -180,13 +180,14 @@ export class Kv {
       ...range,
       reverse: false,
       keysOnly: true,
+      countOnly: true,
       limit,
     };
     let count = 0;
     await this.#calls.read(read, options ?? {}, () => {
       count = 0;
-      return (entries) => {
-        count += entries.length;
+      return (entries, counted) => {
+        count += counted ?? entries.length;
       };
     });
     return count;

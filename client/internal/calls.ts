@@ -42,6 +42,7 @@ export type RangeRead = {
   readonly limit?: number | undefined;
   readonly reverse: boolean;
   readonly keysOnly: boolean;
+  readonly countOnly?: boolean;
 };
 
 export class Calls {
@@ -129,7 +130,7 @@ export class Calls {
         const part = keys.slice(from, from + keysPerReadMax);
         entries.push(...(await this.#getOrSplit(part, readOptions, deadline)));
       }
-      this.sender.pacing?.onEntries(entries);
+      this.sender.pacing?.onEntries(entries, count);
       return entries;
     });
   }
@@ -182,7 +183,7 @@ export class Calls {
   async read(
     range: RangeRead,
     options: KvReadOptions,
-    begin: () => (entries: readonly ClientEntry[]) => void,
+    begin: () => (entries: readonly ClientEntry[], count?: number) => void,
   ): Promise<void> {
     await this.#runRead(options, undefined, async (readOptions, deadline) => {
       const leftMs = (): number => deadline - this.clock.monotonic();
@@ -190,7 +191,10 @@ export class Calls {
         const onEntries = begin();
         const measure = this.sender.pacing?.onRange();
         const left = { ...readOptions, timeoutMs: Math.max(0, leftMs()) };
-        for await (const { entries } of this.client.list({ ...readOptions, ...range }, left)) {
+        for await (const { entries, count } of this.client.list(
+          { ...readOptions, ...range },
+          left,
+        )) {
           measure?.(entries);
           onEntries(entries);
         }

@@ -117,8 +117,8 @@ export async function countEntries(
   request: Omit<ListSelector, 'keysOnly'>,
 ): Promise<number> {
   let count = 0;
-  for await (const { entries } of client.list({ ...request, keysOnly: true }, perPage))
-    count += entries.length;
+  for await (const page of client.list({ ...request, keysOnly: true, countOnly: true }, perPage))
+    count += page.count ?? page.entries.length;
   return count;
 }
 

@@ -23,12 +23,14 @@ export type ListCall = EntryDetails & {
   /** In entries; Infinity if unlimited. */
   readonly limit: number;
   readonly keysOnly: boolean;
+  /** Implies `keysOnly`. */
+  readonly countOnly: boolean;
   readonly readOptions: ReadConsistency;
 };
 
 /** Throws `InvalidRequestError`. */
 export function decodeListRequest(request: ListRequest): ListCall {
-  const { cursor, reverse, limit, keysOnly, withExpiry, withPrimaryKey } = request;
+  const { cursor, reverse, limit, keysOnly, countOnly, withExpiry, withPrimaryKey } = request;
   const readOptions = decodeReadOptions(request);
   const range = decodeRange(request, { reverse, cursor });
   return {
@@ -37,7 +39,8 @@ export function decodeListRequest(request: ListRequest): ListCall {
     reverse,
     commonPrefix: range.commonPrefix,
     limit: limit === 0 ? Number.POSITIVE_INFINITY : limit,
-    keysOnly,
+    keysOnly: keysOnly || countOnly,
+    countOnly,
     withExpiry,
     withPrimaryKey,
     readOptions,
@@ -78,12 +81,14 @@ export function encodeListResponse(
     exhausted || lastKey === undefined
       ? ''
       : encodeCursor(Buffer.from(lastKey, 'latin1'), commonPrefix);
-  if (!hasDetails(call)) {
+  if (!hasDetails(call) && !call.countOnly) {
     return encodeListMessage(entries, { keysOnly, cursor, ...encodeReadAt(readAt) });
   }
-  invariant(!('slices' in entries), 'a list with details is not served from the cache');
+  invariant(!('slices' in entries), 'a count or a list with details is not served from the cache');
   return ListResponse.encode({
-    entries: entries.map((entry) => encodeListed(entry, call)),
+    ...(call.countOnly
+      ? { count: entries.length }
+      : { entries: entries.map((entry) => encodeListed(entry, call)) }),
     ...(cursor !== '' && { cursor }),
     ...encodeReadAt(readAt),
   }).finish();

@@ -290,9 +290,9 @@ async function* listChunks(
 ): AsyncGenerator<StreamedMessage, void, undefined> {
   const { database, call, stalenessMs } = listing;
   const readAt = { appliedIndex: view.appliedIndex, stalenessMs };
-  const { start, end, reverse } = call;
+  const { start, end, reverse, keysOnly: headsOnly, countOnly } = call;
   const encoding = call.keysOnly || hasDetails(call) ? undefined : listEncoding;
-  const scan = view.scan({ database, start, end, reverse, encoding, headsOnly: call.keysOnly });
+  const scan = view.scan({ database, start, end, reverse, encoding, headsOnly, countOnly });
   let remaining = call.limit;
   const pull = async (): Promise<readonly ListedEntry[]> => {
     const countMax = Math.min(limits.listChunkEntriesMax, remaining);

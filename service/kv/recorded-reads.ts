@@ -127,7 +127,7 @@ async function probe(
   list: PlannedList,
   { footprint, budget }: { readonly footprint: Footprint; readonly budget: Budget },
 ): Promise<boolean> {
-  const scan = view.scan(list);
+  const scan = view.scan({ headsOnly: true, ...list });
   try {
     for (let remaining = list.limit; budget.countMax > 0 && budget.bytesMax > 0;) {
       const countMax = Math.min(remaining, budget.countMax);

@@ -19,6 +19,8 @@ export type EngineRange = {
   readonly parts?: readonly { readonly start: string; readonly end: string }[] | undefined;
   /** Lets the engine return only the head of a large value; see `isVerifiedHead`. */
   readonly headsOnly?: boolean | undefined;
+  /** Lets the engine return an empty head for the large value of such a key. */
+  readonly omitsValue?: ((key: string) => boolean) | undefined;
 };
 
 /** Returns true for a scanned pair whose value is cut to its head, which the engine has verified with the key. */

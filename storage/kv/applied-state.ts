@@ -447,6 +447,7 @@ export class AppliedState {
       appliedIndex: this.#applied.index,
       now: this.#applied.now,
       tombstones: this.executor.deletedRanges.tombstones,
+      hasDeadlines: this.#deps.salvage === undefined ? this.executor.expiries.count > 0 : undefined,
       slots: this.executor.catalog.slots,
       memtables: this.#memtables,
       indexes: this.executor.indexes.set,

@@ -54,6 +54,7 @@ export type ListSelector = ReadConsistency & {
   readonly reverse?: boolean;
   readonly cursor?: string;
   readonly keysOnly?: boolean;
+  readonly countOnly?: boolean;
 };
 
 /** One entry per requested key. */
@@ -61,6 +62,8 @@ export type GetResult = { readonly entries: readonly ClientEntry[]; readonly rea
 
 export type ListPage = {
   readonly entries: readonly ClientEntry[];
+  /** With `countOnly`, this replaces the entries, unless the node is older. */
+  readonly count?: number | undefined;
   /** Resumes after the last entry; empty when the range is exhausted. */
   readonly cursor: string;
   /** The same in all pages of a list. */
@@ -145,8 +148,8 @@ export function encodeListRequest(selector: ListSelector, atLeast?: Uint8Array):
 
 export function decodeListResponse(bytes: Uint8Array): ListPage {
   const response = kvWire.ListResponse.decode(bytes);
-  const { entries, cursor } = response;
-  return { entries: entries.map(decodeEntry), cursor, readAt: decodeReadAt(response) };
+  const { entries, count, cursor } = response;
+  return { entries: entries.map(decodeEntry), count, cursor, readAt: decodeReadAt(response) };
 }
 
 export function encodeWatchRequest(

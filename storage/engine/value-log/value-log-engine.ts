@@ -134,6 +134,8 @@ export class ValueLogEngine implements Engine {
         const read = (pair: Pair): Pair => {
           if (!this.#readers.isOpen(reader))
             throw new ViewEndedError('the view was closed while it was read');
+          if (range.omitsValue?.(pair[0]) === true && placeOf(pair[1]) !== undefined)
+            return Object.assign([pair[0], ''] as const, { isHead: true });
           const head = range.headsOnly === true ? this.#findHead(pair) : undefined;
           return head ?? [pair[0], this.#files.read(placeOf(pair[1]))];
         };

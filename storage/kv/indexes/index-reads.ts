@@ -24,6 +24,8 @@ export type ViewRecords = {
   readonly scan: (selection: Selection) => RangeScan;
   /** Yields to the event loop periodically. */
   readonly find: (key: KeyText) => Promise<RecordText | undefined>;
+  /** Lets a count skip `find`, and return an empty record. */
+  readonly isKnownLive: ((key: KeyText) => boolean) | undefined;
   /** A checkpoint has passed the view, so that `find` needs a scan for each pointer. */
   readonly isOutdated: () => boolean;
   readonly pause: () => Promise<void>;
@@ -92,7 +94,9 @@ export class IndexScan implements RangeScan {
       if (this.#pending.length === 0) await this.#fetch(countMax - entries.length + skipped);
       const pointer = this.#pending.pop();
       if (pointer === undefined) break;
-      const record = await this.#findLive(targetOf(this.#index, pointer.record));
+      const target = targetOf(this.#index, pointer.record);
+      const record =
+        this.#records.isKnownLive?.(target) === true ? '' : await this.#findLive(target);
       if (record === undefined) {
         skipped += 1;
         if (skipped % pointersMax === 0) await this.#records.pause().then(requeue);

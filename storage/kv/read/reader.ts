@@ -25,6 +25,7 @@ import type { ListEncoding } from './list-page.ts';
 import type { Memtable, Version } from '../memtable/memtable.ts';
 import type { CacheWriter } from './caching-scan.ts';
 import { cachingScan } from './caching-scan.ts';
+import { countingScan } from './counting-scan.ts';
 import type { RecordText } from '../model/record.ts';
 import { isExpired, recordVersionstamp } from '../model/record.ts';
 import type { Tombstones } from '../ranges/tombstone.ts';
@@ -37,6 +38,8 @@ type Detail = {
   readonly headsOnly?: boolean | undefined;
 };
 
+type ScanDetail = Pick<EngineRange, 'headsOnly' | 'omitsValue'>;
+
 /** A range of encoded keys in one database. */
 export type KeyRange = Detail & {
   readonly database: number;
@@ -46,6 +49,8 @@ export type KeyRange = Detail & {
   readonly end: Uint8Array;
   /** Descending from `end`. */
   readonly reverse: boolean;
+  /** The caller needs only keys, so a record may also be empty. */
+  readonly countOnly?: boolean | undefined;
   /** Lets the results be cached for `findList`. Must be a constant, because each encoding object gets its own cache. */
   readonly encoding?: ListEncoding | undefined;
 };
@@ -99,6 +104,8 @@ export type ViewSource = {
   /** Log time at `appliedIndex`. Records that expired by then are hidden (N-3). */
   readonly now: WallMs;
   readonly tombstones?: Tombstones;
+  /** Whether any record has a deadline. Undefined in a salvage, where only a record shows that its entry is live. */
+  readonly hasDeadlines?: boolean | undefined;
   readonly slots?: Slots;
   readonly indexes?: IndexSet;
   readonly memtables: readonly Memtable[];
@@ -167,9 +174,13 @@ class OpenView implements StateView {
   scan(range: KeyRange): RangeScan {
     const span = spanOf(this.#source?.slots?.resolve(range) ?? range);
     const index = indexOfSpan(this.#source?.indexes ?? noIndexes, span);
-    if (index !== undefined) return new IndexScan(index, span, this.#recordsFor(range));
-    const scan = this.#scanVisible(span, range);
-    if (range.headsOnly === true) return scan;
+    const open = (detail: ScanDetail): RangeScan =>
+      index === undefined
+        ? this.#scanVisible(span, detail)
+        : new IndexScan(index, span, this.#recordsFor(detail));
+    if (range.countOnly === true) return this.#count(open);
+    const scan = open(range);
+    if (index !== undefined || range.headsOnly === true) return scan;
     const cacheWriter =
       range.encoding && this.#source?.cacheWriterFor?.(range.encoding, this.appliedIndex);
     return cacheWriter === undefined ? scan : cachingScan(scan, span, cacheWriter);
@@ -214,12 +225,22 @@ class OpenView implements StateView {
     this.#onClose();
   }
 
-  #recordsFor(detail: Detail): ViewRecords {
+  #count(open: (detail: ScanDetail) => RangeScan): RangeScan {
+    const { now, tombstones = noTombstones, hasDeadlines } = this.#requireSource();
+    if (hasDeadlines === undefined) return open({ headsOnly: true });
+    return countingScan(
+      { now, tombstones, hasDeadlines, scanStored: (span) => this.scanStored(span) },
+      (omitsValue) => open({ headsOnly: true, omitsValue }),
+    );
+  }
+
+  #recordsFor(detail: ScanDetail): ViewRecords {
     const { now, tombstones = noTombstones, pause } = this.#requireSource();
     return {
       now,
       tombstones,
       pause,
+      isKnownLive: detail.omitsValue,
       isOutdated: () => !this.#requireSource().epoch.isCurrent,
       scan: (selection) => this.#openScan({ ...wholeKeys, ...selection }),
       find: async (key) => {
@@ -260,7 +281,10 @@ class OpenView implements StateView {
     }
   }
 
-  #scanVisible(span: Span & { readonly reverse: boolean }, { headsOnly }: Detail): RangeScan {
+  #scanVisible(
+    span: Span & { readonly reverse: boolean },
+    { headsOnly, omitsValue }: ScanDetail,
+  ): RangeScan {
     const { now, tombstones = noTombstones } = this.#requireSource();
     const parts = tombstones.length === 0 ? [span] : visibleParts(tombstones, span);
     return this.#openScan({
@@ -269,6 +293,7 @@ class OpenView implements StateView {
       reverse: span.reverse,
       parts: parts.length > 1 ? parts : undefined,
       headsOnly,
+      omitsValue,
       prefixLength: userDataPrefixBytes,
       expiredAt: now,
       tombstones,

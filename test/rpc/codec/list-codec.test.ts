@@ -23,6 +23,7 @@ test('a prefix selects all longer keys, and a list is unlimited and strong by de
     limit: Number.POSITIVE_INFINITY,
     reverse: false,
     keysOnly: false,
+    countOnly: false,
     withExpiry: false,
     withPrimaryKey: false,
     readOptions: { kind: 'strong' },

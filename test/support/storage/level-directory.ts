@@ -13,8 +13,8 @@ export async function openLevelEngine(path: string): Promise<LevelEngine> {
 export async function openLevelDirectory(
   directory: string,
   isSalvaged = false,
+  disk = new NodeDisk(),
 ): Promise<Generations> {
-  const disk = new NodeDisk();
   const openEngine = async (path: string) =>
     await openDiskEngine({ path, isSalvaged }, { disk, clock: immediateClock });
   return await Generations.open({ directory }, { disk, openEngine, logger: silentLogger });

@@ -121,9 +121,9 @@ export async function countKeys(
   from: string,
 ): Promise<CountStep> {
   let step = { count: 0, cursor: '' };
-  const selector = { prefix, cursor: from, limit: countStepKeys, keysOnly: true };
-  for await (const { entries, cursor } of kv.list(selector, { timeoutOf: 'page' })) {
-    step = { count: step.count + entries.length, cursor };
+  const selector = { prefix, cursor: from, limit: countStepKeys, keysOnly: true, countOnly: true };
+  for await (const { entries, count, cursor } of kv.list(selector, { timeoutOf: 'page' })) {
+    step = { count: step.count + (count ?? entries.length), cursor };
   }
   return step;
 }
