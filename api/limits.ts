@@ -106,7 +106,7 @@ export const arrivingBytesMax = 64 * 1024 * 1024;
 export const smallResponseBytesMax = 1024;
 /** Open list streams, each of which holds one view. */
 export const listStreamsMax = 1024;
-/** Concurrent client scans; further ones wait. Matches the size of Node's thread pool. */
+/** Concurrent client scans, unless they are small; further ones wait. Matches the size of Node's thread pool. */
 export const scansAtOnceMax = 4;
 /** Open watches. They are long-lived, so they get only half of `callsInFlightMax`. */
 export const watchesMax = 10_000;

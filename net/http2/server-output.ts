@@ -105,6 +105,10 @@ export class ServerOutput {
       this.#writer.appendMessage(message);
       return;
     }
+    if (stream.unsent.length === 0 && bodyBytes <= Math.min(this.#sendWindow, stream.sendWindow)) {
+      this.#messageInFrames(stream, message, onSent);
+      return;
+    }
     const bytes = Buffer.allocUnsafe(bodyBytes);
     bytes.writeUInt8(0, 0);
     bytes.writeUInt32BE(message.length, 1);
@@ -263,6 +267,17 @@ export class ServerOutput {
   #fits(stream: Stream, bytes: number): boolean {
     const allowed = Math.min(this.#sendWindow, stream.sendWindow, frameBytesMax);
     return stream.unsent.length === 0 && bytes <= allowed;
+  }
+
+  /** Sends a message that exceeds one frame, but not the windows, and so needs no copy to wait in. */
+  #messageInFrames(stream: Stream, message: Uint8Array, onSent: (() => void) | undefined): void {
+    const firstBytes = frameBytesMax - messagePrefixBytes;
+    this.#dataFrame(stream, frameBytesMax, { flags: 0, onSent });
+    this.#writer.appendUInt8(0);
+    this.#writer.appendUInt32(message.length);
+    this.#writer.append(message.subarray(0, firstBytes));
+    for (let at = firstBytes; at < message.length; at += frameBytesMax)
+      this.data(stream, message.subarray(at, at + frameBytesMax), undefined);
   }
 
   /** Starts a DATA frame; exactly `bytes` must be appended next. */

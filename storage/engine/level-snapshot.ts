@@ -113,7 +113,7 @@ function switchingAtRawValue(
       if (buffers !== undefined) return await buffers.next(countMax);
       const pairs = await strings.next(countMax);
       const first = pairs[0]?.[0];
-      if (first === undefined || !pairs.some(([, value]) => isMangled(value))) return pairs;
+      if (first === undefined || !pairs.some((pair) => isMangled(pair[1]))) return pairs;
       if (!isOpen) throw new ViewEndedError('the scan was closed while it was read');
       buffers = reopen(
         range.reverse ? { ...range, end: `${first}\0` } : { ...range, start: first },
@@ -231,7 +231,7 @@ class LevelIterator implements EngineIterator {
   }
 
   async close(): Promise<void> {
-    gcPressure.set(this.#iterator, new ArrayBuffer(this.#keptBytes));
+    addGcPressure(this.#iterator, this.#keptBytes);
     await this.#iterator.close();
   }
 }
@@ -250,10 +250,20 @@ const recordOverheadBytes = 100;
  * same size gives V8 the missing GC pressure. It is allocated at close; one per step of a long scan would trigger
  * collections that free nothing.
  */
-const gcPressure = new WeakMap<object, ArrayBuffer>();
+const gcPressure = new WeakMap<object, Buffer>();
+/** One buffer stands for many small iterators, because each allocation is costly. */
+const pressureBytesMin = 1024 * 1024;
+let unreportedBytes = 0;
+
+function addGcPressure(iterator: object, bytes: number): void {
+  unreportedBytes += bytes;
+  if (unreportedBytes < pressureBytesMin) return;
+  gcPressure.set(iterator, Buffer.allocUnsafeSlow(unreportedBytes));
+  unreportedBytes = 0;
+}
 
 function keptBytesOf(records: readonly Pair[]): number {
   let bytes = 0;
-  for (const [key, value] of records) bytes += key.length + value.length + recordOverheadBytes;
+  for (const pair of records) bytes += pair[0].length + pair[1].length + recordOverheadBytes;
   return bytes;
 }

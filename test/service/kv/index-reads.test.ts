@@ -155,7 +155,7 @@ test('lists in a long run of dead pointers let a later list go first', async () 
   users.fill(2100, 1);
   users.commit(setUser(2099, { email: 2099, tags: ['x'] }));
   users.pass(1);
-  const view = new ScanScheduler().wrap(users.machine.openView());
+  const view = new ScanScheduler(users.clock).wrap(users.machine.openView());
   const long = Array.from({ length: scansAtOnceMax }, async () => await scan(view, 'email'));
   expect(await Promise.race([...long, scan(view, 'tag').then(() => 'short')])).toBe('short');
   for (const entries of await Promise.all(long)) expect(entries).toHaveLength(1);

@@ -2,7 +2,9 @@ import { expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
 import { scansAtOnceMax } from '../../../api/limits.ts';
 import { ScanScheduler } from '../../../service/kv/scan-scheduler.ts';
-import type { RangeScan, ReadView } from '../../../storage/index.ts';
+import type { ListedEntry, RangeScan, ReadView } from '../../../storage/index.ts';
+import { immediateClock } from '../../support/immediate-clock.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 const range = { database: 0, start: new Uint8Array(), end: Uint8Array.of(255), reverse: false };
 const limit = { countMax: 1, bytesMax: 1 };
@@ -10,7 +12,7 @@ const limit = { countMax: 1, bytesMax: 1 };
 /** A read in progress, which the test ends. */
 type Reading = { readonly scan: number; readonly end: (error?: Error) => void };
 
-function viewOf(reading: Reading[]): ReadView {
+function viewOf(reading: Reading[], entries: readonly ListedEntry[] = []): ReadView {
   let scans = 0;
   const open = (): RangeScan => {
     const scan = scans++;
@@ -20,7 +22,7 @@ function viewOf(reading: Reading[]): ReadView {
           const end = (error?: Error): void => (error === undefined ? resolve() : reject(error));
           reading.push({ scan, end });
         });
-        return [];
+        return entries;
       },
       close: async () => await Promise.resolve(),
     };
@@ -35,7 +37,7 @@ function viewOf(reading: Reading[]): ReadView {
 
 test('a limited number of scans read at a time, in FIFO order, even after a failed read', async () => {
   const reading: Reading[] = [];
-  const view = new ScanScheduler().wrap(viewOf(reading));
+  const view = new ScanScheduler(immediateClock).wrap(viewOf(reading));
   const count = scansAtOnceMax + 3;
   const reads = Array.from({ length: count }, async () => await view.scan(range).next(limit));
   const outcomes = Promise.allSettled(reads);
@@ -50,4 +52,25 @@ test('a limited number of scans read at a time, in FIFO order, even after a fail
   }
   expect(reading.map(({ scan }) => scan)).toEqual([...Array(count).keys()]);
   expect((await outcomes).filter(({ status }) => status === 'rejected')).toHaveLength(1);
+});
+
+test.each([
+  ['large', 0, [{ key: 'k', record: 'x'.repeat(65_536) }]],
+  ['long', 0, Array.from({ length: 126 }, () => ({ key: 'k', record: '' }))],
+  ['slow', 100, []],
+])('small reads get more slots, and %s ones take them away', async (_, ms, found) => {
+  const clock = new ManualClock();
+  const reading: Reading[] = [];
+  const entries: ListedEntry[] = [];
+  const view = new ScanScheduler(clock).wrap(viewOf(reading, entries));
+  for (let scan = 0; scan < 100; scan += 1) void view.scan(range).next(limit);
+  const endAll = async () => {
+    for (const { end } of reading.splice(0)) end();
+    await clock.run();
+    return reading.length;
+  };
+  expect([await endAll(), await endAll(), await endAll()]).toEqual([8, 16, 16]);
+  entries.push(...found);
+  await clock.advance(ms);
+  expect(await endAll()).toBe(scansAtOnceMax);
 });
