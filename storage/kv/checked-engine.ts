@@ -78,7 +78,7 @@ export class CheckedEngine implements Engine {
 
   /** Like `get`, but of a large value it may return only the head. */
   getHead(key: string): string | undefined {
-    if (this.#format !== 'checked' || this.#engine.findHead === undefined) return this.get(key);
+    if (this.#format === 'plain' || this.#engine.findHead === undefined) return this.get(key);
     const pair = this.#engine.findHead(key);
     return pair && (areIntact([pair]) ? unwrap(pair)[1] : this.get(key));
   }

@@ -3,7 +3,7 @@ import { invariant } from '../../../base/invariant.ts';
 import type { EngineWrite } from '../engine.ts';
 import { PutOfBytes } from '../put-of-bytes.ts';
 import { AliasPut } from './alias-put.ts';
-import { headCheckOf, headedBytesMin } from './value-head.ts';
+import { headCheckOf } from './value-head.ts';
 import { pointerTo, putFileRecord, putHeadRecord, putValueRecord } from './value-index.ts';
 import type { PlacedValue } from './value-index.ts';
 
@@ -64,7 +64,7 @@ export class ValueBatch {
       const value = this.#place(write);
       values.push(value);
       yield { kind: 'put', key: value.key, value: pointerTo(value) };
-      const check = value.length < headedBytesMin ? '' : headCheckOf(write);
+      const check = headCheckOf(write);
       if (check !== '') yield putHeadRecord(value, check);
     }
     for (const value of values) yield putValueRecord(value);

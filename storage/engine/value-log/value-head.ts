@@ -8,8 +8,6 @@ import { PutOfBytes } from '../put-of-bytes.ts';
 
 /** Covers the envelope and the header of a record. */
 export const headBytes = 48;
-/** Reading a smaller value costs no more than looking up a head record. */
-export const headedBytesMin = 8192;
 
 /** A moved value brings its `headCheck` along, because a new one would vouch for damage. It is empty if there is none. */
 export type ValuePut = Extract<EngineWrite, { readonly kind: 'put' }> & {

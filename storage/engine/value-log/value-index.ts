@@ -13,7 +13,6 @@
 import { crc32 } from 'node:zlib';
 import { CorruptionError } from '../../errors.ts';
 import type { Engine, EngineRange, EngineSnapshot, EngineWrite } from '../engine.ts';
-import { headedBytesMin } from './value-head.ts';
 
 export type ValuePlace = {
   readonly file: number;
@@ -94,7 +93,7 @@ export function putHeadRecord(place: ValuePlace, check: string): EngineWrite {
 }
 
 export function findHeadCheck(engine: Engine, place: ValuePlace): string | undefined {
-  return place.length < headedBytesMin ? undefined : engine.get(keyOfHeadRecord(place));
+  return engine.get(keyOfHeadRecord(place));
 }
 
 /** Deletes the records of a file, all of whose values are given. */
@@ -105,7 +104,7 @@ export function* deleteRecords(
   yield { kind: 'delete', key: filePrefix + hex(file) };
   for (const value of values) {
     yield { kind: 'delete', key: keyOfValueRecord(value) };
-    if (value.length >= headedBytesMin) yield { kind: 'delete', key: keyOfHeadRecord(value) };
+    yield { kind: 'delete', key: keyOfHeadRecord(value) };
   }
 }
 
