@@ -28,6 +28,9 @@ type Batch = {
   readonly sinceMs: number;
 };
 
+/** Enough for a message's prefix and the trailers of a success. */
+const trailersBytes = 64;
+
 export interface OutputOwner {
   /** END_STREAM was written. */
   onStreamEnded(stream: Stream): void;
@@ -271,6 +274,9 @@ export class ServerOutput {
 
   /** Sends a message that exceeds one frame, but not the windows, and so needs no copy to wait in. */
   #messageInFrames(stream: Stream, message: Uint8Array, onSent: (() => void) | undefined): void {
+    // Another socket write costs less than growing the buffer beyond the size that it keeps.
+    if (this.#writer.length > 2 * frameBytesMax) this.flush();
+    this.#writer.preallocate(message.length + trailersBytes);
     const firstBytes = frameBytesMax - messagePrefixBytes;
     this.#dataFrame(stream, frameBytesMax, { flags: 0, onSent });
     this.#writer.appendUInt8(0);

@@ -151,7 +151,8 @@ function isRaw(record: RecordText): boolean {
 
 /** Returns 1 to 6 for a well-formed record. */
 function kindOf(record: RecordText): number {
-  return record.charCodeAt(0) - digitZero - (isRaw(record) ? rawOffset : 0);
+  const kind = record.charCodeAt(0) - digitZero;
+  return kind > rawOffset ? kind - rawOffset : kind;
 }
 
 function headerLength(record: RecordText): number {
@@ -176,9 +177,10 @@ export function decodeRecord(record: RecordText): StoredEntry {
 /** Also validates the deadline and the length. */
 function recordEncoding(record: RecordText): ValueEncoding {
   const number = kindOf(record);
-  const encoding = encodingOf(hasDeadline(record) ? number - expiringOffset : number);
-  recordExpiresAt(record);
-  const valueLength = record.length - headerLength(record);
+  const expires = number > expiringOffset;
+  const encoding = encodingOf(expires ? number - expiringOffset : number);
+  if (expires) recordExpiresAt(record);
+  const valueLength = record.length - stampEnd - (expires ? deadlineLength : 0);
   // Four base64 characters hold three bytes, so a remainder of one is invalid.
   const isWhole = isRaw(record)
     ? valueLength >= rawBytesMin

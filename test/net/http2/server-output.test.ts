@@ -173,3 +173,22 @@ test('onSent fires once, with the write that carries its message and not an earl
   expect(onSent).toHaveBeenCalledOnce();
   expect(close).toHaveBeenCalledOnce();
 });
+
+test('responses of several frames that fit the windows arrive whole', async () => {
+  const opening = Buffer.concat([hello, window(1_000_000), grow(0, 1_000_000)]);
+  using peer = await RawPeer.open(fixture.server.port, opening);
+  const bodies = [16_380, 32_763, 32_764, 20_000].map((length) =>
+    grpcMessage(Buffer.alloc(length, 'abcdefg')),
+  );
+  for (const [at, bytes] of bodies.entries()) {
+    peer.send(headers(2 * at + 1, '/t/Echo'));
+    for (let start = 0; start < bytes.length; start += 16_384)
+      peer.send(frame(frameType.data, 0, 2 * at + 1, bytes.subarray(start, start + 16_384)));
+  }
+  // All requests end in one read, so that their responses meet in the buffer.
+  peer.send(...bodies.map((_, at) => frame(frameType.data, 1, 2 * at + 1, Buffer.alloc(0))));
+  for (const [at, bytes] of bodies.entries()) {
+    expect(await peer.trailers(2 * at + 1)).toEqual({ 'grpc-status': '0' });
+    expect(peer.data(2 * at + 1).equals(bytes)).toBe(true);
+  }
+});
