@@ -63,6 +63,7 @@ function isPlainEntry(unit: Unit): unit is Entry {
 }
 
 export function findRepeated<T extends Keyed>(entries: readonly T[]): ReadonlySet<T> {
+  if (isAscending(entries)) return new Set();
   const seen = new Set<string>();
   return new Set(
     entries.filter(({ key }) => seen.size === seen.add(asBuffer(key).toString('latin1')).size),
@@ -91,12 +92,14 @@ async function isRangeEmpty(client: Client, sorted: readonly Keyed[]): Promise<b
   if (first === undefined || last === undefined) return true;
   const end = Buffer.concat([last.key, leastPart]);
   if (end.length > limits.boundaryBytesMax) return false;
-  for await (const { entries } of client.list({
-    start: first.key,
-    end,
-    limit: 1,
-    keysOnly: true,
-  })) {
+  return await hasNoKey(client, { start: first.key, end });
+}
+
+export async function hasNoKey(
+  client: Client,
+  range: { prefix: Uint8Array } | { start: Uint8Array; end: Uint8Array },
+): Promise<boolean> {
+  for await (const { entries } of client.list({ limit: 1, keysOnly: true, ...range })) {
     if (entries.length > 0) return false;
   }
   return true;

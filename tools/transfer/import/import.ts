@@ -12,7 +12,7 @@ import { isAtOrUnder, listIndexes } from '../indexes.ts';
 import { describe, type Message, type Notes } from '../item.ts';
 import type { Source } from '../source.ts';
 import { batchesOf, halvesOf, type Batch } from './batches.ts';
-import { findExisting, findRepeated, lookAhead, type Vacancy } from './existing.ts';
+import { findExisting, findRepeated, hasNoKey, lookAhead, type Vacancy } from './existing.ts';
 import { Marker, noProgress, type ImportCounts, type Progress } from './marker.ts';
 
 export type ImportOptions = {
@@ -57,6 +57,7 @@ class Import {
   /** The id of the current blob's upload. */
   #upload = 0;
   #hasQueues = false;
+  #wasEmpty: boolean | undefined;
   #indexes: readonly { readonly name: string; readonly key: Uint8Array }[] = [];
 
   constructor(source: Source, database: Database, options: ImportOptions) {
@@ -121,9 +122,9 @@ class Import {
   async #check(batch: Batch): Promise<void> {
     const { ifExists, isDryRun, onProgress } = this.#options;
     const plan = await this.#plan(batch);
-    if (ifExists === 'fail') await this.#requireAbsent(plan.entries);
+    if (ifExists === 'fail') requireNone(await this.#findBeforeWriting(plan.entries));
     const countsSkipped = ifExists === 'skip' && isDryRun;
-    const skipped = countsSkipped ? (await findExisting(this.#database.kv, plan.entries)).size : 0;
+    const skipped = countsSkipped ? (await this.#findBeforeWriting(plan.entries)).size : 0;
     this.#progress = this.#after(batch, plan, skipped);
     onProgress('checking', this.#progress);
   }
@@ -155,7 +156,8 @@ class Import {
     }
     const plan = await this.#plan(batch);
     let { entries } = plan;
-    if (ifExists === 'fail' && (await isVacant?.()) !== true) await this.#requireAbsent(entries);
+    if (ifExists === 'fail' && (await isVacant?.()) !== true)
+      requireNone(await findExisting(this.#database.kv, entries));
     if (ifExists === 'skip') {
       const repeated = findRepeated(entries);
       entries = entries.filter((entry) => !repeated.has(entry));
@@ -210,13 +212,11 @@ class Import {
     };
   }
 
-  async #requireAbsent(entries: readonly Keyed[]): Promise<void> {
-    const [existing] = await findExisting(this.#database.kv, entries);
-    if (existing === undefined) return;
-    throw new TransferError(
-      'KEY_EXISTS',
-      `${describe(existing)} exists in the database, or earlier in the source; choose --if-exists skip or overwrite`,
-    );
+  /** One request covers all batches of the usual import, whose target is empty. */
+  async #findBeforeWriting(entries: readonly Keyed[]): Promise<ReadonlySet<Keyed>> {
+    const { kv } = this.#database;
+    this.#wasEmpty ??= await hasNoKey(kv, { prefix: this.#options.prefix });
+    return this.#wasEmpty ? findRepeated(entries) : await findExisting(kv, entries);
   }
 
   async #uploadChunk({ number, data }: Chunk): Promise<void> {
@@ -258,6 +258,14 @@ class Import {
       ? mutation
       : Object.assign(mutation, { expiry: { kind: 'at', ms: expireAtMs } as const });
   }
+}
+
+function requireNone([existing]: ReadonlySet<Keyed>): void {
+  if (existing === undefined) return;
+  throw new TransferError(
+    'KEY_EXISTS',
+    `${describe(existing)} exists in the database, or earlier in the source; choose --if-exists skip or overwrite`,
+  );
 }
 
 function refused(unit: Unit, reason: string): TransferError {
