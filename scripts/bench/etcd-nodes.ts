@@ -21,6 +21,7 @@ export type EtcdNode = {
 
 /** Returns the newest etcd on `PATH`. Throws if there is none. */
 function findEtcd(): { readonly program: string; readonly version: string } {
+  // oxlint-disable-next-line node/no-process-env -- a shell would only find the first.
   const [newest] = (process.env['PATH'] ?? '')
     .split(delimiter)
     .flatMap((folder) => {
