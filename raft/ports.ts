@@ -113,6 +113,8 @@ export interface SnapshotSource {
   read(number: number): Promise<SnapshotChunk | undefined>;
   /** The state machine had to drop this view; further reads throw a `KvorumError`. */
   readonly hasEnded: boolean;
+  /** Of the live state. While it advances, files are sent more slowly. */
+  readonly lastApplied?: (() => LogIndex) | undefined;
   /** A receiver cannot use these files. The source ends, and the next one has records. */
   onRejected?(reason: string): void;
   close(): void;

@@ -25,6 +25,7 @@ export function untilFenced(
     get hasEnded() {
       return source.hasEnded;
     },
+    lastApplied: source.lastApplied,
     onRejected: (reason) => source.onRejected?.(reason),
     close: () => source.close(),
   };

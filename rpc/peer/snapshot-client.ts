@@ -35,6 +35,7 @@ const chunksAheadMax = 12;
 const paces = {
   records: { readingShare: 1 / 8, slowest: 6, fastest: 16 },
   files: { readingShare: 1 / 4, slowest: 12, fastest: 256 },
+  filesBesideWrites: { readingShare: 1 / 4, slowest: 12, fastest: 24 },
 };
 /** Long, because the receiver is silent while it verifies and installs a large state. */
 const responseTimeoutMs = 60_000;
@@ -87,6 +88,8 @@ export class SnapshotTransfer {
   #wanted: number | undefined;
   #next = 0;
   #isSending = false;
+  /** As of the previous chunk. */
+  #lastApplied: number | undefined;
   #timeout: Timer | undefined;
 
   constructor(transfer: Transfer, deps: TransferDeps) {
@@ -175,7 +178,7 @@ export class SnapshotTransfer {
         }
         this.#write({ kind: 'chunk', chunk });
         this.#next += 1;
-        dueAt += paceMs(chunk.bytes.length, clock.monotonic() - readAt, source.meta.isFiles);
+        dueAt += paceMs(chunk.bytes.length, clock.monotonic() - readAt, this.#choosePace());
         await this.#pauseUntil(dueAt);
       }
     } catch (error) {
@@ -186,6 +189,14 @@ export class SnapshotTransfer {
     } finally {
       this.#isSending = false;
     }
+  }
+
+  #choosePace(): keyof typeof paces {
+    const { meta, lastApplied } = this.#transfer.source;
+    if (meta.isFiles !== true) return 'records';
+    const before = this.#lastApplied;
+    this.#lastApplied = lastApplied?.();
+    return this.#lastApplied === before ? 'files' : 'filesBesideWrites';
   }
 
   async #pauseUntil(dueAt: number): Promise<void> {
@@ -221,8 +232,12 @@ export class SnapshotTransfer {
 }
 
 /** Returns the time from the start of a chunk, which took `readMs` to read, to the start of the next. */
-export function paceMs(bytes: number, readMs: number, isFiles = false): number {
-  const { readingShare, slowest, fastest } = isFiles ? paces.files : paces.records;
+export function paceMs(
+  bytes: number,
+  readMs: number,
+  pace: keyof typeof paces = 'records',
+): number {
+  const { readingShare, slowest, fastest } = paces[pace];
   const msAt = (rate: number): number => (bytes / (rate * 1024 * 1024)) * 1000;
   return Math.min(Math.max(readMs / readingShare, msAt(fastest)), msAt(slowest));
 }

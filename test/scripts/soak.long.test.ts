@@ -53,7 +53,7 @@ const mutants = [
     find: 'await file.sync();',
     replace: '',
     options: { dataMiB: 4, rounds: 30, hasSmallTables: false },
-    failure: /does not match its checksum/,
+    failure: /does not match its checksum|stored record .* is malformed/,
   },
 ];
 

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { asTerm } from '../../../base/brand.ts';
-import type { SnapshotOfferResult, SnapshotOutcome } from '../../../raft/index.ts';
+import { asLogIndex, asTerm } from '../../../base/brand.ts';
+import type { SnapshotOfferResult, SnapshotOutcome, SnapshotSource } from '../../../raft/index.ts';
 import type { StreamHandlers } from '../../../rpc/peer/channel.ts';
 import type { PeerServer } from '../../../rpc/peer/server.ts';
 import { paceMs, SnapshotClient, SnapshotTransfer } from '../../../rpc/peer/snapshot-client.ts';
@@ -24,7 +24,7 @@ import { KeepingReceiver, snapshotMeta, sourceOf } from '../../support/raft/snap
 const term = asTerm(4);
 
 /** Starts a transfer over a stream whose remote end the test controls. */
-function startTransfer(texts: readonly string[]) {
+function startTransfer(texts: readonly string[], overrides: Partial<SnapshotSource> = {}) {
   const clock = new ManualClock();
   const sent: string[] = [];
   const abort = new AbortController();
@@ -44,7 +44,7 @@ function startTransfer(texts: readonly string[]) {
         startedAtMs: 1,
       },
       term,
-      source: sourceOf(texts),
+      source: { ...sourceOf(texts), ...overrides },
     },
     {
       clock,
@@ -211,4 +211,23 @@ describe('over a real connection', () => {
 it('slower reads lower the send rate, from 16 to 6 MiB a second (S-4)', () => {
   const paces = [0, 15, 5000].map((readMs) => Math.round(paceMs(1024 * 1024, readMs)));
   expect(paces).toEqual([63, 120, 167]);
+});
+
+it('files are sent more slowly while entries are applied (S-4)', async () => {
+  const counts: number[] = [];
+  for (const step of [0, 1]) {
+    let index = 70;
+    const { clock, sent, respond, abort } = startTransfer(
+      Array.from({ length: 12 }, () => 'x'.repeat(512 * 1024)),
+      {
+        meta: { ...snapshotMeta(70), isFiles: true },
+        lastApplied: () => asLogIndex((index += step)),
+      },
+    );
+    await respond({ kind: 'wanted', next: 0 });
+    for (let ms = 0; ms < 50; ms += 1) await clock.advance(1);
+    counts.push(sent.filter((kind) => kind.startsWith('chunk')).length);
+    abort.abort();
+  }
+  expect(counts).toEqual([12, 3]);
 });

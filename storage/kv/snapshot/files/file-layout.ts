@@ -18,7 +18,7 @@ export const checkedBytesPerChunk = 64 * 1024 * 1024;
 /** Names come from a peer, and become paths. */
 const filePattern = /^(MANIFEST-\d{6,15}|\d{6,15}\.(?:ldb|log|values)):(\d{1,10})$/;
 
-export type Slice = {
+type Slice = {
   readonly name: string;
   readonly position: number;
   readonly length: number;

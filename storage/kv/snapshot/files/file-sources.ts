@@ -5,6 +5,7 @@
  * After any failure of this form, snapshots are sent as records for a while. Those need no links, leave out garbage,
  * and find and repair damage here.
  */
+import type { LogIndex } from '../../../../base/brand.ts';
 import type { Clock } from '../../../../base/clock.ts';
 import { KvorumError } from '../../../../base/errors.ts';
 import type { Logger } from '../../../../base/logger.ts';
@@ -68,6 +69,7 @@ export class FileSources {
     const { directory, clock, logger } = this.#deps;
     const source: FileSource = new FileSource(meta, {
       clock,
+      lastApplied: () => state.applied.index,
       link: async () => {
         await writing;
         const mark = decodeCheckpointMark(bytesOfText(state.engine.get(metaAppliedKey) ?? ''));
@@ -97,6 +99,7 @@ export class FileSources {
 
 type SourceDeps = {
   readonly clock: Clock;
+  readonly lastApplied: () => LogIndex;
   readonly link: () => Promise<Linked | undefined>;
   readonly onFailed: (reason: string) => void;
   readonly onRemoved: () => void;
@@ -104,6 +107,7 @@ type SourceDeps = {
 
 class FileSource implements SnapshotSource {
   readonly meta: SnapshotMeta;
+  readonly lastApplied: () => LogIndex;
   readonly linked: Promise<Linked | undefined>;
   readonly #deps: SourceDeps;
   #removing: Promise<void> | undefined;
@@ -111,6 +115,7 @@ class FileSource implements SnapshotSource {
   constructor(meta: SnapshotMeta, deps: SourceDeps) {
     this.meta = meta;
     this.#deps = deps;
+    this.lastApplied = deps.lastApplied;
     this.linked = deps.link().catch((error: unknown) => this.#fail(error));
   }
 

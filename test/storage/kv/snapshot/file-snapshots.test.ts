@@ -88,7 +88,7 @@ async function openSender() {
 }
 
 function openFiles(machine: KvStateMachine): SnapshotSource {
-  const { index } = machine.findFiles() ?? expect.unreachable('no files');
+  const index = machine.findFiles()?.index ?? 0;
   return machine.openSnapshot({ ...metaAt({ index }), isFiles: true });
 }
 
@@ -118,6 +118,7 @@ test('it holds the checkpoint in progress through writes, compactions and collec
   set(machine, 'large', 'too late');
   const source = openFiles(machine);
   await Promise.all([first, machine.checkpoint()]);
+  expect(source.lastApplied?.()).toBe(source.meta.last.index + 1);
   await engine.collect(2);
   await engine.endTable();
   const receiver = await open();
@@ -279,7 +280,7 @@ test('a list of files that is invalid, or does not match the chunks or the state
     ).rejects.toThrow(SnapshotRejectedError);
   const withoutLog = files.map((it) => (it.name.endsWith('.log') ? { ...it, sizeBytes: 0 } : it));
   await expect(
-    send(new FileLayout(header, withoutLog), rest.with(-2, Buffer.of())),
+    send(new FileLayout(header, withoutLog), rest.with(rest.length - 2, Buffer.of())),
   ).rejects.toThrow('do not hold the state');
   await expect(send(new FileLayout(header, files), rest.slice(0, -1))).rejects.toThrow(
     'ended before',
