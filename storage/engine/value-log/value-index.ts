@@ -206,8 +206,20 @@ export function isIntactRecord([key, stored]: Pair): boolean {
   return key.startsWith(headPrefix) || numberAt(stored, 0) === crc32(key + stored.slice(digits));
 }
 
+/** `toString(16)` would cost a twentieth of storing a value of 4 KiB. */
 function hex(value: number): string {
-  return value.toString(16).padStart(digits, '0');
+  const digit = (at: number): number =>
+    '0123456789abcdef'.charCodeAt((value >>> (28 - 4 * at)) & 15);
+  return String.fromCharCode(
+    digit(0),
+    digit(1),
+    digit(2),
+    digit(3),
+    digit(4),
+    digit(5),
+    digit(6),
+    digit(7),
+  );
 }
 
 function numberAt(text: string, at: number): number {
