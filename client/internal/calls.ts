@@ -130,7 +130,7 @@ export class Calls {
         const part = keys.slice(from, from + keysPerReadMax);
         entries.push(...(await this.#getOrSplit(part, readOptions, deadline)));
       }
-      this.sender.pacing?.onEntries(entries, count);
+      this.sender.pacing?.onEntries(entries);
       return entries;
     });
   }
@@ -196,7 +196,7 @@ export class Calls {
           left,
         )) {
           measure?.(entries);
-          onEntries(entries);
+          onEntries(entries, count);
         }
         measure?.();
       };
