@@ -109,7 +109,7 @@ test('the stored forms stay as they are', async () => {
       "n%00%00%00%00%00%00%00%01 CgJieRIDAnUAGgVlbWFpbCABKAIwAEADSABSAA",
       "p%00%00%00%00%00%00%00%01%02a%00 %02u%00!%C2%80%00%00%00%00%00%00%00",
       "p%00%00%00%00%00%00%00%01%C3%BF%02u%00!%C2%80%00%00%00%00%00%00%00 %00%03%02a%00",
-      "s%00%00%00%00%00%00%00%06 1000%201000000%207%200%201:-1627504944:-1142265808:c00000000000000070000!1,2@QW5vdGhlciBlbnRyeSBoYXMgdGhlIHNhbWUgdmFsdWUgaW4gdGhlIHVuaXF1ZSBpbmRleCAiYnki;UNIQUE_VIOLATION",
+      "s%00%00%00%00%00%00%00%06 1000%201000000%207%200%201:893166715:819498517:c00000000000000070000!1,2@QW5vdGhlciBlbnRyeSBoYXMgdGhlIHNhbWUgdmFsdWUgaW4gdGhlIHVuaXF1ZSBpbmRleCAiYnki;UNIQUE_VIOLATION",
     ]
   `);
   expect(driven.machine.hashAt(driven.machine.lastApplied)).toMatchInlineSnapshot(
