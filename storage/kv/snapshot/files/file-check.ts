@@ -98,6 +98,8 @@ export class FileCheck {
 
   /** Checks anything but an intact small record. Returns the number of bytes that it has read. */
   #checkOther(key: string, value: Buffer): number {
+    // The receiver drops the change log, whose aliases have the checksums of other keys.
+    if (key.startsWith(changeLogPrefix)) return 0;
     if (value[0] === rawMarker && isIntactRaw(key, value.subarray(1))) return 0;
     const stored = value.toString();
     const isDamaged =
@@ -105,8 +107,7 @@ export class FileCheck {
         ? !isIntactRecord([key, stored])
         : value[0] === rawMarker || hasEnvelope(stored);
     if (isDamaged) throw new CorruptionError('a record does not match its checksum');
-    // The receiver drops the change log, whose pointers lead to the values of other keys.
-    if (key >= keysEnd || key.startsWith(changeLogPrefix)) return 0;
+    if (key >= keysEnd) return 0;
     const large = isPointer(stored) ? this.#readValue(stored) : undefined;
     if (large === undefined || !isIntactRaw(key, large)) this.#suspect(key, stored);
     return large?.length ?? 0;
