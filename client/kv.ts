@@ -161,36 +161,31 @@ export class Kv {
     selector: KvListSelector,
     options: KvListOptions = {},
   ): KvListIterator<KvEntry<T>> {
-    const params = { selector, options, keysOnly: false };
-    return new KvListIterator(this.#calls, params, (entry) => toEntry<T>(this.#codec, entry));
+    return new KvListIterator(this.#calls, selector, options, {
+      keysOnly: false,
+      toItem: (entry) => toEntry<T>(this.#codec, entry),
+    });
   }
 
   /** Like `list`, but does not fetch the values. */
   listKeys(selector: KvListSelector, options: KvListOptions = {}): KvListIterator<KvKeyEntry> {
-    const params = { selector, options, keysOnly: true };
-    return new KvListIterator(this.#calls, params, toKeyEntry);
+    return new KvListIterator(this.#calls, selector, options, {
+      keysOnly: true,
+      toItem: toKeyEntry,
+    });
   }
 
   /** Counts the entries of a range in one snapshot. Reads every key, so the cost grows with the count. */
   async count(selector: KvListSelector, options?: KvCountOptions): Promise<number> {
     const range = rangeOf(selector);
-    const { limit } = options ?? {};
+    const limit = options?.limit;
     checkPositive('Limit', limit);
-    const read = {
-      ...range,
-      reverse: false,
-      keysOnly: true,
-      countOnly: true,
-      limit,
-    };
-    let count = 0;
-    await this.#calls.read(read, options ?? {}, () => {
-      count = 0;
-      return (entries, counted) => {
-        count += counted ?? entries.length;
-      };
-    });
-    return count;
+    return await this.#calls.read(
+      { ...range, keysOnly: true, countOnly: true, limit },
+      options ?? {},
+      0,
+      (sum, page) => sum + (page.count ?? page.entries.length),
+    );
   }
 
   /**

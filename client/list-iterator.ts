@@ -33,14 +33,13 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
 
   constructor(
     calls: Calls,
-    params: {
-      readonly selector: KvListSelector;
-      readonly options: KvListOptions;
-      readonly keysOnly: boolean;
-    },
-    toItem: (entry: ClientEntry) => Item,
+    selector: KvListSelector,
+    options: KvListOptions,
+    {
+      keysOnly,
+      toItem,
+    }: { readonly keysOnly: boolean; readonly toItem: (entry: ClientEntry) => Item },
   ) {
-    const { selector, options, keysOnly } = params;
     const { limit, batchSize, cursor } = options;
     checkPositive('Limit', limit);
     this.#selector = copySelector(selector);
@@ -110,14 +109,11 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
       reverse,
       keysOnly: this.#keysOnly,
     };
-    let entries: ClientEntry[] = [];
-    await this.#calls.read(range, this.#options, () => {
-      entries = [];
-      return (more) => entries.push(...more);
-    });
-    this.#batch = entries;
+    this.#batch = await this.#calls.read<ClientEntry[]>(range, this.#options, [], (all, page) =>
+      all.concat(page.entries),
+    );
     this.#position = 0;
-    this.#isLastBatch = entries.length < this.#batchSize;
+    this.#isLastBatch = this.#batch.length < this.#batchSize;
   }
 
   #findCursor(): string | undefined {

@@ -8,7 +8,7 @@ import type { KvReadOptions } from '../types.ts';
 import { retry } from '../core/attempt.ts';
 import type { ValueCodec } from './values.ts';
 import { KvorumCallError } from '../core/errors.ts';
-import type { AtomicOutcome, AtomicWrite, ClientEntry } from '../core/codec/kv-codec.ts';
+import type { AtomicOutcome, AtomicWrite, ClientEntry, ListPage } from '../core/codec/kv-codec.ts';
 import type { CallOptions } from '../core/router.ts';
 import type { CoreClient } from '../core/client.ts';
 import type { ReadOptions } from '../core/reads.ts';
@@ -40,7 +40,7 @@ export type RangeRead = {
   readonly start: Uint8Array;
   readonly end: Uint8Array;
   readonly limit?: number | undefined;
-  readonly reverse: boolean;
+  readonly reverse?: boolean;
   readonly keysOnly: boolean;
   readonly countOnly?: boolean;
 };
@@ -177,35 +177,34 @@ export class Calls {
   }
 
   /**
-   * Streams a range from one snapshot. If the node fails midway, the read restarts from the beginning: `begin` is
-   * called for each attempt and returns the callback for its entries.
+   * Streams a range from one snapshot. If the node fails midway, the read restarts from the beginning, with the total
+   * `empty`, which `add` must not modify.
    */
-  async read(
+  async read<Total>(
     range: RangeRead,
     options: KvReadOptions,
-    begin: () => (entries: readonly ClientEntry[], count?: number) => void,
-  ): Promise<void> {
-    await this.#runRead(options, undefined, async (readOptions, deadline) => {
+    empty: Total,
+    add: (total: Total, page: ListPage) => Total,
+  ): Promise<Total> {
+    return await this.#runRead(options, undefined, async (readOptions, deadline) => {
       const leftMs = (): number => deadline - this.clock.monotonic();
-      const attempt = async (): Promise<void> => {
-        const onEntries = begin();
+      const attempt = async (): Promise<Total> => {
+        let total = empty;
         const measure = this.sender.pacing?.onRange();
         const left = { ...readOptions, timeoutMs: Math.max(0, leftMs()) };
-        for await (const { entries, count } of this.client.list(
-          { ...readOptions, ...range },
-          left,
-        )) {
-          measure?.(entries);
-          onEntries(entries, count);
+        for await (const page of this.client.list({ ...readOptions, ...range }, left)) {
+          measure?.(page.entries);
+          total = add(total, page);
         }
         measure?.();
+        return total;
       };
       const onFailure = (error: KvorumCallError, backoffMs: number): number => {
         const isOver = this.closing.aborted || leftMs() - backoffMs < retryMsMin;
         if (isOver || !error.retryable) throw error;
         return backoffMs;
       };
-      await retry(this.clock, { attempt, onFailure });
+      return await retry(this.clock, { attempt, onFailure });
     });
   }
 

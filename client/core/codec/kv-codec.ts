@@ -148,8 +148,12 @@ export function encodeListRequest(selector: ListSelector, atLeast?: Uint8Array):
 
 export function decodeListResponse(bytes: Uint8Array): ListPage {
   const response = kvWire.ListResponse.decode(bytes);
-  const { entries, count, cursor } = response;
-  return { entries: entries.map(decodeEntry), count, cursor, readAt: decodeReadAt(response) };
+  return {
+    entries: response.entries.map(decodeEntry),
+    count: response.count,
+    cursor: response.cursor,
+    readAt: decodeReadAt(response),
+  };
 }
 
 export function encodeWatchRequest(

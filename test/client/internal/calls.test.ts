@@ -154,17 +154,14 @@ test('a list whose node fails midway restarts with backoff until its deadline', 
   };
   const calls = callsOn({ list: list as unknown as CoreClient['list'] }, clock);
   const range = { start: Uint8Array.of(0), end: Uint8Array.of(9), reverse: false, keysOnly: false };
-  let entries: ClientEntry[] = [];
-  const read = async (): Promise<void> =>
-    await calls.read(range, { timeoutMs: 5000 }, () => {
-      entries = [];
-      return (more) => entries.push(...more);
-    });
+  const read = async () =>
+    await calls.read<ClientEntry[]>(range, { timeoutMs: 5000 }, [], (all, page) =>
+      all.concat(page.entries),
+    );
   const startedAt = clock.monotonic();
   const reading = read();
   await clock.advance(1000);
-  await reading;
-  expect(entries.map(({ key }) => key[0])).toEqual([1, 2]);
+  expect((await reading).map(({ key }) => key[0])).toEqual([1, 2]);
   expect(begun).toEqual([0, 20, 60]);
   lossesMax = Infinity;
   await Promise.all([clock.advance(5000), expect(read()).rejects.toBe(lost)]);
