@@ -84,8 +84,8 @@ export interface Engine {
   endTable?(): Promise<void>;
   /** The size of the value log. */
   readonly valueBytes?: number;
-  /** An estimate of the garbage in it. */
-  readonly garbage?: { readonly bytes: number };
+  /** An estimate of the garbage in it, and of what only the change log keeps. */
+  readonly deadValueBytes?: number;
   /** Between two writes, links the files that hold the engine's contents into the new directory `target`. */
   linkFiles?(target: string): Promise<EngineLinks>;
   /** Lists LevelDB's current tables, for the scrub. */

@@ -30,7 +30,7 @@ import type { ValueSpaceOptions } from './value-space.ts';
 /** The engine that holds the pointers and all small values. */
 export type HostEngine = Pick<
   LevelEngine,
-  Exclude<keyof Engine, 'valueBytes' | 'garbage' | 'findHead'>
+  Exclude<keyof Engine, 'valueBytes' | 'deadValueBytes' | 'findHead'>
 >;
 
 type Pair = readonly [key: string, value: string];
@@ -106,6 +106,10 @@ export class ValueLogEngine implements Engine {
 
   get valueBytes(): number {
     return [...this.fileLengths.values()].reduce((sum, length) => sum + length, 0);
+  }
+
+  get deadValueBytes(): number {
+    return this.valueBytes - this.#collector.liveBytes;
   }
 
   /** By file number. */

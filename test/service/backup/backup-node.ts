@@ -9,7 +9,12 @@ import type {
   LogSegment,
   StoredObject,
 } from '../../../storage/backup/continuous/index.ts';
-import { encodeCommand, MemoryEngine, type KvStateMachine } from '../../../storage/index.ts';
+import {
+  encodeCommand,
+  entryChecksum,
+  MemoryEngine,
+  type KvStateMachine,
+} from '../../../storage/index.ts';
 import type { DiskStatus } from '../../../base/node-state.ts';
 import type { BackupSetting } from '../../../api/model/index.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
@@ -98,7 +103,8 @@ export class BackupNode {
   #commit(kind: Entry['kind'], command: Uint8Array): void {
     const index = asLogIndex(this.entries.length + 1);
     const term = asTerm(this.#term);
-    const entry = { index, term, kind, stampedAt: this.clock.wall(), command, crc: index };
+    const fields = { index, term, kind, stampedAt: this.clock.wall(), command };
+    const entry = { ...fields, crc: entryChecksum(fields) };
     this.entries.push(entry);
     this.machine.apply([entry]);
     this.backup.update();

@@ -61,7 +61,7 @@ export class FileSources {
     if (room?.isWaiting === true || room?.budget.pressure === 'full') return undefined;
     if (clock.monotonic() < this.#fallbackEndsAt) return undefined;
     const bytes = engine.tables().reduce((sum, it) => sum + it.sizeBytes, engine.valueBytes ?? 0);
-    return (engine.garbage?.bytes ?? 0) > garbageShareMax * bytes ? undefined : bytes;
+    return (engine.deadValueBytes ?? 0) > garbageShareMax * bytes ? undefined : bytes;
   }
 
   /** After `writing`, the engine must be at `meta.last`, and stay there until `whenLinked` resolves. */

@@ -120,6 +120,7 @@ test('under overwrites the history expires in place, and gives its space back un
   expect(writtenBytes() / (160 * 60_000)).toBeLessThan(1.05);
   expect(feed()?.length).toBeGreaterThan(50);
   expect(await engine.measureLive(async () => await Promise.resolve())).toBeLessThan(200_000);
+  expect(engine.deadValueBytes).toBeGreaterThan(3 * mib);
   machine.history.shrinkTo(mib / 4);
   await machine.trimHistory();
   await runTask('full');

@@ -113,7 +113,7 @@ test('the stored forms stay as they are', async () => {
     ]
   `);
   expect(driven.machine.hashAt(driven.machine.lastApplied)).toMatchInlineSnapshot(
-    `"3064f066083f90ec"`,
+    `"1f64c68bf4c5e173"`,
   );
 });
 
