@@ -15,6 +15,8 @@ const retryMs = 20;
  * code paths, and clients can connect to it in the background instead of after a failed call.
  */
 export const lingerMs = 250;
+/** A transfer may take four election timeouts, but the whole stop has 10 s. */
+const totalMsMax = 5000;
 
 type LeavingNode = Pick<
   RaftNode<unknown>,
@@ -24,6 +26,15 @@ type Deps = { readonly clock: Clock; readonly logger: Logger };
 
 /** Releases the read lease and transfers leadership. Resolves at once on a node that has neither. */
 export async function transferBeforeShutdown(node: LeavingNode, deps: Deps): Promise<void> {
+  await new Promise<void>((resolve, reject) => {
+    const timer = deps.clock.after(totalMsMax, resolve);
+    releaseAndTransfer(node, deps)
+      .finally(() => timer.cancel())
+      .then(resolve, reject);
+  });
+}
+
+async function releaseAndTransfer(node: LeavingNode, deps: Deps): Promise<void> {
   node.releaseReadLease();
   const deadline = deps.clock.monotonic() + changeWaitMs;
   while (node.mayDelayCommits && deps.clock.monotonic() < deadline)

@@ -75,3 +75,14 @@ test('a sole voter does not transfer leadership', async () => {
   expect([isDone(), node.leadership().role]).toEqual([true, 'leader']);
   expect(lines.join()).not.toContain('handed');
 });
+
+test('a transfer that takes long leaves half of the 10 s for the rest of the stop', async () => {
+  const { cluster, node, stop, isDone } = await start(3);
+  // As with a long election timeout, when the successor stops too.
+  node.transferLeadership = () => new Promise(() => undefined);
+  stop();
+  await cluster.clock.advance(4999);
+  expect(isDone()).toBe(false);
+  await cluster.clock.advance(1);
+  expect(isDone()).toBe(true);
+});
