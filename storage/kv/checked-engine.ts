@@ -3,10 +3,12 @@
  * same values in every format, so replicas can migrate independently.
  */
 import { invariant } from '../../base/invariant.ts';
+import { isVerifiedHead } from '../engine/engine.ts';
 import type { Engine, EngineFile, EngineSnapshot, EngineWrite } from '../engine/engine.ts';
 import { DamagedRecordError } from '../errors.ts';
 import type { KeyText } from './model/keyspace.ts';
 import { migrationMarkerKey } from './model/keyspace.ts';
+import { hasLargeValue } from './model/record.ts';
 import { areIntact, envelopeLength, hasEnvelope, withEnvelope } from './record-checksum.ts';
 
 /**
@@ -80,7 +82,11 @@ export class CheckedEngine implements Engine {
   getHead(key: string): string | undefined {
     if (this.#format === 'plain' || this.#engine.findHead === undefined) return this.get(key);
     const pair = this.#engine.findHead(key);
-    return pair && (areIntact([pair]) ? unwrap(pair)[1] : this.get(key));
+    if (pair === undefined) return undefined;
+    const record = unwrap(pair)[1];
+    // The value log also has smaller values, which base64 made long. Index upkeep decodes those.
+    const isEnough = !isVerifiedHead(pair) || hasLargeValue(record);
+    return isEnough && areIntact([pair]) ? record : this.get(key);
   }
 
   /** Returns false if the key no longer holds `damaged`. Both records include their checksums. Must not overlap a write. */

@@ -87,7 +87,7 @@ export function isLarge(value: Value): boolean {
   return value.bytes.length >= rawBytesMin;
 }
 
-/** Like `isLarge`, for a record in either form, or its head. Only such a record is ever cut to its head. */
+/** Like `isLarge`, for a record in either form, or its head. A lookup cuts no other record to its head. */
 export function hasLargeValue(record: RecordText): boolean {
   return isRaw(record) || valueBytesOf(record) >= rawBytesMin;
 }

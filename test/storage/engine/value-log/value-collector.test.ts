@@ -61,7 +61,8 @@ async function setUp(options: { readonly fileBytesMax?: number } = {}) {
     const puts = numbers.map((number) => ({
       kind: 'put' as const,
       key: `d${number}`,
-      value: `${random.next()}`.padEnd(valueBytes),
+      // It begins like the record of a large value.
+      value: `a${random.next()}`.padEnd(valueBytes),
     }));
     for (const { key, value } of puts) model.set(key, value);
     await world.engine.write(puts);
