@@ -84,7 +84,12 @@ export interface StateMachine<Result> {
 }
 
 /** `index` is from `durableIndex` to `lastApplied`. The size is approximate. */
-export type StateFiles = { readonly index: LogIndex; readonly sizeBytes: number };
+export type StateFiles = {
+  readonly index: LogIndex;
+  readonly sizeBytes: number;
+  /** This node's history of changes still begins at a snapshot that it installed. */
+  readonly lacksHistory: boolean;
+};
 
 export type SnapshotMeta = {
   /** Globally unique: sender, incarnation and counter. Letters, digits and '-'. */

@@ -15,7 +15,8 @@ type Deps = {
 
 export function prefersSnapshot(matchIndex: LogIndex, deps: Deps): boolean {
   const files = deps.stateMachine.findFiles?.();
-  if (files === undefined) return false;
+  // Otherwise a rolling restart under load would leave no node from which a change feed can resume.
+  if (files === undefined || files.lacksHistory) return false;
   const bytesAfter = (index: LogIndex): number => deps.log.bytesBetween?.(index, files.index) ?? 0;
   // If the backup is that far behind too, the peer needs the entries to continue it as a leader.
   if (bytesAfter(deps.keptIndex?.() ?? files.index) >= missedBytesMin) return false;

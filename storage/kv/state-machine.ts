@@ -42,6 +42,7 @@ import { QueueChanges } from './queue/queue-changes.ts';
 import type { ReadView } from './read/reader.ts';
 import { FileSnapshotSink } from './snapshot/files/file-sink.ts';
 import { FileSources } from './snapshot/files/file-sources.ts';
+import { findSnapshotMarker } from './snapshot/snapshot-marker.ts';
 import { StagedSnapshotSink } from './snapshot/snapshot-sink.ts';
 import { ViewSnapshotSource } from './snapshot/snapshot-source.ts';
 import type { StagingSink } from './snapshot/staging-sink.ts';
@@ -285,7 +286,9 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     if (sizeBytes === undefined) return undefined;
     // Apply goes on during a write, so no later checkpoint would be at the applied index.
     const written = asLogIndex(Math.max(this.#frozenIndex, this.state.checkpointed));
-    return { index: this.#writing === undefined ? this.lastApplied : written, sizeBytes };
+    const index = this.#writing === undefined ? this.lastApplied : written;
+    const installed = findSnapshotMarker(this.state.engine)?.header.meta.last.index;
+    return { index, sizeBytes, lacksHistory: this.changes.oldest === installed };
   }
 
   override get isBeingCopied(): boolean {

@@ -8,6 +8,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { asLogIndex, asTerm } from '../../../../base/brand.ts';
 import { silentLogger } from '../../../../base/logger.ts';
 import type { SnapshotSource } from '../../../../raft/index.ts';
+import { prefersSnapshot } from '../../../../raft/snapshot/log-or-snapshot.ts';
 import { DiskRoom } from '../../../../storage/disk-room.ts';
 import { NodeDisk } from '../../../../storage/disk/node-disk.ts';
 import { maskedCrc32c } from '../../../../storage/engine/crc32c.ts';
@@ -137,6 +138,21 @@ test('it holds the checkpoint in progress through writes, compactions and collec
   expect(await entriesOf(again)).toEqual(expected);
   set(again, 'large', 'too late');
   expect(again.hashAt(again.lastApplied)).toBe(machine.hashAt(machine.lastApplied));
+});
+
+test('a leader that lost history to a snapshot sends the log, so a rolling restart keeps one change log (S-17)', async () => {
+  const [sender, receiver] = [await openSender(), await open()];
+  await transfer(openFiles(sender.machine), receiver.machine);
+  set(receiver.machine, 'a', 'b');
+  await receiver.machine.close();
+  const { machine } = await open(receiver.path);
+  const log = { bytesBetween: (after: number, last: number) => (last - after) * 2 ** 30 };
+  const skipsLog = (stateMachine: KvStateMachine) =>
+    prefersSnapshot(asLogIndex(1), { log, stateMachine });
+  expect([skipsLog(sender.machine), skipsLog(machine)]).toEqual([true, false]);
+  machine.history.shrinkTo(0);
+  await machine.trimHistory();
+  expect(skipsLog(machine)).toBe(true);
 });
 
 test('receives the snapshot that an earlier build made', async () => {
