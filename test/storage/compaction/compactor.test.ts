@@ -32,7 +32,7 @@ class HurriedClock extends TurningClock {
 }
 
 /** A LevelDB with 7 MiB in tables of 1 MiB, or with `isRaw` 5 MiB in value files. */
-async function setUp({ isRaw = false } = {}) {
+async function setUp({ isRaw = false, stored = value } = {}) {
   const path = mkdtempSync(`${tmpdir()}/kvorum-compactor-`);
   const clock = new HurriedClock();
   const options = { path, writeBufferBytes: mib, tableBytesMax: mib, fileBytesMax: mib };
@@ -118,7 +118,7 @@ async function setUp({ isRaw = false } = {}) {
     await world.engine.close();
     world.engine = await openDiskEngine(options, deps);
   };
-  await write(() => value);
+  await write(() => stored);
   await world.engine.compact({ first: '', last: 'z' });
   return { world, write, tableBytes, start, tick, until, restart, failures, rounds };
 }
@@ -132,7 +132,12 @@ describe.each([
     ['a deleted range', (number: number) => (number < count / 10 ? 'keep' : undefined)],
     ['smaller values', (number: number) => (number % 20 === 0 ? 'keep' : 'small')],
   ])('space comes back after %s, also across a restart', async (_, valueOf) => {
-    const { world, write, tableBytes, tick, restart, rounds, failures } = await setUp({ isRaw });
+    // The least that a node puts in value files. Their records in the tables are too little to be worth a rewrite.
+    const stored = isRaw ? value.padEnd(2048) : value;
+    const { world, write, tableBytes, tick, restart, rounds, failures } = await setUp({
+      isRaw,
+      stored,
+    });
     const before = tableBytes();
     await write(valueOf);
     await restart();
@@ -140,7 +145,7 @@ describe.each([
     expect(tableBytes()).toBeLessThan(0.2 * before);
     for (let number = 0; number < count; number += 1) {
       const expected = valueOf(number);
-      if (world.engine.get(keyOf(number)) !== (expected === 'keep' ? value : expected))
+      if (world.engine.get(keyOf(number)) !== (expected === 'keep' ? stored : expected))
         throw new Error(`key ${number} is wrong`);
     }
     const roundCount = rounds.length;
