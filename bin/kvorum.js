@@ -7,6 +7,13 @@ import { existsSync } from 'node:fs';
 import module from 'node:module';
 import { isAbsolute, join } from 'node:path';
 
+// V8's memory reducer discards a node's optimized code (cmd/serve/v8-tuning.ts). Node.js 20 can only postpone it, by
+// 24 days, and only before the heap has grown.
+if (process.argv[2] === 'start' && process.versions.v8.startsWith('11.3.')) {
+  const { setFlagsFromString } = await import('node:v8');
+  setFlagsFromString(`--gc-memory-reducer-start-delay-ms=${2 ** 31 - 1}`);
+}
+
 // From Node.js 22.8. Its default is the temporary directory, where another user could plant code.
 // oxlint-disable-next-line node/no-process-env -- it must be known before the program loads.
 const { XDG_CACHE_HOME = '', HOME = '' } = process.env;

@@ -20,8 +20,18 @@ const heapGrowingPercent = 200;
  * with. Each flag is set only on V8 versions known to have it; others would print an error.
  */
 export function tuneV8(version: string, setFlags = setFlagsFromString): void {
-  if (version.startsWith('11.3.')) setFlags(`--interrupt-budget=${interruptBudget}`);
-  if (Number.parseInt(version, 10) <= 13) setFlags(`--heap-growing-percent=${heapGrowingPercent}`);
+  if (version.startsWith('11.3.')) {
+    setFlags(`--interrupt-budget=${interruptBudget}`);
+    // Most small functions are soon inlined into their callers, so compiling them early is wasted.
+    setFlags('--max-bytecode-size-for-early-opt=0');
+    // Peeling compiles the body of each loop twice.
+    setFlags('--no-turbo-loop-peeling');
+  }
+  const major = Number.parseInt(version, 10);
+  if (major <= 13) setFlags(`--heap-growing-percent=${heapGrowingPercent}`);
+  // In a quiet moment, the memory reducer frees the hidden classes of requests, and with them the optimized code of the
+  // hot paths. Node.js 20 lacks this flag: see bin/kvorum.js.
+  if (major >= 12 && major <= 14) setFlags('--memory-reducer-gc-count=0');
 }
 
 /** Replaces these globals' getters with plain values. V8 calls a getter on every use and cannot constant-fold it. */

@@ -257,7 +257,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   cmd: anything,
   'client/transport': ['crypto', 'http2', 'net'],
   client: ['buffer', 'events', 'v8', 'worker_threads'],
-  bin: ['fs', 'module', 'path'],
+  bin: ['fs', 'module', 'path', 'v8'],
   deploy: ['http', 'https'],
   examples: [],
   'examples/client': ['fs'],
