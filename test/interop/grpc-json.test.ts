@@ -96,12 +96,14 @@ test('a get tells null from a missing entry, and a list goes on in further messa
   await call('Atomic', { mutations });
   const { versionstamp } = await kv.get(['n', 0]);
   expect((await call<wire.GetResponse>('Get', { keys: ['n/#0', 'n/0'] })).entries).toEqual([
-    { key: 'n/#0', value: 'null', versionstamp },
-    { key: 'n/0', versionstamp: '' },
+    { key: 'n/#0', value: 'null', versionstamp, primaryKey: '' },
+    { key: 'n/0', versionstamp: '', primaryKey: '' },
   ]);
   const next = open<wire.ListResponse>('List', { prefix: 'n' });
   expect((await next()).entries).toHaveLength(500);
-  expect((await next()).entries).toEqual([{ key: 'n/#500', value: 'null', versionstamp }]);
+  expect((await next()).entries).toEqual([
+    { key: 'n/#500', value: 'null', versionstamp, primaryKey: '' },
+  ]);
 });
 
 test('sums and counters return JSON, once for an idempotency key', async () => {
