@@ -84,7 +84,8 @@ function damageLarge(node: TestNode, text: string): void {
     .map((name) => join(state, name))
     .filter((path) => path.endsWith('.values') && readFileSync(path).includes(text));
   if (paths.length === 0) throw new Error(`no value file of ${node.name} has "${text}"`);
-  for (const path of paths) flipBits(path, readFileSync(path).indexOf(text), 0x01);
+  // If a new cluster's migration rewrote the value, only the change log uses the first copy.
+  for (const path of paths) flipBits(path, readFileSync(path).lastIndexOf(text), 0x01);
 }
 
 async function run(node: TestNode, ...command: string[]): Promise<string> {
