@@ -175,6 +175,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
       config: coreConfig,
       promisedMs,
       compaction: compactionConfigOf(settings, room),
+      logSkip: settings.limits?.logSkip,
     },
     {
       log: observer?.wrapLog(log) ?? log,

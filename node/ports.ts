@@ -6,7 +6,7 @@ import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import type { Scheduler } from '../base/scheduler.ts';
 import type { CompactionConfig, CoreConfig, Entry, Envelope, LogStore } from '../raft/index.ts';
-import type { Membership, RaftNode } from '../raft/index.ts';
+import type { LogSkipLimits, Membership, RaftNode } from '../raft/index.ts';
 import type { GrpcBootstrapPeers, PeerIdentity, RoundTrips } from '../rpc/index.ts';
 import type { LocalCluster, PeerDialer, PeerService, PeerTransport } from '../rpc/index.ts';
 import type {
@@ -73,6 +73,7 @@ export type NodeSettings = {
   readonly limits?: {
     readonly core?: Partial<CoreConfig>;
     readonly compaction?: Partial<CompactionConfig>;
+    readonly logSkip?: LogSkipLimits | undefined;
     readonly stateMachine?: Partial<typeof stateMachineDefaults>;
     readonly backup?: Partial<BackupLimits>;
     readonly wal?: { readonly segmentBytes: number; readonly bulkWriteBytes?: number | undefined };

@@ -57,6 +57,7 @@ export type {
 } from './ports.ts';
 export { defaultCompactionConfig } from './snapshot/compaction.ts';
 export type { CompactionConfig } from './snapshot/compaction.ts';
+export type { LogSkipLimits } from './snapshot/log-or-snapshot.ts';
 export type { SharedState } from './snapshot/shared-state.ts';
 export type { SnapshotOfferResult } from './snapshot/snapshot-installer.ts';
 export type { IncomingSnapshot } from './snapshot/snapshot-receiver.ts';

@@ -7,6 +7,7 @@ import type { CoreEvent } from './core/ready.ts';
 import type { Entry, EntryChecksum, EntryId } from './core/types.ts';
 import type { LogStore, SnapshotSender, StateMachine, Transport } from './ports.ts';
 import type { CompactionConfig } from './snapshot/compaction.ts';
+import type { LogSkipLimits } from './snapshot/log-or-snapshot.ts';
 
 export type NodeOptions = {
   readonly nodeId: NodeId;
@@ -16,6 +17,7 @@ export type NodeOptions = {
   /** See `BootState`. */
   readonly promisedMs?: number;
   readonly compaction: CompactionConfig;
+  readonly logSkip?: LogSkipLimits | undefined;
 };
 
 export type NodeDeps<Result> = {

@@ -70,7 +70,7 @@ export class RaftNode<Result> {
       {
         random: deps.random,
         checksum: deps.checksum,
-        prefersSnapshot: (matchIndex) => prefersSnapshot(matchIndex, deps),
+        prefersSnapshot: (matchIndex) => prefersSnapshot(matchIndex, deps, options.logSkip),
       },
       clock.monotonic(),
     );

@@ -14,6 +14,8 @@ export type PeerStatus = {
   readonly matchIndex: LogIndex;
   readonly nextIndex: LogIndex;
   readonly state: ProgressState;
+  /** It awaits a snapshot although the log has what it lacks (S-17). */
+  readonly isSkippingLog?: true;
   /** Time since the peer last responded; undefined if it has not in this term. */
   readonly silentMs: number | undefined;
   /** How long ago the leader committed the oldest entry that the peer has not acknowledged; 0 if there is none. */
@@ -86,7 +88,8 @@ export function statusOf(shared: Shared, role: RoleState, now: MonotonicMs): Cor
 
 function peersOf(shared: Shared, leader: Leader, now: MonotonicMs): readonly PeerStatus[] {
   const peers: PeerStatus[] = [];
-  for (const [peer, { matchIndex, nextIndex, state, lastContact }] of leader.progress) {
+  for (const [peer, progress] of leader.progress) {
+    const { matchIndex, nextIndex, state, lastContact } = progress;
     const silentMs = lastContact === undefined ? undefined : now - lastContact;
     const learner = leader.reconfiguration.statusOf(peer, now);
     const holdsReadLease = leader.grantor.isHolder(peer);
@@ -97,6 +100,7 @@ function peersOf(shared: Shared, leader: Leader, now: MonotonicMs): readonly Pee
       matchIndex,
       nextIndex,
       state,
+      ...(progress.isSkippingLog && { isSkippingLog: true }),
       silentMs,
       lagMs,
       disk,
