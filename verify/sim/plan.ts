@@ -66,6 +66,22 @@ function narrow(messagesMax: number): CoreConfig {
  */
 const uncached: CoreConfig = { ...defaultCoreConfig, windowBytesMax: 1 };
 
+/** A peer that was briefly away gets a snapshot instead of the log (S-17). */
+function withLogSkips(node: NodeProcessOptions, seed: number): NodeProcessOptions {
+  const random = streamOf(seed, 'log skips');
+  return {
+    ...node,
+    // A peer counts as caught up while the entries that it lacks are in memory.
+    core: { ...node.core, windowBytesMax: 1 },
+    compaction: pick(random, [often, seldom, seldom]),
+    logSkip: {
+      missedBytesMin: pick(random, [1, 256, 1024]),
+      recordsSizeBytes: pick(random, [0, 2048]),
+      failureShare: pick(random, [0, 0.5, 1]),
+    },
+  };
+}
+
 const spareHostsMax = 6;
 
 export function drawPlan(seed: number): Plan {
@@ -109,6 +125,8 @@ export function drawPlan(seed: number): Plan {
   const sessionCount = pick(random, [1, 2, 4]);
   return {
     ...plan,
+    // Tests name none of these seeds.
+    node: seed > 50 && seed % 8 === 3 ? withLogSkips(plan.node, seed) : plan.node,
     // Large enough to be stored raw from cluster version 2 on.
     valueBytes: chance(streamOf(seed, 'raw values'), 0.1) ? 2100 : plan.valueBytes,
     upgradeAtMs: pick(upgrade, [

@@ -24,6 +24,7 @@ export function describeStats(stats: RunStats): string {
     `${hours(stats.simulatedMs)} simulated, ${stats.events} events, ${stats.injections} faults`,
     `${stats.crashes} crashes, ${stats.elections} elections, ${stats.transfers} transfers`,
     `${stats.membershipChanges} membership changes, ${stats.snapshots} snapshots installed`,
+    `${stats.logSkips} log skips, ${stats.logFallbacks} fallbacks to the log`,
     `${stats.committed} entries committed, ${stats.entriesExpired} entries expired`,
     `${stats.sessionRetries} session retries, ${stats.sessionRepeats} duplicates detected`,
     `${stats.sessionsExpired} rejected after expiry, ${stats.databases} databases`,

@@ -182,6 +182,8 @@ class Run implements NodeProbe {
         elections: this.#protocol.electionCount,
         crashes: cluster.crashCount,
         snapshots: this.#protocol.snapshotCount,
+        logSkips: this.#progress.skipCount,
+        logFallbacks: this.#progress.fallbackCount,
         membershipChanges: cluster.view.changeCount,
         transfers: this.#protocol.transferCount,
         committed: this.#protocol.committedIndex,

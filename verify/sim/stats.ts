@@ -8,6 +8,10 @@ export const zeroStats = {
   elections: 0,
   crashes: 0,
   snapshots: 0,
+  /** Attempts to send a snapshot although the log had the entries (S-17). */
+  logSkips: 0,
+  /** Peers that got the log after all: the attempt failed, or offered a view that they were past. */
+  logFallbacks: 0,
   /** A joint change counts once, when it completes. */
   membershipChanges: 0,
   /** Elections won through a leadership transfer. */

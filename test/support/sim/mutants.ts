@@ -313,6 +313,14 @@ export const simMutants: readonly SimMutant[] = [
     knownSeed: 3,
   },
   {
+    rule: 'S-17: a peer whose snapshot failed never gets the log',
+    file: 'raft/core/replication/progress',
+    find: `this.probeFrom(this.#nextIndex);`,
+    replace: `if (!this.#isSkippingLog) this.probeFrom(this.#nextIndex);`,
+    seedsMax: 800,
+    knownSeed: 91,
+  },
+  {
     rule: 'R-10: learners count for a commit',
     file: 'raft/core/leader',
     find: `sets: this.#membership,`,

@@ -23,6 +23,7 @@ const quickOnes: readonly (readonly [rule: string, foundAs: RegExp])[] = [
   ['P-3: an acknowledgement', /I-11/],
   ['D-4: checkpoints', /unexpected exit|I-24|liveness/],
   ['E-12: a restarted node votes at once', /I-17/],
+  ['S-17: a peer whose snapshot failed', /liveness/],
   ['X-2: a repeated request', /I-20/],
   ['I-21: neither', /I-21/],
   ['M-3: one voter is changed', /I-15/],

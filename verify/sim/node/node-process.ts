@@ -11,9 +11,10 @@ import type {
   CompactionConfig,
   CoreConfig,
   CoreStatus,
+  LogSkipLimits,
   MembershipChange,
 } from '../../../raft/index.ts';
-import type { QueueService, WatchServiceDeps, Route } from '../../../rpc/index.ts';
+import type { DialPeer, QueueService, WatchServiceDeps, Route } from '../../../rpc/index.ts';
 import {
   BlobService,
   CatalogService,
@@ -24,25 +25,27 @@ import {
   WatchService,
   encodeResponse,
   invoke,
+  peerMethods,
   routesOf,
   ScheduleService,
 } from '../../../rpc/index.ts';
 import type { BackupLimits, RequestGateway } from '../../../service/index.ts';
 import type { KvStateMachine, PeerStarts } from '../../../storage/index.ts';
 import { SimEngine } from '../disk/sim-engine.ts';
+import { chance, pick } from '../seeded-random.ts';
 import type { BackupStore } from '../world/backup-store.ts';
 import type { Findings } from '../world/findings.ts';
 import type { Host } from '../world/host.ts';
 import type { Network } from '../world/network.ts';
 import type { Scheduler } from '../world/scheduler.ts';
-import { grpcAddressOf, nodeDirectory } from './addresses.ts';
+import { grpcAddressOf, hostNumberOf, nodeDirectory } from './addresses.ts';
 import { observerFor } from './observer.ts';
 import { peerPortOf } from './peer-port.ts';
 import type { PeerPort } from './peer-port.ts';
 import type { NodeProbe } from './probe.ts';
 import { ReadPauser } from './read-pauser.ts';
 import { maybeCorrupt, sizeOf } from './single-message.ts';
-import { simulatedCall, simulatedDial } from './streams.ts';
+import { breakingAfter, simulatedCall, simulatedDial } from './streams.ts';
 
 /** Small enough that some slowly read views are ended, and that the read caches fill up in some runs. */
 const memoryLimits = { pinnedBytesMax: 4 * 1024, cacheBytesMax: 2 * 1024 };
@@ -63,6 +66,8 @@ export type NodeProcessOptions = {
   readonly backup: BackupLimits;
   readonly segmentBytes: number;
   readonly bulkWriteBytes?: number | undefined;
+  /** Turns S-17 on. `failureShare` of its transfers break, whatever the faults. */
+  readonly logSkip?: LogSkipLimits & { readonly failureShare: number };
   readonly checkpointBytesMax: number;
   readonly checkpointIntervalMs: number;
   /** Datagrams can be lost, duplicated and reordered one by one; streams use the production transport. */
@@ -170,7 +175,10 @@ export class NodeProcess {
       ...shared,
       dataDir,
       stats: noStats,
-      dialer: { dialPeer, callPeer: simulatedCall(dialPeer, deps) },
+      dialer: {
+        dialPeer: withFailingSkips(dialPeer, options, deps),
+        callPeer: simulatedCall(dialPeer, deps),
+      },
       listen: (service) =>
         void deps.ports.set(host.number, peerPortOf(service, { ...deps, onSnapshotRequest })),
       openTransport: (...args) =>
@@ -358,10 +366,30 @@ function settingsOf(options: NodeProcessOptions, deps: NodeProcessDeps): NodeSet
     limits: {
       core,
       compaction,
+      logSkip: options.logSkip,
       stateMachine,
       backup: options.backup,
       wal: { segmentBytes, bulkWriteBytes: options.bulkWriteBytes },
     },
+  };
+}
+
+/** Breaks transfers that the peer can do without, since files may fail on a link where the log gets through (S-17). */
+function withFailingSkips(
+  dialPeer: DialPeer,
+  { logSkip }: NodeProcessOptions,
+  { host, network, random, numberOf, peer }: NodeProcessDeps,
+): DialPeer {
+  return (address, method, clock) => {
+    const dial = dialPeer(address, method, clock);
+    if (logSkip === undefined || method !== peerMethods.snapshot) return dial;
+    const to = network.resolve(hostNumberOf(address));
+    const progress = peer(host.number)
+      ?.status()
+      .peers.find((it) => numberOf(it.peer) === to);
+    if (progress?.isSkippingLog !== true || !chance(random, logSkip.failureShare)) return dial;
+    // After the offer, the first chunk, or the end of a small snapshot, which the peer then installs all the same.
+    return breakingAfter(pick(random, [2, 3, 4]), dial);
   };
 }
 

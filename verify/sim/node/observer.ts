@@ -50,6 +50,7 @@ function observedLog(wal: OpenStores['log'], host: Host, probe: NodeProbe): LogS
       return wal.lastIndex;
     },
     termAt: (index) => wal.termAt(index),
+    bytesBetween: (after, last) => wal.bytesBetween(after, last),
     entries: (range) => wal.entries(range),
     append: async (write: LogWrite) => {
       probe.onWriteIssued(host, write);

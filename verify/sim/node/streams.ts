@@ -54,6 +54,24 @@ export function simulatedDial(
   };
 }
 
+/** Breaks the stream after `count` writes, which may still arrive. */
+export function breakingAfter(count: number, dial: ReturnType<DialPeer>): ReturnType<DialPeer> {
+  return (handlers) => {
+    const stream = dial(handlers);
+    let left = count;
+    return {
+      write: (bytes, onWritten) => {
+        stream.write(bytes, onWritten);
+        left -= 1;
+        if (left !== 0) return;
+        stream.close();
+        handlers.onEnd({ kind: 'lost', reason: 'the stream broke' });
+      },
+      close: () => stream.close(),
+    };
+  };
+}
+
 /**
  * Serves a stream. While one message is being handled, later ones wait, as in a socket buffer. `onBug` gets unexpected
  * errors.

@@ -9,9 +9,15 @@ type Peer = {
   matchIndex: number;
   /** The last index of each unacknowledged append, ascending. */
   readonly ends: number[];
+  isSkippingLog: boolean;
+  /** `nextIndex` during the last skip, until the peer has moved on. */
+  skippedFrom: number | undefined;
 };
 
 export class ProgressChecker {
+  /** See `RunStats`. */
+  skipCount = 0;
+  fallbackCount = 0;
   readonly #messagesMax: number;
   readonly #findings: Findings;
   /** By term (each has one leader), then by peer id. */
@@ -32,8 +38,10 @@ export class ProgressChecker {
 
   /** Call it after each event on node `name`. */
   check(name: string, { term, peers, lastIndex }: CoreStatus): void {
-    for (const { peer, state, matchIndex, nextIndex } of peers) {
+    for (const progress of peers) {
+      const { peer, state, matchIndex, nextIndex } = progress;
       const known = this.#peer(term, peer);
+      this.#countSkips(known, progress);
       const isSane =
         known.matchIndex <= matchIndex && matchIndex < nextIndex && nextIndex <= lastIndex + 1;
       if (!isSane) {
@@ -55,11 +63,23 @@ export class ProgressChecker {
     }
   }
 
+  #countSkips(known: Peer, { state, nextIndex, isSkippingLog }: CoreStatus['peers'][number]): void {
+    if (isSkippingLog) {
+      if (!known.isSkippingLog) this.skipCount += 1;
+      known.skippedFrom = nextIndex;
+    } else if (state !== 'probe' || nextIndex !== known.skippedFrom) {
+      // The leader probes where it left off, unless the snapshot took the peer further.
+      if (state === 'replicate' && known.skippedFrom !== undefined) this.fallbackCount += 1;
+      known.skippedFrom = undefined;
+    }
+    known.isSkippingLog = isSkippingLog === true;
+  }
+
   #peer(term: number, id: string): Peer {
     const peers = (this.#peers[term] ??= new Map());
     const known = peers.get(id);
     if (known !== undefined) return known;
-    const peer: Peer = { matchIndex: 0, ends: [] };
+    const peer: Peer = { matchIndex: 0, ends: [], isSkippingLog: false, skippedFrom: undefined };
     peers.set(id, peer);
     return peer;
   }
