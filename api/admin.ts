@@ -1,6 +1,6 @@
 /** Cluster administration: membership changes, leadership transfer and tokens. */
 import type { LogIndex, NodeId } from '../base/brand.ts';
-import type { TokenKind } from './model/index.ts';
+import type { TokenKind, TokenScope } from './model/index.ts';
 
 /** A member is identified by its name or its id. */
 export type AdminChange =
@@ -47,6 +47,7 @@ export type TokenRequest = {
   /** The database's name; undefined for the default database and for admin tokens. */
   readonly database: string | undefined;
   readonly label: string;
+  readonly scope?: TokenScope | undefined;
 };
 
 /** The progress of the last compaction that was requested of a node. Sizes are those of its state directory. */

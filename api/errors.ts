@@ -115,6 +115,10 @@ export class BlobGoneError extends defineError('BlobGoneError', 'BLOB_GONE') {}
 
 export class OverloadedError extends defineError('OverloadedError', 'OVERLOADED') {}
 
+export class QuotaExceededError extends defineError('QuotaExceededError', 'QUOTA_EXCEEDED') {}
+
+export class RateLimitedError extends defineError('RateLimitedError', 'RATE_LIMITED') {}
+
 /** The message of the `OverloadedError` that replaces a dropped response. */
 export const unreadResponsesMessage = 'too many responses on this node have not been read';
 

@@ -61,6 +61,9 @@ export const memberNameCharactersMax = 128;
 /** Databases or tokens in one page of a listing. */
 export const catalogPageMax = 1000;
 export const tokenLabelCharactersMax = 128;
+/** The prefixes of one token, and their total encoded bytes. Every node keeps all tokens in memory. */
+export const tokenPrefixesMax = 16;
+export const tokenPrefixBytesMax = 1024;
 /** Bytes of the entries in one get response. */
 export const getResponseBytesMax = 8 * 1024 * 1024;
 /** Entries and bytes in one message of a list. The last value may exceed the byte limit. */

@@ -124,7 +124,9 @@ const adminPolicies = {
   LoadDatabase: { ...catalog, audit: 'database.restore' },
   ReplaceDatabase: { ...catalog, audit: 'database.replace' },
   ListDatabases: catalog,
+  SetQuota: { ...catalog, audit: 'database.quota' },
   CreateToken: { ...catalog, audit: 'token.create' },
+  CreateScopedToken: { ...catalog, audit: 'token.create' },
   RevokeToken: { ...catalog, audit: 'token.revoke' },
   ListTokens: catalog,
 } as const;

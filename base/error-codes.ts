@@ -78,6 +78,10 @@ const requestErrors = {
   OVERLOADED: ['not-applied', 'retry', 'limit', 'RESOURCE_EXHAUSTED', 503, 503],
   /** Too many disks are nearly full. Free some space on the named nodes. Reads and deletes still work. */
   DISK_FULL: ['not-applied', 'final', 'limit', 'RESOURCE_EXHAUSTED', 429, 507],
+  /** The database has reached its limit on size. Delete some data, or raise the limit. Reads and deletes still work. */
+  QUOTA_EXCEEDED: ['not-applied', 'final', 'limit', 'RESOURCE_EXHAUSTED', 429, 507],
+  /** The database is over its limit on reads or writes per second. Back off, or raise the limit. */
+  RATE_LIMITED: ['not-applied', 'retry', 'limit', 'RESOURCE_EXHAUSTED', 429, 503],
   /** The response would exceed 8 MiB. Get or watch fewer keys. */
   ANSWER_TOO_LARGE: ['not-applied', 'final', 'limit', 'RESOURCE_EXHAUSTED', 400, 502],
   /** A stream was read too slowly. Resume it. */
@@ -126,7 +130,7 @@ const requestErrors = {
   NODE_UNREACHABLE: ['not-applied', 'retry', 'unavailable', 'UNAVAILABLE', 503, 503],
   /** The target did not take over. Check who leads. */
   TRANSFER_FAILED: ['either', 'final', 'otherError', 'ABORTED', 409, 502],
-  /** The token is missing, wrong or revoked. */
+  /** The token is missing, wrong, expired or revoked. */
   UNAUTHENTICATED: ['not-applied', 'final', 'notAllowed', 'UNAUTHENTICATED', 401, 403],
   /** The token does not allow this. */
   PERMISSION_DENIED: ['not-applied', 'final', 'notAllowed', 'PERMISSION_DENIED', 403, 403],

@@ -155,6 +155,7 @@ export const refusalCodes = [
   'INDEX_NOT_READY',
   'INDEX_CONFLICT',
   'OVERLOADED',
+  'QUOTA_EXCEEDED',
 ] as const;
 
 /** Why apply refused a command. Without a code, the error is `MUTATION_REJECTED`. */

@@ -4,6 +4,7 @@ import {
   IndexNotReadyError,
   MutationRejectedError,
   OverloadedError,
+  QuotaExceededError,
   UniqueViolationError,
 } from '../../api/index.ts';
 import type { Refusal } from '../../api/model/index.ts';
@@ -13,6 +14,7 @@ const errors = {
   INDEX_NOT_READY: IndexNotReadyError,
   INDEX_CONFLICT: IndexConflictError,
   OVERLOADED: OverloadedError,
+  QUOTA_EXCEEDED: QuotaExceededError,
 };
 
 export function toRefusalError({ code, message }: Refusal): Error {
