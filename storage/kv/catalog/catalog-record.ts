@@ -4,6 +4,7 @@
  *     database:          uuid  "live" | "dropped"  createdAt  name
  *     staged database:   uuid  "staged"  createdAt  name  beganAt  nextStep  activeAt
  *     token:             "a" | "f" | "r"  database  createdAt  SHA-256 in hex  label in base64url (may be empty)
+ *     token with scope:  the same, then  expiresMs  "live" | "revoked"  each prefix in base64url
  *     retired token id:  log time of retirement
  *     slot assignment:   slot  since
  *     counter:           number of the newest database
@@ -12,7 +13,7 @@ import { createHash } from 'node:crypto';
 import type { WallMs } from '../../../base/brand.ts';
 import { asWallMs, isCount } from '../../../base/brand.ts';
 import { CorruptionError } from '../../errors.ts';
-import type { TokenKind } from '../../../api/model/index.ts';
+import type { TokenKind, TokenScope } from '../../../api/model/index.ts';
 import { isUuid } from './catalog-codec.ts';
 import {
   asBuffer,
@@ -55,6 +56,9 @@ export type Token = {
   readonly database: number;
   readonly createdAt: WallMs;
   readonly label: string;
+  readonly scope?: TokenScope | undefined;
+  /** A token with an expiry is kept until then, so that a retry cannot recreate it. */
+  readonly isRevoked?: true;
 };
 
 const letterOfKind = { admin: 'a', full: 'f', readOnly: 'r' } as const satisfies Record<
@@ -109,21 +113,36 @@ export function decodeAssignment(key: KeyText, text: RecordText): readonly [numb
   return [bytes.readUInt32BE(), { slot: decodeNumber(slot), since: decodeNumber(since) }];
 }
 
-export function encodeToken({ tokenKind, database, createdAt, hash, label }: Token): RecordText {
+export function encodeToken(token: Token): RecordText {
+  const { tokenKind, database, createdAt, hash, label, scope, isRevoked } = token;
   const text = Buffer.from(label).toString('base64url');
-  return `${letterOfKind[tokenKind]} ${database} ${createdAt} ${hash} ${text}`;
+  const head = `${letterOfKind[tokenKind]} ${database} ${createdAt} ${hash} ${text}`;
+  if (scope === undefined) return head;
+  return [head, scope.expiresMs, isRevoked ? 'revoked' : 'live', ...prefixTexts(scope)].join(' ');
+}
+
+/** Ignores the order of the prefixes. */
+export function isSameScope(left: TokenScope | undefined, right: TokenScope | undefined): boolean {
+  const textOf = (scope: TokenScope | undefined): string | undefined =>
+    scope && [scope.expiresMs, ...prefixTexts(scope).toSorted()].join(' ');
+  return textOf(left) === textOf(right);
+}
+
+function prefixTexts({ prefixes }: TokenScope): readonly string[] {
+  return prefixes.map((prefix) => asBuffer(prefix).toString('base64url'));
 }
 
 export function decodeToken(key: KeyText, text: RecordText): Token {
   const id = idOfTokenKey(key);
-  const [letter = '', database, createdAt, hash = '', label, ...rest] = text.split(' ');
+  const [letter = '', database, createdAt, hash = '', label, expiresMs, state, ...prefixes] =
+    text.split(' ');
   const tokenKind = kindOfLetter.get(letter);
   if (
     id.length !== 16 ||
     tokenKind === undefined ||
     !/^[0-9a-f]{64}$/.test(hash) ||
     label === undefined ||
-    rest.length > 0
+    (expiresMs !== undefined && state !== 'live' && state !== 'revoked')
   ) {
     throw malformed('token');
   }
@@ -134,6 +153,13 @@ export function decodeToken(key: KeyText, text: RecordText): Token {
     database: decodeNumber(database),
     createdAt: asWallMs(decodeNumber(createdAt)),
     label: Buffer.from(label, 'base64url').toString(),
+    ...(expiresMs !== undefined && {
+      scope: {
+        prefixes: prefixes.map((prefix) => Uint8Array.from(Buffer.from(prefix, 'base64url'))),
+        expiresMs: decodeNumber(expiresMs),
+      },
+    }),
+    ...(state === 'revoked' && { isRevoked: true }),
   };
 }
 

@@ -9,6 +9,9 @@
  * derived for token files, and the ids of duplicate creations. Retired ids stay in the engine forever, but not in
  * memory. Only an operator's creation with a new id can reuse the secret.
  *
+ * A token with an expiry retires nothing, since log time stops a late retry. Until then, it stays in the catalog even
+ * if it is revoked. Each creation removes a few tokens that have expired.
+ *
  * Database 0, the default, always exists and is not stored. Changing a limit below changes the log format (N-6).
  */
 import type { Engine } from '../../engine/engine.ts';
@@ -28,6 +31,7 @@ import {
   encodeDatabase,
   encodeToken,
   idOfSharedToken,
+  isSameScope,
 } from './catalog-record.ts';
 import type { Database, StagedDatabase, Token } from './catalog-record.ts';
 import type { Effects, Writes } from '../effects.ts';
@@ -48,20 +52,22 @@ import {
 import type { RecordText } from '../model/record.ts';
 import { forEachRecord } from '../read/engine-scan.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
-import { pageAfter } from '../search.ts';
+import { pageAfter, partitionPoint } from '../search.ts';
 import { Slots } from './slots.ts';
 import type { Assignment } from './slots.ts';
 
 /** Excludes the default database; includes dropped ones that are not yet cleared. */
 const databasesMax = 10_000;
 const tokensMax = 100_000;
+/** Expired tokens that one creation removes. */
+const expiredPerCreationMax = 16;
 
 /** The name of database 0. */
 export const defaultDatabaseName = 'default';
 
 /** Read-only access to the catalog as of the last applied entry. */
 export interface CatalogReads {
-  /** Increases with every change. */
+  /** Increases with every change, except that a token with an expiry is added or has expired: neither takes access away. */
   readonly version: number;
   readonly hasAdminToken: boolean;
   readonly slots: Slots;
@@ -73,9 +79,9 @@ export interface CatalogReads {
   find(number: number): Database | undefined;
   /** Finds a live database other than the default. */
   findById(id: string): Database | undefined;
-  /** Returns up to `countMax` tokens after `id`, sorted by id. Excludes tokens of dropped databases. */
-  tokensAfter(id: string, countMax: number): readonly Token[];
-  /** `hash` is the SHA-256 in hex. */
+  /** Returns up to `countMax` tokens after `id`, sorted by id. Excludes those of dropped databases, and those expired at `now`. */
+  tokensAfter(id: string, countMax: number, now?: number): readonly Token[];
+  /** `hash` is the SHA-256 in hex. The token may have expired. */
   findToken(hash: string): Token | undefined;
 }
 
@@ -95,6 +101,8 @@ export class Catalog implements CatalogReads {
   /** By id. Apply must not depend on the iteration order, which differs after a restart. */
   readonly #tokens = new Map<string, Token>();
   readonly #tokenByHash = new Map<string, Token>();
+  /** The tokens with an expiry, sorted by `byExpiry`. */
+  readonly #expiring: Token[] = [];
   readonly #limits: { readonly databasesMax: number; readonly tokensMax: number };
   #slots = new Slots();
   #adminCount = 0;
@@ -112,9 +120,11 @@ export class Catalog implements CatalogReads {
     await forEachRecord(engine, databasesPrefix, (key, text) => {
       catalog.#putDatabase(decodeDatabase(key, text));
     });
+    const tokens: Token[] = [];
     await forEachRecord(engine, tokensPrefix, (key, text) => {
-      catalog.#putToken(decodeToken(key, text));
+      tokens.push(decodeToken(key, text));
     });
+    for (const token of tokens.toSorted(byExpiry)) catalog.#putToken(token);
     const assignments = new Map<number, Assignment>();
     await forEachRecord(engine, slotsPrefix, (key, text) => {
       assignments.set(...decodeAssignment(key, text));
@@ -156,18 +166,22 @@ export class Catalog implements CatalogReads {
     return this.find(this.#byId.get(id) ?? 0);
   }
 
-  tokensAfter(id: string, countMax: number): readonly Token[] {
+  tokensAfter(id: string, countMax: number, now = 0): readonly Token[] {
     return pageAfter(this.#tokens.values(), {
       after: id,
       countMax,
       keyOf: (token) => token.id,
-      filter: ({ database }) => this.isLive(database),
+      filter: (token) => this.#isInForce(token) && expiryOf(token) > now,
     });
   }
 
   findToken(hash: string): Token | undefined {
     const token = this.#tokenByHash.get(hash);
-    return token !== undefined && this.isLive(token.database) ? token : undefined;
+    return token !== undefined && this.#isInForce(token) ? token : undefined;
+  }
+
+  #isInForce({ database, isRevoked }: Token): boolean {
+    return isRevoked !== true && this.isLive(database);
   }
 
   /** Returns true if the database accepts writes. */
@@ -238,8 +252,11 @@ export class Catalog implements CatalogReads {
         return this.#replaceDatabase(command, at);
       case 'clearDatabase':
         return this.#clearDatabase(command, at);
-      case 'createToken':
-        return this.#createToken(command, at, stored);
+      case 'createToken': {
+        const removed = this.#removeExpired(command.hash, at.now);
+        const { result, writes } = this.#createToken(command, at, stored);
+        return { result, writes: new Map([...removed, ...writes]) };
+      }
       case 'revokeToken':
         return this.#revokeToken(command.id, at, stored);
     }
@@ -333,23 +350,52 @@ export class Catalog implements CatalogReads {
     return effectsOf('done', found.id, writes);
   }
 
+  /** Includes the token with this hash, whose secret may then be used again. */
+  #removeExpired(hash: string, now: number): Writes {
+    const writes = new Map<KeyText, undefined>();
+    const oldest = this.#expiring.slice(0, expiredPerCreationMax);
+    for (const token of new Set([...oldest, this.#tokenByHash.get(hash)])) {
+      if (token === undefined || expiryOf(token) > now) continue;
+      this.#forgetToken(token);
+      writes.set(tokenKey(token.id), undefined);
+    }
+    return writes;
+  }
+
   #createToken(
     command: Extract<CatalogCommand, { kind: 'createToken' }>,
     at: ApplyPosition,
     stored: Stored,
   ): Effects {
-    const { id, hash, tokenKind, database, label } = command;
+    const { id, hash, tokenKind, database, label, scope } = command;
+    if (expiryOf(command) <= at.now) return effectsOf('notFound', id);
     const same = this.#tokenByHash.get(hash);
     if (same !== undefined && this.isLive(same.database)) {
-      const isEqual = same.tokenKind === tokenKind && same.database === database;
-      const retired = retire(id === same.id ? [] : [id], at, stored);
+      const isEqual =
+        same.tokenKind === tokenKind &&
+        same.database === database &&
+        isSameScope(same.scope, scope);
+      const retired = retire(
+        id === same.id || (isEqual && expires(command)) ? [] : [id],
+        at,
+        stored,
+      );
+      if (same.isRevoked) return effectsOf('exists', '', retired);
       return effectsOf(isEqual ? 'done' : 'exists', same.id, retired);
     }
     if (this.#tokens.has(id)) return effectsOf('exists', id);
     if (stored.find(retiredTokenKey(id)) !== undefined) return effectsOf('exists', '');
     if (!this.isLive(database)) return effectsOf('notFound', '');
     if (this.#tokens.size >= this.#limits.tokensMax) return effectsOf('limit', '');
-    const token = { id, hash, tokenKind, database, createdAt: at.now, label };
+    const token = {
+      id,
+      hash,
+      tokenKind,
+      database,
+      createdAt: at.now,
+      label,
+      ...(scope && { scope }),
+    };
     const writes = new Map<KeyText, RecordText | undefined>();
     if (same !== undefined) {
       // The old token belongs to a dropped database and would be deleted anyway.
@@ -362,8 +408,13 @@ export class Catalog implements CatalogReads {
 
   #revokeToken(id: string, at: ApplyPosition, stored: Stored): Effects {
     const token = this.#tokens.get(id);
-    if (token === undefined) return effectsOf('notFound', id);
+    if (token === undefined || token.isRevoked) return effectsOf('notFound', id);
     this.#removeToken(token);
+    if (expires(token)) {
+      const revoked = { ...token, isRevoked: true } as const;
+      this.#putToken(revoked);
+      return effectsOf('done', id, new Map([[tokenKey(id), encodeToken(revoked)]]));
+    }
     const retired = retire([id, idOfSharedToken(token.hash)], at, stored);
     return effectsOf('done', id, retired.set(tokenKey(id), undefined));
   }
@@ -390,15 +441,38 @@ export class Catalog implements CatalogReads {
     this.#tokens.set(token.id, token);
     this.#tokenByHash.set(token.hash, token);
     if (token.tokenKind === 'admin') this.#adminCount += 1;
-    this.#version += 1;
+    if (expires(token)) this.#expiring.splice(this.#placeOf(token), 0, token);
+    else this.#version += 1;
   }
 
   #removeToken(token: Token): void {
+    this.#forgetToken(token);
+    this.#version += 1;
+  }
+
+  #forgetToken(token: Token): void {
     this.#tokens.delete(token.id);
     this.#tokenByHash.delete(token.hash);
     if (token.tokenKind === 'admin') this.#adminCount -= 1;
-    this.#version += 1;
+    if (expires(token)) this.#expiring.splice(this.#placeOf(token), 1);
   }
+
+  #placeOf(token: Token): number {
+    return partitionPoint(this.#expiring, (other) => byExpiry(other, token) >= 0);
+  }
+}
+
+function expiryOf({ scope }: Pick<Token, 'scope'>): number {
+  return scope === undefined || scope.expiresMs === 0 ? Infinity : scope.expiresMs;
+}
+
+function expires(token: Pick<Token, 'scope'>): boolean {
+  return expiryOf(token) < Infinity;
+}
+
+function byExpiry(left: Token, right: Token): number {
+  if (expiryOf(left) !== expiryOf(right)) return expiryOf(left) - expiryOf(right);
+  return Number(left.id > right.id) - Number(left.id < right.id);
 }
 
 function isAbandoned({ load }: Database, now: number): boolean {

@@ -1,7 +1,7 @@
 import { nameOf } from '../../../base/enum.ts';
 import * as wire from '../../../protos/gen/storage.ts';
 import { bytesOfHex, bytesOfUuid, hexOf, uuidOf } from '../catalog/catalog-codec.ts';
-import { decodeTerm, unknown } from '../codec-fields.ts';
+import { decodeCount, decodeTerm, encodeCount, unknown } from '../codec-fields.ts';
 import { joinWrites, type Effects } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { decodeLoad, encodeLoad } from '../load/load-codec.ts';
@@ -101,14 +101,16 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
   createToken: {
     since: 1,
     storesMore: true,
-    encode: ({ id, hash, tokenKind, database, label }) => ({
+    encode: ({ id, hash, tokenKind, database, label, scope }) => ({
       id: bytesOfHex(id, tokenIdBytes),
       hash: bytesOfHex(hash, hashBytes),
       kind: numberByKind[tokenKind],
       database,
       label,
+      prefixes: scope?.prefixes,
+      expiresMs: scope?.expiresMs ? encodeCount(scope.expiresMs) : undefined,
     }),
-    decode({ id, hash, kind, database, label }) {
+    decode({ id, hash, kind, database, label, prefixes, expiresMs }) {
       const tokenKind = nameOf(numberByKind, kind);
       if (tokenKind === undefined) throw unknown('a token of an unknown kind');
       return {
@@ -118,6 +120,12 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
         tokenKind,
         database,
         label,
+        ...((prefixes.length > 0 || expiresMs > 0) && {
+          scope: {
+            prefixes: prefixes.map((prefix) => Uint8Array.from(prefix)),
+            expiresMs: decodeCount(expiresMs),
+          },
+        }),
       };
     },
     // The first admin token closes the gRPC port to callers without a token.

@@ -2,7 +2,7 @@
  * Commands that change the catalog (databases and tokens), and their results. The caller generates the ids, which makes
  * the commands idempotent.
  */
-import type { Replacement, TokenKind } from '../../../api/model/index.ts';
+import type { Replacement, TokenKind, TokenScope } from '../../../api/model/index.ts';
 import type { Term } from '../../../base/brand.ts';
 import type { KeyText } from './keyspace.ts';
 import type { Origin } from './origin.ts';
@@ -27,6 +27,8 @@ export type CatalogCommand =
       /** Database number; 0 for `admin`. */
       readonly database: number;
       readonly label: string;
+      /** If its expiry has passed, the outcome is `notFound` with `id`. */
+      readonly scope?: TokenScope | undefined;
       readonly origin?: Origin;
     }
   | { readonly kind: 'revokeToken'; readonly id: string; readonly origin?: Origin };
