@@ -14,7 +14,7 @@ export const sessionCommands: Definitions<'openSession' | 'closeSession' | 'swee
       ...ofDatabase(wire),
     }),
     touches: () => nothing,
-    apply: (command, at, { sessions }) => sessions.open(command, at),
+    apply: (command, at, { sessions, version }) => sessions.open(command, at, version.current),
   },
   closeSession: {
     since: 1,

@@ -5,11 +5,18 @@
 import type { LogIndex, WallMs } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 
-type Use = { readonly lastUseIndex: LogIndex; readonly expiresAt: number };
+/** `database` defaults to 0. */
+export type Use = {
+  readonly lastUseIndex: LogIndex;
+  readonly expiresAt: number;
+  readonly database?: number;
+};
 
 export class SessionIndex {
   /** By id, least recently used first. */
   readonly #uses = new Map<number, Use>();
+  /** The ids of each database, in the same order. No set is empty. */
+  readonly #byDatabase = new Map<number, Set<number>>();
   #newestUse = 0;
   /** A lower bound on expiry times. Only `isDue` raises it. */
   #earliest = Infinity;
@@ -24,16 +31,34 @@ export class SessionIndex {
     this.#newestUse = use.lastUseIndex;
     this.#uses.delete(id);
     this.#uses.set(id, use);
+    const { database = 0 } = use;
+    const ids = this.#byDatabase.get(database);
+    ids?.delete(id);
+    if (ids === undefined) this.#byDatabase.set(database, new Set([id]));
+    else ids.add(id);
     this.#earliest = Math.min(this.#earliest, use.expiresAt);
   }
 
   remove(id: number): void {
+    const database = this.#uses.get(id)?.database ?? 0;
+    const ids = this.#byDatabase.get(database);
+    ids?.delete(id);
+    if (ids?.size === 0) this.#byDatabase.delete(database);
     this.#uses.delete(id);
   }
 
   /** Returns the least recently used session. */
   oldest(): number | undefined {
     return this.#uses.keys().next().value;
+  }
+
+  /** Returns the least recently used session of the database that has the most; in a tie, of the lowest number. */
+  oldestOfLargest(): number | undefined {
+    let [largest, most] = [0, 0];
+    for (const [database, { size }] of this.#byDatabase) {
+      if (size > most || (size === most && database < largest)) [largest, most] = [database, size];
+    }
+    return this.#byDatabase.get(largest)?.values().next().value;
   }
 
   /** Returns true if a session has expired at log time `now`. Scans all sessions only once `#earliest` has passed. */

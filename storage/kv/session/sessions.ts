@@ -18,7 +18,7 @@ import type { RecordText } from '../model/record.ts';
 import { forEachRecord } from '../read/engine-scan.ts';
 import type { ValueChecksums } from '../memtable/value-checksums.ts';
 import { digestRequest, isSame } from './request-digest.ts';
-import { SessionIndex } from './session-index.ts';
+import { SessionIndex, type Use } from './session-index.ts';
 import type { ResponseText, Session } from './session-record.ts';
 import {
   responseSeq,
@@ -30,7 +30,7 @@ import {
 
 /** Responses kept per session, and so how far a request may be ahead of `ackedUpTo`. */
 const outstandingMax = 64;
-/** Sessions per cluster. Opening another evicts the least recently used. */
+/** Sessions per cluster. Opening another evicts one (X-4). */
 const sessionsMax = 100_000;
 /** Sessions removed per entry, so that a sweep never delays the entries after it. */
 export const sweptMax = 1000;
@@ -81,10 +81,13 @@ export class Sessions {
   open(
     { ttlMs, database = 0 }: { readonly ttlMs: number; readonly database?: number },
     at: ApplyPosition,
+    clusterVersion = 1,
   ): Effects {
     const writes = new Map<KeyText, RecordText | undefined>();
-    const oldest = this.#index.size < this.#countMax ? undefined : this.#index.oldest();
-    if (oldest !== undefined) this.#remove(oldest, writes);
+    if (this.#index.size >= this.#countMax) {
+      const evicted = clusterVersion >= 3 ? this.#index.oldestOfLargest() : this.#index.oldest();
+      if (evicted !== undefined) this.#remove(evicted, writes);
+    }
     const used = { lastUse: at.now, lastUseIndex: at.index, ackedUpTo: 0 };
     const session = { ttlMs, database, ...used, responses: [] };
     writes.set(sessionKey(at.index), encodeSession(session));
@@ -200,11 +203,8 @@ function unacknowledged(
   return responses.filter((response) => responseSeq(response) > ackedUpTo);
 }
 
-function toUse({ ttlMs, lastUse, lastUseIndex }: Session): {
-  readonly lastUseIndex: LogIndex;
-  readonly expiresAt: number;
-} {
-  return { lastUseIndex, expiresAt: lastUse + ttlMs };
+function toUse({ ttlMs, lastUse, lastUseIndex, database }: Session): Use {
+  return { lastUseIndex, expiresAt: lastUse + ttlMs, database };
 }
 
 export async function readSessionIndex(engine: Engine): Promise<SessionIndex> {
