@@ -57,3 +57,5 @@ export { LongLivedStream } from './watch/long-lived-stream.ts';
 export type { LongLivedStreamDeps, Sink } from './watch/long-lived-stream.ts';
 export { pullMessages } from './watch/pulled-messages.ts';
 export { WatchHub } from './watch/watch-hub.ts';
+export { guardWatches } from './admin/guarded-watches.ts';
+export type { KeyPrefixes } from './admin/key-prefixes.ts';

@@ -11,7 +11,13 @@ import {
   limits,
 } from '../../api/index.ts';
 import { LocalReads, openBlob, readBlobPart } from '../../service/index.ts';
-import type { BlobPosition, CallAccess, Gateway, OpenedBlob } from '../../service/index.ts';
+import type {
+  BlobPosition,
+  CallAccess,
+  Gateway,
+  KeyPrefixes,
+  OpenedBlob,
+} from '../../service/index.ts';
 import {
   decodeReadBlob,
   decodeWriteBlob,
@@ -68,10 +74,22 @@ export class BlobService {
   }
 
   /** Reads each chunk on demand and holds no view, so a stalled client costs one message. */
-  async *readBlob(
+  readBlob(
     request: wire.ReadBlobRequest,
     deadline: MonotonicMs,
-    { database }: CallAccess,
+    access: CallAccess,
+  ): Stream<wire.IReadBlobResponse> {
+    const ids = access.prefixes?.ids;
+    if (ids === undefined) return this.#read(request, deadline, access);
+    // A cursor names no key, so it must be one that this token was given.
+    const cursor = request.cursor && { ...request.cursor, blob: ids.open(request.cursor.blob) };
+    return sealCursors(this.#read({ ...request, cursor }, deadline, access), ids);
+  }
+
+  async *#read(
+    request: wire.ReadBlobRequest,
+    deadline: MonotonicMs,
+    { database, prefixes }: CallAccess,
   ): Stream<wire.IReadBlobResponse> {
     const call = decodeReadBlob(request);
     if ('cursor' in call) {
@@ -80,7 +98,10 @@ export class BlobService {
     }
     const { result: opened } = await this.#reads.run(call.readOptions, deadline, {
       isKeyed: true,
-      read: (state) => tryOpenBlob(state, database, call.key),
+      read: (state) => {
+        prefixes?.requireKeys([call.key]);
+        return tryOpenBlob(state, database, call.key);
+      },
     });
     if (opened instanceof NotABlobError) throw opened;
     yield encodeOpenedBlob(opened, this.#gateway.state.appliedIndex);
@@ -120,6 +141,16 @@ export class BlobService {
     invariant(outcome !== 'tooLarge', 'the size of a chunk was checked before it was proposed');
     if (outcome !== 'chunkDiffers') return outcome === 'done' ? blob : undefined;
     throw new InvalidRequestError('The chunk was already written with other bytes.');
+  }
+}
+
+async function* sealCursors(
+  messages: Stream<wire.IReadBlobResponse>,
+  ids: KeyPrefixes['ids'],
+): Stream<wire.IReadBlobResponse> {
+  for await (const message of messages) {
+    const { cursor } = message;
+    yield { ...message, cursor: cursor && { ...cursor, blob: ids.seal(cursor.blob ?? 0) } };
   }
 }
 

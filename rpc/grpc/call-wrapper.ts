@@ -9,6 +9,7 @@ import type {
   RequiredAccess,
   Gateway,
   ActionEnd,
+  Sink,
 } from '../../service/index.ts';
 import { CallSink } from './call-sink.ts';
 import type { CallAudit, Recorder } from './admin/call-audit.ts';
@@ -16,6 +17,7 @@ import {
   DatabaseNotFoundError,
   DeadlineExceededError,
   NoLeaderError,
+  UnauthenticatedError,
   droppedResponseError,
   limits,
   kvMethods,
@@ -170,7 +172,7 @@ export class CallWrapper {
     const response = invoke(route, bytes, deadline, access, caller);
     if (!(response instanceof Promise) || !route.isRechecked) return response;
     return response.then((late: object) => {
-      this.#requireDatabase(caller, access.database);
+      this.#requireSame(caller, access);
       return late;
     });
   }
@@ -296,7 +298,7 @@ export class CallWrapper {
         method: route,
         // A stream can last minutes, so access is rechecked for each message.
         checkAccess: () => {
-          if (needs[route.access] === 'data') this.#requireDatabase(call, access.database);
+          if (needs[route.access] === 'data') this.#requireSame(call, access);
           else this.#admitCaughtUp(call, needs[route.access]);
           measure();
         },
@@ -314,8 +316,10 @@ export class CallWrapper {
   }
 
   async #longLived(route: LongLivedRoute, call: ServerCall, bytes: Uint8Array): Promise<void> {
-    await this.#openLongLived(route, call, (context, fail) => {
-      const stream = route.handle(decodeRequest(route, bytes), context, new CallSink(call, fail));
+    await this.#openLongLived(route, call, (context, fail, checkExpiry) => {
+      const plain = new CallSink(call, fail);
+      const sink = checkExpiry ? checkedSink(plain, checkExpiry, () => stream.close()) : plain;
+      const stream: { close(): void } = route.handle(decodeRequest(route, bytes), context, sink);
       const end = (): void => {
         stream.close();
         call.end();
@@ -329,10 +333,15 @@ export class CallWrapper {
   /** Decodes no message before the client is authorized. */
   #duplex(route: DuplexRoute, call: ServerCall): RequestSink {
     let session: DuplexSession | undefined;
-    const begun = this.#openLongLived(route, call, (context, fail) => {
+    const begun = this.#openLongLived(route, call, (context, fail, checkExpiry) => {
       const abort = new AbortController();
       session = route.handle({ ...context, signal: abort.signal });
-      const deps = { clock: this.#deps.clock, method: route, onGone: () => abort.abort() };
+      const deps = {
+        clock: this.#deps.clock,
+        method: route,
+        onGone: () => abort.abort(),
+        ...(checkExpiry && { checkAccess: checkExpiry }),
+      };
       writeStream(call, session.messages(), deps).catch(fail);
     });
     return {
@@ -348,7 +357,12 @@ export class CallWrapper {
   async #openLongLived(
     route: LongLivedRoute | DuplexRoute,
     call: ServerCall,
-    open: (context: Omit<ListenCall, 'signal'>, fail: (error: unknown) => void) => void,
+    open: (
+      context: Omit<ListenCall, 'signal'> & Pick<CallAccess, 'prefixes'>,
+      fail: (error: unknown) => void,
+      /** Present if the token expires, which no log entry announces. It must precede each message, even a keepalive. */
+      checkExpiry: (() => void) | undefined,
+    ) => void,
   ): Promise<void> {
     const { head, timeoutMs } = call;
     const meter = this.meters[route.metric];
@@ -363,22 +377,28 @@ export class CallWrapper {
         this.#deps.guard.admit(head, need) ??
         (await this.#admitAfterCatchUp(call, need, this.#deadlineOf(timeoutMs)));
       requireAccess(route, access);
-      const { database } = access;
+      const { database, prefixes, expiresMs } = access;
       const deadline = timeoutMs === undefined ? undefined : this.#deadlineAfter(timeoutMs);
-      open({ deadline, database, checkAccess: () => this.#requireDatabase(call, database) }, fail);
+      const checkAccess = (): void => this.#requireSame(call, access);
+      const checkExpiry = expiresMs === undefined ? undefined : checkAccess;
+      open({ deadline, database, prefixes, checkAccess }, fail, checkExpiry);
     } catch (error) {
       fail(error);
     }
   }
 
-  /** Throws if a new call with the same headers would be rejected, or would reach a different database. */
-  #requireDatabase(call: Caller, database: number): void {
+  /** Throws if a new call with the same headers would be rejected, or would reach other data. */
+  #requireSame(call: Caller, { database, prefixes }: CallAccess): void {
     const access = this.#deps.guard.admit(call.head, 'stream');
     // The token is unknown, and this node may be too far behind to reject it.
     if (access === undefined) throw new NoLeaderError();
     if (access.database !== database) {
       throw new DatabaseNotFoundError('the database of this call no longer exists');
     }
+    if (access.prefixes?.digest !== prefixes?.digest)
+      throw new UnauthenticatedError(
+        'the token was revoked, and created again with other prefixes',
+      );
   }
 
   /** Returns a deadline slightly before the client's, so that the client still receives the outcome. */
@@ -398,6 +418,25 @@ export class CallWrapper {
   #reportIfBug(error: unknown): void {
     if (!isReportable(error)) this.#deps.onBug(error);
   }
+}
+
+/** Once `check` throws, closes the stream and ends the call instead of writing. */
+function checkedSink(sink: Sink, check: () => void, close: () => void): Sink {
+  return {
+    isTimed: sink.isTimed,
+    end: (error) => sink.end(error),
+    tryWrite(message, onSent) {
+      try {
+        check();
+      } catch (error) {
+        // The stream may be writing from its constructor.
+        queueMicrotask(close);
+        sink.end(error);
+        return true;
+      }
+      return sink.tryWrite(message, onSent);
+    },
+  };
 }
 
 /** The audit log records what the client is told. */

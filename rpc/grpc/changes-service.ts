@@ -29,12 +29,13 @@ export class ChangesService {
   /** Throws `InvalidRequestError`. A resync ends the stream. */
   changes(
     request: ChangesRequest,
-    { deadline, database, ...context }: LongLivedCall,
+    { deadline, database, prefixes, ...context }: LongLivedCall,
     sink: Sink,
   ): LongLivedStream<ChangeStreamEvent> {
     const { gateway, changes } = this.#deps;
     const { start, end, since, rangeDeletes } = decodeChangesRequest(request);
     const range = { database, start, end };
+    prefixes?.requireStored(range);
     let reader: ChangesReader | undefined;
     const options = {
       deadline,

@@ -66,11 +66,11 @@ export class IndexService {
   async listIndexes(
     { name, wait }: wire.ListIndexesRequest,
     deadline: MonotonicMs,
-    { database }: CallAccess,
+    access: CallAccess,
   ): Promise<wire.IListIndexesResponse> {
     if (name === undefined) {
       requireValid(!wait, 'To wait for an index, give its name.');
-      const all = await this.#list(database, deadline);
+      const all = await this.#list(access, deadline);
       return { indexes: all.toSorted((a, b) => (a.name < b.name ? -1 : 1)).map(toWireIndex) };
     }
     refuse(validateIndexName(name));
@@ -78,7 +78,7 @@ export class IndexService {
     const startedAt = clock.monotonic();
     const endsAt = startedAt + Math.min(waitMsMax, (deadline - startedAt) / 2);
     for (let pollMs = firstPollMs; ; pollMs *= 2) {
-      const index = (await this.#list(database, deadline)).find((each) => each.name === name);
+      const index = (await this.#list(access, deadline)).find((each) => each.name === name);
       if (index === undefined) throw new IndexNotFoundError(`there is no index "${name}"`);
       if (wait && index.failure !== undefined) {
         const { reason, keys } = index.failure;
@@ -108,10 +108,23 @@ export class IndexService {
     };
   }
 
-  #list(database: number, deadline: MonotonicMs): Promise<readonly IndexStatus[]> {
-    return this.#deps.queues.read(database, deadline, (view) =>
+  /** Returns the indexes that the caller may read (Y-10). */
+  async #list(
+    { database, prefixes }: CallAccess,
+    deadline: MonotonicMs,
+  ): Promise<readonly IndexStatus[]> {
+    const all = await this.#deps.queues.read(database, deadline, (view) =>
       Promise.resolve(view.indexesOf(database)),
     );
+    if (prefixes === undefined) return all;
+    return all.flatMap((index) => {
+      if (!prefixes.covers(index.prefix)) return [];
+      const { failure } = index;
+      if (failure === undefined) return [index];
+      // A build also fails on an entry under the index's name.
+      const keys = failure.keys.filter((key) => prefixes.covers(key));
+      return [{ ...index, failure: { ...failure, keys } }];
+    });
   }
 
   /** Returns whether the index existed. */

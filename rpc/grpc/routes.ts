@@ -16,6 +16,7 @@ import type { ServerCall } from '../../net/index.ts';
 import type { Codec } from '../../protos/codec.ts';
 import type { CallAccess, Sink, WatchParams } from '../../service/index.ts';
 import { decodeRequest } from '../codec/messages.ts';
+import { narrowedRules, type NarrowedRule, type Narrowing } from './narrowed-methods.ts';
 import type { ListenCall, ListenSession } from './queue-listen.ts';
 import type { StreamedMessage } from './stream-writer.ts';
 
@@ -34,6 +35,7 @@ export type Caller = Pick<ServerCall, 'head' | 'remoteAddress'> &
 export type LongLivedCall = Omit<WatchParams, 'keys'> & {
   /** Absent: no deadline. */
   readonly deadline?: MonotonicMs | undefined;
+  readonly prefixes?: CallAccess['prefixes'];
 };
 
 /** Synchronous where possible, so that the fast path allocates no promise. */
@@ -98,6 +100,8 @@ export type Complete<Services extends readonly unknown[]> = Record<
 type Row = Omit<Method, 'response' | 'audit' | 'isLongLived'> &
   Pick<Methods[Name], 'access' | 'metric'> & {
     readonly response: Codec<unknown, object>;
+    /** A token with key prefixes may call it. */
+    readonly allowsPrefixes?: boolean;
     /** Converts a refused write that is not in the binary form, for the audit log. */
     readonly toAudited?: (request: Uint8Array) => Uint8Array;
   };
@@ -116,21 +120,42 @@ export type Route =
   | (LongLivedRoute & { readonly streams: 'responses'; readonly isLongLived: true })
   | (DuplexRoute & { readonly streams: 'both' });
 
+/** Declared as a method, so that every handler fits it. */
+type Handler = { handle(...args: unknown[]): unknown }['handle'];
+
 /** Returns the methods that these services handle, by path. */
 export function routesOf(
   services: readonly (Partial<Handlers> | undefined)[],
 ): ReadonlyMap<string, Route>;
 export function routesOf(
-  services: readonly (Record<string, (...args: never[]) => unknown> | undefined)[],
+  services: readonly (Record<string, Handler> | undefined)[],
 ): ReadonlyMap<string, object> {
   const routes = new Map<string, object>();
+  const rules: Readonly<Record<string, NarrowedRule<unknown, unknown>>> = narrowedRules;
   for (const [name, method] of Object.entries(methods)) {
+    const rule = rules[name] ?? 'denied';
     for (const service of services) {
       const handle = service?.[name.charAt(0).toLowerCase() + name.slice(1)]?.bind(service);
-      if (handle !== undefined) routes.set(method.path, { ...method, handle });
+      if (handle === undefined) continue;
+      routes.set(method.path, {
+        ...method,
+        allowsPrefixes: rule !== 'denied',
+        handle: typeof rule === 'string' ? handle : narrow(handle, rule),
+      });
     }
   }
   return routes;
+}
+
+function narrow(handle: Plain<unknown, unknown>, rule: Narrowing<unknown, unknown>): typeof handle {
+  return (request, deadline, access, caller) => {
+    const { prefixes } = access;
+    if (prefixes === undefined) return handle(request, deadline, access, caller);
+    const checked = rule.request?.(request, prefixes) ?? request;
+    return Promise.resolve(handle(checked, deadline, access, caller)).then(
+      (response) => rule.response?.(response, prefixes) ?? response,
+    );
+  };
 }
 
 /** Decodes and handles the request of a caller with this access. */
@@ -148,6 +173,14 @@ export function invoke<Result>(
     : route.handle(request).run(deadline, access);
 }
 
-export function requireAccess({ access }: Row, { isReadOnly }: CallAccess): void {
+export function requireAccess(
+  { access, allowsPrefixes }: Row,
+  { isReadOnly, prefixes }: CallAccess,
+): void {
+  if (prefixes !== undefined && allowsPrefixes !== true) {
+    throw new PermissionDeniedError(
+      'a token with key prefixes cannot use queues or schedules, or manage indexes',
+    );
+  }
   if (isReadOnly && access === 'write') throw new PermissionDeniedError('the token is read-only');
 }

@@ -1,5 +1,5 @@
 /** `KV.Watch`: decodes the request and encodes the stream of states. */
-import { LongLivedStream } from '../../service/index.ts';
+import { guardWatches, LongLivedStream } from '../../service/index.ts';
 import type {
   Gateway,
   LongLivedStreamDeps,
@@ -34,10 +34,11 @@ export class WatchService {
   /** Throws `InvalidRequestError`. */
   watch(
     request: WatchRequest,
-    { deadline, ...context }: LongLivedCall,
+    { deadline, prefixes, ...context }: LongLivedCall,
     sink: Sink,
   ): LongLivedStream<WatchedState> {
-    const { gateway, watch } = this.#deps;
+    const { gateway, watch: all } = this.#deps;
+    const watch = prefixes ? guardWatches(all, (keys) => prefixes.requireKeys(keys)) : all;
     const keys = decodeWatchRequest(request);
     const options = {
       deadline,

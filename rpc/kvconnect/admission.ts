@@ -7,7 +7,7 @@ import {
   InvalidRequestError,
   UnauthenticatedError,
 } from '../../api/index.ts';
-import type { DatabaseChoice } from '../../service/index.ts';
+import type { AccessControl, DatabaseChoice } from '../../service/index.ts';
 import { textResponse } from '../http/http-port.ts';
 import type { HttpAdmission, HttpHead, BufferedResponse } from '../http/http-port.ts';
 import type { RequestMeter } from '../request-meter.ts';
@@ -67,7 +67,7 @@ function admitData(head: HttpHead, callers: Callers): 'authenticated' | 'unauthe
     if (chosen !== undefined) callers.remember(head, { token, access: chosen });
     return 'authenticated';
   }
-  if (access.isRefusalFinal(token)) throw invalidToken();
+  if (access.isRefusalFinal(token)) throw refusalOf(token, access);
   return 'unauthenticated';
 }
 
@@ -116,6 +116,13 @@ export function deniedDatabase(choice: DatabaseChoice): Error {
   );
 }
 
-export function invalidToken(): UnauthenticatedError {
+/** For a token that `authenticate` rejects. */
+export function refusalOf(token: string, access: AccessControl): UnauthenticatedError {
+  return access.hasExpired?.(token) === true
+    ? new UnauthenticatedError('The access token has expired.')
+    : invalidToken();
+}
+
+function invalidToken(): UnauthenticatedError {
   return new UnauthenticatedError('Invalid access token.');
 }

@@ -23,6 +23,8 @@ export class Callers {
 
   /** Call only after all headers of a data path request have been validated. */
   remember({ identity }: HttpHead, caller: Caller): void {
+    // An expiry does not change the epoch.
+    if (caller.access.expiresMs !== undefined) return;
     this.#known.set(identity, { caller, epoch: this.access.epoch });
   }
 }

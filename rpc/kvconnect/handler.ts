@@ -12,7 +12,7 @@ import { InvariantError } from '../../base/invariant.ts';
 import type { AtomicCommand, CommandResult } from '../../storage/index.ts';
 import { InvalidRequestError, NoLeaderError } from '../../api/index.ts';
 import { toRefusalError } from '../codec/refusals.ts';
-import { SharedBarrier } from '../../service/index.ts';
+import { guardWatches, SharedBarrier } from '../../service/index.ts';
 import type { DatabaseChoice, Gateway, WatchPort } from '../../service/index.ts';
 import type { HttpResponse, HttpHandler, HttpRequest } from '../http/http-port.ts';
 import { RequestMeter, type OperationMeter } from '../request-meter.ts';
@@ -20,7 +20,7 @@ import {
   bearerToken,
   databaseIdOf,
   deniedDatabase,
-  invalidToken,
+  refusalOf,
   rejectPath,
   requireVersion,
 } from './admission.ts';
@@ -204,7 +204,9 @@ class KvConnect {
   readonly #atomicWrite = ({ access }: Caller, { body }: HttpRequest): HandlerResult => {
     if (access.isReadOnly) throw new InvalidRequestError('This database is read only.');
     const { database } = access;
-    return this.#write(decodeAtomicCommand(body, { database, now: this.#deps.clock.wall() }));
+    const command = decodeAtomicCommand(body, { database, now: this.#deps.clock.wall() });
+    access.prefixes?.requireCommit(command);
+    return this.#write(command);
   };
 
   /** Waits up to `holdMs` for a leader, and up to `outcomeMs` for the outcome. */
@@ -215,21 +217,36 @@ class KvConnect {
   }
 
   /** Throws if the token of a long-lived request no longer grants access to its database. */
-  #checkAccess({ token, access: { database, databaseId } }: Caller): void {
+  #checkAccess({ token, access: { database, databaseId, prefixes } }: Caller): void {
     const { access } = this.#deps.callers;
     const opened = access.authenticate(token);
+    if (opened !== undefined && opened.prefixes?.digest !== prefixes?.digest)
+      throw refusalOf(token, access);
     // The same secret may have been recreated for another database, or as a token that this node has not applied.
     if (opened?.database === database) return;
     const chosen = opened && access.choose(token, { id: databaseId });
     if (typeof chosen === 'object' && chosen.database === database) return;
-    throw opened !== undefined || access.isCurrent ? invalidToken() : new NoLeaderError();
+    const isFinal = opened !== undefined || access.isCurrent || access.hasExpired?.(token) === true;
+    throw isFinal ? refusalOf(token, access) : new NoLeaderError();
   }
 
   readonly #watch = (caller: Caller, { body, signal }: HttpRequest): HandlerResult => {
     const { database } = caller.access;
     const checkAccess = (): void => this.#checkAccess(caller);
-    return serveWatch(this.#watchDeps, { database, body, signal, checkAccess });
+    return serveWatch(this.#watchDepsOf(caller), { database, body, signal, checkAccess });
   };
+
+  #watchDepsOf(caller: Caller): WatchDeps {
+    const { prefixes, expiresMs } = caller.access;
+    if (prefixes === undefined && expiresMs === undefined) return this.#watchDeps;
+    const check = (keys: readonly Uint8Array[]): void => {
+      this.#checkAccess(caller);
+      prefixes?.requireKeys(keys);
+    };
+    const { clock, watches } = this.#watchDeps;
+    const expiry = expiresMs === undefined ? undefined : { clock, atMs: expiresMs };
+    return { ...this.#watchDeps, watches: guardWatches(watches, check, expiry) };
+  }
 }
 
 function json(body: Uint8Array): HttpResponse {

@@ -5,7 +5,7 @@ import type { Access, AccessControl, DatabaseChoice, Gateway } from '../../servi
 import { NoLeaderError, tokenWaitMsMax } from '../../api/index.ts';
 import { textResponse } from '../http/http-port.ts';
 import type { HttpHandler } from '../http/http-port.ts';
-import { bearerToken, deniedDatabase, invalidToken } from './admission.ts';
+import { bearerToken, deniedDatabase, refusalOf } from './admission.ts';
 import { toErrorResponse } from './failures.ts';
 import { holdMs } from './limits.ts';
 
@@ -45,7 +45,8 @@ export class TokenCheck {
     hasCaughtUp: boolean,
   ): Access | undefined {
     const own = this.#access.authenticate(token, hasCaughtUp);
-    if (own === undefined && this.#access.isRefusalFinal(token, hasCaughtUp)) throw invalidToken();
+    if (own === undefined && this.#access.isRefusalFinal(token, hasCaughtUp))
+      throw refusalOf(token, this.#access);
     if (own === undefined || database === undefined) return own;
     const chosen = this.#access.choose(token, database, hasCaughtUp);
     if (chosen === 'denied') throw deniedDatabase(database);

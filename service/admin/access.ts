@@ -1,7 +1,7 @@
 /**
  * Authenticates and authorizes calls against this node's catalog, which stores only the SHA-256 of each token.
  * Decisions are cached per header block and per token until the catalog changes: the fast path costs one lookup, and a
- * revoked token fails as soon as this node applies the revocation.
+ * revoked token fails as soon as this node applies the revocation. A cached decision ends with its token's expiry.
  *
  * The gRPC port is open until the cluster has an admin token, unless the node was started with one. A node that has
  * just joined cannot know whether one exists, and any node but the leaseholder may lag behind a new token or database.
@@ -9,9 +9,11 @@
  */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { ClusterId } from '../../base/brand.ts';
+import type { Clock } from '../../base/clock.ts';
 import { defaultDatabaseName, type CatalogReads, type Token } from '../../storage/index.ts';
 import { defaultDatabaseId } from '../../api/model/index.ts';
 import type { Access, AccessControl, DatabaseChoice } from '../ports/access.ts';
+import { KeyPrefixes, type IndexLookup } from './key-prefixes.ts';
 import {
   DatabaseNotFoundError,
   NoLeaderError,
@@ -28,8 +30,8 @@ type CallHead = {
   readonly cluster?: string | undefined;
 };
 
-/** The database that a KV call uses, and whether it may write. */
-export type CallAccess = Pick<Access, 'database' | 'isReadOnly'>;
+/** The database that a KV call uses, and what it may do there. */
+export type CallAccess = Omit<Access, 'databaseId'>;
 
 /** Read and write access to the default database. */
 export const defaultAccess: CallAccess = { database: 0, isReadOnly: false };
@@ -54,6 +56,8 @@ export interface CallGuard {
   admit(head: CallHead, need: RequiredAccess, hasCaughtUp?: boolean): CallAccess | undefined;
   /** Returns true if the port is open or the call has a valid token. This authorizes nothing; `admit` does. */
   isAuthenticated(head: CallHead): boolean;
+  /** Returns the database whose share of the node an authenticated call counts against. This authorizes nothing. */
+  databaseOf?(head: CallHead): number;
 }
 
 export type CatalogAccessDeps = {
@@ -71,7 +75,14 @@ export type CatalogAccessDeps = {
   readonly isAlwaysClosed?: boolean;
   /** Returns true for the SHA-256 of a token from this node's token files that is still being created. */
   readonly isCreating?: (hash: string) => boolean;
+  /** Absent: tokens with prefixes or an expiry are not valid. `now` is log time. */
+  readonly scopes?: {
+    readonly clock: Pick<Clock, 'wall'>;
+    readonly state: () => IndexLookup & { readonly now: number };
+  };
 };
+
+const cachedTokensMax = 100_000;
 
 type Decision = {
   readonly catalog: CatalogReads;
@@ -83,8 +94,9 @@ export class CatalogAccess implements AccessControl, CallGuard {
   readonly #deps: CatalogAccessDeps;
   readonly defaultId: string;
   readonly #decisionCache = new WeakMap<CallHead, Decision>();
-  /** The valid tokens presented since the catalog last changed, so at most one entry per token. */
+  /** The valid tokens presented since the catalog last changed. Some may have expired. */
   readonly #tokenCache = new Map<string, Access>();
+  readonly #accessByToken = new WeakMap<Token, CallAccess>();
   #tokenCacheEpoch: Pick<Decision, 'catalog' | 'version'> | undefined = undefined;
   #hasState: boolean;
   /** The node has caught up with the cluster at least once since it started. */
@@ -145,13 +157,42 @@ export class CatalogAccess implements AccessControl, CallGuard {
     this.#enterEpoch();
     // V8 hashes map keys with a secret seed, so the lookup time does not reveal how close a guess is.
     const known = this.#tokenCache.get(token);
-    if (known !== undefined) return known;
+    if (known !== undefined && !this.#isExpired(known)) return known;
     const access = this.#resolveToken(token);
-    if (access !== undefined) this.#tokenCache.set(token, access);
+    if (access === undefined || this.#isExpired(access)) return undefined;
+    if (this.#tokenCache.size >= cachedTokensMax) this.#tokenCache.clear();
+    this.#tokenCache.set(token, access);
+    return access;
+  }
+
+  /** Goes by the later of this node's clock and log time, so that a slow clock revives no token. */
+  #isExpired({ expiresMs }: CallAccess): boolean {
+    if (expiresMs === undefined) return false;
+    const { scopes } = this.#deps;
+    return scopes === undefined || Math.max(scopes.clock.wall(), scopes.state().now) >= expiresMs;
+  }
+
+  hasExpired(token: string): boolean {
+    const found = this.#findToken(token);
+    return found !== undefined && this.#isExpired(this.#accessOf(found));
+  }
+
+  #accessOf(token: Token): CallAccess {
+    const { id, salt = '', database, tokenKind, scope } = token;
+    const isReadOnly = tokenKind === 'readOnly';
+    const { scopes } = this.#deps;
+    if (scope === undefined || scopes === undefined) return { database, isReadOnly };
+    const known = this.#accessByToken.get(token);
+    if (known !== undefined) return known;
+    const grant = { database, prefixes: scope.prefixes, secret: id + salt };
+    const prefixes = scope.prefixes.length > 0 ? new KeyPrefixes(grant, scopes.state) : undefined;
+    const access = { database, isReadOnly, prefixes, expiresMs: scope.expiresMs || undefined };
+    this.#accessByToken.set(token, access);
     return access;
   }
 
   isRefusalFinal(token: string | undefined, hasCaughtUp = false): boolean {
+    if (token !== undefined && this.hasExpired(token)) return true;
     if (!hasCaughtUp && !this.#deps.hasLease()) return false;
     return this.#deps.isCreating?.(sha256(token).toString('hex')) !== true;
   }
@@ -199,7 +240,7 @@ export class CatalogAccess implements AccessControl, CallGuard {
     const { database } = found;
     const databaseId = database === 0 ? this.defaultId : this.#deps.catalog().find(database)?.id;
     if (databaseId === undefined) return undefined;
-    return { database, databaseId, isReadOnly: found.tokenKind === 'readOnly' };
+    return { databaseId, ...this.#accessOf(found) };
   }
 
   isAuthenticated(head: CallHead): boolean {
@@ -208,10 +249,21 @@ export class CatalogAccess implements AccessControl, CallGuard {
     return token !== undefined && this.#lookUp(token) !== undefined;
   }
 
-  /** Returns the cached decision, unless `catalog` has changed since. */
+  databaseOf(head: CallHead): number {
+    const token = bearerOf(head.authorization ?? '');
+    const access = token === undefined ? undefined : this.#lookUp(token);
+    const own = access?.database ?? 0;
+    if (head.database === undefined || access?.prefixes !== undefined) return own;
+    const mayChoose = !this.isClosed || (own === 0 && token !== undefined && this.isAdmin(token));
+    return (mayChoose ? this.#findDatabase({ name: head.database })?.number : undefined) ?? own;
+  }
+
+  /** Returns the cached decision, unless `catalog` has changed since or the token has expired. */
   #cachedDecision(head: CallHead, catalog: CatalogReads): CallAccess | undefined {
     const known = this.#decisionCache.get(head);
-    return known?.catalog === catalog && known.version === catalog.version
+    return known?.catalog === catalog &&
+      known.version === catalog.version &&
+      !this.#isExpired(known.access)
       ? known.access
       : undefined;
   }
@@ -253,21 +305,22 @@ export class CatalogAccess implements AccessControl, CallGuard {
       if (hasCaughtUp) throw new NoLeaderError();
       return undecided;
     }
+    const own = this.#accessOf(token);
+    if (this.#isExpired(own)) throw new UnauthenticatedError('the token has expired');
     // Status stays available, to show why a node does not catch up. A stream was already admitted.
     if ((need === 'data' || need === 'admin') && this.#isReplaying(hasCaughtUp)) return undefined;
     const isAdmin = token.tokenKind === 'admin';
+    const isConfined = isClosed || own.prefixes !== undefined;
     if (!isData) {
-      if (isClosed && !isAdmin) throw new PermissionDeniedError(adminNeeded);
+      if (isConfined && !isAdmin) throw new PermissionDeniedError(adminNeeded);
       return defaultAccess;
     }
     if (isAdmin) return this.#resolveDatabase(database, isLatest);
-    const isReadOnly = token.tokenKind === 'readOnly';
-    const own = { database: token.database, isReadOnly };
     if (database === undefined) return own;
-    if (!isClosed) {
+    if (!isConfined) {
       // While the port is open, the caller could reach that database by omitting the token.
       const named = this.#resolveDatabase(database, isLatest);
-      return named && { ...named, isReadOnly };
+      return named && { ...own, database: named.database };
     }
     // One response, so that the caller does not learn which other databases exist.
     if (this.#findDatabase({ name: database })?.number === token.database) return own;
@@ -290,13 +343,14 @@ export class CatalogAccess implements AccessControl, CallGuard {
     const hash = sha256(token);
     const found = this.#deps.catalog().findToken(hash.toString('hex'));
     const expected = Buffer.from(found?.hash ?? noHash, 'hex');
-    return timingSafeEqual(hash, expected) && token !== undefined ? found : undefined;
+    if (!timingSafeEqual(hash, expected) || token === undefined) return undefined;
+    return found?.scope === undefined || this.#deps.scopes !== undefined ? found : undefined;
   }
 }
 
 const tokenMissing =
   'this cluster requires a token: send it in the header "authorization: Bearer TOKEN"';
-const tokenInvalid = 'the token is not valid: it is wrong, or was revoked';
+const tokenInvalid = 'the token is not valid: it is wrong, has expired, or was revoked';
 const adminNeeded =
   'the token only grants access to the data of one database; this needs an admin token';
 const noHash = '0'.repeat(64);

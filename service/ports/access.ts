@@ -1,4 +1,5 @@
 /** Authentication against this node's copy of the replicated catalog, which may lag slightly. */
+import type { KeyPrefixes } from '../admin/key-prefixes.ts';
 
 /** The access that a token grants. */
 export type Access = {
@@ -7,6 +8,10 @@ export type Access = {
   /** The database's id as clients see it: a lowercase UUID. */
   readonly databaseId: string;
   readonly isReadOnly: boolean;
+  /** Absent: the whole database. */
+  readonly prefixes?: KeyPrefixes | undefined;
+  /** Unix time. Absent: never. */
+  readonly expiresMs?: number | undefined;
 };
 
 /** A database as a request names it. */
@@ -14,7 +19,7 @@ export type DatabaseChoice = { readonly name: string } | { readonly id: string }
 
 export interface AccessControl {
   /**
-   * Returns undefined if the token is unknown or revoked, or if a node that has just started cannot decide yet. Takes
+   * Returns undefined if the token is unknown, expired or revoked, or if a node that has just started cannot decide yet. Takes
    * the same time for every wrong token. See `isRefusalFinal` for `hasCaughtUp`.
    */
   authenticate(token: string, hasCaughtUp?: boolean): Access | undefined;
@@ -34,8 +39,10 @@ export interface AccessControl {
   ): Access | 'denied' | undefined;
   /** For a token that `authenticate` accepts: returns true if it opens every database. */
   isAdmin(token: string): boolean;
+  /** For a token that `authenticate` rejects. False again once the catalog has removed the token. */
+  hasExpired?(token: string): boolean;
   /** True if this node's state is at most `catalogAgeMsMax` old. */
   readonly isCurrent: boolean;
-  /** Changes identity whenever the access granted by any token may have changed. */
+  /** Changes identity whenever the access granted by any token may have changed, except by expiry. */
   readonly epoch: object;
 }

@@ -4,7 +4,7 @@
  *     database:          uuid  "live" | "dropped"  createdAt  name
  *     staged database:   uuid  "staged"  createdAt  name  beganAt  nextStep  activeAt
  *     token:             "a" | "f" | "r"  database  createdAt  SHA-256 in hex  label in base64url (may be empty)
- *     token with scope:  the same, then  expiresMs  "live" | "revoked"  each prefix in base64url
+ *     token with scope:  the same, then  expiresMs  "live" | "revoked"  salt (may be empty)  each prefix in base64url
  *     retired token id:  log time of retirement
  *     slot assignment:   slot  since
  *     counter:           number of the newest database
@@ -57,6 +57,8 @@ export type Token = {
   readonly createdAt: WallMs;
   readonly label: string;
   readonly scope?: TokenScope | undefined;
+  /** See `createToken`. */
+  readonly salt?: string | undefined;
   /** A token with an expiry is kept until then, so that a retry cannot recreate it. */
   readonly isRevoked?: true;
 };
@@ -114,11 +116,13 @@ export function decodeAssignment(key: KeyText, text: RecordText): readonly [numb
 }
 
 export function encodeToken(token: Token): RecordText {
-  const { tokenKind, database, createdAt, hash, label, scope, isRevoked } = token;
+  const { tokenKind, database, createdAt, hash, label, scope, salt = '', isRevoked } = token;
   const text = Buffer.from(label).toString('base64url');
   const head = `${letterOfKind[tokenKind]} ${database} ${createdAt} ${hash} ${text}`;
   if (scope === undefined) return head;
-  return [head, scope.expiresMs, isRevoked ? 'revoked' : 'live', ...prefixTexts(scope)].join(' ');
+  return [head, scope.expiresMs, isRevoked ? 'revoked' : 'live', salt, ...prefixTexts(scope)].join(
+    ' ',
+  );
 }
 
 /** Ignores the order of the prefixes. */
@@ -134,7 +138,7 @@ function prefixTexts({ prefixes }: TokenScope): readonly string[] {
 
 export function decodeToken(key: KeyText, text: RecordText): Token {
   const id = idOfTokenKey(key);
-  const [letter = '', database, createdAt, hash = '', label, expiresMs, state, ...prefixes] =
+  const [letter = '', database, createdAt, hash = '', label, expiresMs, state, salt, ...prefixes] =
     text.split(' ');
   const tokenKind = kindOfLetter.get(letter);
   if (
@@ -159,6 +163,7 @@ export function decodeToken(key: KeyText, text: RecordText): Token {
         expiresMs: decodeNumber(expiresMs),
       },
     }),
+    ...(salt && { salt }),
     ...(state === 'revoked' && { isRevoked: true }),
   };
 }

@@ -367,7 +367,7 @@ export class Catalog implements CatalogReads {
     at: ApplyPosition,
     stored: Stored,
   ): Effects {
-    const { id, hash, tokenKind, database, label, scope } = command;
+    const { id, hash, tokenKind, database, label, scope, salt } = command;
     if (expiryOf(command) <= at.now) return effectsOf('notFound', id);
     const same = this.#tokenByHash.get(hash);
     if (same !== undefined && this.isLive(same.database)) {
@@ -394,7 +394,7 @@ export class Catalog implements CatalogReads {
       database,
       createdAt: at.now,
       label,
-      ...(scope && { scope }),
+      ...(scope && { scope, salt }),
     };
     const writes = new Map<KeyText, RecordText | undefined>();
     if (same !== undefined) {

@@ -29,6 +29,8 @@ export type CatalogCommand =
       readonly label: string;
       /** If its expiry has passed, the outcome is `notFound` with `id`. */
       readonly scope?: TokenScope | undefined;
+      /** With prefixes: random hex digits that are never shown. They key the ids of the token's sessions and uploads. */
+      readonly salt?: string | undefined;
       readonly origin?: Origin;
     }
   | { readonly kind: 'revokeToken'; readonly id: string; readonly origin?: Origin };

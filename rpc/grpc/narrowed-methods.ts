@@ -1,0 +1,87 @@
+/** What each method allows a token that is narrowed to key prefixes. A method without a row does not compile. */
+import { idempotencyKeyBytesMax } from '../../api/index.ts';
+import type { indexMethods, kvMethods, queueMethods } from '../../api/index.ts';
+import * as wire from '../../protos/gen/kv.ts';
+import type { KeyPrefixes } from '../../service/index.ts';
+
+type Methods = typeof kvMethods & typeof queueMethods & typeof indexMethods;
+
+/** Surrounds a unary handler. `request` throws, or returns the request to handle. */
+export type Narrowing<Request, Response> = {
+  request?(request: Request, prefixes: KeyPrefixes): Request;
+  response?(response: Response, prefixes: KeyPrefixes): Response;
+};
+
+/** `inHandler`: the answer depends on the state that the handler reads, so it checks `CallAccess.prefixes` itself. */
+export type NarrowedRule<Request, Response> =
+  | 'denied'
+  | 'allowed'
+  | 'inHandler'
+  | Narrowing<Request, Response>;
+
+function commit(request: wire.AtomicRequest, prefixes: KeyPrefixes): wire.AtomicRequest {
+  prefixes.requireCommit(request);
+  const { session, mutations, idempotencyKey: key } = request;
+  const isValidKey = key.length > 0 && key.length <= idempotencyKeyBytesMax;
+  return {
+    ...request,
+    session: session && { ...session, id: prefixes.ids.open(session.id) },
+    mutations: mutations.map((mutation) =>
+      mutation.kind === wire.MutationKind.MUTATION_KIND_SET_BLOB
+        ? openUpload(mutation, prefixes)
+        : mutation,
+    ),
+    idempotencyKey: isValidKey ? prefixes.idempotencyKeyOf(key) : key,
+  };
+}
+
+function openUpload<Message extends { readonly blob: number }>(
+  message: Message,
+  { ids }: KeyPrefixes,
+): Message {
+  return { ...message, blob: ids.open(message.blob) };
+}
+
+/** The methods that need an admin token are denied too. */
+export const narrowedRules: {
+  readonly [Name in Exclude<keyof Methods, 'Pipeline' | 'Identify'>]: NarrowedRule<
+    ReturnType<Methods[Name]['request']['decode']>,
+    Parameters<Methods[Name]['response']['encode']>[0]
+  >;
+} = {
+  Get: 'inHandler',
+  List: 'inHandler',
+  Watch: 'inHandler',
+  Changes: 'inHandler',
+  Atomic: { request: commit },
+  AtomicOnce: { request: commit },
+  OpenSession: { response: ({ session }, { ids }) => ({ session: ids.seal(session ?? 0) }) },
+  CloseSession: { request: ({ session }, { ids }) => ({ session: ids.open(session) }) },
+  Probe: 'allowed',
+  BeginBlob: { response: ({ blob }, { ids }) => ({ blob: ids.seal(blob ?? 0) }) },
+  WriteBlob: { request: openUpload },
+  AbortBlob: { request: openUpload },
+  ReadBlob: 'inHandler',
+
+  // Messages and schedules have no keys.
+  Listen: 'denied',
+  Poll: 'denied',
+  Receive: 'denied',
+  Settle: 'denied',
+  Extend: 'denied',
+  Peek: 'denied',
+  Stats: 'denied',
+  Cancel: 'denied',
+  Purge: 'denied',
+  ListDeadLetters: 'denied',
+  RetryDeadLetters: 'denied',
+  PurgeDeadLetters: 'denied',
+  SetSchedule: 'denied',
+  DeleteSchedule: 'denied',
+  ListSchedules: 'denied',
+
+  CreateIndex: 'denied',
+  ListIndexes: 'inHandler',
+  DropIndex: 'denied',
+  VerifyIndex: 'denied',
+};
