@@ -17,6 +17,7 @@ const statuses: Readonly<Record<string, number>> = {
   IDEMPOTENCY_KEY_REUSED: 422,
   DEADLINE_EXCEEDED: 503,
   DISK_FULL: 507,
+  QUOTA_EXCEEDED: 507,
 };
 
 type Details = {
@@ -53,7 +54,7 @@ export class Failure {
     const { status } = this;
     const fields = [...commonFields, ...more];
     if (status === 401) fields.push(['www-authenticate', 'Bearer']);
-    if (status === 503) fields.push(['retry-after', '1']);
+    if (status === 503 || status === 429) fields.push(['retry-after', '1']);
     return { status, contentType: 'application/json', fields, body: Buffer.from(`${this.json}\n`) };
   }
 }
