@@ -14,6 +14,8 @@ export const taskUnits = {
   blobs: 'bytes',
   ranges: 'ranges',
   indexes: 'indexes',
+  usage: 'databases',
+  quotas: 'databases',
   values: 'bytes',
   tables: 'bytes',
   log: 'bytes',

@@ -28,7 +28,7 @@ import {
 } from '../rpc/index.ts';
 import { NodeStreams } from './streams.ts';
 import type { Applied } from '../storage/index.ts';
-import { entryChecksum, WrongOwnerError } from '../storage/index.ts';
+import { entryChecksum, UsageMeter, WrongOwnerError } from '../storage/index.ts';
 import { startDamageCare } from './damage-care.ts';
 import { startDiskCare } from './disk-care.ts';
 import { DiskUsage } from './disk-usage.ts';
@@ -55,6 +55,7 @@ export type NodeParts = CoreParts & {
   readonly hasState: boolean;
   /** Front ends count their requests into it. */
   readonly requests: RequestMeter;
+  readonly usage: UsageMeter;
   readonly streams: NodeStreams;
   readonly admin: ClusterAdmin;
   readonly events: RecentEvents;
@@ -100,6 +101,9 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   const hasState = stateMachine.lastApplied > 0 && !needsSnapshot && !isRebuilding;
   opened.add(async () => await stateMachine.close());
   opened.add(async () => await log.close());
+  const isOnDemand = isReplica || settings.isEmbedded === true || dataDir.isSalvaged;
+  const usage = new UsageMeter(stateMachine, { clock, logger, scheduler, isOnDemand });
+  opened.add(usage.stop);
 
   const roster = new Roster(nodeId, log.stored.memberships);
   if (ports.listen === undefined && roster.peers.size > 0) {
@@ -295,6 +299,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     clusterId,
     hasState,
     requests,
+    usage,
     streams,
     admin,
     events,

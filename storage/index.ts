@@ -193,3 +193,5 @@ export {
   setAside,
   setAsideMax,
 } from './set-aside.ts';
+export { UsageMeter } from './kv/usage/usage-meter.ts';
+export { readCountsMax } from './kv/model/usage-command.ts';

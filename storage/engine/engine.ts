@@ -28,6 +28,11 @@ export function isVerifiedHead(pair: readonly [string, string]): boolean {
   return 'isHead' in pair;
 }
 
+/** Returns how much of the value is missing from a pair of `headsOnly` or `findHead`. */
+export function cutBytesOf(pair: readonly [string, string]): number {
+  return 'cutBytes' in pair && typeof pair.cutBytes === 'number' ? pair.cutBytes : 0;
+}
+
 /** A put may compute its strings in getters (`PutOfBytes`): do not spread it, or keep it after its batch settles. */
 export type EngineWrite =
   | {

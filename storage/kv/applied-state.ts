@@ -30,7 +30,7 @@ import { decodeCheckpointMark, encodeCheckpointMark } from './memtable/checkpoin
 import { ClusterVersion } from './cluster-version.ts';
 import { commandOf } from './command-codec.ts';
 import { executeCommand } from './commands/table.ts';
-import type { Applied } from './model/command.ts';
+import type { Applied, Command } from './model/command.ts';
 import type { Effects } from './effects.ts';
 import { noWrites } from './effects.ts';
 import { EncodedWrites } from './memtable/encoded-writes.ts';
@@ -75,6 +75,9 @@ import { emptyHash, StateHash } from './state-hash.ts';
 import type { WatchedKeys } from './changes/watched-keys.ts';
 import type { WatchedRanges } from './changes/watched-ranges.ts';
 import type { Span } from './read/range-scan.ts';
+import { LastWrites } from './usage/last-writes.ts';
+import { Ledger } from './usage/ledger.ts';
+import type { CutRecord } from './usage/record-size.ts';
 
 export type AppliedStateOptions = ChangeLogOptions & {
   /** Approximate size limit of each read cache: the row cache, and one list cache per encoding. */
@@ -134,6 +137,7 @@ export class AppliedState {
   readonly migration: FormatMigration;
   readonly executor: Executor;
   readonly changeLog: ChangeLog;
+  readonly lastWrites: LastWrites;
   readonly #deps: AppliedStateDeps;
   readonly #journal: ApplyJournal;
   readonly #hash: StateHash;
@@ -167,6 +171,7 @@ export class AppliedState {
       this.#writes,
     );
     this.changeLog = stored.changeLog;
+    this.lastWrites = new LastWrites(stored.catalog, stored.mark.index);
     this.#applied = stored.mark;
     this.#checkpointed = stored.mark.index;
     this.#hash = new StateHash(stored.mark.index, stored.mark.hash);
@@ -226,6 +231,7 @@ export class AppliedState {
       views,
       deletedRanges: await DeletedRanges.read(engine),
       indexes: await Indexes.read(engine),
+      usage: await Ledger.read(engine, catalog, version.current),
       expiringCount: readCount(engine, metaExpiringKey, 'entries that expire'),
       idempotencyCount: readCount(engine, metaIdempotencyKey, 'idempotency keys'),
       blobCount: readCount(engine, metaBlobsKey, 'blobs'),
@@ -298,12 +304,13 @@ export class AppliedState {
     if (deletedRanges !== undefined) this.#onRangesDeleted(deletedRanges, index);
     if (this.executor.indexes.set !== indexes) this.#onIndexesChanged(indexes);
     if (unreported !== undefined) for (const [key, record] of unreported) writes.add(key, record);
+    if (command !== undefined) this.#trackUsage(command, index);
     this.#memtables[0].put(writes, index);
     for (const key of writes.keys) {
       this.#rows.invalidate(key);
       for (const cache of this.#lists) cache.invalidate(key);
     }
-    this.#hash.onApplied(entry, { result, writes });
+    this.#hash.onApplied(entry, { result, writes }, this.executor.usage);
     this.#applied = { index, term, now };
     if (command !== undefined) queueChanges.onApplied(command, effects.writes);
     if (result === undefined) return {};
@@ -329,6 +336,32 @@ export class AppliedState {
     const found = findInMemtables(this.#memtables, key, this.#applied.index);
     return found === undefined ? this.engine.get(key) : found.record;
   };
+
+  readonly #findCut = (key: KeyText): CutRecord | undefined => {
+    const found = findInMemtables(this.#memtables, key, this.#applied.index);
+    if (found === undefined) return this.engine.getCut(key);
+    return found.record === undefined ? undefined : { record: found.record };
+  };
+
+  /** Must be called when the entry's writes are complete, and not yet in the memtable. */
+  #trackUsage(command: Command, index: LogIndex): void {
+    const { usage, catalog } = this.executor;
+    if (command.kind === 'replaceDatabase') usage.onReplaced(index);
+    else if (command.kind === 'clearDatabase' && !catalog.isLive(command.database))
+      usage.remove(command.database);
+    usage.track(this.#writes, index, this.#findCut);
+    this.lastWrites.onApplied(command, index, this.#writes.keys, this.find);
+  }
+
+  /** Puts the changed accounts into the memtable, as if the last entry had written them. */
+  #storeUsage(): void {
+    this.#writes.clear();
+    for (const [key, record] of this.executor.usage.takeRecords()) {
+      this.#writes.add(key, record);
+      this.#rows.invalidate(key);
+    }
+    this.#memtables[0].put(this.#writes, this.#applied.index);
+  }
 
   /** Returns a user key's entry unless it has expired by log time. Blocks for one lookup, or two in an index. */
   get(database: number, key: Uint8Array): StoredEntry | undefined {
@@ -368,6 +401,7 @@ export class AppliedState {
 
   /** Opens a view for sending a snapshot. Such views are evicted last. */
   openViewForPeer(): StateView {
+    this.#storeUsage();
     return this.#views.openForPeer(this.#viewSource);
   }
 
@@ -387,6 +421,7 @@ export class AppliedState {
   /** Starts a checkpoint of everything applied so far. Later writes go to a new memtable. */
   freeze(): Checkpoint {
     invariant(this.#memtables.length === 1, 'a checkpoint is already in progress');
+    this.#storeUsage();
     const frozen = this.#memtables[0];
     const target = this.mark;
     this.#setMemtables([this.#takeMemtable(), frozen]);

@@ -12,7 +12,7 @@ import { CommitDraft } from './commit-draft.ts';
 import type { Effects, FindRecord } from './effects.ts';
 import { noWrites } from './effects.ts';
 import type { AtomicCommand } from './model/command.ts';
-import { formatVersionstamp, type AtomicResult } from '../../api/model/index.ts';
+import { formatVersionstamp, type AtomicResult, type Refusal } from '../../api/model/index.ts';
 import type { KeyText } from './model/keyspace.ts';
 import { textOfBytes, userDataPrefix } from './model/keyspace.ts';
 import { recordVersionstamp } from './model/record.ts';
@@ -28,6 +28,10 @@ export type AtomicOutcome = Effects & {
 
 export function rejected(message: string): AtomicOutcome {
   return { result: { kind: 'rejected', message }, writes: noWrites };
+}
+
+export function refused(refusal: Refusal): AtomicOutcome {
+  return { result: { kind: 'rejected', ...refusal }, writes: noWrites };
 }
 
 /** Outcome of a write to a database that was dropped or never existed. */

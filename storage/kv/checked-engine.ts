@@ -3,7 +3,7 @@
  * same values in every format, so replicas can migrate independently.
  */
 import { invariant } from '../../base/invariant.ts';
-import { isVerifiedHead } from '../engine/engine.ts';
+import { cutBytesOf, isVerifiedHead } from '../engine/engine.ts';
 import type { Engine, EngineFile, EngineSnapshot, EngineWrite } from '../engine/engine.ts';
 import { DamagedRecordError } from '../errors.ts';
 import type { KeyText } from './model/keyspace.ts';
@@ -87,6 +87,17 @@ export class CheckedEngine implements Engine {
     // The value log also has smaller values, which base64 made long. Index upkeep decodes those.
     const isEnough = !isVerifiedHead(pair) || hasLargeValue(record);
     return isEnough && areIntact([pair]) ? record : this.get(key);
+  }
+
+  /** Like `getHead`, but tells how much of the record is missing. */
+  getCut(key: string): { readonly record: string; readonly cutBytes: number } | undefined {
+    if (this.#format !== 'plain' && this.#engine.findHead !== undefined) {
+      const pair = this.#engine.findHead(key);
+      if (pair === undefined) return undefined;
+      if (areIntact([pair])) return { record: unwrap(pair)[1], cutBytes: cutBytesOf(pair) };
+    }
+    const record = this.get(key);
+    return record === undefined ? undefined : { record, cutBytes: 0 };
   }
 
   /** Returns false if the key no longer holds `damaged`. Both records include their checksums. Must not overlap a write. */
@@ -176,5 +187,8 @@ function areValid(pairs: readonly Pair[], format: StateFormat): boolean {
 }
 
 function unwrap(pair: Pair): Pair {
-  return hasEnvelope(pair[1]) ? [pair[0], pair[1].slice(envelopeLength)] : pair;
+  if (!hasEnvelope(pair[1])) return pair;
+  const unwrapped = [pair[0], pair[1].slice(envelopeLength)] as const;
+  const cutBytes = cutBytesOf(pair);
+  return cutBytes === 0 ? unwrapped : Object.assign(unwrapped, { cutBytes });
 }

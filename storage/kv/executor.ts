@@ -1,11 +1,12 @@
 /** The state that commands are applied to: the parts that are mirrored in memory, and what each derives from a write. */
 import type { WallMs } from '../../base/brand.ts';
 import type { AtomicOutcome } from './atomic.ts';
-import { databaseNotFound, executeAtomic, rejected } from './atomic.ts';
+import { databaseNotFound, executeAtomic, refused, rejected } from './atomic.ts';
 import { BackupRecord } from './backup/backup-record.ts';
 import { Blobs } from './blobs/blobs.ts';
 import type { Catalog } from './catalog/catalog.ts';
 import type { ClusterVersion } from './cluster-version.ts';
+import { commitStoresMore } from './commands/mutations.ts';
 import type { Effects, FindRecord, Writes } from './effects.ts';
 import { joinWrites, noWrites } from './effects.ts';
 import { Expiries } from './expiry/expiries.ts';
@@ -27,6 +28,7 @@ import { executeIdempotent } from './session/idempotency.ts';
 import type { SessionIndex } from './session/session-index.ts';
 import type { ApplyPosition } from './session/sessions.ts';
 import { Sessions } from './session/sessions.ts';
+import { usageClusterVersion, type Ledger } from './usage/ledger.ts';
 
 /** What is loaded from the engine on open. */
 export type ExecutorState = {
@@ -34,6 +36,7 @@ export type ExecutorState = {
   readonly catalog: Catalog;
   readonly deletedRanges: DeletedRanges;
   readonly indexes: Indexes;
+  readonly usage: Ledger;
   readonly sessionIndex: SessionIndex;
   readonly expiringCount: number;
   readonly idempotencyCount: number;
@@ -49,6 +52,7 @@ export class Executor {
   readonly catalog: Catalog;
   readonly deletedRanges: DeletedRanges;
   readonly indexes: Indexes;
+  readonly usage: Ledger;
   readonly sessions: Sessions;
   readonly expiries: Expiries;
   readonly blobs: Blobs;
@@ -68,6 +72,7 @@ export class Executor {
     this.catalog = state.catalog;
     this.deletedRanges = state.deletedRanges;
     this.indexes = state.indexes;
+    this.usage = state.usage;
     this.sessions = new Sessions({ find, index: state.sessionIndex });
     this.expiries = new Expiries({
       find: findHead,
@@ -108,13 +113,37 @@ export class Executor {
     );
   }
 
+  /** Returns why a database may store no more, if it is at its limit. */
+  findSizeRefusal(database: number): Refusal | undefined {
+    return this.usage.findRefusal(database, this.#isShrinking);
+  }
+
+  readonly #isShrinking = (database: number): boolean => {
+    const slot = this.catalog.slots.of(database);
+    return this.deletedRanges.countOf(slot) > 0 || this.indexes.isRemoving(slot);
+  };
+
   #commit(command: AtomicCommand, at: ApplyPosition): AtomicOutcome {
+    const outcome = this.#execute(command, at);
+    const { result, writes } = outcome;
+    if (result.kind === 'committed' && this.version.current >= usageClusterVersion) {
+      const count = command.mutations.length - (result.refusals?.length ?? 0);
+      this.usage.countWrites(command.database, count, command.enqueues && writes);
+    }
+    return outcome;
+  }
+
+  #execute(command: AtomicCommand, at: ApplyPosition): AtomicOutcome {
     const { index, now } = at;
     if (!this.catalog.isLive(command.database)) return databaseNotFound;
     const inSlot = this.catalog.slots.resolve(command);
     const hasIndexes = this.indexes.set.of(inSlot.database).length > 0;
-    if (command.areSeparate === true)
-      return this.#commitSeparately(inSlot, at, hasIndexes ? this.draftPointers(now) : undefined);
+    const full = this.findSizeRefusal(command.database);
+    if (command.areSeparate === true) {
+      const pointers = hasIndexes ? this.draftPointers(now) : undefined;
+      return this.#commitSeparately(inSlot, at, pointers, full);
+    }
+    if (full !== undefined && commitStoresMore(command)) return refused(full);
     if (!hasIndexes && isBulkOfSets(inSlot)) {
       const result = commitBulkOfSets(inSlot, at, this.findVisible, this.#separateWrites);
       return { result, writes: this.#trackSeparate(now) };
@@ -132,7 +161,8 @@ export class Executor {
     if (refusal !== undefined) return refused(refusal);
     const writes = joinWrites(outcome.writes, pointers?.writes);
     if (deletedRanges === undefined) return { result, writes: this.track(writes, now, blobOwners) };
-    if (!this.deletedRanges.canAdd(deletedRanges.length)) return tooManyRanges;
+    const owner = this.version.current >= usageClusterVersion ? inSlot.database : undefined;
+    if (!this.deletedRanges.canAdd(deletedRanges.length, owner)) return tooManyRanges;
     const tombstones = this.deletedRanges.add(deletedRanges, formatVersionstamp(versionstamp));
     return {
       result,
@@ -145,10 +175,12 @@ export class Executor {
     command: AtomicCommand,
     { index, now }: ApplyPosition,
     pointers: PointerDraft | undefined,
+    full: Refusal | undefined,
   ): AtomicOutcome {
-    const refusals = pointers === undefined ? [] : findRefusals(command, pointers);
+    const refusals = findRefusals(command, pointers, full);
     const [first] = refusals;
-    if (first !== undefined && command.isPartial !== true) return refused(refusalOfBatch(first));
+    if (first !== undefined && command.isPartial !== true)
+      return refused(refusalOfBatch(first, full));
     commitSeparately(command, index, this.#separateWrites, refusals);
     const result = { kind: 'committed', versionstamp: versionstampAt(index) } as const;
     return {
@@ -208,8 +240,4 @@ export class Executor {
 function wholeWrites({ writes, largeValues }: AtomicOutcome): Writes {
   if (largeValues === undefined) return writes;
   return new Map([...writes].map(([key, record]) => [key, wholeRecord(largeValues, key, record)]));
-}
-
-function refused(refusal: Refusal): AtomicOutcome {
-  return { result: { kind: 'rejected', ...refusal }, writes: noWrites };
 }

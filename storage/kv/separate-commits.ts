@@ -1,6 +1,6 @@
 /**
- * The fast path for an entry that batches independent commits (docs/internals/decisions.md). Only an index can refuse
- * one, so they are encoded straight into the write buffer. Under load, most writes take this path.
+ * The fast path for an entry that batches independent commits (docs/internals/decisions.md). Only an index or a
+ * limit on size can refuse one, so they are encoded straight into the write buffer. Under load, most writes take this path.
  */
 import type { LogIndex } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
@@ -19,28 +19,35 @@ const postponed: Refusal = {
   code: 'OVERLOADED',
 };
 
-/** Adds each commit to `pointers`, and returns those that are refused (Y-4). */
+const noRefusals: readonly RefusedCommit[] = [];
+
+/** Adds each commit to `pointers`, and returns those that are refused (Y-4). With `full`, that is every set. */
 export function findRefusals(
   { database, mutations }: AtomicCommand,
-  pointers: PointerDraft,
+  pointers: PointerDraft | undefined,
+  full?: Refusal,
 ): readonly RefusedCommit[] {
+  if (pointers === undefined && full === undefined) return noRefusals;
   const prefix = userDataPrefix(database);
   const refusals: RefusedCommit[] = [];
   for (const [position, mutation] of mutations.entries()) {
     const value = mutation.kind === 'set' ? mutation.value : undefined;
-    const refusal = pointers.isSpent
-      ? postponed
-      : pointers.commit([[prefix + textOfBytes(mutation.key), value]]);
+    const refusal =
+      (value && full) ??
+      (pointers?.isSpent === true
+        ? postponed
+        : pointers?.commit([[prefix + textOfBytes(mutation.key), value]]));
     if (refusal !== undefined) refusals.push({ position, ...refusal });
   }
   return refusals;
 }
 
 /** For a caller that takes one outcome for all. The same batch would be too much work again, so that is final. */
-export function refusalOfBatch({ message, code }: Refusal): Refusal {
+export function refusalOfBatch({ message, code }: Refusal, full?: Refusal): Refusal {
+  const keepsCode = code !== postponed.code || code === full?.code;
   return {
     message: `${message}. None of the writes that were sent together was applied`,
-    ...(code !== undefined && code !== postponed.code && { code }),
+    ...(code !== undefined && keepsCode && { code }),
   };
 }
 

@@ -3,7 +3,7 @@
  * chains differ forever, regardless of checkpoints and restarts. It proves equal results, not equal bytes on disk
  * (H-5). Hashing the stored data instead would need a scan and would not show when the replicas diverged.
  *
- *     chain(i) = digest(chain(i - 1), index, term, entry CRC, result kind, key and record of each write)
+ *     chain(i) = digest(chain(i - 1), index, term, entry CRC, result kind, key and record of each write, changed usage)
  *
  * A large record is represented by its stub, which has its checksum (memtable/large-record.ts).
  */
@@ -71,8 +71,12 @@ export class StateHash {
     this.#keep(index, stored.chain);
   }
 
-  /** Must be called once per entry, in log order. */
-  onApplied({ index, term, crc }: Entry, { result, writes }: EncodedEffects): void {
+  /** Must be called once per entry, in log order. `unwritten` has the changes that become records only later. */
+  onApplied(
+    { index, term, crc }: Entry,
+    { result, writes }: EncodedEffects,
+    unwritten?: { addChangesTo(digest: Digest): void },
+  ): void {
     const digest = new Digest(this.#chain);
     digest.addNumber(index);
     digest.addNumber(term);
@@ -86,6 +90,7 @@ export class StateHash {
       else digest.addRange(view, keyEnd, end);
       start = end;
     }
+    unwritten?.addChangesTo(digest);
     this.#chain = digest.finish();
     if (index % hashInterval === 0) this.#compared = this.#chain;
     this.#keep(index, this.#chain);

@@ -51,6 +51,7 @@ import { StateQueries } from './read/state-queries.ts';
 import { SweepSearches } from './sweep-searches.ts';
 import { WatchedKeys } from './changes/watched-keys.ts';
 import { WatchedRanges } from './changes/watched-ranges.ts';
+import type { SizeView } from './usage/size-scan.ts';
 
 export type KvStateMachineOptions = AppliedStateOptions &
   CheckpointBounds & {
@@ -226,6 +227,12 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
   openView(): ReadView {
     invariant(this.#closing === undefined, 'openView on a closed state machine');
     return this.state.openView();
+  }
+
+  /** Like `openView`, for a `SizeScan`. */
+  openSizeView(): SizeView {
+    const { tombstones } = this.state.executor.deletedRanges;
+    return { view: this.openView(), now: this.now, tombstones };
   }
 
   /**

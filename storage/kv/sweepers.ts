@@ -4,6 +4,7 @@ import { uploadedBlob } from '../../api/model/index.ts';
 import type { KvStateMachine } from './state-machine.ts';
 import { Sweeper } from './sweeper.ts';
 import type { Sweep, SweeperDeps } from './sweeper.ts';
+import { QuotaKeeper, type QuotaKeeperDeps } from './usage/quota-keeper.ts';
 
 /** For work that no client waits for. */
 const unhurried = { intervalMs: 1000, lateMsMax: 30_000 };
@@ -24,15 +25,20 @@ export type Sweepers = {
 
 export function startSweepers(
   stateMachine: KvStateMachine,
-  deps: SweeperDeps & DiskDeps,
+  deps: QuotaKeeperDeps & DiskDeps,
 ): Sweepers {
   let indexing: Sweep | undefined = indexingOf(stateMachine, deps);
-  // The polls of the others start it, so that a cluster without indexes has no such task.
+  let mayKeepQuotas = true;
+  // The polls of the others start these two, so that a cluster without indexes or limits has no such task.
   const leaderTerm: SweeperDeps['leaderTerm'] = () => {
     startIndexing();
+    if (mayKeepQuotas && stateMachine.usage.hasSizeLimits) {
+      mayKeepQuotas = false;
+      sweepers.push(new QuotaKeeper(stateMachine, deps));
+    }
     return deps.leaderTerm();
   };
-  const sweepers = sweepsOf(stateMachine, deps).map(
+  const sweepers: (Sweeper | QuotaKeeper)[] = sweepsOf(stateMachine, deps).map(
     (sweep) => new Sweeper(sweep, { ...deps, leaderTerm }),
   );
   function startIndexing(): void {
@@ -42,6 +48,7 @@ export function startSweepers(
   }
   const stop = async (): Promise<void> => {
     indexing = undefined;
+    mayKeepQuotas = false;
     await Promise.all(sweepers.map(async (sweeper) => await sweeper.stop()));
   };
   return {
@@ -49,6 +56,7 @@ export function startSweepers(
       for (const sweeper of sweepers) sweeper.wake();
     },
     finish: async () => {
+      mayKeepQuotas = false;
       startIndexing();
       const timer = deps.clock.after(finishMsMax, () => void stop());
       // What fails here is met again after the next start.

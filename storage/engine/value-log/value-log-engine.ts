@@ -269,7 +269,7 @@ export class ValueLogEngine implements Engine {
       length: headBytes,
     });
     return check === checkOfHead(key, head)
-      ? Object.assign([key, head] as const, { isHead: true })
+      ? Object.assign([key, head] as const, { isHead: true, cutBytes: place.length - headBytes })
       : undefined;
   }
 

@@ -1,4 +1,5 @@
 /** These touch no read: they write only to blobs that no key owns. */
+import { refused } from '../atomic.ts';
 import { decodeCount, decodeTerm, encodeCount } from '../codec-fields.ts';
 import type { Effects } from '../effects.ts';
 import type { Executor } from '../executor.ts';
@@ -44,6 +45,9 @@ export const blobCommands: Definitions<BlobCommand['kind'] | 'removeBlobs'> = {
   },
 };
 
-function apply(command: BlobCommand, at: ApplyPosition, { blobs, catalog }: Executor): Effects {
+function apply(command: BlobCommand, at: ApplyPosition, state: Executor): Effects {
+  const { blobs, catalog } = state;
+  const full = command.kind === 'abortBlob' ? undefined : state.findSizeRefusal(command.database);
+  if (full !== undefined) return refused(full);
   return blobs.execute(catalog.slots.resolve(command), at, catalog.isLive(command.database));
 }

@@ -1,6 +1,7 @@
-import { databaseNotFound } from '../atomic.ts';
+import { databaseNotFound, refused } from '../atomic.ts';
 import { decodeTerm } from '../codec-fields.ts';
 import { noWrites } from '../effects.ts';
+import { isMaintained } from '../indexes/index-record.ts';
 import { bytesOfText, textOfBytes } from '../model/keyspace.ts';
 import { nothing, wholeDatabase } from '../touches/touches.ts';
 import type { Definitions } from './definition.ts';
@@ -12,10 +13,16 @@ export const indexCommands: Definitions<'createIndex' | 'dropIndex' | 'advanceIn
     encode: (command) => command,
     decode: (wire) => ({ kind: 'createIndex', ...wire }),
     touches: ({ database }) => wholeDatabase(database),
-    apply: (command, at, { catalog, indexes }) =>
-      catalog.isLive(command.database)
-        ? indexes.create(catalog.slots.of(command.database), command, at.index)
-        : databaseNotFound,
+    apply(command, at, state) {
+      const { catalog, indexes } = state;
+      if (!catalog.isLive(command.database)) return databaseNotFound;
+      const slot = catalog.slots.of(command.database);
+      const same = indexes.set.findByName(slot, command.name);
+      // A program declares its indexes at every start, which stores nothing.
+      const isNew = same === undefined || !isMaintained(same);
+      const full = isNew ? state.findSizeRefusal(command.database) : undefined;
+      return full === undefined ? indexes.create(slot, command, at.index) : refused(full);
+    },
   },
   dropIndex: {
     since: 3,
@@ -44,10 +51,14 @@ export const indexCommands: Definitions<'createIndex' | 'dropIndex' | 'advanceIn
     }),
     // No read of an unfinished index has a result.
     touches: () => nothing,
-    apply: (step, at, state) => ({
-      result: undefined,
-      writes:
-        step.term === at.term ? state.indexes.advance(step, state.sourceAt(at.now)) : noWrites,
-    }),
+    apply(step, at, state) {
+      const { catalog, indexes } = state;
+      const index = indexes.unfinished.get(step.id);
+      if (step.term !== at.term || index === undefined)
+        return { result: undefined, writes: noWrites };
+      const full = state.findSizeRefusal(catalog.slots.ownerOf(index.slot));
+      const obstacle = full?.code === 'QUOTA_EXCEEDED' ? full.message : undefined;
+      return { result: undefined, writes: indexes.advance(step, state.sourceAt(at.now), obstacle) };
+    },
   },
 };

@@ -259,6 +259,11 @@ export function mutationOf({ kind }: Mutation): Definition<Mutation> {
   return mutations[kind];
 }
 
+export function commitStoresMore(command: AtomicCommand): boolean {
+  const { enqueues = [] } = command;
+  return enqueues.length > 0 || command.mutations.some((each) => mutationOf(each).storesMore);
+}
+
 export function decodeMutation(wire: Wire): Mutation {
   const decode = decoders[wire.kind];
   if (decode === undefined) throw unknown(`a mutation of the unknown kind ${wire.kind}`);

@@ -10,10 +10,11 @@ import { catalogCommands } from './catalog.ts';
 import type { Behavior, CommandKind, Definitions } from './definition.ts';
 import { indexCommands } from './indexes.ts';
 import { maintenanceCommands } from './maintenance.ts';
-import { mutationOf } from './mutations.ts';
+import { commitStoresMore, mutationOf } from './mutations.ts';
 import { queueCommands } from './queues.ts';
 import { scheduleCommands } from './schedules.ts';
 import { sessionCommands } from './sessions.ts';
+import { usageCommands } from './usage.ts';
 
 const commands: Definitions = {
   ...queueCommands,
@@ -24,6 +25,7 @@ const commands: Definitions = {
   ...maintenanceCommands,
   ...backupCommands,
   ...catalogCommands,
+  ...usageCommands,
 };
 
 export const commandKinds = Object.keys(commands).filter(
@@ -43,6 +45,7 @@ export function executeCommand(command: Command, at: ApplyPosition, state: Execu
 
 /** Returns the lowest cluster version at which `command` may be proposed. */
 export function clusterVersionOf(command: ClientCommand): number {
+  if (command.kind === 'createToken' && 'scope' in command && command.scope !== undefined) return 3;
   if (command.kind === 'loadDatabase' && needsVersion3(command.action)) return 3;
   if (command.kind !== 'atomic') return commands[command.kind].since;
   let version = command.idempotency === undefined ? 1 : 3;
@@ -53,6 +56,5 @@ export function clusterVersionOf(command: ClientCommand): number {
 /** Returns true if the command stores more than the record of its own execution. */
 export function storesMore(command: ClientCommand): boolean {
   if (command.kind !== 'atomic') return commands[command.kind].storesMore;
-  const { mutations, enqueues = [] } = command;
-  return enqueues.length > 0 || mutations.some((mutation) => mutationOf(mutation).storesMore);
+  return commitStoresMore(command);
 }

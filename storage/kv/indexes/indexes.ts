@@ -58,6 +58,13 @@ export class Indexes {
     return this.#unfinished;
   }
 
+  /** Returns true while the pointers of a dropped or failed index of the slot are being removed. */
+  isRemoving(slot: number): boolean {
+    for (const index of this.#unfinished.values())
+      if (index.slot === slot && !isMaintained(index)) return true;
+    return false;
+  }
+
   /** Replaces a failed index of that name. Only a load into an empty slot may pass a `status`. */
   create(
     slot: number,
@@ -99,10 +106,12 @@ export class Indexes {
     return new Map(this.#set.of(slot).flatMap(({ name }) => [...this.drop(slot, name).writes]));
   }
 
-  /** Applies a step of a build or removal, unless the index has changed since the leader's scan. */
-  advance(step: AdvanceIndexCommand, source: DraftSource): Writes {
+  /** Applies a step of a build or removal, unless the index has changed since the leader's scan. `obstacle` fails a build. */
+  advance(step: AdvanceIndexCommand, source: DraftSource, obstacle?: string): Writes {
     const index = this.#unfinished.get(step.id);
     if (index?.next !== step.from) return noWrites;
+    if (isMaintained(index) && obstacle !== undefined)
+      return this.#fail(index, { reason: obstacle, keys: [] });
     if (isMaintained(index)) return this.#build(index, step, source);
     const own = step.keys.filter((key) => key.startsWith(index.pointers.start));
     const removed = new Map(own.map((key) => [key, undefined]));

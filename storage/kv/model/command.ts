@@ -19,6 +19,7 @@ import type { CatalogCommand, CatalogResult, ClearDatabaseCommand } from './cata
 import type { InternalQueueCommand, QueueCommand, QueueResult } from './queue-command.ts';
 import type { Origin } from './origin.ts';
 import type { EnqueueTicksCommand, ScheduleCommand, ScheduleResult } from './schedule.ts';
+import type { RecordSizeCommand, UsageCommand } from './usage-command.ts';
 
 export type AtomicCommand = {
   readonly kind: 'atomic';
@@ -73,6 +74,7 @@ export type ClientCommand =
   | ScheduleCommand
   | IndexCommand
   | BlobCommand
+  | UsageCommand
   | (LoadCommand & { readonly origin?: Origin })
   | CatalogCommand;
 
@@ -94,6 +96,7 @@ export type InternalCommand =
   | RemoveBlobsCommand
   | EnqueueTicksCommand
   | AdvanceIndexCommand
+  | RecordSizeCommand
   | RaiseClusterVersionCommand;
 
 export type Command = ClientCommand | InternalCommand;

@@ -64,6 +64,12 @@ export function textOfWord(word: number): string {
   return String.fromCharCode(word >>> 24, (word >>> 16) & 0xff, (word >>> 8) & 0xff, word & 0xff);
 }
 
+/** The inverse of `textOfWord`. */
+export function wordAt(text: string, at: number): number {
+  const high = (text.charCodeAt(at) << 8) | text.charCodeAt(at + 1);
+  return high * 0x1_0000 + ((text.charCodeAt(at + 2) << 8) | text.charCodeAt(at + 3));
+}
+
 const defaultDatabasePrefix = `${prefix.userData}\0\0\0\0`;
 
 export const userDataPrefixBytes = 5;
@@ -107,6 +113,9 @@ export const metaCatalogKey = `${prefix.meta}catalog`;
 
 /** Followed by the database number. */
 export const databasesPrefix = `${prefix.meta}d`;
+
+/** Followed by the database number; see usage/account.ts. */
+export const usagePrefix = `${prefix.meta}u`;
 
 /** Followed by the 8-byte token id. */
 export const tokensPrefix = `${prefix.meta}t`;

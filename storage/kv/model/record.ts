@@ -220,8 +220,9 @@ export function recordValueBytes(record: RecordText): number {
   return valueBytesOf(record);
 }
 
-function valueBytesOf(record: RecordText): number {
-  const length = record.length - headerLength(record);
+/** Like `recordValueBytes`, without validation, for a record whose last `cutBytes` may be missing. */
+export function valueBytesOf(record: RecordText, cutBytes = 0): number {
+  const length = record.length + cutBytes - headerLength(record);
   return isRaw(record) ? length : (length * 3) >> 2;
 }
 

@@ -4,13 +4,14 @@
  *
  * The tombstones are replicated state, mirrored in memory. Each method returns the writes that store its change.
  */
+import { isWithinShare } from '../../../base/fair-share.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { Effects, FindRecord, Writes } from '../effects.ts';
 import { noWrites } from '../effects.ts';
 import type { PointerDraft } from '../indexes/pointer-draft.ts';
 import type { ReclaimRangesCommand } from '../model/command.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import { tombstonesPrefix } from '../model/keyspace.ts';
+import { tombstonesPrefix, wordAt } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { forEachRecord } from '../read/engine-scan.ts';
 import type { Span } from '../read/range-scan.ts';
@@ -52,14 +53,22 @@ export class DeletedRanges {
     return this.#tombstones;
   }
 
-  /** Clients should wait with further deletions. The other half of the limit is for those already proposed. */
-  get isBehind(): boolean {
-    return this.#tombstones.length >= tombstonesMax / 2;
+  countOf(slot: number): number {
+    const from = (first: number): number =>
+      partitionPoint(this.#tombstones, ({ start }) => wordAt(start, 1) >= first);
+    return from(slot + 1) - from(slot);
   }
 
-  /** A new tombstone may split an older one, so each range needs two places. */
-  canAdd(count: number): boolean {
-    return this.#tombstones.length + 2 * count <= tombstonesMax;
+  /** The slot's clients should wait with further deletions. The other half of the limit is for those already proposed. */
+  isBehind(slot: number): boolean {
+    return !isWithinShare(tombstonesMax / 2, this.countOf(slot) + 1, this.#tombstones.length + 1);
+  }
+
+  /** A new tombstone may split an older one, so each range needs two places. With `slot`, the limit is shared fairly. */
+  canAdd(count: number, slot?: number): boolean {
+    const total = this.#tombstones.length + 2 * count;
+    if (slot === undefined) return total <= tombstonesMax;
+    return isWithinShare(tombstonesMax, this.countOf(slot) + 2 * count, total);
   }
 
   /** `versionstamp` is the newest, so the new tombstones replace older ones where they overlap. */

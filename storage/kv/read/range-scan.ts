@@ -11,6 +11,8 @@ export type ListedEntry = {
   readonly record: RecordText;
   /** Of an entry that was read through an index. */
   readonly primaryKey?: string;
+  /** With `headsOnly`: how much of the record is missing. */
+  readonly cutBytes?: number;
 };
 
 export type ScanLimit = { readonly countMax: number; readonly bytesMax: number };
@@ -29,3 +31,10 @@ export interface RangeScan {
 
 /** The storage keys [start, end) of one database. */
 export type Span = { readonly start: KeyText; readonly end: KeyText };
+
+/** Returns the keys that start with `prefix`. */
+export function spanOfPrefix(prefix: KeyText): Span {
+  const stem = prefix.replace(/\u00FF+$/, '');
+  const next = String.fromCharCode(stem.charCodeAt(stem.length - 1) + 1);
+  return { start: prefix, end: stem.slice(0, -1) + next };
+}

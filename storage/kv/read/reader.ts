@@ -6,7 +6,7 @@ import { formatVersionstamp, versionstampAt, type IndexStatus } from '../../../a
 import type { LogIndex, WallMs } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { ViewEndedError } from '../../errors.ts';
-import type { EngineIterator, EngineRange } from '../../engine/engine.ts';
+import { cutBytesOf, type EngineIterator, type EngineRange } from '../../engine/engine.ts';
 import type { EngineEpoch } from './engine-epoch.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import {
@@ -349,7 +349,11 @@ const wholeKeys = {
   tombstones: noTombstones,
 };
 
-type Pair = { readonly key: KeyText; readonly record: RecordText | undefined };
+type Pair = {
+  readonly key: KeyText;
+  readonly record: RecordText | undefined;
+  readonly cutBytes: number;
+};
 
 type ScanDeps = {
   /** Throws `ViewEndedError` once the view has ended. The result must not be kept across an `await`. */
@@ -418,7 +422,9 @@ class MergedScan implements RangeScan {
         if (pair.record === undefined || this.#isExpired(pair.record)) continue;
         if (isHidden(this.#tombstones, pair.key, pair.record)) continue;
         this.#fetchCount = 1;
-        entries.push({ key: pair.key.slice(this.#prefixLength), record: pair.record });
+        const { record, cutBytes } = pair;
+        const key = pair.key.slice(this.#prefixLength);
+        entries.push(cutBytes === 0 ? { key, record } : { key, record, cutBytes });
         bytes += pair.key.length + pair.record.length;
         if (entries.length >= limit.countMax || bytes >= limit.bytesMax) return entries;
       }
@@ -484,7 +490,9 @@ class MergedScan implements RangeScan {
     let isInMemtable = false;
     for (const cursor of overlay) isInMemtable = cursor.skip(nearest) || isInMemtable;
     const found = isInMemtable ? findInMemtables(memtables, nearest, appliedIndex) : undefined;
-    return { key: nearest, record: found === undefined && isStored ? stored[1] : found?.record };
+    if (found !== undefined || !isStored)
+      return { key: nearest, record: found?.record, cutBytes: 0 };
+    return { key: nearest, record: stored[1], cutBytes: cutBytesOf(stored) };
   }
 
   #isExpired(record: RecordText): boolean {

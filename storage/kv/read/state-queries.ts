@@ -27,6 +27,7 @@ import { idempotencyKey } from '../session/idempotency.ts';
 import { findSnapshotMarker } from '../snapshot/snapshot-marker.ts';
 import type { Touches } from '../touches/touches.ts';
 import { touchesOf } from '../touches/entry-touches.ts';
+import type { UsageReads } from '../usage/ledger.ts';
 
 /** An uploaded blob, and the entry that owns it. */
 export type StoredBlob = {
@@ -68,12 +69,13 @@ export abstract class StateQueries {
     return this.state.applied.now;
   }
 
-  /** Returns true if an index would fail all these separate commits, were they the next entry. */
+  /** Returns true if an index or a limit on size would fail all these separate commits, were they the next entry. */
   refusesBatch(command: AtomicCommand, { stampedAt }: Entry): boolean {
     const { executor } = this.state;
     const pointers = executor.draftPointers(laterOf(stampedAt, this.now));
-    if (pointers === undefined || command.isPartial === true) return false;
-    return findRefusals(executor.catalog.slots.resolve(command), pointers).length > 0;
+    if (command.isPartial === true) return false;
+    const full = executor.findSizeRefusal(command.database);
+    return findRefusals(executor.catalog.slots.resolve(command), pointers, full).length > 0;
   }
 
   /** Returns the state hash at `index` (H-1), if it is among the last 1024 entries applied since the start. */
@@ -116,9 +118,23 @@ export abstract class StateQueries {
     return this.state.executor.deletedRanges.tombstones.length;
   }
 
-  /** If true, further range deletions should wait. */
   get isReclaimBehind(): boolean {
-    return this.state.executor.deletedRanges.isBehind;
+    return this.tombstoneCount >= 2048;
+  }
+
+  /** If true, the database's further range deletions should wait. */
+  mustAwaitReclaim(database: number): boolean {
+    return this.state.executor.deletedRanges.isBehind(this.catalog.slots.of(database));
+  }
+
+  /** Do not retain the result: installing a snapshot replaces it. */
+  get usage(): UsageReads {
+    return this.state.executor.usage;
+  }
+
+  /** Returns a log index after which the database has not changed. */
+  lastWriteOf(database: number): number {
+    return this.state.lastWrites.of(database);
   }
 
   hasIdempotencyKey(database: number, key: Uint8Array): boolean {

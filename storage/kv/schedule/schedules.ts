@@ -1,6 +1,6 @@
 /** Applies the commands of schedules (N-8). It evaluates no expression: nodes may differ in their time zone data. */
 import { versionstampAt } from '../../../api/model/index.ts';
-import { databaseNotFound, rejected } from '../atomic.ts';
+import { databaseNotFound, refused, rejected } from '../atomic.ts';
 import type { Effects, FindRecord } from '../effects.ts';
 import { noWrites } from '../effects.ts';
 import type { Executor } from '../executor.ts';
@@ -23,8 +23,9 @@ import {
 export function setSchedule(
   command: Extract<ScheduleCommand, { kind: 'setSchedule' }>,
   { now }: ApplyPosition,
-  { catalog, find }: Executor,
+  state: Executor,
 ): Effects {
+  const { catalog, find } = state;
   if (!catalog.isLive(command.database)) return databaseNotFound;
   const slot = catalog.slots.of(command.database);
   const key = scheduleKey(slot, command.name);
@@ -32,6 +33,9 @@ export function setSchedule(
   const count = Number(find(scheduleCountKey(slot)) ?? 0);
   if (old === undefined && count >= schedulesMax)
     return rejected(`Too many schedules in this database: ${schedulesMax} are allowed.`);
+  // A program declares its schedules at every start, and must start in order to delete.
+  const full = old === undefined ? state.findSizeRefusal(command.database) : undefined;
+  if (full !== undefined) return refused(full);
   // A tick at `now` may have been enqueued already. One that is overdue must not be lost.
   const fromMs = Math.min(now + 1, old?.fromMs ?? Infinity);
   const writes = replace(key, old, { ...command, fromMs });
@@ -58,8 +62,9 @@ export function deleteSchedule(
 export function enqueueTicks(
   command: EnqueueTicksCommand,
   { index, term, now }: ApplyPosition,
-  { catalog, find }: Executor,
+  state: Executor,
 ): Effects {
+  const { catalog, find, usage } = state;
   const { time, key } = decodeTimerKey(timerKeyOfWire(command.timer));
   const slot = slotOfSchedule(key);
   const old = findSchedule(key, find);
@@ -68,6 +73,10 @@ export function enqueueTicks(
   if (!isCurrent || !isDue || command.term !== term || !catalog.isLive(catalog.slots.ownerOf(slot)))
     return { result: { kind: 'queueTimersEnded', count: 0 }, writes: noWrites };
   const writes = replace(key, old, { ...old, fromMs: command.nextMs });
+  const database = catalog.slots.ownerOf(slot);
+  // The ticks are skipped, since a timer that stayed due would hold up those of other databases.
+  if (state.findSizeRefusal(database)?.code === 'QUOTA_EXCEEDED')
+    return { result: { kind: 'queueTimersEnded', count: 1 }, writes };
   const commit = new QueueCommit({ versionstamp: versionstampAt(index), now }, find, writes);
   const { name, payload, topic, backoffMs, skipIfQueued } = old;
   // No text starts with this byte, so the key is not one of the client's.
@@ -75,6 +84,7 @@ export function enqueueTicks(
   const message = { payload, topic, backoffMs, keysIfUndelivered: [], deadlineMs: 0, delayMs: 0 };
   for (const [position, tickMs] of command.ticksMs.entries())
     commit.enqueue(slot, { tickMs, ...message, ...(skipIfQueued && { deduplication }) }, position);
+  usage.countWrites(database, 0, writes);
   return { result: { kind: 'queueTimersEnded', count: 1 }, writes };
 }
 

@@ -6,7 +6,6 @@ import { decodeToken, encodeAssignment, encodeCounter } from '../catalog/catalog
 import type { Slots } from '../catalog/slots.ts';
 import { decodeExpiryKey } from '../expiry/expiry-key.ts';
 import type { CheckpointMark } from '../memtable/checkpoint-mark.ts';
-import type { KeyText } from '../model/keyspace.ts';
 import {
   changeLogPrefix,
   databaseKey,
@@ -30,7 +29,7 @@ import {
 } from '../model/keyspace.ts';
 import { inRawForm, recordExpiresAt } from '../model/record.ts';
 import { decodeTimerKey } from '../queue/queue-timers.ts';
-import type { Span } from '../read/range-scan.ts';
+import { spanOfPrefix, type Span } from '../read/range-scan.ts';
 import type { StateView } from '../read/reader.ts';
 import type { SnapshotRecord } from './snapshot-format.ts';
 
@@ -120,7 +119,7 @@ async function* databaseRecords(database: number, slots: Slots, scan: Scan): Bat
   const slot = slots.of(database);
   const dataPrefix = userDataPrefix(slot);
   const blobs = (): Batches =>
-    scan(spanOf(blobKey(0).slice(0, -8)), ([key, record]) => {
+    scan(spanOfPrefix(blobKey(0).slice(0, -8)), ([key, record]) => {
       const blob = findBlobRecord(idOfTimerKey(key), () => record);
       return blob?.database === slot && blob.state === 'owned';
     });
@@ -128,47 +127,45 @@ async function* databaseRecords(database: number, slots: Slots, scan: Scan): Bat
   let blobCount = 0;
   for await (const batch of blobs()) {
     blobCount += batch.length;
-    for (const [key] of batch) yield* scan(spanOf(chunkKey(idOfTimerKey(key), 0).slice(0, -4)));
+    for (const [key] of batch)
+      yield* scan(spanOfPrefix(chunkKey(idOfTimerKey(key), 0).slice(0, -4)));
   }
-  yield* scan(spanOf(ownerKey(dataPrefix)));
+  yield* scan(spanOfPrefix(ownerKey(dataPrefix)));
 
   let expiringCount = 0;
-  for await (const batch of scan(spanOf(dataPrefix))) {
+  for await (const batch of scan(spanOfPrefix(dataPrefix))) {
     for (const [, record] of batch) if (recordExpiresAt(record) !== undefined) expiringCount += 1;
     yield batch;
   }
-  yield* scan(spanOf(expiryPrefix), ([key]) => decodeExpiryKey(key).dataKey.startsWith(dataPrefix));
+  yield* scan(spanOfPrefix(expiryPrefix), ([key]) =>
+    decodeExpiryKey(key).dataKey.startsWith(dataPrefix),
+  );
 
   if (blobCount > 0) yield [[metaBlobsKey, String(blobCount)]];
   const newest = Math.max(database, slot);
   if (newest > 0) yield [[metaCatalogKey, encodeCounter(newest)]];
-  yield* scan(spanOf(databaseKey(database)));
+  yield* scan(spanOfPrefix(databaseKey(database)));
   if (expiringCount > 0) yield [[metaExpiringKey, String(expiringCount)]];
-  yield* scan(spanOf(metaIndexesKey));
+  yield* scan(spanOfPrefix(metaIndexesKey));
   // They keep a token file from reviving a revoked token, and token files are for the default database.
-  if (database === 0) yield* scan(spanOf(retiredTokenKey('')));
+  if (database === 0) yield* scan(spanOfPrefix(retiredTokenKey('')));
   // The default database exists in every state, and needs another slot if this one has taken its first.
   if (slot === 0 && database > 0)
     yield [[slotKey(0), encodeAssignment({ slot: database, since: slots.replacedAt(0) })]];
-  yield* scan(spanOf(slotKey(database)));
-  yield* scan(spanOf(tokensPrefix), ([key, record]) => {
+  yield* scan(spanOfPrefix(slotKey(database)));
+  yield* scan(spanOfPrefix(tokensPrefix), ([key, record]) => {
     const token = decodeToken(key, record);
     return token.database === database && token.tokenKind !== 'admin';
   });
-  yield* scan(spanOf(metaVersionKey));
+  yield* scan(spanOfPrefix(metaVersionKey));
 
-  yield* scan(spanOf(indexesPrefix + textOfWord(slot)));
-  yield* scan(spanOf(pointersPrefix + textOfWord(slot)));
+  yield* scan(spanOfPrefix(indexesPrefix + textOfWord(slot)));
+  yield* scan(spanOfPrefix(pointersPrefix + textOfWord(slot)));
 
   const queues = queuesPrefix(slot);
-  yield* scan(spanOf(queues));
-  yield* scan(spanOf(tombstonesPrefix + textOfWord(slot)));
-  yield* scan(spanOf(queueTimersPrefix), ([key]) => decodeTimerKey(key).key.startsWith(queues));
-}
-
-/** Returns the keys that start with `prefix`. */
-function spanOf(prefix: KeyText): Span {
-  const stem = prefix.replace(/\u00FF+$/, '');
-  const next = String.fromCharCode(stem.charCodeAt(stem.length - 1) + 1);
-  return { start: prefix, end: stem.slice(0, -1) + next };
+  yield* scan(spanOfPrefix(queues));
+  yield* scan(spanOfPrefix(tombstonesPrefix + textOfWord(slot)));
+  yield* scan(spanOfPrefix(queueTimersPrefix), ([key]) =>
+    decodeTimerKey(key).key.startsWith(queues),
+  );
 }

@@ -79,6 +79,9 @@ export class SessionModel {
       case 'createIndex':
       case 'dropIndex':
       case 'advanceIndex':
+      case 'setQuota':
+      case 'addReads':
+      case 'recordSize':
         return { kind: 'nothing' };
       case 'atomic':
         return command.session === undefined ? { kind: 'executed' } : this.#request(command);

@@ -1,0 +1,234 @@
+/**
+ * The counters, quotas and limited sizes of all databases: replicated state from cluster version 3, by database number.
+ * Nearly every entry changes an account, so accounts live in memory, and become records only for a checkpoint or a
+ * snapshot. The state hash covers each change.
+ *
+ * Apply cannot scan, so a limited size is the leader's measurement plus the changes since. Below half of the limit,
+ * writes are added blind, without a lookup of what they replace. From there on the changes are exact, and at three
+ * quarters the leader measures a size that has blind parts. So a quarter of the limit is written between two scans.
+ */
+import type { Quota, Refusal } from '../../../api/model/index.ts';
+import type { Engine } from '../../engine/engine.ts';
+import type { Catalog } from '../catalog/catalog.ts';
+import type { Digest } from '../digest.ts';
+import type { Writes } from '../effects.ts';
+import type { EncodedWrites } from '../memtable/encoded-writes.ts';
+import { recordTextAt, writeEndAt } from '../memtable/encoded-writes.ts';
+import type { KeyText } from '../model/keyspace.ts';
+import { isQueuesKey, textOfWord, usagePrefix, wordAt } from '../model/keyspace.ts';
+import type { RecordSizeCommand } from '../model/usage-command.ts';
+import { isMessageKey } from '../queue/queue-keys.ts';
+import { forEachRecord } from '../read/engine-scan.ts';
+import type { Account, Counts, TrackedSize } from './account.ts';
+import { decodeAccount, encodeAccount, newAccount, noQuota, unmeasuredSize } from './account.ts';
+import type { CutRecord } from './record-size.ts';
+import { isBlobRecordKey, sizeOfRecord, slotOfRecord } from './record-size.ts';
+
+export const usageClusterVersion = 3;
+
+/** Shares of the limit. The first is part of the log format (N-6). */
+const exactFrom = 1 / 2;
+const measuredFrom = 3 / 4;
+
+const noCounts: Counts = { reads: 0, writes: 0, messages: 0 };
+
+/** Read-only access as of the last applied entry. */
+export interface UsageReads {
+  readonly hasSizeLimits: boolean;
+  countsOf(database: number): Readonly<Counts>;
+  quotaOf(database: number): Quota;
+  /** Undefined unless the database has a limit on its size. */
+  trackedSizeOf(database: number): Readonly<TrackedSize> | undefined;
+  /** Returns the databases whose size the leader must measure. */
+  findUnmeasured(): readonly number[];
+}
+
+export class Ledger implements UsageReads {
+  readonly #catalog: Catalog;
+  readonly #accounts = new Map<number, Account>();
+  /** Those with a `size`. Apply must not depend on the order, which differs after a restart. */
+  readonly #limited = new Map<number, Account>();
+  /** The databases whose records are out of date. */
+  readonly #unstored = new Set<number>();
+  /** What the current entry has changed. */
+  readonly #changed: Account[] = [];
+
+  private constructor(catalog: Catalog) {
+    this.#catalog = catalog;
+  }
+
+  static async read(engine: Engine, catalog: Catalog, clusterVersion: number): Promise<Ledger> {
+    const ledger = new Ledger(catalog);
+    if (clusterVersion < usageClusterVersion) return ledger;
+    await forEachRecord(engine, usagePrefix, (key, record) => {
+      const account = decodeAccount(wordAt(key, usagePrefix.length), record);
+      ledger.#accounts.set(account.database, account);
+      if (account.size !== undefined) ledger.#limited.set(account.database, account);
+    });
+    return ledger;
+  }
+
+  get hasSizeLimits(): boolean {
+    return this.#limited.size > 0;
+  }
+
+  countsOf(database: number): Readonly<Counts> {
+    const { reads, writes, messages } = this.#accounts.get(database) ?? noCounts;
+    return { reads, writes, messages };
+  }
+
+  quotaOf(database: number): Quota {
+    return this.#accounts.get(database)?.quota ?? noQuota;
+  }
+
+  trackedSizeOf(database: number): Readonly<TrackedSize> | undefined {
+    return this.#limited.get(database)?.size;
+  }
+
+  findUnmeasured(): readonly number[] {
+    const databases: number[] = [];
+    for (const { database, quota, size } of this.#limited.values()) {
+      if (size === undefined || size.measuredAt >= size.blindAt) continue;
+      const isDue = size.measuredAt === 0 || size.base + size.added >= measuredFrom * quota.bytes;
+      if (isDue && this.#catalog.isLive(database)) databases.push(database);
+    }
+    return databases;
+  }
+
+  /** Returns why the database may store no more, if so. `isShrinking` says whether deleted data is still counted. */
+  findRefusal(database: number, isShrinking: (database: number) => boolean): Refusal | undefined {
+    const account = this.#limited.get(database);
+    if (account?.size === undefined) return undefined;
+    const { size, quota } = account;
+    const bytes = size.base + size.added;
+    if (bytes < quota.bytes) return undefined;
+    if (size.measuredAt < size.blindAt || isShrinking(database)) {
+      const message = `The database may have reached its limit of ${quota.bytes} bytes, and its size is being determined; try again later`;
+      return { message, code: 'OVERLOADED' };
+    }
+    const message = `The database has ${bytes} bytes, and its limit is ${quota.bytes}; delete data, or have the limit raised`;
+    return { message, code: 'QUOTA_EXCEEDED' };
+  }
+
+  /** `enqueued` are writes whose messages are all new. */
+  countWrites(database: number, count: number, enqueued?: Writes): void {
+    const account = this.#change(database);
+    account.writes += count;
+    if (enqueued === undefined) return;
+    for (const [key, record] of enqueued)
+      if (record !== undefined && isQueuesKey(key) && isMessageKey(key)) account.messages += 1;
+  }
+
+  countReads(database: number, count: number): void {
+    const account = this.#change(database);
+    account.reads = Math.min(account.reads + count, Number.MAX_SAFE_INTEGER);
+  }
+
+  setQuota(database: number, limits: Partial<Quota>, index: number): void {
+    const account = this.#change(database);
+    const { quota } = account;
+    account.quota = {
+      bytes: limits.bytes ?? quota.bytes,
+      readsPerSecond: limits.readsPerSecond ?? quota.readsPerSecond,
+      writesPerSecond: limits.writesPerSecond ?? quota.writesPerSecond,
+    };
+    account.size = account.quota.bytes === 0 ? undefined : (account.size ?? unmeasuredSize(index));
+    if (account.size === undefined) this.#limited.delete(database);
+    else this.#limited.set(database, account);
+  }
+
+  /** Ignores a measurement of other data, or one older than the last. */
+  recordSize({ database, index, bytes, added }: RecordSizeCommand): void {
+    const size = this.#limited.get(database)?.size;
+    if (size === undefined || index < size.since || index <= size.measuredAt) return;
+    this.#change(database);
+    size.base = bytes - added;
+    size.measuredAt = index;
+  }
+
+  /** Forgets the sizes of the databases that the entry at `index` gave other data. */
+  onReplaced(index: number): void {
+    for (const database of [...this.#limited.keys()].toSorted((a, b) => a - b)) {
+      if (this.#catalog.slots.replacedAt(database) === index)
+        this.#change(database).size = unmeasuredSize(index);
+    }
+  }
+
+  remove(database: number): void {
+    this.#limited.delete(database);
+    if (this.#accounts.delete(database)) this.#unstored.add(database);
+  }
+
+  /** Adds all writes of the entry at `index` to the limited sizes. `findOld` reads the state before it. */
+  track(writes: EncodedWrites, index: number, findOld: FindCut): void {
+    if (this.#limited.size === 0) return;
+    const changes = new Map<Account, Map<KeyText, CutRecord | undefined>>();
+    const large = new Map(writes.large.map((each) => [each.start, each]));
+    let end = 0;
+    for (const key of writes.keys) {
+      const start = end;
+      end = writeEndAt(writes.bytes, start);
+      const blob = isBlobRecordKey(key)
+        ? (recordTextAt(writes.bytes, start) ?? findOld(key)?.record)
+        : undefined;
+      const slot = slotOfRecord(key, blob);
+      const account =
+        slot === undefined ? undefined : this.#limited.get(this.#catalog.slots.ownerOf(slot));
+      if (account === undefined) continue;
+      const { head, tail } = large.get(start) ?? {};
+      const record = head ?? recordTextAt(writes.bytes, start);
+      const records = changes.get(account) ?? new Map<KeyText, CutRecord | undefined>();
+      records.set(key, record === undefined ? undefined : { record, cutBytes: tail?.length });
+      changes.set(account, records);
+    }
+    for (const [account, records] of changes) this.#addToSize(account, records, index, findOld);
+  }
+
+  /** Must be called once after each entry. */
+  addChangesTo(digest: Digest): void {
+    for (let account = this.#changed.pop(); account !== undefined; account = this.#changed.pop()) {
+      digest.addNumber(account.reads);
+      digest.addNumber(account.writes);
+      digest.addNumber(account.messages);
+      digest.addNumber(account.quota.bytes);
+      if (account.size !== undefined) digest.addWord(account.size.base + account.size.added);
+    }
+  }
+
+  /** Returns the records that have changed since the last call. The caller must store them. */
+  takeRecords(): Writes {
+    const records = [...this.#unstored].map((database) => {
+      const account = this.#accounts.get(database);
+      return [usagePrefix + textOfWord(database), account && encodeAccount(account)] as const;
+    });
+    this.#unstored.clear();
+    return new Map(records);
+  }
+
+  #addToSize(
+    { database, quota, size }: Account,
+    records: ReadonlyMap<KeyText, CutRecord | undefined>,
+    index: number,
+    findOld: FindCut,
+  ): void {
+    if (size === undefined) return;
+    this.#change(database);
+    const isBlind = size.measuredAt > 0 && size.base + size.added < exactFrom * quota.bytes;
+    for (const [key, record] of records) {
+      size.added += sizeOfRecord(key, record);
+      // Each chunk rewrites the record of its blob, which has the size of all chunks.
+      if (isBlind && !isBlobRecordKey(key)) size.blindAt = index;
+      else size.added -= sizeOfRecord(key, findOld(key));
+    }
+  }
+
+  #change(database: number): Account {
+    let account = this.#accounts.get(database);
+    if (account === undefined) this.#accounts.set(database, (account = newAccount(database)));
+    this.#unstored.add(database);
+    this.#changed.push(account);
+    return account;
+  }
+}
+
+type FindCut = (key: KeyText) => CutRecord | undefined;

@@ -1,0 +1,88 @@
+/** Adds up the records of one database in bounded steps. It reads only the head of a large value. */
+import type { WallMs } from '../../../base/brand.ts';
+import { blobKey, dueTimers, idOfTimerKey, ownerKey } from '../blobs/blob-record.ts';
+import {
+  isUserDataKey,
+  pointersPrefix,
+  queuesPrefix,
+  textOfWord,
+  userDataPrefix,
+} from '../model/keyspace.ts';
+import { isExpired } from '../model/record.ts';
+import type { Tombstones } from '../ranges/tombstone.ts';
+import { isHidden } from '../ranges/tombstone.ts';
+import { spanOfPrefix, type ListedEntry, type Span } from '../read/range-scan.ts';
+import type { ReadView } from '../read/reader.ts';
+import { sizeOfRecord, slotOfRecord } from './record-size.ts';
+
+/** A view, and the log time and tombstones at its index. */
+export type SizeView = {
+  readonly view: ReadView;
+  readonly now: WallMs;
+  readonly tombstones: Tombstones;
+};
+
+type Part = Span & {
+  /** Its records only name blobs, whose own records are sorted by id and not by database. */
+  readonly blobOf?: (entry: ListedEntry) => number;
+};
+
+const recordsPerStep = 1000;
+const blobsPerStep = 32;
+const bytesPerStep = 256 * 1024;
+
+export class SizeScan {
+  readonly slot: number;
+  /** Those that a list would return. */
+  entries = 0;
+  /** Includes expired and deleted entries until they are removed. */
+  bytes = 0;
+  /** What is left to scan. */
+  readonly #parts: Part[];
+
+  constructor(slot: number) {
+    this.slot = slot;
+    this.#parts = [
+      spanOfPrefix(userDataPrefix(slot)),
+      spanOfPrefix(queuesPrefix(slot)),
+      spanOfPrefix(pointersPrefix + textOfWord(slot)),
+      { ...spanOfPrefix(ownerKey(userDataPrefix(slot))), blobOf: ({ record }) => Number(record) },
+      { ...dueTimers(Number.MAX_SAFE_INTEGER - 1), blobOf: ({ key }) => idOfTimerKey(key) },
+    ];
+  }
+
+  /** Returns true at the end. The sums are exact if all steps get the same view. A step that throws changes nothing. */
+  async step({ view, now, tombstones }: SizeView): Promise<boolean> {
+    const [part] = this.#parts;
+    if (part === undefined) return true;
+    const { blobOf } = part;
+    const page = await read(view, part, blobOf === undefined ? recordsPerStep : blobsPerStep);
+    const records = blobOf === undefined ? page : await this.#readBlobs(view, page.map(blobOf));
+    for (const stored of records) {
+      const { key, record } = stored;
+      this.bytes += sizeOfRecord(key, stored);
+      if (isUserDataKey(key) && !isExpired(record, now) && !isHidden(tombstones, key, record))
+        this.entries += 1;
+    }
+    const last = page.at(-1);
+    if (last === undefined) this.#parts.shift();
+    else this.#parts[0] = { ...part, start: `${last.key}\0` };
+    return this.#parts.length === 0;
+  }
+
+  async #readBlobs(view: ReadView, ids: readonly number[]): Promise<readonly ListedEntry[]> {
+    const blobs: ListedEntry[] = [];
+    for (const start of ids.map(blobKey))
+      blobs.push(...(await read(view, { start, end: `${start}\0` }, 1)));
+    return blobs.filter(({ key, record }) => slotOfRecord(key, record) === this.slot);
+  }
+}
+
+async function read(view: ReadView, span: Span, countMax: number): Promise<readonly ListedEntry[]> {
+  const scan = view.scanStored({ start: span.start, end: span.end, headsOnly: true });
+  try {
+    return await scan.next({ countMax, bytesMax: bytesPerStep });
+  } finally {
+    await scan.close();
+  }
+}
