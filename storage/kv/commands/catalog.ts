@@ -101,16 +101,17 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
   createToken: {
     since: 1,
     storesMore: true,
-    encode: ({ id, hash, tokenKind, database, label, scope }) => ({
+    encode: ({ id, hash, tokenKind, database, label, scope, salt }) => ({
       id: bytesOfHex(id, tokenIdBytes),
       hash: bytesOfHex(hash, hashBytes),
       kind: numberByKind[tokenKind],
       database,
       label,
       prefixes: scope?.prefixes,
+      salt: salt === undefined ? undefined : Buffer.from(salt, 'hex'),
       expiresMs: scope?.expiresMs ? encodeCount(scope.expiresMs) : undefined,
     }),
-    decode({ id, hash, kind, database, label, prefixes, expiresMs }) {
+    decode({ id, hash, kind, database, label, prefixes, expiresMs, salt }) {
       const tokenKind = nameOf(numberByKind, kind);
       if (tokenKind === undefined) throw unknown('a token of an unknown kind');
       return {
@@ -120,6 +121,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
         tokenKind,
         database,
         label,
+        ...(salt.length > 0 && { salt: hexOf(salt, salt.length) }),
         ...((prefixes.length > 0 || expiresMs > 0) && {
           scope: {
             prefixes: prefixes.map((prefix) => Uint8Array.from(prefix)),
