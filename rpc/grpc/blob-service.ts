@@ -26,6 +26,7 @@ import {
   type BlobCursor,
 } from '../codec/blob-codec.ts';
 import { readingAtLeast } from '../codec/read-options.ts';
+import { toRefusalError } from '../codec/refusals.ts';
 import { requireCount } from '../../api/wire/index.ts';
 import type * as wire from '../../protos/gen/kv.ts';
 import type { Stream } from './routes.ts';
@@ -136,6 +137,7 @@ export class BlobService {
   /** Returns the upload's id, or undefined if the database has no such upload. */
   async #run(command: BlobCommand, deadline: MonotonicMs): Promise<number | undefined> {
     const result = await this.#gateway.write(command, { deadline });
+    if (result.kind === 'rejected') throw toRefusalError(result);
     invariant(result.kind === 'blob', 'a blob command returned the result of another kind');
     const { outcome, blob } = result;
     invariant(outcome !== 'tooLarge', 'the size of a chunk was checked before it was proposed');

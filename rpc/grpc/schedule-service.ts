@@ -1,5 +1,5 @@
 /** The handlers of the Queue service for schedules. */
-import { InvalidRequestError, MutationRejectedError } from '../../api/index.ts';
+import { InvalidRequestError } from '../../api/index.ts';
 import { requireValid } from '../../api/wire/index.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -19,6 +19,7 @@ import type {
   StoredSchedule,
 } from '../../storage/index.ts';
 import { decodeBackoff, requireTopic } from '../codec/enqueue-codec.ts';
+import { toRefusalError } from '../codec/refusals.ts';
 import type { QueueService } from './queue-service.ts';
 
 type Deps = {
@@ -84,7 +85,7 @@ export class ScheduleService {
 
   async #write(command: ScheduleCommand, deadline: MonotonicMs): Promise<ScheduleResult> {
     const result = await this.#deps.gateway.write(command, { deadline });
-    if (result.kind === 'rejected') throw new MutationRejectedError(result.message);
+    if (result.kind === 'rejected') throw toRefusalError(result);
     invariant(
       result.kind === 'scheduleChanged',
       'a schedule command returned another kind of result',

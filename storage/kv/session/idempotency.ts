@@ -49,6 +49,9 @@ export function executeIdempotent(
   }
 
   const { result, writes, deletedRanges } = run();
+  // The client sends the same request again, which must then be executed.
+  if (result.kind === 'rejected' && result.code === 'OVERLOADED')
+    return { result, writes: noWrites };
   const expiresAt = now + Math.max(leftMs, keptMsMin);
   const versionstamp = formatVersionstamp(versionstampAt(index));
   const bytes = bytesOfText(encodeResponse(0, { digest, result }));

@@ -142,6 +142,9 @@ export class Sessions {
       return refused('reused');
     const { result, writes, deletedRanges } =
       known === undefined ? run() : { ...known, writes: noWrites, deletedRanges: undefined };
+    // The client sends the same request again, which must then be executed.
+    if (result.kind === 'rejected' && result.code === 'OVERLOADED')
+      return { result, writes: noWrites };
 
     const responses = unacknowledged(session.responses, ackedUpTo);
     const used = {
