@@ -9,6 +9,8 @@ import {
   auditJoin,
   AuditLog,
   ClusterAdmin,
+  ReadReporter,
+  readReportMs,
   readsOf,
   RecentEvents,
   ReplicaChurn,
@@ -62,6 +64,10 @@ export type NodeParts = CoreParts & {
   readonly backup: ContinuousBackup;
   readonly compaction: CompactionPort;
   readonly scrub: ScrubPort;
+  /** The reads that this node has served and not yet added to the cluster's total. */
+  readonly unreportedReads: (database: number) => number;
+  /** The requests that this node has refused for a limit on rate. */
+  readonly refusedCount: (database: number) => number;
   readonly isSalvaged: boolean;
   readonly health: () => NodeHealth;
   /** Delivers Raft messages that arrived by a transport other than the peer service. */
@@ -143,13 +149,17 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   const nameOf = (id: NodeId): string => roster.latest.members.get(id)?.name ?? id;
   const events = new RecentEvents({ clock, nameOf });
   const audit = new AuditLog({ logger, clock, events });
-  const scanScheduler = new ScanScheduler(clock);
+  const scanScheduler = new ScanScheduler(clock, (database): boolean => gateway.isHeavy(database));
   const gateway = new RequestGateway(
     { nodeId, incarnation },
     {
       clock,
       logger,
-      forward: async (leader, command) => await forwardClient.send(leader, command),
+      forward: async (leader, command, database) =>
+        await forwardClient.send(leader, command, database),
+      isolatesDatabases: settings.limits?.isolatesDatabases ?? true,
+      crowdsDisk: (database): boolean =>
+        room.budget.pressure === 'tight' && usage.isLargestOfSeveral(database),
       state: readsOf(stateMachine, (view) => scanScheduler.wrap(view)),
       status,
       grpcAddressOf: (id) => roster.latest.members.get(id)?.grpcAddress,
@@ -252,6 +262,10 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   });
   const { scrub, readRecord } = startDamageCare(ports, core);
   jobs.startSweeps();
+  const isSilent = settings.isEmbedded === true || dataDir.isSalvaged;
+  const reportMs = isSilent ? 0 : (settings.limits?.readReportMs ?? readReportMs);
+  const reporter = new ReadReporter(reportMs, { clock, gateway, onFatal });
+  if (reportMs > 0) opened.add(async () => await reporter.stop());
   opened.add(() => streams.close());
   const healer = startHealing(settings, ports, { ...core, standing, streams });
 
@@ -307,6 +321,8 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     compaction: diskCare.compaction,
     scrub,
     isSalvaged: dataDir.isSalvaged,
+    unreportedReads: (database) => gateway.reads.unreported.get(database) ?? 0,
+    refusedCount: (database) => gateway.refusedCount(database),
     health: () => health.sample(),
     receive,
     status,
@@ -314,6 +330,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     close: async () => {
       health.stop();
       replica?.lifecycle.stop();
+      if (reportMs > 0) await reporter.stop();
       // The next leader may be stopping too.
       await backup.flush();
       // Writes that are still in flight will be forwarded to the new leader.

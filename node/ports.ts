@@ -76,6 +76,10 @@ export type NodeSettings = {
     readonly logSkip?: LogSkipLimits | undefined;
     readonly stateMachine?: Partial<typeof stateMachineDefaults>;
     readonly backup?: Partial<BackupLimits>;
+    /** 0 turns the reports of reads off. */
+    readonly readReportMs?: number;
+    /** See `GatewayDeps`. The default is true. */
+    readonly isolatesDatabases?: boolean;
     readonly wal?: { readonly segmentBytes: number; readonly bulkWriteBytes?: number | undefined };
   };
 };

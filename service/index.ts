@@ -59,3 +59,4 @@ export { pullMessages } from './watch/pulled-messages.ts';
 export { WatchHub } from './watch/watch-hub.ts';
 export { guardWatches } from './admin/guarded-watches.ts';
 export type { KeyPrefixes } from './admin/key-prefixes.ts';
+export { ReadReporter, readReportMs } from './usage/read-reporter.ts';

@@ -99,6 +99,7 @@ export class BlobService {
     }
     const { result: opened } = await this.#reads.run(call.readOptions, deadline, {
       isKeyed: true,
+      database,
       read: (state) => {
         prefixes?.requireKeys([call.key]);
         return tryOpenBlob(state, database, call.key);
@@ -122,6 +123,7 @@ export class BlobService {
     for (let next: BlobPosition | undefined = start; next !== undefined;) {
       const position: BlobPosition = next;
       const { result: part } = await this.#reads.run(readOptions, deadline, {
+        database,
         read: () => readBlobPart(this.#gateway.state, database, position),
       });
       yield encodeBlobPart(part, versionstamp);

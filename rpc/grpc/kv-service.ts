@@ -1,6 +1,7 @@
 /** Gets, lists, writes and sessions. service/kv/local-reads.ts decides when a read may be served. */
 import type { LogIndex, MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
+import { FairShare } from '../../base/fair-share.ts';
 import { InvariantError } from '../../base/invariant.ts';
 import type {
   ClientCommand,
@@ -12,6 +13,7 @@ import type {
 import { LocalReads, readKeys, endOfError } from '../../service/index.ts';
 import type {
   CallAccess,
+  ClientReads,
   FoundKeys,
   Gateway,
   KeyReads,
@@ -51,9 +53,9 @@ export class KvService {
   readonly #clock: Clock;
   readonly #reads: LocalReads;
   readonly #audit: CallAudit | undefined;
-  #openLists = 0;
+  readonly #openLists = new FairShare(limits.listStreamsMax);
   /** Bytes that gets have read but not yet encoded. */
-  #foundBytes = 0;
+  readonly #foundBytes = new FairShare(limits.callBytesInFlightMax);
 
   constructor(deps: {
     readonly gateway: Gateway;
@@ -74,22 +76,29 @@ export class KvService {
     let heldBytes = 0;
     const read = (state: KeyReads): FoundKeys => {
       // All gets behind one read barrier read before any of them responds, so their total needs a limit.
-      if (this.#foundBytes >= limits.callBytesInFlightMax) {
+      if (!this.#foundBytes.hasRoom(database)) {
         throw new OverloadedError('too many bytes are being read on this node; retry later');
       }
+      access.prefixes?.requireKeys(keys);
       const found = readKeys(state, database, keys);
       heldBytes = found.bytes;
-      this.#foundBytes += heldBytes;
+      this.#foundBytes.add(database, heldBytes);
       return found;
     };
     const discard = (): void => {
-      this.#foundBytes -= heldBytes;
+      this.#foundBytes.add(database, -heldBytes);
     };
     const encode = (dated: WithStaleness<FoundKeys>): Uint8Array => {
       discard();
       return encodeFound(dated, call);
     };
-    const dated = this.#reads.run(readOptions, deadline, { read, discard, isKeyed: true });
+    const dated = this.#reads.run(readOptions, deadline, {
+      read,
+      discard,
+      isKeyed: true,
+      database,
+      count: keys.length,
+    });
     return dated instanceof Promise ? dated.then(encode) : encode(dated);
   }
 
@@ -185,18 +194,20 @@ export class KvService {
   async *list(
     request: wire.ListRequest,
     deadline: MonotonicMs,
-    { database }: CallAccess,
+    { database, prefixes }: CallAccess,
   ): Stream<StreamedMessage> {
     const call = decodeListRequest(request);
-    if (this.#openLists >= limits.listStreamsMax) {
+    if (!this.#openLists.hasRoom(database)) {
       throw new OverloadedError('too many lists are open on this node');
     }
-    this.#openLists++;
+    this.#openLists.add(database, 1);
     let view: ReadView | undefined;
     try {
       const { result, stalenessMs } = await this.#reads.run(call.readOptions, deadline, {
         isKeyed: true,
+        database,
         read: (state) => {
+          prefixes?.requireList(call);
           const { start, end, reverse, limit } = call;
           return (
             findList(state, database, call) ??
@@ -209,6 +220,7 @@ export class KvService {
       });
       if ('list' in result) {
         const { list, appliedIndex } = result;
+        this.#gateway.reads.add(database, list.count - 1);
         const exhausted = list.count < call.limit;
         const readAt = { appliedIndex, stalenessMs };
         yield { last: encodeListResponse(list, { call, readAt, exhausted }) };
@@ -216,7 +228,11 @@ export class KvService {
       }
       view = result;
       const endsAt = this.#clock.monotonic() + limits.streamedReadMsMax;
-      for await (const message of listChunks(view, { database, call, stalenessMs })) {
+      for await (const message of listChunks(
+        view,
+        { database, call, stalenessMs },
+        this.#gateway.reads,
+      )) {
         // The node may be fenced during the list (rule H-2).
         if (this.#gateway.isFenced) throw new DivergedError();
         if (this.#clock.monotonic() >= endsAt) {
@@ -226,7 +242,7 @@ export class KvService {
       }
     } finally {
       view?.close();
-      this.#openLists--;
+      this.#openLists.add(database, -1);
     }
   }
 
@@ -287,6 +303,7 @@ async function* listChunks(
     readonly call: ListCall;
     readonly stalenessMs: number | undefined;
   },
+  reads: ClientReads,
 ): AsyncGenerator<StreamedMessage, void, undefined> {
   const { database, call, stalenessMs } = listing;
   const readAt = { appliedIndex: view.appliedIndex, stalenessMs };
@@ -294,6 +311,13 @@ async function* listChunks(
   const encoding = call.keysOnly || hasDetails(call) ? undefined : listEncoding;
   const scan = view.scan({ database, start, end, reverse, encoding, headsOnly, countOnly });
   let remaining = call.limit;
+  // The request itself has counted as one read.
+  let prepaid = 1;
+  const encode = (entries: readonly ListedEntry[], exhausted: boolean): Uint8Array => {
+    reads.add(database, entries.length - prepaid);
+    prepaid = 0;
+    return encodeListResponse(entries, { call, readAt, exhausted });
+  };
   const pull = async (): Promise<readonly ListedEntry[]> => {
     const countMax = Math.min(limits.listChunkEntriesMax, remaining);
     const entries = await scan.next({ countMax, bytesMax: limits.listChunkBytesMax });
@@ -305,13 +329,13 @@ async function* listChunks(
     for (;;) {
       if (entries.length === 0 || remaining === 0) {
         const exhausted = entries.length === 0;
-        yield { last: encodeListResponse(entries, { call, readAt, exhausted }) };
+        yield { last: encode(entries, exhausted) };
         return;
       }
       // A partial chunk is probably the last: read ahead, so that one message carries it and the end.
       const ahead = isFull(entries) ? undefined : await pull();
       const exhausted = ahead?.length === 0;
-      const message = encodeListResponse(entries, { call, readAt, exhausted });
+      const message = encode(entries, exhausted);
       // Drops the sent entries before waiting for a slow client.
       entries = ahead ?? [];
       yield exhausted ? { last: message } : message;

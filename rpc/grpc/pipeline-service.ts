@@ -1,5 +1,8 @@
 /** `KV.Pipeline`: routes each stream's requests to the KV service, and reports this node's status to the clients. */
-import type { MethodHandler, ServerCall } from '../../net/index.ts';
+import { pipelinedOnNodeMax } from '../../api/index.ts';
+import { KvorumError } from '../../base/errors.ts';
+import { FairShare } from '../../base/fair-share.ts';
+import type { CallHead, MethodHandler, ServerCall } from '../../net/index.ts';
 import type { PipelineNode } from '../codec/pipeline-codec.ts';
 import { PipelineStream } from './pipeline-stream.ts';
 import { invariant } from '../../base/invariant.ts';
@@ -15,7 +18,7 @@ export class PipelineService {
   readonly #calls: CallWrapper;
   readonly #routes = new Map<string, RouteOf<Unary>>();
   readonly #streams = new Set<PipelineStream>();
-  readonly #load = { requestCount: 0 };
+  readonly #load = new FairShare(pipelinedOnNodeMax);
   #node: PipelineNode = { isLeader: false, leader: '', term: 0, isStopping: false };
 
   constructor(deps: PipelineServiceDeps, calls: CallWrapper, routes: ReadonlyMap<string, Route>) {
@@ -40,7 +43,7 @@ export class PipelineService {
   }
 
   #open(call: ServerCall): PipelineStream {
-    const { clock, guard } = this.#deps;
+    const { clock, guard, gateway } = this.#deps;
     const calls = this.#calls;
     const stream = new PipelineStream(call, {
       clock,
@@ -48,6 +51,8 @@ export class PipelineService {
       toFailure: (error) => calls.describeFailure(error),
       toCallFailure: (error) => calls.toFailure(error),
       load: this.#load,
+      databaseOf: (head) => this.#databaseOf(head),
+      isHeavy: (database) => gateway.isHeavy(database),
       meters: calls.meters,
       node: () => this.#describeNode(),
       run: (caller, { method, timeoutMs, bytes }) => {
@@ -59,6 +64,16 @@ export class PipelineService {
     });
     this.#streams.add(stream);
     return stream;
+  }
+
+  #databaseOf(head: CallHead): number | undefined {
+    try {
+      return this.#deps.guard.admit(head, 'data')?.database;
+    } catch (error) {
+      // Each request reports its own refusal.
+      if (error instanceof KvorumError) return undefined;
+      throw error;
+    }
   }
 
   #describeNode(): PipelineNode {

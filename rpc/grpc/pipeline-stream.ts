@@ -6,13 +6,13 @@
  * further request, and the client's data waits in the HTTP/2 window, so its cost is bounded whatever the client does.
  */
 import type { Clock, Timer } from '../../base/clock.ts';
+import type { FairShare } from '../../base/fair-share.ts';
 import {
   InvalidRequestError,
   OverloadedError,
   SlowReaderError,
   listStallMs,
   pipelineMessageBytesMax,
-  pipelinedOnNodeMax,
   pipelinedRequestBytesMax,
   pipelinedRequestsMax,
   pipelineSliceResponseBytes,
@@ -42,6 +42,10 @@ import type { RequestMeter } from '../request-meter.ts';
 
 /** Added to each request's size when a slice is measured, since even an empty request takes time. */
 const requestCostBytes = 32;
+/** The slice of a heavy database, whose neighbors wait for it in each turn of the event loop. */
+const heavySliceMs = 0.5;
+/** The owner of the requests of streams whose database is not known. */
+const noDatabase = -1;
 /** The limit on unread rejections for a client without a valid token. */
 const anonymousUnsentBytesMax = 1024;
 /** Shared, because constructing an error costs more than the request that it rejects. */
@@ -59,7 +63,11 @@ export type PipelineStreamDeps = {
   /** Returns the node's status: the same object until it changes. */
   readonly node: () => PipelineNode;
   /** The pending requests of all streams on this node. */
-  readonly load: { requestCount: number };
+  readonly load: FairShare;
+  /** Returns undefined unless the headers are known to open a database. */
+  readonly databaseOf: (head: CallHead) => number | undefined;
+  /** See `Gateway.isHeavy`. */
+  readonly isHeavy: (database: number) => boolean;
   readonly meters: RequestMeter['operations'];
   /** Called once, when the stream has ended and no request is pending. */
   readonly onClosed: (stream: PipelineStream) => void;
@@ -93,6 +101,8 @@ export class PipelineStream implements RequestSink {
   #isClosed = false;
   /** The client's token was valid at some point. */
   #wasAuthenticated = false;
+  /** Whose share the requests use. It grants nothing. */
+  #database = noDatabase;
 
   constructor(call: ServerCall, deps: PipelineStreamDeps) {
     this.#call = call;
@@ -102,6 +112,8 @@ export class PipelineStream implements RequestSink {
 
   onMessage(message: Buffer): Promise<void> | undefined {
     if (this.#end !== undefined) return undefined;
+    if (this.#database === noDatabase)
+      this.#database = this.#deps.databaseOf(this.#call.head) ?? noDatabase;
     this.#requests = new PipelinedRequests(message);
     this.#message = { holders: 1, release: this.#call.keep(message.length) };
     this.#startRequests();
@@ -145,7 +157,8 @@ export class PipelineStream implements RequestSink {
     const requests = this.#requests;
     if (requests === undefined || this.#isYielding) return;
     const { clock } = this.#deps;
-    const sliceEndsAt = clock.monotonic() + pipelineSliceMs;
+    const isHeavy = this.#deps.isHeavy(this.#database);
+    const sliceEndsAt = clock.monotonic() + (isHeavy ? heavySliceMs : pipelineSliceMs);
     let sliceBytes = 0;
     const unsentBefore = this.#unsentBytes;
     try {
@@ -158,7 +171,8 @@ export class PipelineStream implements RequestSink {
         this.#begin(request);
         sliceBytes += requestCostBytes + request.bytes.length;
         // One message may hold seconds of work, so yield to the event loop between slices.
-        const isLong = sliceBytes >= pipelineSliceBytesMin && clock.monotonic() >= sliceEndsAt;
+        const isLong =
+          (isHeavy || sliceBytes >= pipelineSliceBytesMin) && clock.monotonic() >= sliceEndsAt;
         const hasEnough = this.#unsentBytes - unsentBefore >= pipelineSliceResponseBytes;
         if (!isLong && !hasEnough) continue;
         this.#isYielding = true;
@@ -195,7 +209,8 @@ export class PipelineStream implements RequestSink {
     const { head } = this.#call;
     const meter = meters[pipelinedMethods[method].metric];
     const startedAt = meter.begin();
-    if (load.requestCount >= pipelinedOnNodeMax) {
+    const database = this.#database;
+    if (!load.hasRoom(database)) {
       meter.end(startedAt, head, tooManyRequests);
       this.#fail(id, tooManyRequests);
       return;
@@ -216,12 +231,12 @@ export class PipelineStream implements RequestSink {
     const message = this.#message;
     if (message !== undefined) message.holders += 1;
     const weight = weightOf(request);
-    load.requestCount += 1;
+    load.add(database, 1);
     this.#openRequests += weight;
     this.#openBytes += bytes.length;
     const leave = (error?: unknown): void => {
       meter.end(startedAt, head, error);
-      load.requestCount -= 1;
+      load.add(database, -1);
       this.#openRequests -= weight;
       this.#openBytes -= bytes.length;
       if (message !== undefined) releaseHold(message);

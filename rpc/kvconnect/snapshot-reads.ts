@@ -9,6 +9,7 @@
 import { asMonotonicMs } from '../../base/brand.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
+import { FairShare } from '../../base/fair-share.ts';
 import { invariant } from '../../base/invariant.ts';
 import type {
   EncodedList,
@@ -74,7 +75,7 @@ type ReadCall = {
 };
 
 /** The entry bytes that one read has buffered. */
-type Hold = { bytes: number };
+type Hold = { readonly database: number; bytes: number };
 
 type Measured = {
   readonly rangeBytes: readonly number[];
@@ -93,9 +94,9 @@ export class SnapshotReads {
   readonly #gateway: Gateway;
   readonly #clock: Clock;
   readonly #reads: LocalReads;
-  #openViews = 0;
+  readonly #openViews = new FairShare(limits.openViewsMax);
   /** The entry bytes that all reads have buffered. */
-  #heldBytes = 0;
+  readonly #heldBytes = new FairShare(limits.heldBytesMax);
 
   constructor(deps: SnapshotReadsDeps) {
     this.#checkAccess = deps.checkAccess;
@@ -118,9 +119,11 @@ export class SnapshotReads {
     };
     const dated = this.#reads.run(consistencies[kind], this.#deadline(), {
       isKeyed: true,
+      database: caller.access.database,
+      count: call.ranges.length,
       read: (state) => this.#find(state, call),
       discard: (found) => {
-        if (found.kind === 'view') this.#close(found.view);
+        if (found.kind === 'view') this.#close(call, found.view);
       },
     });
     return dated instanceof Promise
@@ -134,32 +137,37 @@ export class SnapshotReads {
 
   /** Synchronous, so that all ranges see one state. */
   #find(state: KeyReads, call: ReadCall): Found {
-    const { database } = call.caller.access;
-    const ranges = call.ranges.map((range) => this.#narrowed(database, range));
+    const { database, prefixes } = call.caller.access;
+    const ranges = call.ranges.map((range) => this.#narrowed(call.caller.access, range));
+    if (prefixes !== undefined) for (const range of ranges) prefixes.requireList(range);
     const points = findPoints(state, database, ranges);
     if (points !== undefined) return { kind: 'points', ranges: points };
     const lists = findLists(state, database, ranges);
     if (lists !== undefined) return { kind: 'lists', lists };
-    if (this.#openViews >= limits.openViewsMax) {
+    if (!this.#openViews.hasRoom(database)) {
       throw new OverloadedError('too many lists are open on this node');
     }
     const view = state.viewFor(
       ranges.map(({ start, end, reverse, limit }) => ({ database, start, end, reverse, limit })),
     );
-    this.#openViews += 1;
+    this.#openViews.add(database, 1);
     return { kind: 'view', view, ranges };
   }
 
-  /** The range of a get from `@deno/kv` reaches beyond any index, so a scan of it would miss an index key (Y-7). */
-  #narrowed(database: number, range: WireRange): WireRange {
+  /**
+   * The range of a get from `@deno/kv` reaches beyond any index or token's prefix, so a scan of it would miss an index
+   * key (Y-7) or be denied.
+   */
+  #narrowed({ database, prefixes }: Caller['access'], range: WireRange): WireRange {
     const { start } = range;
-    if (!isKeyOrNext(range) || this.#gateway.state.indexOfKey(database, start) === undefined)
+    if (!isKeyOrNext(range)) return range;
+    if (prefixes === undefined && this.#gateway.state.indexOfKey(database, start) === undefined)
       return range;
     return { ...range, end: Uint8Array.of(...start, 0) };
   }
 
-  #close(view: ReadView): void {
-    this.#openViews -= 1;
+  #close({ caller }: ReadCall, view: ReadView): void {
+    this.#openViews.add(caller.access.database, -1);
     view.close();
   }
 
@@ -168,7 +176,7 @@ export class SnapshotReads {
     try {
       this.#checkAccess(call.caller);
     } catch (error) {
-      if (found.kind === 'view') this.#close(found.view);
+      if (found.kind === 'view') this.#close(call, found.view);
       throw error;
     }
     return this.#finish(call, found);
@@ -177,6 +185,7 @@ export class SnapshotReads {
   #finish(call: ReadCall, found: Found): HttpResponse | Promise<HttpResponse> {
     if (found.kind === 'view')
       return this.#respondFromView({ ...call, ranges: found.ranges }, found.view);
+    if (found.kind === 'lists') for (const { count } of found.lists) this.#countRange(call, count);
     const body =
       found.kind === 'points'
         ? encodePointRead(found.ranges, call.end)
@@ -184,9 +193,14 @@ export class SnapshotReads {
     return { status: 200, contentType, body };
   }
 
+  /** Each range has already counted as one read. */
+  #countRange({ caller }: Pick<ReadCall, 'caller'>, entryCount: number): void {
+    this.#gateway.reads.add(caller.access.database, entryCount - 1);
+  }
+
   async #respondFromView(call: ReadCall, view: ReadView): Promise<HttpResponse> {
     let isStreamed = false;
-    const hold: Hold = { bytes: 0 };
+    const hold: Hold = { database: call.caller.access.database, bytes: 0 };
     try {
       const measured = await this.#measure(call, view, hold);
       if (measured === undefined) return clientDisconnected;
@@ -202,10 +216,10 @@ export class SnapshotReads {
       }
       isStreamed = true;
       const chunks = this.#streamRanges(call, view, rangeBytes);
-      return { status: 200, contentType, body: releasing(chunks, () => this.#close(view)) };
+      return { status: 200, contentType, body: releasing(chunks, () => this.#close(call, view)) };
     } finally {
-      this.#heldBytes -= hold.bytes;
-      if (!isStreamed) this.#close(view);
+      this.#heldBytes.add(hold.database, -hold.bytes);
+      if (!isStreamed) this.#close(call, view);
     }
   }
 
@@ -221,13 +235,16 @@ export class SnapshotReads {
     for (const range of ranges) {
       const entries: ListedEntry[] = [];
       let bytes = 0;
+      let count = 0;
       for await (const chunk of chunksOf(view, caller.access.database, range)) {
         if (signal.aborted) return undefined;
         const chunkBytes = rangeEntriesBytes(chunk);
         bytes += chunkBytes;
+        count += chunk.length;
         if (held !== undefined && this.#tryHold(hold, chunkBytes)) entries.push(...chunk);
         else held = undefined;
       }
+      this.#countRange({ caller }, count);
       rangeBytes.push(bytes);
       held?.push(entries);
     }
@@ -236,9 +253,9 @@ export class SnapshotReads {
 
   #tryHold(hold: Hold, bytes: number): boolean {
     if (hold.bytes + bytes > limits.heldResponseBytesMax) return false;
-    if (this.#heldBytes + bytes > limits.heldBytesMax) return false;
+    if (!this.#heldBytes.hasRoom(hold.database, bytes)) return false;
     hold.bytes += bytes;
-    this.#heldBytes += bytes;
+    this.#heldBytes.add(hold.database, bytes);
     return true;
   }
 

@@ -9,6 +9,7 @@ import type { NodeId } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { KvorumError } from '../../base/errors.ts';
+import { FairShare } from '../../base/fair-share.ts';
 import { InFlight } from '../../base/in-flight.ts';
 import { startTimeout } from '../../base/timeouts.ts';
 import {
@@ -38,7 +39,7 @@ export type ForwardClientDeps = {
   readonly addressOf?: (peer: NodeId) => string | undefined;
 };
 
-/** Per-peer limits on commands that await an outcome. Further commands fail with OVERLOADED. */
+/** Per-peer limits on commands that await an outcome. Further commands fail with OVERLOADED. Databases share the bytes. */
 const inFlightMax = 20_000;
 const inFlightBytesMax = 32 * 1024 * 1024;
 /** The longest that an unresponsive peer can delay a leadership transfer. */
@@ -108,10 +109,10 @@ export class ForwardClient {
   }
 
   /** Never rejects. The command's bytes must not change until it resolves. */
-  async send(leader: NodeId, command: ForwardCommand): Promise<ForwardOutcome> {
+  async send(leader: NodeId, command: ForwardCommand, database = 0): Promise<ForwardOutcome> {
     const peer = this.#peers.get(leader);
     if (peer === undefined) return refused('PEER_UNREACHABLE', `${leader} is not a peer`);
-    return await peer.stream.send(command);
+    return await peer.stream.send(command, database);
   }
 
   /** Resolves all pending commands. Idempotent. */
@@ -122,6 +123,8 @@ export class ForwardClient {
 }
 
 type Settle = (outcome: ForwardOutcome) => void;
+
+type Sender = { readonly database: number; readonly settle: Settle };
 
 type StreamState =
   | { readonly kind: 'idle' }
@@ -139,10 +142,10 @@ export class ForwardStream {
   #nextId = 1;
   #cooldownMs: number = cooldownMs.first;
   /** Commands that were definitely not sent. */
-  #queued: (NumberedCommand & { readonly settle: Settle })[] = [];
+  #queued: (NumberedCommand & Sender)[] = [];
   /** Commands written to the current stream, by id. */
-  readonly #sent = new InFlight<{ readonly bytes: number; readonly settle: Settle }>();
-  #bytes = 0;
+  readonly #sent = new InFlight<Sender & { readonly bytes: number }>();
+  #bytes = new FairShare(inFlightBytesMax);
   #writesInFlight = 0;
   #flushing = false;
   /** Set while the leader may hold commands from a stream that has ended. */
@@ -157,17 +160,17 @@ export class ForwardStream {
     this.#deps = deps;
   }
 
-  async send({ term, command }: ForwardCommand): Promise<ForwardOutcome> {
+  async send({ term, command }: ForwardCommand, database = 0): Promise<ForwardOutcome> {
     if (this.#state.kind === 'closed') return refused('PEER_UNREACHABLE', 'this node is stopping');
     if (this.#state.kind === 'cooldown') return refused('PEER_UNREACHABLE', this.#state.reason);
     const full =
       this.#queued.length + this.#sent.size >= inFlightMax ||
-      this.#bytes + command.length > inFlightBytesMax;
+      !this.#bytes.hasRoom(database, command.length);
     if (full) return refused('OVERLOADED', 'too many commands are waiting for the leader');
     return await new Promise((settle) => {
-      this.#queued.push({ id: this.#nextId, term, command, settle });
+      this.#queued.push({ id: this.#nextId, term, command, database, settle });
       this.#nextId += 1;
-      this.#bytes += command.length;
+      this.#bytes.add(database, command.length);
       if (this.#state.kind === 'idle') this.#connect();
       else this.#flushSoon();
     });
@@ -223,8 +226,8 @@ export class ForwardStream {
   /** Dequeues a batch, whose commands count as sent from now on. */
   #takeBatch(): readonly NumberedCommand[] {
     const batch = takeBatch(this.#queued, ({ command }) => command.length);
-    for (const { id, command, settle } of batch) {
-      this.#sent.set(id, { bytes: command.length, settle });
+    for (const { id, command, database, settle } of batch) {
+      this.#sent.set(id, { bytes: command.length, database, settle });
     }
     return batch;
   }
@@ -273,7 +276,7 @@ export class ForwardStream {
         const open = this.#sent.get(id);
         if (open === undefined) continue;
         this.#sent.delete(id);
-        this.#bytes -= open.bytes;
+        this.#bytes.add(open.database, -open.bytes);
         open.settle(outcome);
       }
     } catch (error) {
@@ -304,7 +307,7 @@ export class ForwardStream {
     const sent = this.#sent.values();
     this.#queued = [];
     this.#sent.clear();
-    this.#bytes = 0;
+    this.#bytes = new FairShare(inFlightBytesMax);
     for (const { settle } of queued) settle(refused('PEER_UNREACHABLE', reason));
     if (sent.length === 0) return;
     const logEnd = new Promise<EntryId | undefined>((resolve) => {

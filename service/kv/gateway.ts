@@ -5,6 +5,7 @@
 import { asMonotonicMs } from '../../base/brand.ts';
 import type { LogIndex, MonotonicMs, NodeId, Term } from '../../base/brand.ts';
 import { KvorumError } from '../../base/errors.ts';
+import { FairShare } from '../../base/fair-share.ts';
 import type { CoreEvent, Entry, RaftNode, ReadTicket } from '../../raft/index.ts';
 import type { Applied, ClientCommand, CommandResult } from '../../storage/index.ts';
 import { clusterVersionOf, storesMore, UnappliedEntries } from '../../storage/index.ts';
@@ -21,12 +22,16 @@ import {
 import type { NodeStatus } from '../../api/index.ts';
 import type { Gateway, HolderPermit, KvReads, ReadPermit, RequestTimes } from '../ports/gateway.ts';
 import type { ForwardOutcome } from '../ports/peer.ts';
-import { SetBatcher } from './set-batcher.ts';
+import { Activity } from '../usage/activity.ts';
+import { ReadMeter } from '../usage/read-meter.ts';
+import { WriteGate, type GatedWrite } from '../usage/write-gate.ts';
+import { SetBatchers } from './set-batcher.ts';
 import { LeaderWaiters } from './leader-waiters.ts';
 import { PendingWrites } from './pending-writes.ts';
 import type { PendingWritesDeps, WriteOwner } from './pending-writes.ts';
 import { decodeForwarded, toForwardOutcome } from './proposal-outcomes.ts';
 import { awaitClusterVersion } from './version-gate.ts';
+import { databaseOf } from './write-costs.ts';
 import { WriteThrottle } from './write-throttle.ts';
 
 /** The part of the Raft node that the gateway uses. */
@@ -56,17 +61,26 @@ export type GatewayDeps = Pick<PendingWritesDeps, 'clock' | 'logger' | 'forward'
   readonly nameOf: (id: NodeId) => string;
   /** Returns why this node is not ready, unless it only lacks a leader. */
   readonly readObstacle?: () => string | undefined;
+  /** Returns true if the database must leave the remaining disk space to the others. */
+  readonly crowdsDisk?: (database: number) => boolean;
+  /** Each database has its own batches, and a heavy one makes way for the others. */
+  readonly isolatesDatabases?: boolean;
 };
 
 export class RequestGateway implements Gateway {
   readonly state: KvReads;
   readonly throttle: WriteThrottle;
+  readonly reads: ReadMeter;
+  readonly #activity: Activity;
+  readonly #gate: WriteGate;
+  /** Pending writes and batched sets. */
+  readonly #inFlight = new FairShare(writesInFlightMax);
   readonly #deps: GatewayDeps;
   #node: GatewayNode | undefined;
   readonly #appliedWaiters: AppliedWaiters;
   readonly #leaderWaiters: LeaderWaiters;
   readonly #writes: PendingWrites;
-  readonly #sets: SetBatcher;
+  readonly #sets: SetBatchers;
   readonly #unapplied: UnappliedEntries;
   /** Reads that wait for a ticket from the Raft node, which may be stalled on its disk. */
   readonly #ticketWaiters = new Set<(ticket?: ReadTicket) => void>();
@@ -77,6 +91,15 @@ export class RequestGateway implements Gateway {
     this.#deps = deps;
     this.state = deps.state;
     this.throttle = new WriteThrottle(deps.clock);
+    const { clock, state } = deps;
+    const activity = (this.#activity = new Activity(clock));
+    this.reads = new ReadMeter({ clock, state, activity });
+    this.#gate = new WriteGate({
+      clock,
+      state,
+      activity,
+      isHeavy: (database) => this.isHeavy(database),
+    });
     this.#appliedWaiters = new AppliedWaiters(deps);
     this.#leaderWaiters = new LeaderWaiters(deps);
     this.#writes = new PendingWrites(owner, {
@@ -84,11 +107,13 @@ export class RequestGateway implements Gateway {
       node: () => this.#requireNode(),
       isFenced: () => this.isFenced,
       findRefusal: (command) => this.#findRefusal(command),
+      inFlight: this.#inFlight,
       leaderWaiters: this.#leaderWaiters,
       appliedWaiters: this.#appliedWaiters,
     });
-    this.#sets = new SetBatcher({
-      clock: deps.clock,
+    this.#sets = new SetBatchers({
+      clock,
+      inFlight: this.#inFlight,
       write: (command, times) => this.#admit(command, times),
     });
     this.#unapplied = new UnappliedEntries({
@@ -122,14 +147,27 @@ export class RequestGateway implements Gateway {
   }
 
   write(command: ClientCommand, times: RequestTimes): Promise<CommandResult> {
-    if (this.#writes.size + this.#sets.waitingCount >= writesInFlightMax) {
+    const database = databaseOf(command);
+    if (!this.#inFlight.hasRoom(database)) {
       return Promise.reject(new OverloadedError('too many writes are in flight on this node'));
     }
     const needed = clusterVersionOf(command);
-    if (needed <= this.state.clusterVersion) return this.#sets.write(command, times);
+    if (needed <= this.state.clusterVersion)
+      return this.#sets
+        .of(this.#deps.isolatesDatabases === true ? database : 0)
+        .write(command, times);
     return awaitClusterVersion(needed, times, { gateway: this, clock: this.#deps.clock }).then(() =>
       this.write(command, times),
     );
+  }
+
+  isHeavy(database: number): boolean {
+    return this.#deps.isolatesDatabases === true && this.#activity.isHeavy(database);
+  }
+
+  /** The requests that this node has refused for a limit on rate. */
+  refusedCount(database: number): number {
+    return this.reads.rate.refusedCount(database) + this.#gate.rate.refusedCount(database);
   }
 
   tryLeaseRead(): ReadPermit | undefined {
@@ -198,25 +236,40 @@ export class RequestGateway implements Gateway {
     if (refusal !== undefined)
       return { kind: 'refused', code: refusal.code, message: refusal.message };
     const node = this.#requireNode();
+    const gated = this.#weigh(decoded);
     return await new Promise((resolve) => {
+      const refuse = ({ code, message }: KvorumError): void =>
+        resolve({ kind: 'refused', code, message });
+      // Not at once: the writes that it lets in must not be proposed while the Raft node reports outcomes.
+      const leave = (isCommitted: boolean): void => {
+        if (gated !== undefined) queueMicrotask(() => this.#gate.leave(gated, isCommitted));
+      };
       const propose = (slowed?: OverloadedError): void => {
         if (slowed !== undefined) {
-          resolve({ kind: 'refused', code: slowed.code, message: slowed.message });
+          leave(false);
+          refuse(slowed);
           return;
         }
         node.proposeIn(term, command, (outcome) => {
+          const isCommitted = outcome.kind === 'committed';
+          leave(isCommitted);
           // A fenced node's result may differ from the quorum's.
-          const isResult = outcome.kind === 'committed' && this.isFenced;
-          resolve(isResult ? { kind: 'unknown' } : toForwardOutcome(outcome));
+          resolve(isCommitted && this.isFenced ? { kind: 'unknown' } : toForwardOutcome(outcome));
         });
       };
-      if (this.#slowsWrites) this.throttle.admit(decoded, Infinity, propose);
-      else propose();
+      const admit = (refused?: KvorumError): void => {
+        if (refused !== undefined) refuse(refused);
+        else if (this.#slowsWrites) this.throttle.admit(decoded, Infinity, propose);
+        else propose();
+      };
+      if (gated === undefined || this.#gate.tryEnter(gated)) admit();
+      else this.#gate.wait(gated, Infinity, admit);
     });
   }
 
   /** See `RaftNode.logEnd`. A peer takes its forwarded write for lost unless the log has it by then, so none may wait. */
   async logEnd(): ReturnType<GatewayNode['logEnd']> {
+    this.#gate.flush();
     this.throttle.flush();
     return await this.#requireNode().logEnd();
   }
@@ -246,6 +299,8 @@ export class RequestGateway implements Gateway {
     this.#stopping = true;
     this.#writes.stop();
     this.#sets.flush();
+    this.#gate.flush();
+    this.reads.flush();
     this.throttle.flush();
     this.#appliedWaiters.stop();
     for (const settle of this.#ticketWaiters) settle();
@@ -262,11 +317,40 @@ export class RequestGateway implements Gateway {
     return this.#writes.size;
   }
 
+  get #leads(): boolean {
+    return !this.#stopping && this.#node?.leadership().role === 'leader';
+  }
+
   get #slowsWrites(): boolean {
-    return this.throttle.isActive && !this.#stopping && this.#node?.leadership().role === 'leader';
+    return this.throttle.isActive && this.#leads;
+  }
+
+  #weigh(command: ClientCommand): GatedWrite | undefined {
+    return this.#leads ? this.#gate.weigh(command) : undefined;
   }
 
   #admit(command: ClientCommand, times: RequestTimes): Promise<CommandResult> {
+    const gated = this.#weigh(command);
+    if (gated === undefined) return this.#throttled(command, times);
+    if (this.#gate.tryEnter(gated)) return this.#entered(gated, command, times);
+    return new Promise((resolve, reject) => {
+      this.#gate.wait(gated, times.deadline, (refusal) => {
+        if (refusal === undefined) resolve(this.#entered(gated, command, times));
+        else reject(refusal);
+      });
+    });
+  }
+
+  #entered(gated: GatedWrite, command: ClientCommand, times: RequestTimes): Promise<CommandResult> {
+    const result = this.#throttled(command, times);
+    result.then(
+      () => this.#gate.leave(gated, true),
+      () => this.#gate.leave(gated, false),
+    );
+    return result;
+  }
+
+  #throttled(command: ClientCommand, times: RequestTimes): Promise<CommandResult> {
     if (!this.#slowsWrites) return this.#writes.add(command, times);
     return new Promise((resolve, reject) => {
       this.throttle.admit(command, times.deadline, (refusal) => {
@@ -277,14 +361,22 @@ export class RequestGateway implements Gateway {
   }
 
   #findRefusal(command: ClientCommand): DiskFullError | OverloadedError | undefined {
-    if (deletesRange(command) && this.state.isReclaimBehind) {
+    if (deletesRange(command) && this.state.mustAwaitReclaim(databaseOf(command))) {
       return new OverloadedError(
         'too many deleted ranges are still being reclaimed; try again later',
       );
     }
     const { fullDisks } = this.#requireNode();
-    if (fullDisks.length === 0 || !storesMore(command) || this.#isRepeat(command)) return undefined;
-    return DiskFullError.of(fullDisks.map((id) => this.#deps.nameOf(id)));
+    const isCrowding =
+      'database' in command &&
+      command.kind !== 'createToken' &&
+      this.#deps.crowdsDisk?.(databaseOf(command)) === true;
+    if ((fullDisks.length === 0 && !isCrowding) || !storesMore(command) || this.#isRepeat(command))
+      return undefined;
+    if (fullDisks.length > 0) return DiskFullError.of(fullDisks.map((id) => this.#deps.nameOf(id)));
+    return new DiskFullError(
+      'the disk of this node is getting full and this database is the largest, so nothing was written: the remaining space is kept for the others until you free some',
+    );
   }
 
   /** A repeat stores nothing, and a final refusal would tell its client that an applied write was not. */

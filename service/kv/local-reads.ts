@@ -64,6 +64,21 @@ export class LocalReads {
     deadline: MonotonicMs,
     reading: Reading<T>,
   ): WithStaleness<T> | Promise<WithStaleness<T>> {
+    const { database } = reading;
+    const admitted =
+      database === undefined
+        ? undefined
+        : this.#gateway.reads.admit(database, countOf(reading), deadline);
+    return admitted === undefined
+      ? this.#run(consistency, deadline, reading)
+      : admitted.then(() => this.#run(consistency, deadline, reading));
+  }
+
+  #run<T>(
+    consistency: ReadConsistency,
+    deadline: MonotonicMs,
+    reading: Reading<T>,
+  ): WithStaleness<T> | Promise<WithStaleness<T>> {
     if (consistency.kind === 'strong') return this.#strong(deadline, reading);
     const { atLeast, maxStalenessMs } = consistency;
     if (atLeast === undefined || this.#gateway.state.appliedIndex >= atLeast) {
@@ -88,7 +103,7 @@ export class LocalReads {
       maxStalenessMs === undefined ||
       (stalenessMs !== undefined && stalenessMs <= maxStalenessMs)
     ) {
-      this.#counts.eventual += 1;
+      this.#count(reading, 'eventual');
       return { result, stalenessMs };
     }
     reading.discard?.(result);
@@ -107,7 +122,7 @@ export class LocalReads {
     const permit = this.#gateway.tryLeaseRead();
     if (permit !== undefined) {
       const result = reading.read(this.#gateway.state);
-      if (permit.confirm()) return this.#served(result, permit.kind);
+      if (permit.confirm()) return this.#served(reading, result, permit.kind);
       reading.discard?.(result);
     }
     const holder = reading.isKeyed === true ? this.#gateway.tryHolderRead() : undefined;
@@ -134,7 +149,7 @@ export class LocalReads {
           );
       }
       if (holder.confirm()) {
-        return this.#served(attempt.result, path);
+        return this.#served(reading, attempt.result, path);
       }
       reading.discard?.(attempt.result);
       return this.#confirmed(deadline, reading);
@@ -147,15 +162,25 @@ export class LocalReads {
     for (let attempt = 0; attempt < permitAttemptsMax; attempt++) {
       const permit = await this.#gateway.readBarrier({ deadline, holdMs: this.#holdMs });
       const result = reading.read(this.#gateway.state);
-      if (permit.confirm()) return this.#served(result, pathAfterBarrier[permit.kind]);
+      if (permit.confirm()) return this.#served(reading, result, pathAfterBarrier[permit.kind]);
       reading.discard?.(result);
       if (this.#clock.monotonic() >= deadline) break;
     }
     throw new NoLeaderError();
   }
 
-  #served<T>(result: T, path: keyof ReadCounts): WithStaleness<T> {
-    this.#counts[path] += 1;
+  #served<T>(reading: Reading<T>, result: T, path: keyof ReadCounts): WithStaleness<T> {
+    this.#count(reading, path);
     return { result, stalenessMs: 0 };
   }
+
+  #count<T>(reading: Reading<T>, path: keyof ReadCounts): void {
+    this.#counts[path] += 1;
+    if (reading.database !== undefined)
+      this.#gateway.reads.addAdmitted(reading.database, countOf(reading));
+  }
+}
+
+function countOf({ count = 1 }: { readonly count?: number }): number {
+  return Math.max(1, count);
 }

@@ -12,6 +12,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { asLogIndex, asMonotonicMs } from '../../base/brand.ts';
 import type { LogIndex, MonotonicMs, NodeId, Term } from '../../base/brand.ts';
 import { KvorumError } from '../../base/errors.ts';
+import type { FairShare } from '../../base/fair-share.ts';
 import { InFlight } from '../../base/in-flight.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Entry, EntryId, ProposalOutcome, RaftNode } from '../../raft/index.ts';
@@ -25,6 +26,7 @@ import {
   NoLeaderError,
   OutcomeUnknownError,
   OverloadedError,
+  RateLimitedError,
   StoppingError,
   electionHoldMs,
 } from '../../api/index.ts';
@@ -32,9 +34,18 @@ import type { RequestTimes } from '../ports/gateway.ts';
 import type { ForwardOutcome } from '../ports/peer.ts';
 import type { LeaderWaiters } from './leader-waiters.ts';
 import { refusals, tryDecode } from './proposal-outcomes.ts';
+import { databaseOf } from './write-costs.ts';
 
 /** How often pending writes are checked for expired deadlines. */
 const sweepIntervalMs = 50;
+
+/** The leader's refusals that go to the client. After any other, the write is sent again. */
+const clientRefusals = new Map<string, new (message: string) => KvorumError>([
+  ['OVERLOADED', OverloadedError],
+  ['RATE_LIMITED', RateLimitedError],
+  ['DISK_FULL', DiskFullError],
+  ['INVALID_REQUEST', InvalidRequestError],
+]);
 
 type PendingWrite = {
   readonly requestId: number;
@@ -73,6 +84,7 @@ export type PendingWritesDeps = {
   readonly forward: (
     leader: NodeId,
     command: { readonly term: Term; readonly command: Uint8Array },
+    database: number,
   ) => Promise<ForwardOutcome>;
   /** Returns true once this node has been removed (M-11), after which no leader responds to it. */
   readonly isRemoved: () => boolean;
@@ -80,6 +92,8 @@ export type PendingWritesDeps = {
   readonly isFenced: () => boolean;
   /** On the leader: returns an error if the cluster has no capacity for the command. */
   readonly findRefusal: (command: ClientCommand) => KvorumError | undefined;
+  /** Counts the pending writes. */
+  readonly inFlight: FairShare;
   readonly leaderWaiters: LeaderWaiters;
   /** Must be notified of an applied index after this class is. */
   readonly appliedWaiters: AppliedWaiters;
@@ -135,6 +149,7 @@ export class PendingWrites {
         state: { kind: 'queued' },
       };
       this.#writes.set(write.requestId, write);
+      this.#deps.inFlight.add(databaseOf(command), 1);
       this.#armSweep();
       this.#attempt(write);
     });
@@ -221,7 +236,7 @@ export class PendingWrites {
     };
     // Not a spread: on Node.js 20, adding a key after one gives each object its own hidden class, which is slow.
     const command = encodeCommand(Object.assign({}, write.command, { origin }));
-    this.#deps.forward(leader, { term, command }).then(
+    this.#deps.forward(leader, { term, command }, databaseOf(write.command)).then(
       (outcome) => {
         // An attempt may be proven lost before its paused or partitioned leader responds. That late refusal must not
         // count for the current attempt. A result is valid from any attempt.
@@ -286,15 +301,12 @@ export class PendingWrites {
         });
         return;
       }
-      case 'refused':
-        if (outcome.code === 'OVERLOADED')
-          this.#reject(write, new OverloadedError(outcome.message));
-        else if (outcome.code === 'DISK_FULL') {
-          this.#reject(write, new DiskFullError(outcome.message));
-        } else if (outcome.code === 'INVALID_REQUEST') {
-          this.#reject(write, new InvalidRequestError(outcome.message));
-        } else this.#attemptLater(write);
+      case 'refused': {
+        const Refusal = clientRefusals.get(outcome.code);
+        if (Refusal === undefined) this.#attemptLater(write);
+        else this.#reject(write, new Refusal(outcome.message));
         return;
+      }
       case 'unknown':
         // The write stays pending until the apply stream shows its outcome.
         return;
@@ -408,6 +420,7 @@ export class PendingWrites {
     const write = this.#writes.get(requestId);
     if (write === undefined) return;
     this.#writes.delete(requestId);
+    this.#deps.inFlight.add(databaseOf(write.command), -1);
     how(write);
   }
 

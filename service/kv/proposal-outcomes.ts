@@ -52,6 +52,7 @@ export function decodeForwarded(bytes: Uint8Array): ClientCommand | KvorumError 
   const isInternal =
     command.kind === 'sweepSessions' ||
     command.kind === 'recordBackup' ||
+    command.kind === 'recordSize' ||
     command.kind === 'expireEntries' ||
     command.kind === 'rejectMessages' ||
     command.kind === 'endQueueTimers' ||

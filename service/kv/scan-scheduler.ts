@@ -4,8 +4,11 @@
  *
  * Much of a small read's cost is waking a thread and writing to a socket. So while reads are small and quick, more of
  * them run at once, and those of one turn respond together.
+ *
+ * Databases take turns, and a heavy one (usage/activity.ts) has one read at a time.
  */
 import type { Clock } from '../../base/clock.ts';
+import { FairShare } from '../../base/fair-share.ts';
 import type { ListedEntry, RangeScan, ReadView } from '../../storage/index.ts';
 import { limits, scansAtOnceMax } from '../../api/index.ts';
 
@@ -13,48 +16,59 @@ import { limits, scansAtOnceMax } from '../../api/index.ts';
 const smallReadsPerSlot = 4;
 /** Slow reads must not queue in the thread pool, where the log's writes would wait behind them. */
 const quickMsMax = 100;
+/** Scans of stored records take their turns together. */
+const noDatabase = -1;
 
 export class ScanScheduler {
   readonly #clock: Clock;
-  #reading = 0;
+  readonly #isHeavy: (database: number) => boolean;
+  /** Only counts. */
+  readonly #reading = new FairShare(Infinity);
   /** Each small and quick read adds a slot, and any other takes all added ones away. */
   #slots: number = scansAtOnceMax;
   #turnEnd: Promise<void> | undefined;
-  /** Bounded by the number of open views. */
-  readonly #waiting: (() => void)[] = [];
+  /** By database, in the order of their turns. No queue is empty. Bounded by the number of open views. */
+  readonly #waiting = new Map<number, (() => void)[]>();
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, isHeavy: (database: number) => boolean = () => false) {
+    this.#isHeavy = isHeavy;
     this.#clock = clock;
   }
 
-  /** Wraps `view` so that its scans wait for a slot before each read, in FIFO order. */
+  /** Wraps `view` so that its scans wait for a slot before each read. */
   wrap(view: ReadView): ReadView {
     return {
       appliedIndex: view.appliedIndex,
-      scan: (range) => this.#wrapScan(view.scan(range)),
-      scanStored: (range) => this.#wrapScan(view.scanStored(range)),
+      scan: (range) => this.#wrapScan(view.scan(range), range.database),
+      scanStored: (range) => this.#wrapScan(view.scanStored(range), noDatabase),
       indexesOf: (database) => view.indexesOf(database),
       verifyIndex: (request) => view.verifyIndex(request),
       close: () => view.close(),
     };
   }
 
-  #wrapScan(scan: RangeScan): RangeScan {
+  #wrapScan(scan: RangeScan, database: number): RangeScan {
+    const requeue = async (): Promise<void> => {
+      this.#slots = scansAtOnceMax;
+      const turn = this.#awaitTurn(database);
+      this.#releaseSlot(database);
+      await turn;
+    };
     return {
       next: async (limit) => {
-        if (this.#reading < this.#slots) this.#reading += 1;
-        else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+        if (!this.#waiting.has(database) && this.#hasSlot(database)) this.#reading.add(database, 1);
+        else await this.#awaitTurn(database);
         try {
           const slowAt = this.#clock.monotonic() + quickMsMax;
-          const entries = await scan.next(limit, this.#requeue);
+          const entries = await scan.next(limit, requeue);
           this.#slots =
             isSmall(entries) && this.#clock.monotonic() < slowAt
               ? Math.min(this.#slots + 1, smallReadsPerSlot * scansAtOnceMax)
               : scansAtOnceMax;
-          if (this.#reading > scansAtOnceMax) await this.#endOfTurn();
+          if (this.#reading.total > scansAtOnceMax) await this.#endOfTurn();
           return entries;
         } finally {
-          this.#releaseSlot();
+          this.#releaseSlot(database);
         }
       },
       close: async () => {
@@ -72,20 +86,30 @@ export class ScanScheduler {
     }));
   }
 
-  readonly #requeue = async (): Promise<void> => {
-    this.#slots = scansAtOnceMax;
-    await new Promise<void>((resolve) => {
-      this.#waiting.push(resolve);
-      this.#releaseSlot();
+  #hasSlot(database: number): boolean {
+    if (this.#reading.total >= this.#slots) return false;
+    return this.#reading.heldBy(database) === 0 || !this.#isHeavy(database);
+  }
+
+  #awaitTurn(database: number): Promise<void> {
+    return new Promise((resolve) => {
+      const queue = this.#waiting.get(database);
+      if (queue === undefined) this.#waiting.set(database, [resolve]);
+      else queue.push(resolve);
     });
-  };
+  }
 
   /** Passes free slots directly to the waiters, so that a later scan cannot take them. */
-  #releaseSlot(): void {
-    this.#reading -= 1;
-    while (this.#reading < this.#slots && this.#waiting.length > 0) {
-      this.#reading += 1;
-      this.#waiting.shift()?.();
+  #releaseSlot(released: number): void {
+    this.#reading.add(released, -1);
+    // The loop also visits the queues that it moves to the end.
+    for (const [database, queue] of this.#waiting) {
+      if (this.#reading.total >= this.#slots) return;
+      if (!this.#hasSlot(database)) continue;
+      this.#reading.add(database, 1);
+      queue.shift()?.();
+      this.#waiting.delete(database);
+      if (queue.length > 0) this.#waiting.set(database, queue);
     }
   }
 }

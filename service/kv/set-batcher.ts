@@ -5,10 +5,11 @@
  *   idle   the first set of an event loop turn is sent at once, so a lone set never waits; the rest go at the turn's end
  *   busy   while many sets are in flight, new ones wait a few milliseconds for them, as in Nagle's algorithm (RFC 896)
  *
- * Writes keep their order. The sets of a batch share one outcome, except for those that an index refuses.
+ * A database's writes keep their order. The sets of a batch share one outcome, except for those that an index refuses.
  */
 import { fingerprintOf } from '../../base/byte-arrays.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
+import type { FairShare } from '../../base/fair-share.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { AtomicCommand, ClientCommand, CommandResult } from '../../storage/index.ts';
 import {
@@ -28,6 +29,7 @@ const busySetsMin = 8;
 const holdMsMax = 4;
 /** A batch times out at its earliest deadline, so its deadlines must be close. */
 const deadlineSpreadMsMax = 20;
+const idleBatchersMax = 1024;
 
 type Caller = {
   readonly resolve: (result: CommandResult) => void;
@@ -45,7 +47,45 @@ type Batch = {
   bytes: number;
 };
 
+type SetBatcherDeps = {
+  readonly clock: Clock;
+  /** Proposes a command as one entry. */
+  readonly write: Gateway['write'];
+  /** Counts the batched sets without a result. */
+  readonly inFlight: FairShare;
+};
+
+/** A batcher for each database, so that one's sets neither split nor hold back another's. */
+export class SetBatchers {
+  readonly #deps: SetBatcherDeps;
+  readonly #batchers = new Map<number, SetBatcher>();
+  #pruneAtSize = idleBatchersMax;
+
+  constructor(deps: SetBatcherDeps) {
+    this.#deps = deps;
+  }
+
+  of(database: number): SetBatcher {
+    const known = this.#batchers.get(database);
+    if (known !== undefined) return known;
+    if (this.#batchers.size >= this.#pruneAtSize) {
+      for (const [other, { waitingCount }] of this.#batchers) {
+        if (waitingCount === 0) this.#batchers.delete(other);
+      }
+      this.#pruneAtSize = this.#batchers.size + idleBatchersMax;
+    }
+    const batcher = new SetBatcher(this.#deps);
+    this.#batchers.set(database, batcher);
+    return batcher;
+  }
+
+  flush(): void {
+    for (const batcher of this.#batchers.values()) batcher.flush();
+  }
+}
+
 export class SetBatcher {
+  readonly #inFlight: FairShare;
   readonly #clock: Clock;
   readonly #write: Gateway['write'];
   /** The batch will be sent at the end of this turn. */
@@ -55,8 +95,8 @@ export class SetBatcher {
   #inFlightCount = 0;
   #batch: Batch | undefined;
 
-  /** `write` proposes a command as one entry. */
-  constructor(deps: { readonly clock: Clock; readonly write: Gateway['write'] }) {
+  constructor(deps: SetBatcherDeps) {
+    this.#inFlight = deps.inFlight;
     this.#clock = deps.clock;
     this.#write = deps.write;
   }
@@ -99,17 +139,18 @@ export class SetBatcher {
       times,
     ).then(
       (result) => {
-        this.#onSettled(callers.length);
+        this.#onSettled(database, callers.length);
         resolveAll(callers, result);
       },
       (error: unknown) => {
-        this.#onSettled(callers.length);
+        this.#onSettled(database, callers.length);
         for (const { reject } of callers) reject(error);
       },
     );
   }
 
-  #onSettled(count: number): void {
+  #onSettled(database: number, count: number): void {
+    this.#inFlight.add(database, -count);
     this.#inFlightCount -= count;
     const isHeld = this.#holdTimer !== undefined && !this.#isDue;
     if (isHeld && this.#inFlightCount < busySetsMin) this.#makeDue();
@@ -142,6 +183,7 @@ export class SetBatcher {
     this.#batch.mutations.push(set);
     this.#batch.keys.add(key);
     this.#batch.bytes += bytes;
+    this.#inFlight.add(database, 1);
     return this.#batch;
   }
 }

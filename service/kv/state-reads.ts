@@ -17,13 +17,12 @@ export function readsOf(
     get now() {
       return machine.now;
     },
-    get isReclaimBehind() {
-      return machine.isReclaimBehind;
-    },
+    mustAwaitReclaim: (database) => machine.mustAwaitReclaim(database),
     get hasDeadlines() {
       return machine.expiringCount > 0;
     },
     isLive: (database) => database === 0 || machine.catalog.find(database) !== undefined,
+    quotaOf: (database) => machine.usage.quotaOf(database),
     get: (database, key) => machine.get(database, key),
     hasIdempotencyKey: (database, key) => machine.hasIdempotencyKey(database, key),
     findBlob: (database, key) => machine.findBlob(database, key),

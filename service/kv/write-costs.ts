@@ -27,9 +27,11 @@ export const writeCosts: Record<TaskName, Cost> = {
   history: none,
   scrub: none,
   indexes: none,
+  usage: none,
+  quotas: none,
 };
 
-function storedBytes(command: ClientCommand): number {
+export function storedBytes(command: ClientCommand): number {
   if (command.kind === 'writeBlob') return command.data.length;
   if (command.kind !== 'atomic') return 0;
   let bytes = sumOf(command, (each) =>
@@ -42,4 +44,9 @@ function storedBytes(command: ClientCommand): number {
 function sumOf(command: ClientCommand, costOf: (mutation: Mutation) => number): number {
   if (command.kind !== 'atomic') return 0;
   return command.mutations.reduce((sum, each) => sum + costOf(each), 0);
+}
+
+/** The database whose shares a command uses. Administration uses those of the default database. */
+export function databaseOf(command: ClientCommand): number {
+  return 'database' in command && typeof command.database === 'number' ? command.database : 0;
 }

@@ -6,7 +6,7 @@ import { OverloadedError, writesInFlightMax } from '../../api/index.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { TaskName } from '../../base/scheduler.ts';
 import type { ClientCommand } from '../../storage/index.ts';
-import { writeCosts } from './write-costs.ts';
+import { databaseOf, writeCosts } from './write-costs.ts';
 
 /**
  * A write that has waited this long is refused: a delay alone would not slow callers that do not wait for each other. It
@@ -98,22 +98,18 @@ export class WriteThrottle {
       this.#dequeue(gate, write);
       write.settle(refusalOf(task));
     });
-    const queue = gate.queues.get(databaseOf(write)) ?? new Map<Write, Timer>();
-    gate.queues.set(databaseOf(write), queue.set(write, timer));
+    const queue = gate.queues.get(databaseOf(write.command)) ?? new Map<Write, Timer>();
+    gate.queues.set(databaseOf(write.command), queue.set(write, timer));
     this.#waitingCount += 1;
   }
 
   #dequeue({ queues }: Gate, write: Write): void {
-    const queue = queues.get(databaseOf(write));
+    const queue = queues.get(databaseOf(write.command));
     queue?.get(write)?.cancel();
     queue?.delete(write);
-    if (queue?.size === 0) queues.delete(databaseOf(write));
+    if (queue?.size === 0) queues.delete(databaseOf(write.command));
     this.#waitingCount -= 1;
   }
-}
-
-function databaseOf({ command }: Write): number {
-  return 'database' in command && typeof command.database === 'number' ? command.database : 0;
 }
 
 function refusalOf(task: TaskName): OverloadedError {

@@ -15,7 +15,7 @@ import type {
   Touches,
   UnappliedWindow,
 } from '../../storage/index.ts';
-import type { NodeStatus } from '../../api/index.ts';
+import type { NodeStatus, Quota } from '../../api/index.ts';
 
 /** The consistency that a read requires. */
 export type ReadConsistency =
@@ -70,9 +70,10 @@ export interface KvReads
   readonly clusterVersion: number;
   /** Log time. */
   readonly now: number;
-  /** So many deleted ranges are still being reclaimed that further ones should wait. */
-  readonly isReclaimBehind: boolean;
+  /** So many deleted ranges are still being reclaimed that further ones of this database should wait. */
+  readonly mustAwaitReclaim: (database: number) => boolean;
   readonly hasIdempotencyKey: (database: number, key: Uint8Array) => boolean;
+  readonly quotaOf: (database: number) => Quota;
   /** Some stored entry has a deadline. */
   readonly hasDeadlines: boolean;
   /** Returns false for a database that is dropped, still being loaded, or unknown. */
@@ -96,7 +97,20 @@ export type RequestTimes = {
   readonly holdMs?: number | undefined;
 };
 
+/** Counts the keys, entries and changes that clients read, and limits their rate. `LocalReads` calls the first two. */
+export interface ClientReads {
+  /** Pays for `count` reads. Returns a promise if the request must wait, which may reject with `RateLimitedError`. */
+  admit(database: number, count: number, deadline: MonotonicMs): Promise<void> | undefined;
+  /** Counts reads that `admit` has paid for. */
+  addAdmitted(database: number, count: number): void;
+  /** Counts further reads, such as those of a stream. It never refuses: later requests pay. */
+  add(database: number, count: number): void;
+}
+
 export interface Gateway {
+  readonly reads: ClientReads;
+  /** True while the database does far more work than another on this node, and so should make way. */
+  isHeavy(database: number): boolean;
   /**
    * Commits the command through the leader and returns its result. Rejects with a `KvorumError`, whose `outcome` says
    * whether the command may still have been applied.

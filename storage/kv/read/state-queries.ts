@@ -118,10 +118,6 @@ export abstract class StateQueries {
     return this.state.executor.deletedRanges.tombstones.length;
   }
 
-  get isReclaimBehind(): boolean {
-    return this.tombstoneCount >= 2048;
-  }
-
   /** If true, the database's further range deletions should wait. */
   mustAwaitReclaim(database: number): boolean {
     return this.state.executor.deletedRanges.isBehind(this.catalog.slots.of(database));

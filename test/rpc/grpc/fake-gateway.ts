@@ -39,6 +39,17 @@ export class FakeGateway implements Gateway {
   onWait: (index: number) => Promise<boolean> = async () => true;
   readonly state: KvReads = new FakeState(this);
 
+  readCount = 0;
+  readonly reads: Gateway['reads'] = {
+    admit: () => undefined,
+    addAdmitted: (_database, count) => void (this.readCount += count),
+    add: (_database, count) => void (this.readCount += Math.max(0, count)),
+  };
+
+  isHeavy(): boolean {
+    return false;
+  }
+
   put(key: Uint8Array, value: Value, versionstamp: Uint8Array = stamp(1)): void {
     this.entries.set(hex(key), { key, value, versionstamp });
   }
@@ -125,7 +136,7 @@ export class FakeGateway implements Gateway {
 
 class FakeState implements KvReads {
   readonly clusterVersion = 2;
-  readonly isReclaimBehind = false;
+  readonly mustAwaitReclaim = () => false;
   readonly hasDeadlines = false;
   readonly #gateway: FakeGateway;
 

@@ -1,5 +1,6 @@
 /** A pipelined stream with a client that does not read, and a fake clock. */
 import { expect, test } from 'vitest';
+import { FairShare } from '../../../base/fair-share.ts';
 import type { CallFailure } from '../../../net/http2/response.ts';
 import type { ServerCall } from '../../../net/grpc/server-stream.ts';
 import {
@@ -48,7 +49,7 @@ class HeldCall implements ServerCall {
 
 function open(
   response: Unary = new Uint8Array(pipelineUnsentBytesMax / 4),
-  load = { requestCount: 0 },
+  load = new FairShare(pipelinedOnNodeMax),
   isAuthenticated = true,
 ) {
   const clock = new ManualClock();
@@ -64,6 +65,8 @@ function open(
       return response;
     },
     load,
+    databaseOf: () => 0,
+    isHeavy: () => false,
     isAuthenticated: () => isAuthenticated,
     toFailure: (error) => describeFailure(error, undefined),
     toCallFailure: (error) => {
@@ -141,22 +144,19 @@ test('above the node-wide limit, requests fail until pending ones complete', asy
   const late = new Promise<Uint8Array>((resolve) => {
     response = resolve;
   });
-  const load = { requestCount: pipelinedOnNodeMax - 3 };
+  const load = new FairShare(pipelinedOnNodeMax);
+  load.add(0, pipelinedOnNodeMax - 3);
   const { clock, call, stream, message, begun } = open(late, load);
   void stream.onMessage(message);
   await clock.run();
   expect([begun(), call.sent.length, call.ends]).toEqual([3, 1, []]);
   response?.(new Uint8Array());
   await clock.run();
-  expect(load.requestCount).toBe(pipelinedOnNodeMax - 3);
+  expect(load.total).toBe(pipelinedOnNodeMax - 3);
 });
 
 test('a caller without a valid token has few requests waiting at a time', async () => {
-  const { clock, stream, message, begun } = open(
-    new Promise(() => undefined),
-    { requestCount: 0 },
-    false,
-  );
+  const { clock, stream, message, begun } = open(new Promise(() => undefined), undefined, false);
   void stream.onMessage(Buffer.concat(Array.from({ length: 10 }, () => message)));
   await clock.run();
   expect(begun()).toBe(16);

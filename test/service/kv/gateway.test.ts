@@ -68,13 +68,12 @@ function makeGateway(readObstacle?: string) {
           return asLogIndex(state.applied);
         },
         clusterVersion: 2,
-        get isReclaimBehind() {
-          return state.isReclaimBehind;
-        },
+        mustAwaitReclaim: () => state.isReclaimBehind,
         findBlob: () => undefined,
         readBlobChunk: () => undefined,
         get: () => undefined,
         findList: () => undefined,
+        quotaOf: () => ({ bytes: 0, readsPerSecond: 0, writesPerSecond: 0 }),
         hasDeadlines: false,
         isLive: () => true,
         touchesOf: () => ({ keys: [], spans: [] }),

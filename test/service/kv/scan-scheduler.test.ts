@@ -74,3 +74,18 @@ test.each([
   await clock.advance(ms);
   expect(await endAll()).toBe(scansAtOnceMax);
 });
+
+test.each([
+  ['databases take turns', false, [0, 1, 2, 3, 4, 8]],
+  ['a heavy database has one read at a time', true, [0, 8, 1]],
+])('%s', async (_, isHeavy, order) => {
+  const clock = new ManualClock();
+  const reading: Reading[] = [];
+  const scheduler = new ScanScheduler(clock, (database) => isHeavy && database === 0);
+  const view = scheduler.wrap(viewOf(reading, [{ key: 'k', record: 'x'.repeat(65_536) }]));
+  for (let scan = 0; scan < 8; scan += 1) void view.scan(range).next(limit);
+  void view.scan({ ...range, database: 1 }).next(limit);
+  for (const { end } of reading.slice(0, 2)) end();
+  await clock.run();
+  expect(reading.map(({ scan }) => scan)).toEqual(order);
+});

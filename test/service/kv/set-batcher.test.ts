@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { asLogIndex, asMonotonicMs } from '../../../base/brand.ts';
+import { FairShare } from '../../../base/fair-share.ts';
 import { NoLeaderError } from '../../../api/errors.ts';
 import { SetBatcher } from '../../../service/kv/set-batcher.ts';
 import type { RequestTimes } from '../../../service/index.ts';
@@ -27,6 +28,7 @@ function open() {
     readonly reject: (error: unknown) => void;
   }[] = [];
   const sets = new SetBatcher({
+    inFlight: new FairShare(writesInFlightMax),
     clock,
     write: async (command, times) =>
       await new Promise((resolve, reject) => {

@@ -57,7 +57,7 @@ beforeEach(() => {
           return asLogIndex(applied);
         },
         clusterVersion: 2,
-        isReclaimBehind: false,
+        mustAwaitReclaim: () => false,
         findBlob: () => undefined,
         readBlobChunk: () => undefined,
         get: () => undefined,

@@ -143,7 +143,11 @@ export class ForwardingWorld {
   readonly #reports: string[] = [];
   /** The follower's view of the leadership. */
   #leadership = initialLeadership;
-  readonly #state = { appliedIndex: asLogIndex(0), clusterVersion: 1 };
+  readonly #state = {
+    appliedIndex: asLogIndex(0),
+    clusterVersion: 1,
+    quotaOf: () => ({ writesPerSecond: 0 }),
+  };
   #isInstalling = false;
 
   constructor(seed: number, fault?: Mutant) {

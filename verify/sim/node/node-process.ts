@@ -364,6 +364,8 @@ function settingsOf(options: NodeProcessOptions, deps: NodeProcessDeps): NodeSet
       return deps.maxClusterVersion();
     },
     limits: {
+      readReportMs: 0,
+      isolatesDatabases: false,
       core,
       compaction,
       logSkip: options.logSkip,

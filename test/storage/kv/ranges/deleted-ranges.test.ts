@@ -138,7 +138,7 @@ test('the number of tombstones is bounded, and clients are told to wait at half 
       ...Array.from({ length: 100 }, (_, at) => deleteRange(first + at, first + at + 1)),
     )?.kind;
   for (let first = 0; first < 3900; first += 100) {
-    expect(driven.machine.isReclaimBehind).toBe(first >= 2048);
+    expect(driven.machine.mustAwaitReclaim(0)).toBe(first >= 2048);
     expect(deleteFrom(first)).toBe('committed');
   }
   expect(deleteFrom(3900)).toBe('rejected');
