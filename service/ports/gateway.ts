@@ -15,7 +15,8 @@ import type {
   Touches,
   UnappliedWindow,
 } from '../../storage/index.ts';
-import type { NodeStatus, Quota } from '../../api/index.ts';
+import type { NodeStatus } from '../../api/index.ts';
+import type { Quota } from '../../api/model/index.ts';
 
 /** The consistency that a read requires. */
 export type ReadConsistency =
