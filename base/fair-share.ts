@@ -11,6 +11,16 @@ export function capacityOf(limit: number): number {
   return limit + limit / heldPerFree;
 }
 
+/** The inverse of `capacityOf`, for a resource whose total is fixed. */
+export function limitWithin(capacity: number): number {
+  return (capacity * heldPerFree) / (heldPerFree + 1);
+}
+
+/** The most that an owner may hold while the others together hold `others`. */
+export function shareBeside(limit: number, others: number): number {
+  return Math.floor(limit - limitWithin(others));
+}
+
 /** True if an owner may hold `held`, when all together then hold `total`. */
 export function isWithinShare(limit: number, held: number, total: number): boolean {
   return held <= heldPerFree * (capacityOf(limit) - total);
