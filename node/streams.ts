@@ -76,6 +76,15 @@ export class NodeStreams {
     return { watches, changeFeeds: this.changes.readerCount, consumers, claims };
   }
 
+  /** What the clients of one database have open on this node. */
+  loadOf(database: number): Readonly<Record<'watches' | 'changeFeeds' | 'consumers', number>> {
+    return {
+      watches: this.watches.watchCountOf(database),
+      changeFeeds: this.changes.readerCountOf(database),
+      consumers: this.#queueHub.consumerCountOf(database),
+    };
+  }
+
   /** Call after the node has applied entries or installed a snapshot. */
   onApplied(): void {
     this.watches.onApplied();

@@ -40,7 +40,7 @@ export interface WatchPort {
    * Delivers the current state, then a new one whenever a watched key was written, with increasing indexes. A slow
    * reader gets only the latest state, so it uses constant memory. Watches of the same keys may share a state object.
    *
-   * Throws `OverloadedError` if too many watches are open. Ends with `DivergedError` if this node has diverged, or with
+   * Throws `OverloadedError` if the database is at its share of watches. Ends with `DivergedError` if this node has diverged, or with
    * the error that `checkAccess` throws.
    */
   watch(params: WatchParams, receiver: Receiver<WatchedState>): Source;

@@ -15,11 +15,12 @@
 import { asTerm } from '../../base/brand.ts';
 import type { LogIndex, Term } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
+import { FairShare } from '../../base/fair-share.ts';
+import { Turns } from '../../base/turns.ts';
 import type { Delivery, InternalCommand, QueueChange, ReadView } from '../../storage/index.ts';
 import {
   commitIndexOf,
   decodeDelivery,
-  decodeQueueKey,
   encodeCommand,
   encodeDelivery,
   queueErrorsClusterVersion,
@@ -41,13 +42,16 @@ const newLeaderGraceMs = 200;
 const orphanGraceMs = 3000;
 /** The delay before a failed rejection is proposed again. */
 const retryMs = 100;
-/** Dispatch pauses at this many claims. Those of stateless consumers count toward no node's limit. */
+/** A database's dispatch pauses at its share of this many claims. Those of stateless consumers count toward no node's limit. */
 const clusterClaimsMax = 5 * claimsMax;
+/** Work units, which include what follows the turn: a queue may be read, and a consumer is woken and sends a response. */
+const work = { perTurn: 1024, queue: 32, consumer: 32, message: 2 };
 
 const leaseExpired = 'the lease expired';
 const disconnected = 'the consumer disconnected';
 
 type Claim = Delivery & {
+  readonly database: number;
   /** Undefined while the message's rejection is pending. */
   consumer: Consumer | undefined;
   /** The expiry, in `#leaseTime`. */
@@ -107,6 +111,7 @@ export class Dispatcher {
   readonly #sessions = new Set<DispatchSession<Consumer>>();
   readonly #queues = new Map<string, DispatchedQueue>();
   readonly #claims = new Map<string, Claim>();
+  #claimShares = new FairShare(clusterClaimsMax);
   /** Consumers that have lost their node and still have claims. */
   readonly #orphans = new Set<Consumer>();
   /** Claims whose rejection has not been proposed yet, by database. */
@@ -118,7 +123,9 @@ export class Dispatcher {
   #tickCount = 0;
   #isTurnDue = false;
   #isStopped = false;
-  readonly #due = new Set<DispatchedQueue>();
+  readonly #due = new Turns<DispatchedQueue>();
+  /** Queues that wait for the new leader's grace period, or for claims to end. Each tick tries them again. */
+  readonly #paused = new Set<DispatchedQueue>();
 
   constructor(deps: DispatcherDeps) {
     this.#deps = deps;
@@ -183,9 +190,11 @@ export class Dispatcher {
     for (const { feed } of this.#queues.values()) feed.close();
     this.#queues.clear();
     this.#claims.clear();
+    this.#claimShares = new FairShare(clusterClaimsMax);
     this.#orphans.clear();
     this.#lost.clear();
     this.#due.clear();
+    this.#paused.clear();
     for (const session of sessions) session.onStepDown();
   }
 
@@ -302,7 +311,8 @@ export class Dispatcher {
     if (queue.consumers.size + queue.orphanCount > 0) return;
     queue.feed.close();
     this.#queues.delete(queue.name);
-    this.#due.delete(queue);
+    this.#due.delete(queue.database, queue);
+    this.#paused.delete(queue);
   }
 
   /** Makes these messages available to other consumers. */
@@ -334,43 +344,55 @@ export class Dispatcher {
 
   #claim(consumer: Consumer, { key, attempts }: Delivery): void {
     const until = this.#leaseTime() + consumer.claimMs;
-    const claim = { key, attempts, consumer, until, error: leaseExpired };
+    const { database } = consumer.queue;
+    const claim = { key, attempts, database, consumer, until, error: leaseExpired };
+    // A resumed claim replaces an orphan's.
+    if (!this.#claims.has(key)) this.#claimShares.add(database, 1);
     this.#claims.set(key, claim);
     consumer.claims.add(claim);
   }
 
   #release(claim: Claim): void {
     claim.consumer?.claims.delete(claim);
-    this.#claims.delete(claim.key);
+    if (this.#claims.delete(claim.key)) this.#claimShares.add(claim.database, -1);
   }
 
   #serveSoon(queue: DispatchedQueue): void {
-    this.#due.add(queue);
+    this.#due.add(queue.database, queue);
+    this.#scheduleTurn();
+  }
+
+  #scheduleTurn(): void {
     if (this.#isTurnDue) return;
     this.#isTurnDue = true;
     this.#deps.clock.soon(() => {
       this.#isTurnDue = false;
-      const due = [...this.#due];
-      this.#due.clear();
-      for (const one of due) this.#serve(one);
+      this.#due.run(work.perTurn, (queue) => this.#serve(queue));
+      if (!this.#due.isEmpty) this.#scheduleTurn();
     });
   }
 
-  /** Assigns messages round-robin until the messages or the credit run out. */
-  #serve(queue: DispatchedQueue): void {
-    const { waiting, feed } = queue;
+  /** Assigns messages round-robin until the messages, the credit or the turn run out. Returns the work done. */
+  #serve(queue: DispatchedQueue): number {
+    const { database, waiting, feed } = queue;
     const isOpen = this.#deps.clock.monotonic() >= this.#opensAt;
     const isAllowed = (key: string): boolean => {
-      if (this.#claims.size < clusterClaimsMax && (isOpen || this.#isOfThisTerm(key))) return true;
-      this.#due.add(queue);
+      if (this.#claimShares.hasRoom(database) && (isOpen || this.#isOfThisTerm(key))) return true;
+      this.#paused.add(queue);
       return false;
     };
     const assigned = new Map<Consumer, Uint8Array[]>();
+    let done = work.queue;
     for (const consumer of waiting) {
+      if (done >= work.perTurn) {
+        this.#serveSoon(queue);
+        break;
+      }
       const message = feed.take(isAllowed);
       if (message === undefined) break;
       this.#claim(consumer, message);
       const deliveries = assigned.get(consumer) ?? [];
+      done += deliveries.length === 0 ? work.consumer : work.message;
       deliveries.push(encodeDelivery(message));
       assigned.set(consumer, deliveries);
       consumer.credit -= 1;
@@ -382,6 +404,7 @@ export class Dispatcher {
     for (const [{ id, handlers }, deliveries] of assigned) {
       handlers.onEvent({ kind: 'handOut', consumer: id, deliveries, appliedIndex });
     }
+    return done;
   }
 
   #isOfThisTerm(key: string): boolean {
@@ -413,8 +436,8 @@ export class Dispatcher {
         orphan.queue.orphanCount -= 1;
         this.#closeIfUnused(orphan.queue);
       }
-      // Serves the queues that waited for the new leader's grace period, or for claims to end.
-      for (const queue of this.#due) this.#serveSoon(queue);
+      for (const queue of this.#paused) this.#serveSoon(queue);
+      this.#paused.clear();
       this.#tickLater();
     });
   }
@@ -424,7 +447,7 @@ export class Dispatcher {
     for (const claim of claims) {
       claim.consumer?.claims.delete(claim);
       claim.consumer = undefined;
-      const { database } = decodeQueueKey(claim.key);
+      const { database } = claim;
       const lost = this.#lost.get(database);
       if (lost === undefined) this.#lost.set(database, [claim]);
       else lost.push(claim);

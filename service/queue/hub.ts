@@ -7,6 +7,7 @@
 import { asMonotonicMs } from '../../base/brand.ts';
 import type { MonotonicMs, NodeId, Term } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
+import { FairShare } from '../../base/fair-share.ts';
 import type { CatalogReads, Delivery, QueueChange, QueueChanges } from '../../storage/index.ts';
 import { decodeDelivery, encodeDelivery } from '../../storage/index.ts';
 import type {
@@ -57,7 +58,10 @@ export class QueueHub {
   /** By message key. A message has one holder, or briefly two after a leader change. */
   readonly #holders = new Map<string, Set<QueueConsumer>>();
   readonly #extensions = new Map<number, Extension>();
-  #inFlightSum = 0;
+  readonly #consumerShares = new FairShare(queueLimits.consumersMax);
+  /** Counts each consumer's `inFlightMax`. */
+  readonly #claimShares = new FairShare(queueLimits.claimsMax);
+  readonly #extensionShares = new FairShare(queueLimits.consumersMax);
   #nextId = 1;
   #link: { readonly term: Term; readonly link: DispatchLink } | undefined;
   #retry: Timer | undefined;
@@ -92,22 +96,27 @@ export class QueueHub {
     return { consumers: this.#consumers.size, messages: this.#holders.size };
   }
 
+  consumerCountOf(database: number): number {
+    return this.#consumerShares.heldBy(database);
+  }
+
   /** Adds a consumer, which the caller must pass to `end`. Throws `StoppingError` or `OverloadedError`. */
   begin(options: ConsumerOptions): QueueConsumer {
     if (this.#isStopped) throw new StoppingError();
-    const isFull =
-      this.#consumers.size >= queueLimits.consumersMax ||
-      this.#inFlightSum + options.inFlightMax > queueLimits.claimsMax;
-    if (isFull) {
+    const { database, inFlightMax } = options;
+    if (
+      !this.#consumerShares.hasRoom(database) ||
+      !this.#claimShares.hasRoom(database, inFlightMax)
+    ) {
       throw new OverloadedError(
-        `too many consumers on this node: the limit is ${queueLimits.consumersMax}, with ${queueLimits.claimsMax} messages in flight in total`,
+        `too many consumers on this node: this database is at its share of ${queueLimits.consumersMax}, with ${queueLimits.claimsMax} messages in flight in total`,
       );
     }
     const consumer = new QueueConsumer(this.#nextId, options);
     this.#nextId += 1;
-    this.#inFlightSum += options.inFlightMax;
+    this.#count(options, 1);
     this.#consumers.set(consumer.id, consumer);
-    for (const bytes of options.held.slice(0, options.inFlightMax)) {
+    for (const bytes of options.held.slice(0, inFlightMax)) {
       const delivery = this.#find(consumer, bytes);
       if (delivery === undefined) continue;
       consumer.resume(delivery, bytes);
@@ -124,7 +133,7 @@ export class QueueHub {
    */
   end(consumer: QueueConsumer, isMoving: boolean): void {
     if (!this.#consumers.delete(consumer.id)) return;
-    this.#inFlightSum -= consumer.options.inFlightMax;
+    this.#count(consumer.options, -1);
     for (const key of consumer.keys) this.#release(consumer, key);
     this.#send([{ kind: 'end', consumer: consumer.id, given: consumer.given, isMoving }]);
   }
@@ -155,8 +164,10 @@ export class QueueHub {
     deadline: MonotonicMs,
   ): Promise<readonly number[]> {
     const { clock } = this.#deps;
-    if (this.#extensions.size >= queueLimits.consumersMax) {
-      throw new OverloadedError('too many extensions are waiting for the leader');
+    if (!this.#extensionShares.hasRoom(database)) {
+      throw new OverloadedError(
+        'too many extensions are waiting for the leader: this database is at its share',
+      );
     }
     const request = this.#nextId;
     this.#nextId += 1;
@@ -164,10 +175,11 @@ export class QueueHub {
       const timer = clock.after(Math.max(0, deadline - clock.monotonic()), () => settle(undefined));
       const settle = (result: readonly number[] | undefined): void => {
         timer.cancel();
-        this.#extensions.delete(request);
+        if (this.#extensions.delete(request)) this.#extensionShares.add(database, -1);
         resolve(result);
       };
       this.#extensions.set(request, { database, deliveries, settle });
+      this.#extensionShares.add(database, 1);
       if (this.#link === undefined) this.#connect();
       else this.#link.link.send([{ kind: 'extend', request, database, deliveries }]);
     });
@@ -213,6 +225,12 @@ export class QueueHub {
     this.#link?.link.close();
     this.#link = undefined;
     this.#deps.dispatcher.stop();
+  }
+
+  /** Counts a consumer in, or with -1 out. */
+  #count({ database, inFlightMax }: ConsumerOptions, sign: 1 | -1): void {
+    this.#consumerShares.add(database, sign);
+    this.#claimShares.add(database, sign * inFlightMax);
   }
 
   #trackLeader(): void {

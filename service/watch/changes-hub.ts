@@ -15,6 +15,7 @@
  */
 import { asLogIndex, type LogIndex } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
+import { FairShare } from '../../base/fair-share.ts';
 import type {
   CatalogReads,
   ChangeRange,
@@ -81,6 +82,7 @@ type SharedRead = {
 export class ChangesHub implements ChangesPort {
   readonly #deps: ChangesHubDeps;
   readonly #queue: WaitQueue;
+  readonly #readers = new FairShare(changeReadersMax);
   /** Writes up to this index were matched against all ranges, so a reader that is not due has missed none. */
   #matchedUpTo: LogIndex;
   #matchedAt = -Infinity;
@@ -97,6 +99,10 @@ export class ChangesHub implements ChangesPort {
 
   get readerCount(): number {
     return this.#queue.size;
+  }
+
+  readerCountOf(database: number): number {
+    return this.#readers.heldBy(database);
   }
 
   read(params: ChangesParams): ChangesReader {
@@ -242,7 +248,10 @@ export class ChangesHub implements ChangesPort {
         reader.waiter.isDue = true;
         break;
       }
-      await new Promise<void>((resolve) => clock.soon(resolve));
+      // Through the queue, or every reader that is behind would read a chunk in each turn.
+      reader.waiter.isDue = true;
+      if (!(await this.#whenCalled(reader))) break;
+      reader.waiter.isDue = false;
       // The range had no commits so far, which still counts as progress.
       if (commits.length === 0) reader.delivered = reader.position;
     }
@@ -292,14 +301,16 @@ export class ChangesHub implements ChangesPort {
     { range }: ChangesParams,
     position: LogIndex,
   ): { readonly reader: Reader; readonly close: () => void } {
-    if (this.#queue.size >= changeReadersMax) {
+    const { database } = range;
+    if (!this.#readers.hasRoom(database)) {
       throw new OverloadedError(
-        `too many change streams on this node: the limit is ${changeReadersMax}; read on another node`,
+        `too many change streams on this node: this database is at its share of ${changeReadersMax}; read on another node`,
       );
     }
+    this.#readers.add(database, 1);
     const reader: Reader = {
-      database: range.database,
-      waiter: this.#queue.join(0),
+      database,
+      waiter: this.#queue.join(database, 0),
       position,
       delivered: position,
       readMs: 0,
@@ -312,7 +323,9 @@ export class ChangesHub implements ChangesPort {
       this.#queue.makeDue(reader.waiter);
     });
     const close = (): void => {
-      if (this.#queue.leave(reader.waiter)) marks.close();
+      if (!this.#queue.leave(reader.waiter)) return;
+      this.#readers.add(database, -1);
+      marks.close();
     };
     return { reader, close };
   }

@@ -3,9 +3,10 @@
  * changes) or must recheck its access (tokens or databases have changed).
  *
  * The queue runs in its own event loop turns, with bounded work per turn, so that many waiters never block other work.
- * A busy waiter runs at most once per `gapMs`; an idle one runs immediately.
+ * Databases take turns within it. A busy waiter runs at most once per `gapMs`; an idle one runs immediately.
  */
 import type { Clock, Timer } from '../../base/clock.ts';
+import { Turns } from '../../base/turns.ts';
 import type { CatalogReads } from '../../storage/index.ts';
 
 /** The work units after which a turn yields. */
@@ -17,11 +18,11 @@ export interface Callee {
 }
 
 export type Waiter = {
+  readonly database: number;
   /** It has unread changes. */
   isDue: boolean;
   /** Tokens or databases have changed since its access was last checked. */
   needsAccessCheck: boolean;
-  isQueued: boolean;
   /** The minimum interval between its reads. */
   readonly gapMs: number;
   /** When it last read, on the monotonic clock. */
@@ -42,8 +43,7 @@ export type WaitQueueDeps = {
 export class WaitQueue {
   readonly #deps: WaitQueueDeps;
   readonly #waiters = new Set<Waiter>();
-  /** The waiters to run, in FIFO order. Those that have left since are skipped. */
-  readonly #queue: Waiter[] = [];
+  readonly #queue = new Turns<Waiter>();
   /** The catalog, and its version, at the last `onApplied`. */
   #catalog: Pick<CatalogReads, 'version'>;
   #catalogVersion: number;
@@ -61,12 +61,12 @@ export class WaitQueue {
   }
 
   /** Adds a waiter that starts out due and with its access unchecked. */
-  join(gapMs: number): Waiter {
+  join(database: number, gapMs: number): Waiter {
     const waiter: Waiter = {
+      database,
       gapMs,
       isDue: true,
       needsAccessCheck: true,
-      isQueued: false,
       lastReadAt: -Infinity,
       timer: undefined,
       callee: undefined,
@@ -79,6 +79,7 @@ export class WaitQueue {
   leave(waiter: Waiter): boolean {
     if (!this.#waiters.delete(waiter)) return false;
     waiter.timer?.cancel();
+    this.#queue.delete(waiter.database, waiter);
     this.#call(waiter, false);
     return true;
   }
@@ -108,6 +109,7 @@ export class WaitQueue {
   }
 
   makeDue(waiter: Waiter): void {
+    if (waiter.isDue) return;
     waiter.isDue = true;
     if (waiter.callee !== undefined) this.#enqueue(waiter);
   }
@@ -138,6 +140,7 @@ export class WaitQueue {
   /** Ends all current and future waits. Idempotent. */
   stop(): void {
     this.#isStopped = true;
+    this.#queue.clear();
     for (const waiter of this.#waiters) this.#call(waiter, false);
   }
 
@@ -146,8 +149,7 @@ export class WaitQueue {
     const { clock } = this.#deps;
     const delayMs = waiter.gapMs === 0 ? 0 : waiter.lastReadAt + waiter.gapMs - clock.monotonic();
     if (delayMs <= 0) {
-      if (!waiter.isQueued) this.#queue.push(waiter);
-      waiter.isQueued = true;
+      this.#queue.add(waiter.database, waiter);
       this.scheduleTurn();
       return;
     }
@@ -159,7 +161,6 @@ export class WaitQueue {
   }
 
   #call(waiter: Waiter, isActive: boolean): number {
-    waiter.isQueued = false;
     const { callee } = waiter;
     waiter.callee = undefined;
     return callee?.onCalled(isActive) ?? 0;
@@ -168,16 +169,9 @@ export class WaitQueue {
   #turn(): void {
     this.#isTurnDue = false;
     this.#deps.onTurn();
-    let work = 0;
-    let served = 0;
-    for (const waiter of this.#queue) {
-      if (waiter.isQueued && work >= workPerTurn) {
-        this.scheduleTurn();
-        break;
-      }
-      served += 1;
-      if (waiter.isQueued) work += this.#call(waiter, true);
-    }
-    this.#queue.splice(0, served);
+    this.#queue.run(workPerTurn, this.#serve);
+    if (!this.#queue.isEmpty) this.scheduleTurn();
   }
+
+  readonly #serve = (waiter: Waiter): number => this.#call(waiter, true);
 }

@@ -19,6 +19,7 @@
  */
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
+import { FairShare } from '../../base/fair-share.ts';
 import type { CatalogReads, KeyWatch, WatchedKeys } from '../../storage/index.ts';
 import { DivergedError, OverloadedError, TooStaleError, limits } from '../../api/index.ts';
 import type { Gateway } from '../ports/gateway.ts';
@@ -29,6 +30,8 @@ import { WaitQueue } from './wait-queue.ts';
 
 /** The work units for reading and encoding one key. */
 const workOfKey = 4;
+/** The work units for sending one message, most of which the transport spends after the turn. */
+const workOfMessage = 8;
 /**
  * The message bytes per work unit. One turn thus produces a few MiB, which leaves send buffer space for other calls.
  */
@@ -77,8 +80,9 @@ export class WatchHub implements WatchPort {
   readonly #groups = new Map<string, WatchGroup>();
   /** Those under which the groups' keys are marked. */
   #slots: CatalogReads['slots'];
-  #keyCount = 0;
-  #keyBytes = 0;
+  readonly #watches = new FairShare(limits.watchesMax);
+  readonly #keys = new FairShare(limits.watchedKeysMax);
+  readonly #keyBytes = new FairShare(limits.watchedKeyBytesMax);
   /** Valid for the current turn only. */
   #lastRead: Read | undefined = undefined;
 
@@ -102,18 +106,21 @@ export class WatchHub implements WatchPort {
 
   /** The number of open watches, and of their keys. */
   get load(): { readonly watches: number; readonly keys: number } {
-    return { watches: this.#queue.size, keys: this.#keyCount };
+    return { watches: this.#queue.size, keys: this.#keys.total };
+  }
+
+  watchCountOf(database: number): number {
+    return this.#watches.heldBy(database);
   }
 
   /** See `WatchPort`. Also ends with `TooStaleError` if this node has lost its state, or with the error of a get. */
   watch(params: WatchParams, receiver: Receiver<WatchedState>): Source {
     const { database, keys, gapMs = 0, checkAccess } = params;
     const keyBytes = keys.reduce((sum, { length }) => sum + length, 0);
-    this.#requireCapacity(keys.length, keyBytes);
+    this.#requireCapacity(database, keys.length, keyBytes);
     const group = this.#groupOf(database, keys, keyBytes);
-    this.#keyCount += keys.length;
-    this.#keyBytes += keyBytes;
-    const waiter = this.#queue.join(gapMs);
+    this.#count(group, 1);
+    const waiter = this.#queue.join(database, gapMs);
     group.waiters.add(waiter);
     return new Watch(this.#shared, { group, waiter, checkAccess }, receiver);
   }
@@ -152,7 +159,7 @@ export class WatchHub implements WatchPort {
     const state = readKeys(gateway.state, database, keys);
     const linkCount = this.#markLinks(group);
     const bytes = state.entries.reduce((sum, entry) => sum + (entry?.value.bytes.length ?? 0), 0);
-    const workToSend = 1 + Math.floor(bytes / bytesPerWork);
+    const workToSend = workOfMessage + Math.floor(bytes / bytesPerWork);
     this.#lastRead = {
       group,
       state,
@@ -196,8 +203,7 @@ export class WatchHub implements WatchPort {
   /** Idempotent. */
   #leave(group: WatchGroup, waiter: Waiter): void {
     if (!group.waiters.delete(waiter)) return;
-    this.#keyCount -= group.keys.length;
-    this.#keyBytes -= group.keyBytes;
+    this.#count(group, -1);
     if (group.waiters.size === 0) {
       group.marks.close();
       group.linkMarks?.close();
@@ -206,16 +212,23 @@ export class WatchHub implements WatchPort {
     this.#queue.leave(waiter);
   }
 
-  #requireCapacity(keyCount: number, keyBytes: number): void {
-    const { watchesMax, watchedKeysMax, watchedKeyBytesMax } = limits;
+  /** Counts one watch of `group` in, or with -1 out. */
+  #count({ database, keys, keyBytes }: WatchGroup, sign: 1 | -1): void {
+    this.#watches.add(database, sign);
+    this.#keys.add(database, sign * keys.length);
+    this.#keyBytes.add(database, sign * keyBytes);
+  }
+
+  #requireCapacity(database: number, keyCount: number, keyBytes: number): void {
     const hasCapacity =
-      this.#queue.size < watchesMax &&
-      this.#keyCount + keyCount <= watchedKeysMax &&
-      this.#keyBytes + keyBytes <= watchedKeyBytesMax;
+      this.#watches.hasRoom(database) &&
+      this.#keys.hasRoom(database, keyCount) &&
+      this.#keyBytes.hasRoom(database, keyBytes);
     if (hasCapacity) return;
+    const { watchesMax, watchedKeysMax, watchedKeyBytesMax } = limits;
     throw new OverloadedError(
-      `too many watches on this node: the limits are ${watchesMax} watches, ${watchedKeysMax} keys and ${watchedKeyBytesMax} ` +
-        'key bytes; watch on another node, or close unused watches',
+      `too many watches on this node: this database is at its share of ${watchesMax} watches, ${watchedKeysMax} keys and ` +
+        `${watchedKeyBytesMax} key bytes; watch on another node, or close unused watches`,
     );
   }
 }

@@ -418,8 +418,7 @@ test('many due watches are served over several turns', async () => {
   });
   write([setOf(['a'], one)]);
   await settled(Promise.all(requests));
-  // The first watch is charged for the shared read.
-  const perTurn = 1024 - 4;
+  const perTurn = 128;
   expect(seen.filter((index) => index === 1)).toHaveLength(perTurn);
   expect(seen.filter((index) => index === machine.lastApplied)).toHaveLength(2000 - perTurn);
 });
