@@ -15,7 +15,7 @@ export type {
   ConnectionOptions,
   RequestStream,
 } from './grpc/client-connection.ts';
-export { GrpcProtocol } from './grpc/grpc-protocol.ts';
+export { GrpcProtocol, ownerOfCall } from './grpc/grpc-protocol.ts';
 export { formatGrpcTimeout, parseGrpcTimeout } from './grpc/grpc-timeout.ts';
 export { LoadClient } from './grpc/load-client.ts';
 export type { CallHead, MethodHandler, RequestSink, ServerCall } from './grpc/server-stream.ts';
@@ -38,6 +38,7 @@ export { GrowingBuffer } from './socket/growing-buffer.ts';
 export { Listener } from './socket/listener.ts';
 export { failIfMoved } from './socket/moved-host.ts';
 export { NameLookups } from './socket/name-lookup.ts';
+export { OwnerQuotas, shareOf } from './socket/owner-quotas.ts';
 export { unauthenticatedBounds } from './socket/server-limits.ts';
 export type { ServerBounds, ServerLoad, Quota } from './socket/server-limits.ts';
 export { withinMs } from './socket/timeout.ts';

@@ -1,5 +1,6 @@
 /** Turns HTTP/2 requests into gRPC calls, or into the header block that rejects them. */
 import { grpcCodes } from '../../base/error-codes.ts';
+import type { OwnerQuotas } from '../socket/owner-quotas.ts';
 import type { Quota } from '../socket/server-limits.ts';
 import { parseGrpcTimeout } from './grpc-timeout.ts';
 import type { RequestHead } from '../http2/request-head.ts';
@@ -24,6 +25,8 @@ type AuthPolicy = {
   readonly unauthenticated: Quota;
   /** Runs for every call, and repeatedly for long-lived ones, so it must be cheap. */
   readonly isAuthenticated: (head: CallHead) => boolean;
+  /** Whose share an authenticated call counts against; by default the same for all. It must be cheap too. */
+  readonly ownerOf?: (head: CallHead) => number;
   /** For a call over quota: returns the failure that it would get anyway, such as an invalid token. */
   readonly findRefusal?: (head: CallHead) => CallFailure | undefined;
   /** Like `findRefusal`, but may wait in order to decide. Never rejects. */
@@ -33,11 +36,16 @@ type AuthPolicy = {
 export type GrpcProtocolDeps = {
   /** Keyed by path, "/package.Service/Method". */
   readonly handlers: ReadonlyMap<string, MethodHandler>;
-  /** Builds the failure for a call that exceeds a limit. */
-  readonly refusal: (message: string) => CallFailure;
+  /** Builds the failure for a call that exceeds a limit, which with `isShare` is its owner's. */
+  readonly refusal: (message: string, isShare?: boolean) => CallFailure;
   /** If absent, all calls share one quota. */
   readonly auth?: AuthPolicy;
 };
+
+/** Returns undefined for an unauthenticated call. */
+export function ownerOfCall(auth: AuthPolicy | undefined, head: CallHead): number | undefined {
+  return auth?.isAuthenticated(head) === false ? undefined : (auth?.ownerOf?.(head) ?? 0);
+}
 
 function isGrpc(contentType: string): boolean {
   return contentType === 'application/grpc' || /^application\/grpc[+;]/.test(contentType);
@@ -50,10 +58,13 @@ function isProbe(handler: MethodHandler): boolean {
 export class GrpcProtocol implements Protocol {
   readonly fieldNames: ReadonlySet<string> = new Set();
   readonly #deps: GrpcProtocolDeps;
+  readonly #quotas: OwnerQuotas | undefined;
   /** The health-check quota of each socket. */
   readonly #probes = new WeakMap<object, Quota>();
 
-  constructor(deps: GrpcProtocolDeps) {
+  /** Without `quotas`, all authenticated calls share the server's quota. */
+  constructor(deps: GrpcProtocolDeps, quotas?: OwnerQuotas) {
+    this.#quotas = quotas;
     this.#deps = deps;
   }
 
@@ -74,14 +85,20 @@ export class GrpcProtocol implements Protocol {
       return encodeTrailersOnly({ code: grpcCodes.INVALID_ARGUMENT, message });
     }
     const probes = this.#probeQuotaFor(handler, deps);
-    const isUnauthenticated =
-      probes === undefined && auth !== undefined && !auth.isAuthenticated(head);
+    const owner = ownerOfCall(auth, head);
+    const isAuthenticated = owner !== undefined;
+    if (isAuthenticated && this.#quotas?.claim(deps.socket, owner) === false) {
+      return encodeTrailersOnly(refusal('too many connections are open on this node', true));
+    }
+    const isUnauthenticated = probes === undefined && auth !== undefined && !isAuthenticated;
     const { bounds, load } = isUnauthenticated
       ? deps.quotaOf(auth.unauthenticated)
-      : (probes ?? deps);
+      : (probes ?? this.#quotas?.of(owner ?? 0) ?? deps);
     if (load.calls >= bounds.callsMax) {
       const final = isUnauthenticated && !isProbe(handler) ? auth.findRefusal?.(head) : undefined;
-      return encodeTrailersOnly(final ?? refusal('too many calls are open on this node'));
+      return encodeTrailersOnly(
+        final ?? refusal('too many calls are open on this node', isAuthenticated),
+      );
     }
     return new ServerStream(
       handler,
@@ -95,12 +112,16 @@ export class GrpcProtocol implements Protocol {
       {
         output: deps.output,
         scheduler: deps.scheduler,
+        owner,
         bounds,
         load,
         refusal,
         isCallerAuthenticated: auth?.isAuthenticated,
         pendingAuth: isUnauthenticated
-          ? { authenticatedQuota: deps, awaitRefusal: auth.awaitRefusal }
+          ? {
+              authenticatedQuota: () => this.#quotas?.of(auth.ownerOf?.(head) ?? 0) ?? deps,
+              awaitRefusal: auth.awaitRefusal,
+            }
           : undefined,
       },
     );

@@ -94,7 +94,7 @@ export type MethodHandler =
 /** State of a call that was unauthenticated when it started. */
 type PendingAuth = {
   /** The quota that the call moves to once it is authenticated. */
-  readonly authenticatedQuota: Quota;
+  readonly authenticatedQuota: () => Quota;
   readonly awaitRefusal: ((head: CallHead) => Promise<CallFailure | undefined>) | undefined;
 };
 
@@ -115,7 +115,7 @@ export class ServerStream implements ServerCall, Stream {
   responseEndedMs: number | undefined = undefined;
 
   readonly #handler: MethodHandler;
-  readonly #refusal: (message: string) => CallFailure;
+  readonly #refusal: (message: string, isShare?: boolean) => CallFailure;
   readonly #isCallerAuthenticated: ((head: CallHead) => boolean) | undefined;
   readonly sinceMs: number;
   #hasSentHeaders = false;
@@ -126,6 +126,7 @@ export class ServerStream implements ServerCall, Stream {
   /** The request exceeded the quota and is discarded while `awaitRefusal` decides. */
   #isDropping = false;
   readonly #scheduler: ReadScheduler;
+  readonly #owner: number | undefined;
   #sink: RequestSink | undefined = undefined;
   #request: Buffer | undefined = undefined;
   readonly #partial = new GrowingBuffer();
@@ -146,7 +147,9 @@ export class ServerStream implements ServerCall, Stream {
     start: StreamStart & { readonly timeoutMs: number | undefined; readonly head: RequestHead },
     deps: StreamDeps & {
       readonly scheduler: ReadScheduler;
-      readonly refusal: (message: string) => CallFailure;
+      /** In whose turn its messages are read. */
+      readonly owner?: number | undefined;
+      readonly refusal: (message: string, isShare?: boolean) => CallFailure;
       readonly isCallerAuthenticated: ((head: CallHead) => boolean) | undefined;
       readonly pendingAuth?: PendingAuth | undefined;
     },
@@ -164,6 +167,7 @@ export class ServerStream implements ServerCall, Stream {
     this.#bounds = deps.bounds;
     this.#load = deps.load;
     this.#scheduler = deps.scheduler;
+    this.#owner = deps.owner;
     this.#pendingAuth = deps.pendingAuth;
     this.#load.calls += 1;
   }
@@ -200,7 +204,7 @@ export class ServerStream implements ServerCall, Stream {
   receive(payload: Buffer): boolean {
     if (this.#isDropping) return false;
     if (this.#pendingAuth !== undefined && this.isAuthenticated)
-      this.#moveTo(this.#pendingAuth.authenticatedQuota);
+      this.#moveTo(this.#pendingAuth.authenticatedQuota());
     if (this.#load.requestBytes + payload.length > this.#bounds.requestBytesMax) {
       this.#refuseOverQuota();
       return false;
@@ -231,7 +235,7 @@ export class ServerStream implements ServerCall, Stream {
   /** Reports an invalid token in preference to overload, or the client would retry until its deadline. */
   #refuseOverQuota(): void {
     const overloaded = (): CallFailure =>
-      this.#refusal('too many requests are arriving at this node');
+      this.#refusal('too many requests are arriving at this node', this.#pendingAuth === undefined);
     const awaitRefusal = this.#pendingAuth?.awaitRefusal;
     if (awaitRefusal === undefined || this.isResponseEnded) {
       this.#refuse(overloaded());
@@ -390,7 +394,7 @@ export class ServerStream implements ServerCall, Stream {
     while (at < payload.length && !this.isResponseEnded) {
       if (this.#isPaced && !this.#sinkIsBusy && !this.#scheduler.mayRead) {
         this.#sinkIsBusy = true;
-        this.#scheduler.wait({ resumeReading: () => this.#resumeReading() });
+        this.#scheduler.wait({ resumeReading: () => this.#resumeReading() }, this.#owner);
       }
       if (this.#sinkIsBusy) {
         this.#held ??= new GrowingBuffer();

@@ -5,6 +5,7 @@ import type { ConnectionGate } from '../socket/connection-gate.ts';
 import type { ServerBounds, ServerLoad } from '../socket/server-limits.ts';
 import { Http2Server } from '../http2/server.ts';
 import { GrpcProtocol, type GrpcProtocolDeps } from './grpc-protocol.ts';
+import { OwnerQuotas } from '../socket/owner-quotas.ts';
 import { Listener } from '../socket/listener.ts';
 import { Handshakes, serveTls, type TlsIdentity } from '../socket/tls-server.ts';
 
@@ -33,7 +34,8 @@ export class GrpcServer {
   static async open(options: GrpcServerOptions, deps: GrpcServerDeps): Promise<GrpcServer> {
     const { clock, gate } = deps;
     const load = { calls: 0, requestBytes: 0, responseBytes: 0 };
-    const protocol = new GrpcProtocol(deps);
+    const quotas = deps.auth && new OwnerQuotas({ bounds: options.bounds, load }, gate);
+    const protocol = new GrpcProtocol(deps, quotas);
     const http2 = new Http2Server({ bounds: options.bounds, load }, { protocol, clock, gate });
     const handshakes = new Handshakes();
     const tcp =

@@ -71,16 +71,16 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
     this.socket = socket;
     this.#owner = deps.owner;
     this.#onClosed = deps.onClosed;
-    const { bounds, fieldNames, nowMs } = deps.owner;
+    const { bounds, fieldNames, nowMs, scheduler, gate } = deps.owner;
     this.#reader = new RequestReader({ headBytesMax: bounds.headBytesMax, fieldNames }, this);
     this.#waitingSinceMs = nowMs;
     this.#sinceMs = nowMs;
-    this.#isAnonymous = deps.owner.gate !== undefined;
-    deps.owner.gate?.watch(socket, () => !this.#isStillAnonymous());
+    this.#isAnonymous = gate !== undefined;
+    gate?.watch(socket, () => !this.#isStillAnonymous());
     const receive = (bytes: Buffer): undefined => {
       this.#receive(bytes);
     };
-    new PacedSocket(socket, { scheduler: deps.owner.scheduler, receive }).resume();
+    new PacedSocket(socket, { scheduler, gate, receive }).resume();
     socket.on('end', () => this.#onClientEnded());
     socket.on('error', () => this.destroy());
     socket.on('close', () => this.destroy());

@@ -4,7 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import { GrowingBuffer } from '../socket/growing-buffer.ts';
-import { type ResponseHead, type Exchange } from '../socket/exchange.ts';
+import { isQuota, type ResponseHead, type Exchange } from '../socket/exchange.ts';
 import { type ServerBounds, type ServerLoad, type Quota } from '../socket/server-limits.ts';
 import type { ServerContext } from './server-context.ts';
 import type { RequestHead } from './request-head.ts';
@@ -96,7 +96,7 @@ export class Http1Exchange implements Exchange {
   /** Checks an unknown token again, since it may have reached this node meanwhile. */
   get isAuthenticated(): boolean {
     if (this.#admission !== 'unauthenticated') return this.#admission === 'authenticated';
-    return this.#owner.admit(this, this.#connection.socket) === 'authenticated';
+    return isQuota(this.#owner.admit(this, this.#connection.socket));
   }
 
   field(name: string): string | undefined {
@@ -106,13 +106,15 @@ export class Http1Exchange implements Exchange {
   /** Admits or rejects the request by its head. Call once, first. */
   open(): void {
     const admission = this.#owner.admit(this, this.#connection.socket);
-    const { bounds, load }: Quota =
-      admission === 'authenticated' ? this.#owner : this.#connection.unauthenticated;
-    this.#admission = typeof admission === 'string' ? admission : undefined;
+    const isAuthenticated = isQuota(admission);
+    const { bounds, load } = isAuthenticated ? admission : this.#connection.unauthenticated;
+    if (isAuthenticated) this.#admission = 'authenticated';
+    else if (admission === 'unauthenticated') this.#admission = admission;
     this.#bounds = bounds;
     this.#load = load;
     load.calls += 1;
-    if (typeof admission !== 'string') this.#refuse(admission, admission.body);
+    if (!isAuthenticated && admission !== 'unauthenticated')
+      this.#refuse(admission, admission.body);
     else if (load.calls > bounds.callsMax) this.#refuseWith(503);
     else if (this.#contentLength > bounds.messageBytesMax) this.#refuseLength(this.#contentLength);
     else if (this.head.expectsContinue) this.#connection.sendContinue(this);

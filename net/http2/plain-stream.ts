@@ -4,14 +4,15 @@
  */
 import { grpcCodes } from '../../base/error-codes.ts';
 import type {
-  Admission,
   Admit,
   Refuse,
   ResponseHead,
   Exchange,
   ExchangeHandler,
   ExchangeHead,
+  SmallResponse,
 } from '../socket/exchange.ts';
+import { isQuota } from '../socket/exchange.ts';
 import type { ServerBounds, ServerLoad, Quota } from '../socket/server-limits.ts';
 import { GrowingBuffer } from '../socket/growing-buffer.ts';
 import type { RequestHead } from './request-head.ts';
@@ -42,7 +43,7 @@ export type PlainOptions = {
 };
 
 /** A status, or a small response. */
-type Refusal = number | Exclude<Admission, string>;
+type Refusal = number | SmallResponse;
 
 export class PlainProtocol implements Protocol {
   readonly fieldNames: ReadonlySet<string>;
@@ -71,9 +72,9 @@ export class PlainProtocol implements Protocol {
       identity: head,
     };
     const admission = admit(request, deps.socket);
-    const isAuthenticated = admission === 'authenticated';
-    const { bounds, load }: Quota = isAuthenticated ? deps : deps.quotaOf(unauthenticated);
-    const refusal = typeof admission === 'string' ? undefined : admission;
+    const isAuthenticated = isQuota(admission);
+    const { bounds, load }: Quota = isAuthenticated ? admission : deps.quotaOf(unauthenticated);
+    const refusal = isAuthenticated || admission === 'unauthenticated' ? undefined : admission;
     const bytesMax = bounds.messageBytesMax + discardedBytesMax;
     const { messageBytesMax: authenticatedBytesMax } = deps.bounds;
     const announced = head.contentLength ?? 0;
@@ -96,7 +97,7 @@ export class PlainProtocol implements Protocol {
       pendingAuth:
         admission === 'unauthenticated'
           ? {
-              isAuthenticated: () => admit(request, deps.socket) === 'authenticated',
+              isAuthenticated: () => isQuota(admit(request, deps.socket)),
               onBodyDropped: this.#options.onBodyDropped,
             }
           : undefined,

@@ -129,6 +129,7 @@ export class ServerConnection implements OutputOwner {
     socket.setNoDelay(true);
     this.#input = new PacedSocket(socket, {
       scheduler: owner.scheduler,
+      gate: owner.gate,
       onActivity: () => {
         this.#receivedMs = owner.nowMs;
       },

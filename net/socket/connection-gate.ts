@@ -1,9 +1,10 @@
 /**
  * Tracks the connections of all client ports of a node. It keeps their number within the available file descriptors,
- * and closes those that do not authenticate in time.
+ * shares them among their owners, and closes those that do not authenticate in time.
  */
 import type { Server, Socket } from 'node:net';
 import type { Clock } from '../../base/clock.ts';
+import { FairShare, limitWithin } from '../../base/fair-share.ts';
 import { anonymousBounds } from './anonymous-limits.ts';
 import { SweepTime } from './sweep-time.ts';
 import { addressOf } from './tls-server.ts';
@@ -21,9 +22,12 @@ export class ConnectionGate {
   readonly #sockets = new Set<Socket>();
   /** Connections not yet seen to be authenticated, by `keyOf`, oldest first. */
   readonly #anonymous = new Map<string, Anonymous>();
+  readonly #shares: FairShare;
+  readonly #owners = new WeakMap<Socket, number>();
 
   constructor(connectionsMax: number, clock: Clock) {
     this.#connectionsMax = connectionsMax;
+    this.#shares = new FairShare(limitWithin(connectionsMax));
     this.#time = new SweepTime(clock);
   }
 
@@ -54,6 +58,27 @@ export class ConnectionGate {
   watch(socket: Socket, isAuthenticated: () => boolean): void {
     const anonymous = this.#anonymous.get(keyOf(socket));
     if (anonymous !== undefined) anonymous.isAuthenticated = isAuthenticated;
+  }
+
+  /**
+   * Counts a connection, until it closes, for the first owner that has room for it here and in its port. After false,
+   * refuse the request: the connection then stays anonymous, so it is closed soon, or to make room.
+   */
+  claim(socket: Socket, owner: number, port: FairShare): boolean {
+    if (this.#owners.has(socket) || socket.destroyed) return true;
+    const shares = [this.#shares, port];
+    if (!shares.every((share) => share.hasRoom(owner))) return false;
+    this.#owners.set(socket, owner);
+    for (const share of shares) share.add(owner, 1);
+    socket.once('close', () => {
+      for (const share of shares) share.add(owner, -1);
+    });
+    return true;
+  }
+
+  /** Undefined until it is claimed. */
+  ownerOf(socket: Socket): number | undefined {
+    return this.#owners.get(socket);
   }
 
   /** Call about once a second. */

@@ -1,5 +1,6 @@
 /** A plain HTTP request and its response as a handler sees them, in either HTTP version. */
 import type { Socket } from 'node:net';
+import type { Quota } from './server-limits.ts';
 
 export type ResponseHead = {
   /** 200 to 599. */
@@ -9,7 +10,7 @@ export type ResponseHead = {
   readonly fields?: readonly (readonly [name: string, value: string])[] | undefined;
 };
 
-type SmallResponse = ResponseHead & { readonly body: Uint8Array };
+export type SmallResponse = ResponseHead & { readonly body: Uint8Array };
 
 /** The request line and headers. */
 export interface ExchangeHead {
@@ -22,8 +23,15 @@ export interface ExchangeHead {
   readonly identity: object;
 }
 
-/** A small immediate response, which discards the body, or the quota that the request counts against. */
-export type Admission = SmallResponse | 'authenticated' | 'unauthenticated';
+/**
+ * A small immediate response, which discards the body, or the quota that the request counts against. A request with its
+ * owner's quota is authenticated.
+ */
+export type Admission = SmallResponse | Quota | 'unauthenticated';
+
+export function isQuota(admission: Admission): admission is Quota {
+  return typeof admission === 'object' && 'load' in admission;
+}
 
 /** Replaces the bare status with which the server refuses a request for its size, slowness or a quota. Must not throw. */
 export type Refuse = (head: ExchangeHead, status: number) => SmallResponse | undefined;

@@ -1,5 +1,6 @@
 /** Reads a server socket, for either HTTP version, when `ReadScheduler` allows it. */
 import type { Socket } from 'node:net';
+import type { ConnectionGate } from './connection-gate.ts';
 import type { ReadScheduler, WaitingReader } from './read-scheduler.ts';
 
 /** Read size for buffered input. Reading all and unshifting most would make the socket buffer without bound. */
@@ -7,6 +8,8 @@ const readBytesMax = 16_384;
 
 type Deps = {
   readonly scheduler: ReadScheduler;
+  /** Knows in whose turn the socket is read. */
+  readonly gate?: ConnectionGate | undefined;
   /** Called when bytes arrive, even if they are deferred. */
   readonly onActivity?: () => void;
   /** Returns the bytes to defer, which is allowed only once the turn's budget is spent. */
@@ -60,6 +63,6 @@ export class PacedSocket implements WaitingReader {
     this.#isQueued = true;
     this.#socket.pause();
     this.#socket.unshift(unread);
-    scheduler.wait(this);
+    scheduler.wait(this, this.#deps.gate?.ownerOf(this.#socket));
   }
 }

@@ -2,10 +2,11 @@
  * Limits how much input one event-loop turn processes for a server. Otherwise a burst of requests would delay timers,
  * peers and the log; thirty clients that flood frames or chunks can make a leader lose leadership.
  *
- * Once a turn's budget is spent, connections with new input wait in a FIFO queue. So does an HTTP/2 connection that has
+ * Once a turn's budget is spent, connections with new input wait in a queue, in which owners take turns. So does an HTTP/2 connection that has
  * started `requestsPerTurn` requests in one read, and a stream with a further message.
  */
 import type { Clock } from '../../base/clock.ts';
+import { Turns } from '../../base/turns.ts';
 
 /**
  * About 2 ms of work. A read is interrupted only after this many of its own, so a turn starts fewer than twice as many.
@@ -16,6 +17,8 @@ export const requestsPerTurn = 128;
 const bytesPerTurn = 1024 * 1024;
 /** The fixed cost of a frame, in bytes of that budget. */
 const bytesPerFrame = 256;
+/** Readers without an owner queue together. Owners are integers. */
+const noOwner = Infinity;
 
 export interface WaitingReader {
   resumeReading(): void;
@@ -28,7 +31,7 @@ export class ReadScheduler {
   #bytes = 0;
   #mayRead = true;
   #isServing = false;
-  readonly #queue = new Set<WaitingReader>();
+  readonly #queue = new Turns<WaitingReader>();
 
   constructor(clock: Pick<Clock, 'soon'>) {
     this.#clock = clock;
@@ -40,8 +43,8 @@ export class ReadScheduler {
   }
 
   /** Queues `reader`. Call only while `mayRead` is false, or the queue would never be served. */
-  wait(reader: WaitingReader): void {
-    this.#queue.add(reader);
+  wait(reader: WaitingReader, owner = noOwner): void {
+    this.#queue.add(owner, reader);
   }
 
   onRequest(count = 1): void {
@@ -75,11 +78,16 @@ export class ReadScheduler {
     this.#bytes = 0;
     this.#mayRead = true;
     this.#isServing = true;
-    for (const reader of this.#queue) {
-      if (!this.mayRead) break;
-      this.#queue.delete(reader);
+    this.#queue.run(1, (reader) => {
+      const before = this.#spent;
       reader.resumeReading();
-    }
+      return this.#spent - before;
+    });
     this.#isServing = false;
   };
+
+  /** The part of the budget that is spent. Exact, because both limits are powers of two. */
+  get #spent(): number {
+    return Math.max(this.#requestCount / requestsPerTurn, this.#bytes / bytesPerTurn);
+  }
 }

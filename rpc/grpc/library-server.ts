@@ -18,7 +18,10 @@ import {
   Handshakes,
   Listener,
   narrowQuota,
+  ownerOfCall,
+  OwnerQuotas,
   serveTls,
+  shareOf,
   type TlsIdentity,
   type CallFailure,
   type CallHead,
@@ -39,6 +42,8 @@ type AdaptedCallDeps = Pick<GrpcServerDeps, 'refusal' | 'clock'> & {
   readonly bounds: ServerBounds;
   readonly load: ServerLoad;
   readonly head: CallHead;
+  /** The quota is that of the call's database. */
+  readonly isShare: boolean;
 };
 
 type Client = {
@@ -57,6 +62,9 @@ export class LibraryServer {
   readonly bounds: ServerBounds;
   readonly #clock: Clock;
   readonly #deps: GrpcServerDeps;
+  readonly #quotas: OwnerQuotas;
+  /** Calls without a valid token share like one more database. */
+  readonly #unauthenticated: Quota;
   /** Empty without TLS. */
   readonly #handshakes = new Handshakes();
   readonly #calls = new Set<AdaptedCall>();
@@ -88,6 +96,8 @@ export class LibraryServer {
     this.bounds = bounds;
     this.#clock = deps.clock;
     this.#deps = deps;
+    this.#quotas = new OwnerQuotas(this, deps.gate);
+    this.#unauthenticated = shareOf(this);
     const library = new Server({
       'grpc.max_concurrent_streams': bounds.streamsPerConnectionMax,
       // The largest of any method; each call checks its own limit.
@@ -154,19 +164,30 @@ export class LibraryServer {
     const { auth } = this.#deps;
     const head = headOf(call.metadata);
     const client = this.#clients.get(call.getPeer());
-    if (client !== undefined && auth?.isAuthenticated(head) !== false) client.anonymous = undefined;
+    const owner = ownerOfCall(auth, head);
+    const isClaimed =
+      client !== undefined && owner !== undefined && this.#quotas.claim(client.socket, owner);
+    if (isClaimed) client.anonymous = undefined;
     const anonymous = client?.anonymous;
     const own = { callsMax: anonymousBounds.callsMax, requestBytesMax: Infinity };
     const { bounds, load } =
-      anonymous === undefined ? this : (anonymous.share ??= narrowQuota(this, own));
-    const adapted = new AdaptedCall(call, handler, { ...this.#deps, bounds, load, head });
+      anonymous === undefined
+        ? owner === undefined
+          ? this.#unauthenticated
+          : this.#quotas.of(owner)
+        : (anonymous.share ??= narrowQuota(this.#unauthenticated, own));
+    const isShare = owner !== undefined;
+    const adapted = new AdaptedCall(call, handler, { ...this.#deps, bounds, load, head, isShare });
+    const isRefused = isShare && anonymous !== undefined;
     this.#calls.add(adapted);
-    anonymous?.calls.add(adapted);
+    if (!isRefused) anonymous?.calls.add(adapted);
     call.once('close', () => {
       this.#calls.delete(adapted);
       anonymous?.calls.delete(adapted);
     });
-    adapted.open();
+    if (isRefused)
+      adapted.fail(this.#deps.refusal('too many connections are open on this node', true));
+    else adapted.open();
   }
 
   /** Rechecks the tokens of open calls, since this node may have applied one of them by now. */
@@ -239,7 +260,7 @@ class AdaptedCall implements ServerCall {
   open(): void {
     const { load, bounds, refusal } = this.#deps;
     if (load.calls > bounds.callsMax) {
-      this.#refuse(refusal('too many calls are open on this node'));
+      this.#refuse(refusal('too many calls are open on this node', this.#deps.isShare));
       return;
     }
     const sink = this.#openSink();
@@ -344,7 +365,7 @@ class AdaptedCall implements ServerCall {
         const { load, bounds, refusal } = this.#deps;
         if (request !== undefined) this.#refuse(cardinality('the request has two messages'));
         else if (load.requestBytes + message.length > bounds.requestBytesMax) {
-          this.#refuse(refusal('too many requests are arriving at this node'));
+          this.#refuse(refusal('too many requests are arriving at this node', this.#deps.isShare));
         }
         request = message;
         this.keep(message.length);

@@ -1,10 +1,11 @@
 /**
  * The gRPC server for clients: the handlers of `client-services.ts`, plus health and reflection. Sets the resource
- * limits and drains on stop. Limits are per node, because a per-connection share would only make a client open more.
+ * limits and drains on stop. Databases share the limits; a share per connection would only make a client open more.
  */
 import { ClientServices, type ClientServicesDeps } from './client-services.ts';
 import { OverloadedError, limits, kvMethods } from '../../api/index.ts';
 import type { NodeHealth } from '../../api/index.ts';
+import { capacityOf } from '../../base/fair-share.ts';
 import { HealthService } from './health-service.ts';
 import {
   GrpcServer,
@@ -43,7 +44,7 @@ const eventualName = 'eventual';
 export type GrpcServerKind = 'own' | 'library';
 
 const bounds = {
-  connectionsMax: limits.connectionsMax,
+  connectionsMax: capacityOf(limits.connectionsMax),
   evictsWhenFull: true,
   streamsPerConnectionMax: limits.streamsPerConnectionMax,
   resetsMax: 8192,
@@ -86,8 +87,10 @@ export class KvorumServer {
         handlers: server.#makeHandlers(),
         clock: deps.clock,
         gate: options.gate,
-        refusal: (message) => {
-          const error = new OverloadedError(message);
+        refusal: (message, isShare = false) => {
+          const error = new OverloadedError(
+            isShare ? `${message}: this database is at its share` : message,
+          );
           deps.requests?.operations.unknown.reject(error);
           return server.services.calls.toFailure(error);
         },

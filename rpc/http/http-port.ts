@@ -35,9 +35,10 @@ export type BufferedResponse = HttpResponse & { readonly body: Uint8Array };
 
 /**
  * Either an immediate response of at most 1 KiB, which discards the body, or the quota that the request counts against.
+ * A number is the database of a valid token, and `authenticated` is for a request of the node itself, such as a scrape.
  * The quota of unauthenticated requests is much smaller.
  */
-export type HttpAdmission = BufferedResponse | 'authenticated' | 'unauthenticated';
+export type HttpAdmission = BufferedResponse | number | 'authenticated' | 'unauthenticated';
 
 /** Must not reject on any client input: a rejection is a bug and ends the process. */
 export type HttpHandler = (request: HttpRequest) => HttpResponse | Promise<HttpResponse>;

@@ -1,6 +1,7 @@
 /** The limits of the HTTP port. */
 import type { Http1Bounds } from '../../net/index.ts';
 import { unauthenticatedBounds, type ServerBounds } from '../../net/index.ts';
+import { capacityOf } from '../../base/fair-share.ts';
 import { limits } from '../../api/index.ts';
 
 export type HttpBounds = Http1Bounds & {
@@ -9,7 +10,7 @@ export type HttpBounds = Http1Bounds & {
 };
 
 export const httpBounds: HttpBounds = {
-  connectionsMax: limits.connectionsMax,
+  connectionsMax: capacityOf(limits.connectionsMax),
   evictsWhenFull: false,
   // Each watch holds a stream, and Deno uses one connection.
   streamsPerConnectionMax: limits.streamsPerConnectionMax,

@@ -25,7 +25,10 @@ export const headerNames: ReadonlySet<string> = new Set([
   'x-transaction-domain-id',
 ]);
 
-const unreadResponses = textResponse(503, 'Too many responses on this node have not been read.');
+const unreadResponses = textResponse(
+  503,
+  'Too many responses on this node have not been read: this database is at its share.',
+);
 const internalError = textResponse(500, 'An internal server error occurred.');
 const noBytes = new Uint8Array();
 

@@ -15,6 +15,7 @@ import {
   createTlsServer,
   Http2Server,
   Listener,
+  OwnerQuotas,
   PlainProtocol,
   type Admit,
   type ConnectionGate,
@@ -26,7 +27,7 @@ import {
 } from '../../net/index.ts';
 import { httpBounds, httpUnauthenticatedBounds, type HttpBounds } from './limits.ts';
 import { withHealth, type ProbedHealth } from './health.ts';
-import type { HttpHandler, HttpRoutes } from './http-port.ts';
+import { textResponse, type HttpHandler, type HttpRoutes } from './http-port.ts';
 import { sniffVersion } from './protocol-sniffer.ts';
 import { headerNames, headOf, serveExchange } from './serve-exchange.ts';
 
@@ -57,6 +58,12 @@ const stopping: ProbedHealth = {
 };
 /** Time for HTTP/1.1 clients to read the final 503. A request to a closed socket causes a reset that can destroy it. */
 const finalCloseDelayMs = 250;
+/** The owner of authenticated requests that belong to no database. */
+const noDatabase = -1;
+const tooManyConnections = textResponse(
+  503,
+  'Too many connections are open on this node: this database is at its share.',
+);
 
 export class HttpServer {
   readonly load: ServerLoad = { calls: 0, requestBytes: 0, responseBytes: 0 };
@@ -97,13 +104,18 @@ export class HttpServer {
     const health = (): ProbedHealth => (this.#isStopping ? stopping : deps.health());
     const { gate } = deps;
     const decide = withHealth(deps.admit, health);
+    const quotas = new OwnerQuotas({ bounds, load: this.load }, gate);
     const admit: Admit = (head, socket) => {
       const admission = decide(headOf(head));
-      if (admission === 'authenticated' && !this.#authenticated.has(socket)) {
+      if (typeof admission === 'object' || admission === 'unauthenticated') return admission;
+      const owner = admission === 'authenticated' ? noDatabase : admission;
+      if (!quotas.claim(socket, owner))
+        return explain?.(headOf(head), tooManyConnections, false) ?? tooManyConnections;
+      if (!this.#authenticated.has(socket)) {
         this.#authenticated.add(socket);
         this.#anonymous.delete(addressOf(socket));
       }
-      return admission;
+      return quotas.of(owner);
     };
     const refuse: Refuse = (head, status) => {
       const refusal = { status, body: new Uint8Array() };

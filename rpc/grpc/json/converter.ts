@@ -1,6 +1,7 @@
 /** Converts the messages of the JSON services in time slices, and bounds the memory of those that wait. */
 import { AnswerTooLargeError, limits, OverloadedError } from '../../../api/index.ts';
 import type { Clock } from '../../../base/clock.ts';
+import { FairShare } from '../../../base/fair-share.ts';
 import { invariant } from '../../../base/invariant.ts';
 import type { Codec } from '../../../protos/codec.ts';
 import { convertFields } from '../../codec/json-fields.ts';
@@ -19,7 +20,7 @@ type Check = () => void;
 
 export class Converter {
   readonly #pacer: Pacer;
-  #heldBytes = 0;
+  readonly #heldBytes = new FairShare(limits.callBytesInFlightMax);
 
   constructor(clock: Clock) {
     this.#pacer = new Pacer(clock);
@@ -30,14 +31,19 @@ export class Converter {
     await this.#pacer.run(stepsOf(request, check));
   }
 
-  async toJson(forms: Forms, response: object, check?: Check): Promise<Uint8Array> {
+  async toJson(
+    database: number,
+    forms: Forms,
+    response: object,
+    check?: Check,
+  ): Promise<Uint8Array> {
     const bytes = encodeResponse(forms.binary, response);
     // A refusal would hide the outcome of a write, or lose a delivery.
     const mayFail = forms.binary.access !== 'write';
     let held = 0;
     const hold = (more: number): void => {
       held += more;
-      this.#heldBytes += more;
+      this.#heldBytes.add(database, more);
       check?.();
       if (!mayFail || held <= limits.smallResponseBytesMax) return;
       if (held - bytes.length > limits.jsonMessageCharactersMax) {
@@ -45,15 +51,17 @@ export class Converter {
           `the response has over ${limits.jsonMessageCharactersMax} characters of JSON; request fewer keys`,
         );
       }
-      if (this.#heldBytes > limits.callBytesInFlightMax) {
-        throw new OverloadedError('too many responses are being converted to JSON; retry later');
+      if (!this.#heldBytes.hasRoom(database, 0)) {
+        throw new OverloadedError(
+          'too many responses are being converted to JSON: this database is at its share; retry later',
+        );
       }
     };
     try {
       hold(bytes.length);
       return await this.#pacer.run(recode(forms, bytes, hold));
     } finally {
-      this.#heldBytes -= held;
+      this.#heldBytes.add(database, -held);
     }
   }
 }

@@ -44,11 +44,11 @@ function adapt(binary: Route, json: JsonMethod, converter: Converter, clock: Clo
     await converter.toBinary(request, () => {
       if (clock.monotonic() >= deadline) throw new DeadlineExceededError('not-applied');
     });
-  async function* toJson(messages: Stream): Stream {
+  async function* toJson(database: number, messages: Stream): Stream {
     for await (const message of messages) {
       yield isLast(message)
-        ? { last: await converter.toJson(forms, message.last) }
-        : await converter.toJson(forms, message);
+        ? { last: await converter.toJson(database, forms, message.last) }
+        : await converter.toJson(database, forms, message);
     }
   }
   if (binary.streams === 'both') {
@@ -57,7 +57,7 @@ function adapt(binary: Route, json: JsonMethod, converter: Converter, clock: Clo
       return {
         take: (bytes) => session.take(bytes),
         finish: () => session.finish(),
-        messages: () => toJson(session.messages()),
+        messages: () => toJson(call.database, session.messages()),
       };
     };
     return { ...binary, handle };
@@ -72,15 +72,19 @@ function adapt(binary: Route, json: JsonMethod, converter: Converter, clock: Clo
   }
   if (binary.audit !== undefined) return binary;
   if (binary.streams === 'none') {
-    const handle: typeof binary.handle = async (request, deadline, ...context) => {
+    const handle: typeof binary.handle = async (request, deadline, access, caller) => {
       await toBinary(request, deadline);
-      return await converter.toJson(forms, await binary.handle(request, deadline, ...context));
+      return await converter.toJson(
+        access.database,
+        forms,
+        await binary.handle(request, deadline, access, caller),
+      );
     };
     return { ...binary, request: json.request, handle, toAudited: rangeDeletionsOf };
   }
-  const handle: typeof binary.handle = async function* (request, deadline, ...context) {
+  const handle: typeof binary.handle = async function* (request, deadline, access, caller) {
     await toBinary(request, deadline);
-    yield* toJson(binary.handle(request, deadline, ...context));
+    yield* toJson(access.database, binary.handle(request, deadline, access, caller));
   };
   return { ...binary, request: json.request, handle };
 }
@@ -99,7 +103,7 @@ function adaptLongLived(
       sink.end(error);
     };
     const write = async (message: Uint8Array, onSent: () => void): Promise<void> => {
-      const converted = await converter.toJson(forms, message, check);
+      const converted = await converter.toJson(call.database, forms, message, check);
       check();
       if (!sink.tryWrite(converted, onSent)) throw new OverloadedError(unreadResponsesMessage);
     };

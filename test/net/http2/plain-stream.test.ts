@@ -18,16 +18,16 @@ let http2: Http2Server;
 let listener: Listener;
 beforeEach(async () => {
   exchanges = [];
+  const load = { ...nothing };
   const protocol = new PlainProtocol(
     {
       fieldNames: new Set(['authorization', 'content-type']),
       discardedBytesMax: 1_000_000,
       unauthenticated: { bounds, load: { ...nothing } },
-      admit: () => 'authenticated',
+      admit: () => ({ bounds, load }),
     },
     (exchange) => exchanges.push(exchange),
   );
-  const load = { ...nothing };
   http2 = new Http2Server({ bounds, load }, { protocol, clock: systemClock });
   const tcp = createServer((socket) => http2.accept(socket));
   const onSweep = (): void => http2.sweep();

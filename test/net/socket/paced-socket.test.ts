@@ -179,7 +179,7 @@ test('an HTTP/1.1 body in one-byte chunks is read only as far as the budget allo
   };
   const server = new Http1Server(
     { ...unauthenticated, unauthenticated, fieldNames: new Set() },
-    { clock, admit: () => 'authenticated', handle: () => undefined },
+    { clock, admit: () => unauthenticated, handle: () => undefined },
   );
   const first = Buffer.from('POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n');
   const chunk = Buffer.from('1\r\nx\r\n');

@@ -365,7 +365,7 @@ test.each(['own', 'library'] as const)(
 test.each([undefined, identity])(
   'at the limit, idle connections are evicted on either port (%#)',
   async (tls) => {
-    const { server, http } = await start({ connectionsMax: 3, ...(tls && { tls }) });
+    const { server, http } = await start({ connectionsMax: 5, ...(tls && { tls }) });
     const scheme = tls === undefined ? 'http' : 'https';
     const sessions: ReturnType<typeof connectHttp2>[] = [];
     const authenticate = async () => {
@@ -377,20 +377,19 @@ test.each([undefined, identity])(
       const stream = session.request({ ':method': 'POST', ':path': '/', ...bearer('root') });
       stream.on('error', () => undefined).end('{"supportedVersions":[3]}');
       return await new Promise((resolve) => {
-        stream.on('response', () => resolve(true));
-        session.on('close', () => resolve(false));
+        stream.on('response', (head) => resolve(head[':status']));
       });
     };
     await authenticate();
     const idle = await Promise.all(
       Array.from({ length: 10 }, async () => await TcpClient.open(server.port)),
     );
-    await waitFor('eight to be closed', () => idle.filter(({ isClosed }) => isClosed).length === 8);
-    await authenticate();
-    await authenticate();
+    await waitFor('six to be closed', () => idle.filter(({ isClosed }) => isClosed).length === 6);
+    for (let count = 0; count < 3; count += 1) expect(await authenticate()).toBe(200);
+    // The last fifth is for other databases.
+    expect(await authenticate()).toBe(503);
     await waitFor('all to be closed', () => idle.every(({ isClosed }) => isClosed));
-    expect(await authenticate()).toBe(false);
-    expect(sessions.slice(0, 3).map(({ destroyed }) => destroyed)).toEqual([false, false, false]);
+    expect(sessions.slice(0, 4).filter(({ destroyed }) => destroyed)).toEqual([]);
     for (const session of sessions) session.destroy();
     for (const { socket } of idle) socket.destroy();
   },

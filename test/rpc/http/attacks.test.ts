@@ -367,7 +367,9 @@ describe('a client that does not read', () => {
     expect(port.server.load.responseBytes).toBe(9_900_000);
     peer.send(frame(frameType.windowUpdate, 0, 3, uint32(100)));
     await peer.find(({ type, streamId, flags }) => type === 0 && streamId === 3 && flags === 1);
-    expect(peer.data(3).toString()).toBe('Too many responses on this node have not been read.');
+    expect(peer.data(3).toString()).toBe(
+      'Too many responses on this node have not been read: this database is at its share.',
+    );
     await othersAreServed(port);
     await clock.advance(32_000);
     expect(await peer.resetCode(1)).toBe(errorCode.cancel);

@@ -129,7 +129,9 @@ test('a response over quota becomes a short 503', async () => {
   const exchange = new FakeExchange();
   exchange.hasCapacity = false;
   await serve(exchange, () => whole).done;
-  expect(exchange.log).toEqual(['503 Too many responses on this node have not been read.']);
+  expect(exchange.log).toEqual([
+    '503 Too many responses on this node have not been read: this database is at its share.',
+  ]);
 });
 
 describe('a handler that throws', () => {

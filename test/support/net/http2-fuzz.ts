@@ -233,7 +233,7 @@ class Owner implements ServerContext {
   readonly protocol: Protocol;
 
   constructor(calls: Work[], random: Random, carries: 'grpc' | 'plain') {
-    this.protocol = carries === 'grpc' ? this.#grpc(calls, random) : plain(calls, random);
+    this.protocol = carries === 'grpc' ? this.#grpc(calls, random) : plain(calls, random, this);
   }
 
   onClosed(): void {
@@ -279,13 +279,13 @@ class Owner implements ServerContext {
 }
 
 /** Responds at random: with a complete body, a streamed one, or later. */
-function plain(calls: Work[], random: Random): Protocol {
+function plain(calls: Work[], random: Random, owner: Owner): Protocol {
   const head = { status: 200 };
   const options: PlainOptions = {
     fieldNames: new Set(['te']),
     discardedBytesMax: 5000,
     unauthenticated: { bounds: httpBounds, load: { calls: 0, requestBytes: 0, responseBytes: 0 } },
-    admit: () => 'authenticated',
+    admit: () => owner,
   };
   return new PlainProtocol(options, (exchange) => {
     let hasBegun = false;
