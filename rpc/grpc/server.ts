@@ -100,6 +100,7 @@ export class KvorumServer {
             load: { calls: 0, requestBytes: 0, responseBytes: 0 },
           },
           isAuthenticated: (head) => deps.guard.isAuthenticated(head),
+          ownerOf: (head) => deps.guard.databaseOf?.(head) ?? 0,
           findRefusal: (head) => server.services.calls.findRefusal(head),
           awaitRefusal: async (head) => await server.services.calls.awaitRefusal(head),
         },

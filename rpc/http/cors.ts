@@ -50,7 +50,7 @@ export function withCors(routes: HttpRoutes, origins: readonly string[] = []): H
     admit: (head) => {
       if (isPreflight(head)) return grantOf(head) ? share(head, preflight) : notAllowed;
       const admission = routes.admit(head);
-      return typeof admission === 'string' ? admission : share(head, admission);
+      return typeof admission === 'object' ? share(head, admission) : admission;
     },
     handler: sharing(routes.handler),
     ...(routes.onBodyDropped && { onBodyDropped: sharing(routes.onBodyDropped) }),

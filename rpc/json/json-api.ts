@@ -4,6 +4,7 @@
  */
 import { limits, OverloadedError, UnauthenticatedError } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
+import { FairShare } from '../../base/fair-share.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { CallHead } from '../../net/index.ts';
 import type { AccessControl, Gateway } from '../../service/index.ts';
@@ -20,9 +21,9 @@ import { TokenCheck } from '../kvconnect/token-check.ts';
 import type { WebServices } from '../kvconnect/web-calls.ts';
 import type { RequestMeter } from '../request-meter.ts';
 import { Failure } from './failure.ts';
-import { JsonCall, type Held } from './json-call.ts';
+import { JsonCall } from './json-call.ts';
 import { describeApi } from './openapi.ts';
-import { Pacer } from './pacer.ts';
+import { Pacer, type Steps } from './pacer.ts';
 import { findRoute, readMessage, readQuery, tokenOf, wrongVerb } from './request.ts';
 import { refuse, respondOnce, respondWithEvents } from './response.ts';
 
@@ -39,7 +40,7 @@ const cachedHeadsMax = 1024;
 const overloaded = new Failure(
   503,
   'OVERLOADED',
-  'This node is overloaded or stopping. Try again.',
+  'This node is overloaded or stopping, or this database is at its share of it. Try again.',
 );
 const responseLost = new Failure(
   504,
@@ -86,7 +87,7 @@ class JsonApi {
   readonly #deps: JsonApiDeps;
   readonly #tokens: TokenCheck;
   readonly #pacer: Pacer;
-  readonly #held: Held = { bytes: 0 };
+  readonly #heldBytes = new FairShare(limits.callBytesInFlightMax);
   /** By valid token. The guard hashes the token of each head that it has not seen. */
   readonly #heads = new Map<string, CallHead>();
   #document: Buffer | undefined = undefined;
@@ -99,9 +100,10 @@ class JsonApi {
 
   admit(head: HttpHead): HttpAdmission {
     const token = tokenOf(head);
-    return token !== undefined && this.#deps.access.authenticate(token)
-      ? 'authenticated'
-      : 'unauthenticated';
+    return (
+      (token === undefined ? undefined : this.#deps.access.authenticate(token)?.database) ??
+      'unauthenticated'
+    );
   }
 
   async handle(request: HttpRequest, isBodyDropped = false): Promise<HttpResponse> {
@@ -115,14 +117,16 @@ class JsonApi {
       if (token === undefined)
         throw new UnauthenticatedError('Send the header "Authorization: Bearer TOKEN".');
       const opened = this.#tokens.open(token);
-      if (opened instanceof Promise) await opened;
+      const own = opened instanceof Promise ? await opened : opened;
       if (isBodyDropped)
         throw new OverloadedError('This node had not applied the token yet. Try again.');
       const query = readQuery(route, request, target);
       const { database, timeout } = query;
-      if (database !== undefined) await this.#tokens.open(token, { name: database });
+      const access =
+        database === undefined ? own : await this.#tokens.open(token, { name: database });
+      const pace = <T>(steps: Steps<T>): Promise<T> => this.#pacer.run(access.database, steps);
       const toEvents = route.events?.(request, clock);
-      const { path, bytes } = await this.#pacer.run(readMessage(route, query, request));
+      const { path, bytes } = await pace(readMessage(route, query, request));
       const handler = services.handlers.get(path);
       invariant(handler?.kind === 'single', 'the method of a route takes one request');
       const { waitMsMax } = route;
@@ -133,11 +137,13 @@ class JsonApi {
           remoteAddress: request.remoteAddress,
         },
         // Overload must not hide the outcome of a write.
-        route.verb === 'GET' || waitMsMax ? this.#held : undefined,
+        route.verb === 'GET' || waitMsMax
+          ? { bytes: this.#heldBytes, database: access.database }
+          : undefined,
       );
       if (toEvents ?? waitMsMax) call.closeOn(request.signal);
       handler.handle(call, Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
-      const responding = { route, call, head: request, pacer: this.#pacer };
+      const responding = { route, call, head: request, pace };
       return await (toEvents ? respondWithEvents(responding, toEvents) : respondOnce(responding));
     } catch (error) {
       requests.operations.unknown.reject(error);

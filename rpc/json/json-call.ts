@@ -1,10 +1,11 @@
 /** A call of a gRPC handler within this process, whose messages the JSON API takes one by one. */
 import { limits } from '../../api/index.ts';
+import type { FairShare } from '../../base/fair-share.ts';
 import type { CallFailure, CallHead, ServerCall } from '../../net/index.ts';
 import { Failure } from './failure.ts';
 
-/** The bytes of the messages that all calls hold. The HTTP server counts only the JSON that it was given. */
-export type Held = { bytes: number };
+/** The bytes of the messages that all calls hold, and whose this call is. The HTTP server counts only the JSON that it was given. */
+export type Held = { readonly bytes: FairShare; readonly database: number };
 
 const ended = new Failure(503, 'STOPPING', 'The call has ended.');
 
@@ -67,7 +68,7 @@ export class JsonCall implements ServerCall {
   tryWrite(message: Uint8Array, onSent?: () => void): boolean {
     if (this.#hasEnded) return true;
     if (message.length > limits.smallResponseBytesMax) {
-      if ((this.#held?.bytes ?? 0) + message.length > limits.callBytesInFlightMax) return false;
+      if (this.#held?.bytes.hasRoom(this.#held.database, message.length) === false) return false;
       this.#hold(message.length);
     }
     this.#onSent = onSent;
@@ -92,7 +93,7 @@ export class JsonCall implements ServerCall {
   }
 
   #hold(bytes: number): void {
-    if (this.#held !== undefined) this.#held.bytes += bytes - this.#heldBytes;
+    this.#held?.bytes.add(this.#held.database, bytes - this.#heldBytes);
     this.#heldBytes = bytes;
   }
 }

@@ -1,5 +1,6 @@
-/** Lets all conversions of a node share short slices of the event loop, so that Raft's messages pass between them. */
+/** Lets all conversions of a node share short slices of the event loop, so that Raft's messages pass between them. Databases take turns. */
 import type { Clock } from '../../base/clock.ts';
+import { Turns } from '../../base/turns.ts';
 
 /** Yields wherever other work may run. */
 export type Steps<T> = Generator<undefined, T, undefined>;
@@ -9,14 +10,14 @@ const sliceMs = 5;
 export class Pacer {
   readonly #clock: Clock;
   #spentMs = 0;
-  /** One for each paused request, oldest first. */
-  readonly #waiting = new Set<() => void>();
+  /** One for each paused request. */
+  readonly #waiting = new Turns<() => void>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  run<T>(steps: Steps<T>): Promise<T> {
+  run<T>(database: number, steps: Steps<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const advance = (): void => {
         const wasOpen = this.#spentMs < sliceMs;
@@ -33,7 +34,7 @@ export class Pacer {
           }
           this.#spentMs = this.#clock.monotonic() - startMs;
         }
-        if (!isDone) this.#waiting.add(advance);
+        if (!isDone) this.#waiting.add(database, advance);
         if (wasOpen && this.#spentMs >= sliceMs) this.#clock.soon(() => this.#resume());
       };
       advance();
@@ -42,10 +43,10 @@ export class Pacer {
 
   #resume(): void {
     this.#spentMs = 0;
-    for (const advance of this.#waiting) {
-      if (this.#spentMs >= sliceMs) return;
-      this.#waiting.delete(advance);
+    this.#waiting.run(sliceMs, (advance) => {
+      const beforeMs = this.#spentMs;
       advance();
-    }
+      return this.#spentMs < sliceMs ? this.#spentMs - beforeMs : sliceMs;
+    });
   }
 }

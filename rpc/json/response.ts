@@ -5,7 +5,7 @@ import { releasing } from '../kvconnect/releasing.ts';
 import { matches } from './conditions.ts';
 import { commonFields, Failure } from './failure.ts';
 import type { JsonCall } from './json-call.ts';
-import type { Pacer, Steps } from './pacer.ts';
+import type { Steps } from './pacer.ts';
 import type { Event, Route } from './route.ts';
 
 /** A longer response is converted as the client reads it: JSON can be many times the size of the stored values. */
@@ -17,14 +17,16 @@ export type Responding = {
   readonly route: Route;
   readonly call: JsonCall;
   readonly head: HttpHead;
-  readonly pacer: Pacer;
+  /** Runs the steps in the turns of the call's database. */
+  readonly pace: Pace;
 };
+type Pace = <T>(steps: Steps<T>) => Promise<T>;
 type Chunk = { readonly bytes: Buffer; readonly isLast: boolean };
 type Chunks = AsyncGenerator<Uint8Array, void, undefined>;
 type Events = readonly Event<unknown>[] | Failure;
 
 /** Uses only the call's first message, which for a list is a page. Closes the call. */
-export async function respondOnce({ route, call, head, pacer }: Responding): Promise<HttpResponse> {
+export async function respondOnce({ route, call, head, pace }: Responding): Promise<HttpResponse> {
   let isStreamed = false;
   try {
     const message = await call.next();
@@ -38,9 +40,9 @@ export async function respondOnce({ route, call, head, pacer }: Responding): Pro
     if (etag && known !== undefined && matches(known, etag))
       return { status: 304, fields, body: new Uint8Array() };
     const texts = writeLine(route, result);
-    const first = await pacer.run(takeChunk(texts));
+    const first = await pace(takeChunk(texts));
     isStreamed = !first.isLast;
-    const body = isStreamed ? releasing(chunksOf(texts, pacer, first), call.close) : first.bytes;
+    const body = isStreamed ? releasing(chunksOf(texts, pace, first), call.close) : first.bytes;
     return { status: 200, contentType: 'application/json', fields, body };
   } finally {
     if (!isStreamed) call.close();
@@ -49,7 +51,7 @@ export async function respondOnce({ route, call, head, pacer }: Responding): Pro
 
 /** Waits for the first message, so that a refusal has its status. Closes the call. */
 export async function respondWithEvents(
-  { route, call, head, pacer }: Responding,
+  { route, call, head, pace }: Responding,
   toEvents: (response: unknown) => Events,
 ): Promise<HttpResponse> {
   const next = async (): Promise<Events> => {
@@ -64,7 +66,7 @@ export async function respondWithEvents(
   async function* stream(): Chunks {
     yield Buffer.from(reconnectSoon);
     for (; !(events instanceof Failure); events = await next()) {
-      yield* chunksOf(writeEvents(route, events), pacer);
+      yield* chunksOf(writeEvents(route, events), pace);
       // An idle stream must not retain its last message.
       events = [];
     }
@@ -111,11 +113,11 @@ function* takeChunk(texts: Iterator<string>): Steps<Chunk> {
   return { bytes: Buffer.from(text), isLast: text.length < chunkCharacters };
 }
 
-async function* chunksOf(texts: Iterator<string>, pacer: Pacer, first?: Chunk): Chunks {
+async function* chunksOf(texts: Iterator<string>, pace: Pace, first?: Chunk): Chunks {
   let chunk = first;
   if (chunk !== undefined) yield chunk.bytes;
   while (chunk?.isLast !== true) {
-    chunk = await pacer.run(takeChunk(texts));
+    chunk = await pace(takeChunk(texts));
     yield chunk.bytes;
   }
 }

@@ -37,15 +37,14 @@ export function admitKvConnect(
   callers: Callers,
   requests?: RequestMeter,
 ): HttpAdmission {
-  if (callers.find(head) !== undefined) return 'authenticated';
+  const known = callers.find(head);
+  if (known !== undefined) return known.access.database;
   const { access } = callers;
   const rejection = rejectPath(head);
   if (rejection !== undefined) return rejection;
   try {
     if (firstVersions.has(head.path)) return admitData(head, callers);
-    return access.authenticate(bearerToken(head)) === undefined
-      ? 'unauthenticated'
-      : 'authenticated';
+    return access.authenticate(bearerToken(head))?.database ?? 'unauthenticated';
   } catch (error) {
     if (!firstVersions.has(head.path)) return 'unauthenticated';
     const failure = toErrorResponse(error)?.response;
@@ -55,7 +54,7 @@ export function admitKvConnect(
   }
 }
 
-function admitData(head: HttpHead, callers: Callers): 'authenticated' | 'unauthenticated' {
+function admitData(head: HttpHead, callers: Callers): number | 'unauthenticated' {
   const { access } = callers;
   requireVersion(head);
   const token = bearerToken(head);
@@ -65,7 +64,7 @@ function admitData(head: HttpHead, callers: Callers): 'authenticated' | 'unauthe
     const chosen = id === opened.databaseId ? opened : access.choose(token, { id });
     if (chosen === 'denied') throw deniedDatabase({ id });
     if (chosen !== undefined) callers.remember(head, { token, access: chosen });
-    return 'authenticated';
+    return (chosen ?? opened).database;
   }
   if (access.isRefusalFinal(token)) throw refusalOf(token, access);
   return 'unauthenticated';

@@ -27,8 +27,8 @@ export class Converter {
   }
 
   /** Converts a decoded request in place. */
-  async toBinary(request: unknown, check: Check): Promise<void> {
-    await this.#pacer.run(stepsOf(request, check));
+  async toBinary(database: number, request: unknown, check: Check): Promise<void> {
+    await this.#pacer.run(database, stepsOf(request, check));
   }
 
   async toJson(
@@ -59,7 +59,7 @@ export class Converter {
     };
     try {
       hold(bytes.length);
-      return await this.#pacer.run(recode(forms, bytes, hold));
+      return await this.#pacer.run(database, recode(forms, bytes, hold));
     } finally {
       this.#heldBytes.add(database, -held);
     }

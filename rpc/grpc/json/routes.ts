@@ -40,8 +40,8 @@ export function jsonRoutesOf(
 
 function adapt(binary: Route, json: JsonMethod, converter: Converter, clock: Clock): Route {
   const forms = { binary, json };
-  const toBinary = async (request: unknown, deadline: number): Promise<void> =>
-    await converter.toBinary(request, () => {
+  const toBinary = async (database: number, request: unknown, deadline: number): Promise<void> =>
+    await converter.toBinary(database, request, () => {
       if (clock.monotonic() >= deadline) throw new DeadlineExceededError('not-applied');
     });
   async function* toJson(database: number, messages: Stream): Stream {
@@ -73,7 +73,7 @@ function adapt(binary: Route, json: JsonMethod, converter: Converter, clock: Clo
   if (binary.audit !== undefined) return binary;
   if (binary.streams === 'none') {
     const handle: typeof binary.handle = async (request, deadline, access, caller) => {
-      await toBinary(request, deadline);
+      await toBinary(access.database, request, deadline);
       return await converter.toJson(
         access.database,
         forms,
@@ -83,7 +83,7 @@ function adapt(binary: Route, json: JsonMethod, converter: Converter, clock: Clo
     return { ...binary, request: json.request, handle, toAudited: rangeDeletionsOf };
   }
   const handle: typeof binary.handle = async function* (request, deadline, access, caller) {
-    await toBinary(request, deadline);
+    await toBinary(access.database, request, deadline);
     yield* toJson(access.database, binary.handle(request, deadline, access, caller));
   };
   return { ...binary, request: json.request, handle };
@@ -112,7 +112,7 @@ function adaptLongLived(
       return true;
     };
     const open = async (): Promise<void> => {
-      await converter.toBinary(request, check);
+      await converter.toBinary(call.database, request, check);
       check();
       const stream = binary.handle(request, call, { isTimed: sink.isTimed, tryWrite, end });
       abort.signal.addEventListener('abort', () => stream.close());

@@ -5,13 +5,13 @@ function setUp() {
   const due: (() => void)[] = [];
   const scheduler = new ReadScheduler({ soon: (callback) => due.push(callback) });
   const read: string[] = [];
-  const arrive = (name: string, requestCount: number): void => {
+  const arrive = (name: string, requestCount: number, owner?: number): void => {
     const resumeReading = (): void => {
       read.push(name);
       for (let count = 0; count < requestCount; count += 1) scheduler.onRequest();
     };
     if (scheduler.mayRead) resumeReading();
-    else scheduler.wait({ resumeReading });
+    else scheduler.wait({ resumeReading }, owner);
   };
   /** Returns the readers served since the previous call. */
   const endTurn = (): readonly string[] => {
@@ -41,4 +41,11 @@ test('input beyond the budget is read in later turns, in FIFO order', () => {
   expect(endTurn()).toEqual(['b', 'c']);
   arrive('f', 1);
   expect(endTurn()).toEqual(['d', 'e', 'f']);
+});
+
+test("a reader does not wait for another owner's many connections", () => {
+  const { arrive, endTurn } = setUp();
+  for (let count = 0; count < 100; count += 1) arrive('flood', requestsPerTurn, 1);
+  arrive('other', 1, 2);
+  expect(Array.from({ length: 4 }, endTurn).flat().indexOf('other')).toBe(2);
 });

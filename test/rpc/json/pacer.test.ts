@@ -15,8 +15,22 @@ test('costly conversions take turns with each other and with the event loop', as
     }
     return name;
   }
-  const results = Promise.all([pacer.run(convert('a')), pacer.run(convert('b'))]);
+  const results = Promise.all([pacer.run(0, convert('a')), pacer.run(0, convert('b'))]);
   await clock.run();
   expect(await results).toEqual(['a', 'b']);
   expect(order.join('')).toBe('a.a.b.a.b.b.');
+});
+
+test("a conversion does not wait for another database's backlog", async () => {
+  const clock = new ManualClock();
+  const pacer = new Pacer(clock);
+  const order: number[] = [];
+  function* convert(database: number): Steps<void> {
+    clock.jump(20);
+    order.push(database);
+    yield;
+  }
+  for (const database of [1, 1, 1, 1, 1, 2]) void pacer.run(database, convert(database));
+  await clock.run();
+  expect(order).toEqual([1, 1, 2, 1, 1, 1]);
 });

@@ -11,10 +11,10 @@ beforeEach(() => {
 
 type Change = Readonly<Record<string, string | undefined>>;
 
-function admission(path: string, headers: Change = {}, method = 'POST'): string {
+function admission(path: string, headers: Change = {}, method = 'POST'): string | number {
   const head: HttpHead = request(path, '', { method, headers });
   const admitted = admitKvConnect(head, new Callers(access));
-  if (typeof admitted === 'string') return admitted;
+  if (typeof admitted !== 'object') return admitted;
   return `${admitted.status} ${Buffer.from(admitted.body).toString()}`;
 }
 
@@ -22,8 +22,8 @@ const dataPaths = ['/v2/snapshot_read', '/v2/atomic_write', '/v2/watch'];
 
 test('a token for the named database is admitted as known', () => {
   for (const path of [...dataPaths, '/']) {
-    expect(admission(path)).toBe('authenticated');
-    expect(admission(path, { authorization: `bearer ${readOnlyToken}` })).toBe('authenticated');
+    expect(admission(path)).toBe(0);
+    expect(admission(path, { authorization: `bearer ${readOnlyToken}` })).toBe(0);
   }
 });
 
@@ -38,7 +38,7 @@ describe('on the data path', () => {
       '401 Invalid access token.',
     ],
     [{ 'x-denokv-database-id': 'x' }, '400 Invalid database id.'],
-    [{ 'x-denokv-database-id': databaseId.toUpperCase() }, 'authenticated'],
+    [{ 'x-denokv-database-id': databaseId.toUpperCase() }, 0],
   ])('%o: %s, before the body', (headers, expected) => {
     for (const path of dataPaths) expect(admission(path, headers)).toBe(expected);
   });
@@ -46,8 +46,8 @@ describe('on the data path', () => {
   test('a watch of version 2 is refused, other requests are not', () => {
     const headers = { 'x-denokv-version': '2' };
     expect(dataPaths.map((path) => admission(path, headers))).toEqual([
-      'authenticated',
-      'authenticated',
+      0,
+      0,
       '400 Expected protocol version 3.',
     ]);
   });
@@ -57,7 +57,7 @@ describe('on the data path', () => {
     expect(admission('/v2/atomic_write', { authorization: 'Bearer other' })).toBe(
       'unauthenticated',
     );
-    expect(admission('/v2/atomic_write')).toBe('authenticated');
+    expect(admission('/v2/atomic_write')).toBe(0);
     expect(admission('/v2/atomic_write', { authorization: 'other' })).toMatch(/^401 /);
   });
 });

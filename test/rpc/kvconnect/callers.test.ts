@@ -16,11 +16,11 @@ const head = (headers = {}) => request('/v2/snapshot_read', '', { identity, head
 
 test('valid headers are cached by identity until the catalog changes', () => {
   expect(callers.find(head())).toBeUndefined();
-  expect(admitKvConnect(head(), callers)).toBe('authenticated');
+  expect(admitKvConnect(head(), callers)).toBe(0);
   expect(callers.find(head())?.token).toBe(token);
   // The header values are not read again.
   access.revoked.add(token);
-  expect(admitKvConnect(head({ 'x-denokv-version': '9' }), callers)).toBe('authenticated');
+  expect(admitKvConnect(head({ 'x-denokv-version': '9' }), callers)).toBe(0);
   access.keptEpoch = {};
   expect(callers.find(head())).toBeUndefined();
   expect(admitKvConnect(head(), callers)).toMatchObject({ status: 401 });
@@ -32,9 +32,9 @@ test('invalid headers and metadata requests are not cached', () => {
     { authorization: 'Bearer other' },
     { 'x-denokv-database-id': 'x' },
   ]) {
-    expect(admitKvConnect(head(headers), callers)).not.toBe('authenticated');
+    expect(admitKvConnect(head(headers), callers)).not.toBe(0);
     expect(callers.find(head())).toBeUndefined();
   }
-  expect(admitKvConnect(request('/', '', { identity }), callers)).toBe('authenticated');
+  expect(admitKvConnect(request('/', '', { identity }), callers)).toBe(0);
   expect(callers.find(head())).toBeUndefined();
 });

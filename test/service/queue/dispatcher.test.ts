@@ -171,3 +171,30 @@ test('a peer cannot reopen the dispatcher of a leader that is stopping', () => {
   node.hub.close();
   expect(node.dispatcher.open({ onEvent: () => {}, onEnd: () => {} })).toBeUndefined();
 });
+
+test('a turn hands messages to few consumers, however many wait', async () => {
+  const { clock } = node.kv;
+  const turns: number[] = [];
+  let turn = 0;
+  const soon = clock.soon.bind(clock);
+  vi.spyOn(clock, 'soon').mockImplementation((callback) =>
+    soon(() => {
+      turn += 1;
+      callback();
+    }),
+  );
+  const link = node.dispatcher.open({
+    onEvent: () => void turns.push(turn),
+    onEnd: () => undefined,
+  });
+  for (let consumer = 0; consumer < 200; consumer += 1) {
+    link?.send([
+      { kind: 'start', consumer, database: 0, topic: '', claimMs: 30_000, held: [] },
+      { kind: 'grant', consumer, count: 1 },
+    ]);
+  }
+  await node.enqueue(numbers(200));
+  await clock.advance(100);
+  expect(turns).toHaveLength(200);
+  expect(turns.filter((other) => other === turns[0]).length).toBeLessThanOrEqual(32);
+});

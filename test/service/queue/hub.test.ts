@@ -260,3 +260,24 @@ test('ending a consumer reports the deliveries that reached its client', () => {
   const end = { kind: 'end', consumer: consumer.id, given, isMoving: true };
   expect(links[0]?.sent.at(-1)).toEqual(end);
 });
+
+test.each([
+  ['consumers', 10_000, 1],
+  ['claims', 100, 1000],
+])('a database that has all the %s it may leaves room for another', (_, count, inFlightMax) => {
+  const begin = (database: number) => hub.begin({ ...options, database, inFlightMax });
+  for (let at = 0; at < count; at += 1) begin(0);
+  expect(() => begin(0)).toThrow('this database is at its share');
+  hub.end(begin(1), false);
+  expect([hub.consumerCountOf(0), hub.consumerCountOf(1)]).toEqual([count, 0]);
+});
+
+test('a database that has all the extensions it may leaves room for another', async () => {
+  const extend = async (database: number) =>
+    await hub.extend(database, deliveries, asMonotonicMs(clock.monotonic() + 1000));
+  for (let count = 0; count < 10_000; count += 1) void extend(0);
+  await expect(extend(0)).rejects.toThrow('this database is at its share');
+  const other = extend(1);
+  links[0]?.handlers.onEvent({ kind: 'extended', request: 10_001, failed: [] });
+  expect(await other).toEqual([]);
+});

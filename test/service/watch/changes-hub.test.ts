@@ -253,14 +253,19 @@ describe('a reader ends', () => {
     expect(hub.readerCount).toBeLessThan(2);
   });
 
-  test('immediately on a node without a change log, or with too many readers', async () => {
+  test("immediately on a node without a change log, or beyond the database's share of readers", async () => {
     const off = await setUp({ changeLogBytesMax: 0 });
     await expect(off.open().next()).rejects.toThrow(ChangesOffError);
     const { hub, open } = await setUp();
     const readers = Array.from({ length: changeReadersMax }, () => open().reader);
     for (const reader of readers) await reader.events.next();
     await expect(open().next()).rejects.toThrow(OverloadedError);
-    for (const reader of readers) await reader.events.return();
+    const other = open(undefined, {
+      range: { database: 1, start: encodeKey(['a']), end: encodeKey(['m']) },
+    }).reader;
+    await other.events.next();
+    expect([hub.readerCountOf(0), hub.readerCountOf(1)]).toEqual([changeReadersMax, 1]);
+    for (const reader of [...readers, other]) await reader.events.return();
     expect(hub.readerCount).toBe(0);
   });
 });

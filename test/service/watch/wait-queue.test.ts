@@ -101,3 +101,11 @@ test('leaving ends one wait, and stopping ends all', async () => {
   expect(calls.toSorted()).toEqual(['a ends', 'b ends', 'c ends']);
   expect(queue.size).toBe(2);
 });
+
+test("a waiter does not wait for another database's backlog", async () => {
+  const { clock, calls, queue, wait } = setUp();
+  for (let count = 0; count < 1000; count += 1) wait('flood', queue.join(1, 0), 128);
+  wait('other', queue.join(2, 0));
+  await clock.run();
+  expect([calls.indexOf('other'), calls.length]).toEqual([2, 1001]);
+});

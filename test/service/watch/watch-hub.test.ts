@@ -589,3 +589,23 @@ test('only one hub may consume the marks', () => {
   watchedKeys.onMarked(() => undefined);
   expect(() => watchedKeys.onMarked(() => undefined)).toThrow('already registered');
 });
+
+test.each([
+  ['watches', watchesMax, [a]],
+  ['keys', watchedKeysMax / 1000, Array.from({ length: 1000 }, () => a)],
+  [
+    'key bytes',
+    watchedKeyBytesMax / 2 ** 20,
+    Array.from({ length: 512 }, () => Buffer.alloc(2048)),
+  ],
+])('a database that has all the %s it may leaves room for another', async (_, count, keys) => {
+  const { hub } = await setUp();
+  const receiver = { onNext: () => undefined, onEnd: () => undefined };
+  const watch = (database: number) => hub.watch({ database, keys }, receiver);
+  const held = Array.from({ length: count }, () => watch(0));
+  expect(() => watch(0)).toThrow('this database is at its share');
+  watch(1);
+  expect([hub.watchCountOf(0), hub.watchCountOf(1)]).toEqual([count, 1]);
+  for (const source of held) source.close();
+  expect(hub.load).toEqual({ watches: 1, keys: keys.length });
+});

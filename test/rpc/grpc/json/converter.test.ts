@@ -40,7 +40,7 @@ test('all calls share one slice of a turn, and a short one overtakes costly page
     expect(KV.Get.response.decode(bytes).entries[99]?.value).toBe('{"$bytes":"00"}');
 });
 
-test('waiting responses are bounded, but that of a write is never refused', async () => {
+test('waiting responses are bounded, but not those of a write or of another database', async () => {
   const { converter, turn } = slowConverter();
   const large = kvMethods.Get.response.encode(page(200, 65_536)).finish();
   const reads = Promise.allSettled(
@@ -51,9 +51,11 @@ test('waiting responses are bounded, but that of a write is never refused', asyn
     { ...forms, binary: { ...kvMethods.Get, access: 'write' } },
     page(30, 65_536),
   );
+  const other = converter.toJson(1, forms, page(30, 65_536));
   for (let left = 1000; left > 0; left -= 1) turn();
   expect((await reads)[5]).toMatchObject({ reason: { code: 'OVERLOADED' } });
   expect(KV.Get.response.decode(await write).entries).toHaveLength(30);
+  expect(KV.Get.response.decode(await other).entries).toHaveLength(30);
   const alone = converter.toJson(0, forms, large);
   for (let left = 200; left > 0; left -= 1) turn();
   await expect(alone).rejects.toMatchObject({ code: 'ANSWER_TOO_LARGE' });
