@@ -2,10 +2,18 @@
 
 /** An owner yields to the next after this part of a run. Less would break up items that share work. */
 const partOfRun = 1 / 4;
+/** A request of another owner needs several turns of the event loop, and waits for a run in each. */
+const heavyCost = 8;
 
 export class Turns<Item> {
   /** The next owner comes first. Has no empty queues, except during `run`. */
   readonly #queues = new Map<number, Set<Item>>();
+  readonly #isHeavy: ((owner: number) => boolean) | undefined;
+
+  /** The work of a heavy owner counts several times, so its runs are shorter. */
+  constructor(isHeavy?: (owner: number) => boolean) {
+    this.#isHeavy = isHeavy;
+  }
 
   get isEmpty(): boolean {
     return this.#queues.size === 0;
@@ -29,13 +37,14 @@ export class Turns<Item> {
   }
 
   /** Removes and serves items until their work, which `serve` returns, reaches `workMax`. It may add and delete items. */
-  run(workMax: number, serve: (item: Item) => number): void {
+  run(workMax: number, serve: (item: Item, workLeft: number) => number): void {
     let work = 0;
     for (const [owner, queue] of this.#queues) {
       const until = Math.min(workMax, work + partOfRun * workMax);
+      const cost = this.#isHeavy?.(owner) === true ? heavyCost : 1;
       for (const item of queue) {
         queue.delete(item);
-        work += serve(item);
+        work += cost * serve(item, (workMax - work) / cost);
         if (work >= until) break;
       }
       if (this.#queues.get(owner) === queue) this.#queues.delete(owner);

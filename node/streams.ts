@@ -122,7 +122,7 @@ export class NodeStreams {
 }
 
 function makeDispatcher(deps: NodeStreamsDeps): Dispatcher {
-  const { clock, stateMachine, node, isEmbedded, onFatal } = deps;
+  const { clock, gateway, stateMachine, node, isEmbedded, onFatal } = deps;
   return new Dispatcher({
     clock,
     isEmbedded,
@@ -143,6 +143,7 @@ function makeDispatcher(deps: NodeStreamsDeps): Dispatcher {
       holds: (delivery) => stateMachine.isDeliveryCurrent(delivery),
       sizeOfRejection: (delivery) => stateMachine.sizeOfRejection(delivery),
     },
+    isHeavy: (database) => gateway.isHeavy(database),
     leaderTerm: () => node().leaderTerm,
     propose: (term, command, settle) => {
       node().proposeInternal(term, command, ({ kind }) => settle(kind === 'committed'));

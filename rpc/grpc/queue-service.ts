@@ -411,6 +411,7 @@ export class QueueService {
     const kind = isStrong ? 'strong' : 'eventual';
     const consistency = { kind, maxStalenessMs: undefined, atLeast: undefined } as const;
     const { result } = await this.#reads.run(consistency, deadline, {
+      database,
       read: () => ({
         view: this.#deps.gateway.state.view(),
         slot: this.#deps.slots().of(database),

@@ -96,6 +96,8 @@ export type DispatcherDeps = {
   };
   /** No consumer outlives this node, so a new leader has none to wait for. */
   readonly isEmbedded?: boolean | undefined;
+  /** See `Gateway.isHeavy`. */
+  readonly isHeavy?: (database: number) => boolean;
   /** Returns the current term if this node is the leader. */
   readonly leaderTerm: () => Term | undefined;
   /** Proposes a command that is valid only in `term`. Calls `settle` once, with whether it was applied. */
@@ -123,12 +125,13 @@ export class Dispatcher {
   #tickCount = 0;
   #isTurnDue = false;
   #isStopped = false;
-  readonly #due = new Turns<DispatchedQueue>();
+  readonly #due: Turns<DispatchedQueue>;
   /** Queues that wait for the new leader's grace period, or for claims to end. Each tick tries them again. */
   readonly #paused = new Set<DispatchedQueue>();
 
   constructor(deps: DispatcherDeps) {
     this.#deps = deps;
+    this.#due = new Turns(deps.isHeavy);
   }
 
   get claimCount(): number {
@@ -367,13 +370,13 @@ export class Dispatcher {
     this.#isTurnDue = true;
     this.#deps.clock.soon(() => {
       this.#isTurnDue = false;
-      this.#due.run(work.perTurn, (queue) => this.#serve(queue));
+      this.#due.run(work.perTurn, (queue, workLeft) => this.#serve(queue, workLeft));
       if (!this.#due.isEmpty) this.#scheduleTurn();
     });
   }
 
   /** Assigns messages round-robin until the messages, the credit or the turn run out. Returns the work done. */
-  #serve(queue: DispatchedQueue): number {
+  #serve(queue: DispatchedQueue, workLeft: number): number {
     const { database, waiting, feed } = queue;
     const isOpen = this.#deps.clock.monotonic() >= this.#opensAt;
     const isAllowed = (key: string): boolean => {
@@ -384,7 +387,7 @@ export class Dispatcher {
     const assigned = new Map<Consumer, Uint8Array[]>();
     let done = work.queue;
     for (const consumer of waiting) {
-      if (done >= work.perTurn) {
+      if (done >= workLeft && assigned.size > 0) {
         this.#serveSoon(queue);
         break;
       }

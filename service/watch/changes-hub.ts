@@ -53,7 +53,7 @@ const gapMsMin = 1;
 
 export type ChangesHubDeps = {
   readonly clock: Clock;
-  readonly gateway: Pick<Gateway, 'state' | 'isFenced' | 'lacksState'>;
+  readonly gateway: Pick<Gateway, 'state' | 'isFenced' | 'lacksState' | 'reads' | 'isHeavy'>;
   readonly watchedRanges: WatchedRanges;
   readonly changes: () => ChangeReads;
   readonly catalog: () => Pick<CatalogReads, 'version' | 'slots'>;
@@ -90,9 +90,10 @@ export class ChangesHub implements ChangesPort {
   #lastRead: SharedRead | undefined;
 
   constructor(deps: ChangesHubDeps) {
-    const { clock, catalog, watchedRanges } = deps;
+    const { clock, catalog, watchedRanges, gateway } = deps;
     this.#deps = deps;
-    this.#queue = new WaitQueue({ clock, catalog, onTurn: () => undefined });
+    const isHeavy = (database: number): boolean => gateway.isHeavy(database);
+    this.#queue = new WaitQueue({ clock, catalog, isHeavy, onTurn: () => undefined });
     this.#matchedUpTo = deps.changes().newest;
     watchedRanges.onMarked(() => this.#matchSoon());
   }
@@ -189,9 +190,10 @@ export class ChangesHub implements ChangesPort {
         }
         const unwanted = next.kind === 'commits' ? findUnwanted(params, next.commits) : undefined;
         if (next.kind === 'commits' && unwanted !== undefined) {
-          yield* this.#endBefore(unwanted, next.commits);
+          yield* this.#endBefore(reader, unwanted, next.commits);
           return;
         }
+        if (next.kind === 'commits') this.#countReads(reader, next.commits);
         yield next;
         if (next.kind === 'resync') return;
         reader.delivered = next.upTo;
@@ -209,12 +211,19 @@ export class ChangesHub implements ChangesPort {
 
   /** Yields the commits before a range deletion, then the resync that replaces it. */
   *#endBefore(
+    reader: Reader,
     deletion: CommittedChanges,
     found: readonly CommittedChanges[],
   ): Generator<ChangeStreamEvent, void, undefined> {
     const commits = found.slice(0, found.indexOf(deletion));
+    this.#countReads(reader, commits);
     yield { kind: 'commits', commits, upTo: asLogIndex(deletion.index - 1) };
     yield resyncAfter(deletion, this.#deps.changes());
+  }
+
+  #countReads({ database }: Reader, commits: readonly CommittedChanges[]): void {
+    const count = commits.reduce((sum, { changes }) => sum + changes.length, 0);
+    this.#deps.gateway.reads.add(database, count);
   }
 
   /** Reads about one message of commits from the reader's position. The reader stays due if more remain. */

@@ -68,7 +68,7 @@ type Shared = {
 
 export type WatchHubDeps = {
   readonly clock: Clock;
-  readonly gateway: Pick<Gateway, 'state' | 'isFenced' | 'lacksState'>;
+  readonly gateway: Pick<Gateway, 'state' | 'isFenced' | 'lacksState' | 'reads' | 'isHeavy'>;
   readonly watchedKeys: WatchedKeys;
   readonly catalog: () => Pick<CatalogReads, 'version' | 'slots'>;
 };
@@ -87,14 +87,15 @@ export class WatchHub implements WatchPort {
   #lastRead: Read | undefined = undefined;
 
   constructor(deps: WatchHubDeps) {
-    const { clock, catalog, watchedKeys } = deps;
+    const { clock, catalog, watchedKeys, gateway } = deps;
     this.#deps = deps;
     this.#slots = catalog().slots;
     const onTurn = (): void => {
       this.#lastRead = undefined;
       watchedKeys.takeMarks();
     };
-    this.#queue = new WaitQueue({ clock, catalog, onTurn });
+    const isHeavy = (database: number): boolean => gateway.isHeavy(database);
+    this.#queue = new WaitQueue({ clock, catalog, onTurn, isHeavy });
     this.#shared = {
       clock,
       queue: this.#queue,
@@ -154,8 +155,9 @@ export class WatchHub implements WatchPort {
     const { gateway } = this.#deps;
     if (gateway.isFenced) throw new DivergedError();
     if (gateway.lacksState) throw TooStaleError.stateIsLost();
-    if (this.#lastRead?.group === group) return this.#lastRead;
     const { database, keys } = group;
+    gateway.reads.add(database, keys.length);
+    if (this.#lastRead?.group === group) return this.#lastRead;
     const state = readKeys(gateway.state, database, keys);
     const linkCount = this.#markLinks(group);
     const bytes = state.entries.reduce((sum, entry) => sum + (entry?.value.bytes.length ?? 0), 0);

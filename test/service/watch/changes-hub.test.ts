@@ -1,5 +1,5 @@
 /** The changes hub over a real state machine. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { asLogIndex, asTerm } from '../../../base/brand.ts';
 import { ChangesHub } from '../../../service/watch/changes-hub.ts';
 import type { ChangesParams, ChangeStreamEvent } from '../../../service/index.ts';
@@ -21,6 +21,7 @@ import {
 } from '../../support/storage/kv-fixture.ts';
 import { applyUpTo, metaOf, readAll, receive } from '../../support/storage/machine-snapshots.ts';
 import { replacementOf, uuidOf } from '../../support/rpc/catalog-fixture.ts';
+import type { ClientReads } from '../../../service/ports/gateway.ts';
 import { readsOf } from '../../../service/kv/state-reads.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { MemoryDirectory } from '../../support/storage/memory-directory.ts';
@@ -28,7 +29,18 @@ import { MemoryDirectory } from '../../support/storage/memory-directory.ts';
 async function setUp(options: Parameters<typeof openMachine>[2] = {}) {
   const clock = new ManualClock();
   const machine = await openMachine(new MemoryDirectory(), clock, options);
-  const gateway = { state: readsOf(machine), isFenced: false, lacksState: false };
+  const reads = {
+    add: vi.fn<ClientReads['add']>(),
+    addAdmitted: () => undefined,
+    admit: () => undefined,
+  };
+  const gateway = {
+    state: readsOf(machine),
+    isFenced: false,
+    lacksState: false,
+    reads,
+    isHeavy: () => false,
+  };
   const hub = new ChangesHub({
     clock,
     gateway,
@@ -330,4 +342,33 @@ test('no reader passes a replacement without a resync', async () => {
   expect([await next(), await next(), await next()]).toEqual([[2], [3, [3, 1]], 'nothing']);
   write('b');
   expect(await next()).toEqual([4, [4, 1]]);
+});
+
+test('a reader counts a read for each change that it is sent', async () => {
+  const { open, write, gateway } = await setUp();
+  const { next } = open();
+  await next();
+  write('a', 'b', 'z');
+  await next();
+  expect(gateway.reads.add.mock.calls).toEqual([[0, 2]]);
+});
+
+test('readers that are far behind read one chunk in a turn between them', async () => {
+  const { clock, machine, open, write } = await setUp();
+  for (let count = 0; count < 20; count += 1)
+    write(...Array.from({ length: 500 }, (_, at) => `z${at}`.padEnd(500)));
+  const readers = Array.from({ length: 5 }, () => open(0, { rangeDeletes: true }).reader);
+  for (const { events } of readers) await events.next();
+  const read = vi.spyOn(machine.changes, 'read');
+  const readsByTurn: number[] = [];
+  const countTurn = (): void => {
+    readsByTurn.push(read.mock.calls.length);
+    read.mockClear();
+    if (readsByTurn.length < 200) clock.soon(countTurn);
+  };
+  for (const { events } of readers) void events.next();
+  countTurn();
+  await clock.run();
+  expect(readsByTurn.filter((count) => count > 0).length).toBeGreaterThan(10);
+  expect(Math.max(...readsByTurn)).toBe(1);
 });

@@ -1,6 +1,6 @@
 /** The watch hub over a real state machine, checked against an independent model of the log. */
 import type { Random } from '../../../base/random.ts';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import {
   DivergedError,
   OverloadedError,
@@ -8,6 +8,7 @@ import {
   UnauthenticatedError,
 } from '../../../api/errors.ts';
 import { watchedKeyBytesMax, watchedKeysMax, watchesMax } from '../../../api/limits.ts';
+import type { ClientReads } from '../../../service/ports/gateway.ts';
 import { readsOf } from '../../../service/kv/state-reads.ts';
 import { WatchHub } from '../../../service/watch/watch-hub.ts';
 import type { WatchedState, WatchParams } from '../../../service/index.ts';
@@ -51,6 +52,12 @@ async function setUp() {
     state: readsOf(machine),
     isFenced: false,
     lacksState: false,
+    reads: {
+      add: vi.fn<ClientReads['add']>(),
+      addAdmitted: () => undefined,
+      admit: () => undefined,
+    },
+    isHeavy: () => false,
   };
   const hub = new WatchHub({ clock, gateway, watchedKeys, catalog: () => machine.catalog });
   const write = (mutations: readonly Mutation[]): void => {
@@ -608,4 +615,13 @@ test.each([
   expect([hub.watchCountOf(0), hub.watchCountOf(1)]).toEqual([count, 1]);
   for (const source of held) source.close();
   expect(hub.load).toEqual({ watches: 1, keys: keys.length });
+});
+
+test('each watch counts a read for each key, even if they share the read', async () => {
+  const { open, settled, gateway } = await setUp();
+  await settled(Promise.all([open([a, a]).states.next(), open([a, a]).states.next()]));
+  expect(gateway.reads.add.mock.calls).toEqual([
+    [0, 2],
+    [0, 2],
+  ]);
 });
