@@ -97,7 +97,8 @@ export const pipelineSliceBytesMin = 16 * 1024;
 /** The stream also yields at this many response bytes, so the client processes them while the node continues. */
 export const pipelineSliceResponseBytes = 8 * 1024;
 
-// Concurrency on one node. Unless noted, a request beyond a limit fails with RESOURCE_EXHAUSTED.
+// Concurrency on one node. Unless noted, a request beyond a limit fails with RESOURCE_EXHAUSTED. Databases share the
+// limits by the rule of base/fair-share.ts: one alone can reach each, and all together a quarter more.
 
 /** Calls that are being handled, or whose response the client has not read. */
 export const callsInFlightMax = 20_000;
@@ -120,7 +121,7 @@ export const watchedKeyBytesMax = 16 * 1024 * 1024;
 export const changeReadersMax = 5000;
 /** Writes that await their outcome. */
 export const writesInFlightMax = 10_000;
-/** Client connections. At the limit the oldest unauthenticated one is closed, or else the new one. */
+/** Client connections. A full port closes the oldest unauthenticated one, or else the new one. */
 export const connectionsMax = 10_000;
 /** Concurrent calls on one connection. Further calls wait silently in the client, so this exceeds `watchesMax`. */
 export const streamsPerConnectionMax = 16_000;
