@@ -74,6 +74,7 @@ export function startAccess(
     // After a repair there is no hash if the file has become unusable.
     isAlwaysClosed: config.adminTokenFile !== undefined || config.adminTokenHash !== undefined,
     isCreating: (hash) => fileTokens.isCreating(hash),
+    scopes: { clock, state: () => gateway.state },
   });
   if (!access.isClosed) {
     logger.info({}, 'the gRPC port needs no authentication until an admin token exists');

@@ -40,3 +40,23 @@ test('a use out of log order violates an invariant', () => {
   const index = indexOf([1, 100], [2, 100]);
   expect(() => index.use(3, { lastUseIndex: asLogIndex(2), expiresAt: 1 })).toThrow('in log order');
 });
+
+test('the database with the most sessions gives up its least recently used (X-4)', () => {
+  const index = new SessionIndex();
+  const uses = [
+    [1, 7],
+    [2, 9],
+    [3, 9],
+    [4, 9],
+    [5, 7],
+    [2, 9],
+  ] as const;
+  for (const [at, [id, database]] of uses.entries())
+    index.use(id, { lastUseIndex: asLogIndex(at + 1), expiresAt: 100, database });
+  const evicted = Array.from({ length: 6 }, () => {
+    const id = index.oldestOfLargest();
+    index.remove(id ?? 0);
+    return id;
+  });
+  expect(evicted).toEqual([3, 1, 4, 5, 2, undefined]);
+});
