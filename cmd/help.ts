@@ -34,6 +34,15 @@ Examples:
   kvorum kv set users/ada '"Ada"' --db shop
   kvorum db drop shop --dry-run`;
 
+export const quotaHelp = `
+A limit that you omit stays as it is. At the limit on size, reads and deletes still work. A read is a key that is looked up
+or an entry that is listed; a write is a mutation or a message.
+
+Examples:
+  kvorum db quota shop --size 10GiB --writes 500
+  kvorum db quota shop --writes none
+  kvorum db quota shop --output json`;
+
 export const databaseReplaceHelp = `
 The change is atomic. The database keeps its name and tokens, and its clients go on. The copy is dropped.
 
@@ -65,6 +74,7 @@ comes from KVORUM_TOKEN_FILE or DENO_KV_ACCESS_TOKEN. Without --from-file, --tok
 Examples:
   kvorum token create --admin --output raw > admin-token
   kvorum token create --db shop --read-only
+  kvorum token create --read-only --prefix users/ada --expire-in 1h
   kvorum token create --from-file /run/secrets/kvorum-token --token-file admin-token`;
 
 export const indexHelp = `

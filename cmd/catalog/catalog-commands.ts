@@ -1,27 +1,23 @@
-/** Declares the `db` and `token` commands. Their actions are in `catalog.ts`. */
+/** Declares the `db` and `token` commands. */
 import { Command } from 'commander';
 import type { Run } from '../common/context.ts';
 import {
   databaseHelp,
   databaseReplaceHelp,
   dropHelp,
+  quotaHelp,
   tokenCreateHelp,
   tokenHelp,
 } from '../help.ts';
-import {
-  createDatabase,
-  createToken,
-  dropDatabase,
-  listDatabases,
-  listTokens,
-  replaceDatabase,
-  revokeToken,
-} from './catalog.ts';
-import type { ReplaceOptions } from './catalog.ts';
+import { withExpiryOptions, type RawExpiry } from '../kv/expiry-syntax.ts';
+import { createDatabase, dropDatabase, replaceDatabase } from './databases.ts';
+import type { ReplaceOptions } from './databases.ts';
+import { createToken, listTokens, revokeToken } from './tokens.ts';
+import { listDatabases, setQuota, type QuotaOptions } from './usage.ts';
 
 export function databaseCommand(run: Run): Command {
   const database = new Command('db')
-    .description('create, list, replace and drop databases')
+    .description('create, list, limit, replace and drop databases')
     .addHelpText('after', databaseHelp);
   database.addCommand(
     new Command('create')
@@ -33,8 +29,20 @@ export function databaseCommand(run: Run): Command {
   );
   database.addCommand(
     new Command('list')
-      .description('list the databases')
+      .description('list the databases, with their usage and limits')
       .action((_: unknown, command: Command) => run(command, listDatabases)),
+  );
+  database.addCommand(
+    new Command('quota')
+      .description('show or change the limits of a database')
+      .argument('<name>')
+      .option('--size <size>', 'most that it may store, such as 10GiB, or none')
+      .option('--reads <rate>', 'most reads per second on each node, or none')
+      .option('--writes <rate>', 'most writes per second, or none')
+      .addHelpText('after', quotaHelp)
+      .action((name: string, raw: QuotaOptions, command: Command) =>
+        run(command, (context) => setQuota(context, name, raw)),
+      ),
   );
   database.addCommand(
     new Command('replace')
@@ -66,8 +74,13 @@ export function tokenCommand(run: Run): Command {
     .description('create, list and revoke access tokens')
     .addHelpText('after', tokenHelp);
   token.addCommand(
-    new Command('create')
+    withExpiryOptions(new Command('create'))
       .description('create a token and print it once')
+      .option(
+        '--prefix <key>',
+        'grant access only to this key and those under it; repeat it for several',
+        (prefix: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), prefix],
+      )
       .option('--read-only', 'grant read-only access to the database')
       .option('--admin', 'grant access to all databases and to cluster administration')
       .option('--label <label>', 'description to show in the token list', '')
@@ -75,7 +88,8 @@ export function tokenCommand(run: Run): Command {
       .addHelpText('after', tokenCreateHelp)
       .action(
         async (
-          raw: {
+          raw: RawExpiry & {
+            readonly prefix?: readonly string[];
             readonly readOnly?: boolean;
             readonly admin?: boolean;
             readonly label: string;
@@ -93,6 +107,8 @@ export function tokenCommand(run: Run): Command {
                 isReadOnly,
                 isAdmin,
                 label,
+                prefixes: raw.prefix ?? [],
+                expiry: raw,
                 tokenFile: fromFile ?? tokenFile,
               });
             },

@@ -39,7 +39,7 @@ export function parseExpiry(
   const ms = valueOf(atName, parseTime(expireAt));
   if (ms <= nowMs) {
     throw new UsageError(
-      `${atName}: "${expireAt}" is in the past (${formatTime(ms)}), so the entry would be deleted at once`,
+      `${atName}: "${expireAt}" is in the past (${formatTime(ms)}), so it would expire at once`,
     );
   }
   if (ms >= expireAtMsMax) {

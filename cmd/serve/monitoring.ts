@@ -4,9 +4,11 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { collectMetrics, loadPrometheusFormat } from '../../node/metrics/index.ts';
 import { QueueSurvey, watchEventLoop } from '../../node/metrics/index.ts';
+import type { DatabaseSample } from '../../node/metrics/index.ts';
 import type { NodeParts, OpenResources } from '../../node/index.ts';
 import type { MetricsRouteDeps } from '../../rpc/index.ts';
 import type { CatalogAccess } from '../../service/index.ts';
+import { defaultDatabaseName } from '../../storage/index.ts';
 import { hashToken } from '../access-token.ts';
 import type { NodeConfig } from '../config/config.ts';
 import { droppedLogLines } from './logging.ts';
@@ -65,6 +67,7 @@ export function startMonitoring(config: NodeConfig, deps: MonitoringDeps): Metri
         scrub: parts.scrub.progress,
         streams: streams.load,
         queues,
+        databases: sampleDatabases(parts),
         backupSavedAtMs: parts.audit.backupSavedAtMs,
         warnings: deps.warnings(),
         certificates: deps.certificates(),
@@ -76,4 +79,23 @@ export function startMonitoring(config: NodeConfig, deps: MonitoringDeps): Metri
       return await format(metrics);
     },
   };
+}
+
+function sampleDatabases(parts: NodeParts): readonly DatabaseSample[] {
+  const { catalog, usage } = parts.stores.stateMachine;
+  const isLeader = parts.node.leaderTerm !== undefined;
+  const databases = [
+    { number: 0, name: defaultDatabaseName },
+    ...catalog.databasesAfter('', Infinity),
+  ];
+  return databases.map(({ number, name }) => {
+    const { watches, changeFeeds, consumers } = parts.streams.loadOf(number);
+    return {
+      name,
+      usage: isLeader ? parts.usage.usageOf(number) : undefined,
+      quota: usage.quotaOf(number),
+      rateLimited: parts.refusedCount(number),
+      streams: watches + changeFeeds + consumers,
+    };
+  });
 }

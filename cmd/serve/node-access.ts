@@ -45,7 +45,21 @@ export function startAccess(
 ): NodeAccess {
   const { clusterId, gateway } = parts;
   const reads = (): CatalogReads => parts.stores.stateMachine.catalog;
-  const catalog = new CatalogService({ gateway, clock, random, clusterId, catalog: reads });
+  const catalog = new CatalogService({
+    gateway,
+    clock,
+    random,
+    clusterId,
+    catalog: reads,
+    usage: {
+      usageOf: (database) => {
+        const known = parts.usage.usageOf(database);
+        return { ...known, reads: known.reads + parts.unreportedReads(database) };
+      },
+      quotaOf: (database) => parts.stores.stateMachine.usage.quotaOf(database),
+      refresh: async (databases, waitMs) => await parts.usage.refresh(databases, waitMs),
+    },
+  });
   const fileTokens = new FileTokens(config, {
     clock,
     logger,

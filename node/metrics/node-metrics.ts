@@ -1,5 +1,6 @@
 /** All metrics of a node. The table in docs/operations/monitoring.md is generated from them. */
 import type { Metric } from '../../base/metrics.ts';
+import { databaseMetrics } from './database-metrics.ts';
 import { counter, gauge, histogram, seconds } from './node-sample.ts';
 import type { Definition, NodeSample } from './node-sample.ts';
 import type { SurveyedQueues } from './queue-survey.ts';
@@ -194,6 +195,7 @@ const definitions = [
   ...requestMetrics,
   ...raftMetrics,
   ...storageMetrics,
+  ...databaseMetrics,
   ...queueMetrics,
   ...backupMetrics,
   ...healthMetrics,

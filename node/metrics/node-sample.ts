@@ -1,9 +1,19 @@
 /** What a scrape reads from a node, and the helpers that define a metric over it. */
 import type { CertificateExpiry, NodeStatus, NodeWarning } from '../../api/index.ts';
+import type { Quota, Usage } from '../../api/model/index.ts';
 import type { Histogram, Labels, Metric } from '../../base/metrics.ts';
 import type { RaftMeters } from '../../raft/index.ts';
 import type { RequestMeter } from '../../rpc/index.ts';
 import type { SurveyedQueues } from './queue-survey.ts';
+
+export type DatabaseSample = {
+  readonly name: string;
+  /** Undefined unless the node leads, so that a sum over the nodes counts it once. */
+  readonly usage: Usage | undefined;
+  readonly quota: Quota;
+  readonly rateLimited: number;
+  readonly streams: number;
+};
 
 export type NodeSample = {
   readonly status: NodeStatus;
@@ -16,6 +26,7 @@ export type NodeSample = {
   readonly streams: Readonly<Record<'watches' | 'changeFeeds' | 'consumers' | 'claims', number>>;
   /** Undefined unless the node leads. */
   readonly queues: SurveyedQueues | undefined;
+  readonly databases: readonly DatabaseSample[];
   /** When this node last streamed a whole backup to a client. */
   readonly backupSavedAtMs: number | undefined;
   readonly warnings: readonly NodeWarning[];

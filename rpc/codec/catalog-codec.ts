@@ -1,12 +1,15 @@
 /** The Admin messages about databases and tokens. Decoders throw `InvalidRequestError`. */
 import type * as wire from '../../protos/gen/admin.ts';
 import { decodeLoadAction, findLoadProblem, isUuid } from '../../storage/index.ts';
-import type { LoadCommand, Replacement } from '../../api/model/index.ts';
-import { requireValid } from '../../api/wire/index.ts';
-import { tokenKindByNumber, tokenLabelCharactersMax } from '../../api/index.ts';
+import { decodeKey } from '../../api/model/index.ts';
+import type { LoadCommand, Quota, Replacement, TokenScope, Usage } from '../../api/model/index.ts';
+import { requireValid, requireWithin } from '../../api/wire/index.ts';
+import { limits, tokenKindByNumber, tokenLabelCharactersMax } from '../../api/index.ts';
 import type { TokenRequest } from '../../api/index.ts';
 
 const hashBytes = 32;
+/** A later expiry is a mistake, most likely in the unit. */
+const expiresMsMax = Date.UTC(10_000, 0);
 
 export function decodeReplaceDatabase(request: wire.ReplaceDatabaseRequest): Replacement {
   const { databaseId: id, copyId, keptId, keptName } = request;
@@ -37,13 +40,52 @@ export function decodeCreateToken(request: wire.CreateTokenRequest): TokenReques
     label.length <= tokenLabelCharactersMax && !/\p{Cc}/u.test(label),
     `A label must have at most ${tokenLabelCharactersMax} characters, and no control characters.`,
   );
+  const scope = decodeScope(request);
+  requireValid(
+    tokenKind !== 'admin' || scope === undefined,
+    'An admin token cannot have prefixes or an expiry.',
+  );
   return {
     id: requireTokenId(request.tokenId),
     hash: Buffer.from(sha256).toString('hex'),
     tokenKind,
     database: database === '' ? undefined : database,
     label,
+    ...(scope && { scope }),
   };
+}
+
+function decodeScope({ prefixes, expiresMs }: wire.CreateTokenRequest): TokenScope | undefined {
+  if (prefixes.length === 0 && expiresMs === 0) return undefined;
+  const { tokenPrefixesMax, tokenPrefixBytesMax } = limits;
+  requireWithin(
+    prefixes.length <= tokenPrefixesMax &&
+      prefixes.reduce((bytes, { length }) => bytes + length, 0) <= tokenPrefixBytesMax,
+    `A token may have ${tokenPrefixesMax} prefixes, of ${tokenPrefixBytesMax} encoded bytes in all.`,
+  );
+  requireValid(
+    prefixes.every((prefix) => prefix.length > 0 && decodeKey(prefix).kind === 'key'),
+    'A prefix of a token must be an encoded key of at least one part.',
+  );
+  requireValid(expiresMs < expiresMsMax, 'The expiry of a token must be in ms since 1970.');
+  return { prefixes, expiresMs };
+}
+
+/** Returns only the limits that the request sets. */
+export function decodeQuota({ quota }: wire.SetQuotaRequest): Partial<Quota> {
+  const decoded: { -readonly [Name in keyof Quota]?: number } = {};
+  for (const name of ['bytes', 'readsPerSecond', 'writesPerSecond'] as const) {
+    const limit = quota?.[name];
+    if (limit === undefined) continue;
+    requireValid(Number.isSafeInteger(limit), 'A limit must be below 2^53.');
+    decoded[name] = limit;
+  }
+  requireValid(Object.keys(decoded).length > 0, 'The quota sets no limit; 0 removes one.');
+  return decoded;
+}
+
+export function encodeUsage({ size, ...counts }: Usage): wire.IUsage {
+  return { ...counts, ...(size && { ...size, measuredMs: Math.floor(size.measuredMs) }) };
 }
 
 export function requireDatabaseName(name: string): void {

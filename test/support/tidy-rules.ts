@@ -63,7 +63,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
     'api/model',
     'storage/backup/continuous',
   ],
-  'node/metrics': ['rpc', 'api', 'storage', 'raft', 'base'],
+  'node/metrics': ['rpc', 'api', 'api/model', 'storage', 'raft', 'base'],
   // `unportableClient` is stricter for the files that `Kv` reaches.
   'client/core': ['client/transport', 'net', 'api', 'base', 'protos', 'protos/gen', 'api/model'],
   'client/transport': ['client/core', 'net', 'api', 'base', 'protos/gen', 'api/model'],

@@ -2,7 +2,14 @@
 import { bytesOfHex } from '../../../base/byte-arrays.ts';
 import type * as wire from '../../../protos/gen/admin.ts';
 import { encodeLoadAction } from '../../../api/model/index.ts';
-import type { LoadCommand, Replacement, TokenKind } from '../../../api/model/index.ts';
+import type {
+  LoadCommand,
+  Quota,
+  Replacement,
+  TokenKind,
+  TokenScope,
+  Usage,
+} from '../../../api/model/index.ts';
 import { collect, paginate } from '../pages.ts';
 import { explainUnknownMethod } from '../older-nodes.ts';
 import type { TokenRequest } from '../../../api/index.ts';
@@ -19,6 +26,9 @@ export type DatabaseEntry = {
   readonly id: string;
   /** Unix time; 0 for the default database. */
   readonly createdMs: number;
+  /** These two are present if they were asked for, from cluster version 3. */
+  readonly usage?: Usage;
+  readonly quota?: Quota;
 };
 
 export type TokenEntry = {
@@ -28,6 +38,7 @@ export type TokenEntry = {
   readonly database: string | undefined;
   readonly label: string;
   readonly createdMs: number;
+  readonly scope?: TokenScope;
 };
 
 /** All calls reject with `KvorumCallError`. */
@@ -64,20 +75,34 @@ export class CatalogClient {
     });
   }
 
-  /** Lists all databases, including the default one, by name. */
-  async databases(): Promise<readonly DatabaseEntry[]> {
+  /** Keeps the limits that `quota` omits. */
+  async setQuota(id: string, quota: Partial<Quota>): Promise<void> {
+    const request = { databaseId: id, quota };
+    await call(this.#admin, adminMethods.SetQuota, request).catch((error: unknown) => {
+      throw explainUnknownMethod(error, 'limit a database');
+    });
+  }
+
+  /** Lists all databases, including the default one, by name. Their usage can take a few seconds. */
+  async databases({ withUsage = false } = {}): Promise<readonly DatabaseEntry[]> {
     const pages = paginate<DatabaseEntry>(async (last) => {
-      const page = await call(this.#admin, adminMethods.ListDatabases, { after: last?.name ?? '' });
+      const request = { after: last?.name ?? '', ...(withUsage && { withUsage }) };
+      const page = await call(this.#admin, adminMethods.ListDatabases, request);
       return [page.databases.map(toDatabase), page.more];
     });
     return await collect(pages);
   }
 
   /** Returns the token's id, which differs from `id` if the same token already exists. */
-  async createToken({ id, hash, tokenKind, database = '', label }: TokenRequest): Promise<string> {
+  async createToken(token: TokenRequest): Promise<string> {
+    const { id, hash, tokenKind, database = '', label, scope } = token;
     const kind = numberByTokenKind[tokenKind];
-    const request = { tokenId: id, sha256: bytesOfHex(hash), kind, database, label };
-    return (await call(this.#admin, adminMethods.CreateToken, request)).tokenId;
+    const request = { tokenId: id, sha256: bytesOfHex(hash), kind, database, label, ...scope };
+    const method = scope === undefined ? adminMethods.CreateToken : adminMethods.CreateScopedToken;
+    const created = await call(this.#admin, method, request).catch((error: unknown) => {
+      throw explainUnknownMethod(error, 'create a token with prefixes or an expiry');
+    });
+    return created.tokenId;
   }
 
   async revokeToken(id: string): Promise<void> {
@@ -94,13 +119,31 @@ export class CatalogClient {
   }
 }
 
-function toDatabase({ name, databaseId, createdMs }: wire.Database): DatabaseEntry {
-  return { name, id: databaseId, createdMs: requireCount(createdMs) };
+function toDatabase({ name, databaseId, createdMs, usage, quota }: wire.Database): DatabaseEntry {
+  const database = { name, id: databaseId, createdMs: requireCount(createdMs) };
+  if (usage === undefined) return database;
+  const { reads, writes, messages, entries, measuredMs } = usage;
+  const size = measuredMs === 0 ? undefined : { entries, bytes: usage.bytes, measuredMs };
+  const { bytes = 0, readsPerSecond = 0, writesPerSecond = 0 } = quota ?? {};
+  return {
+    ...database,
+    usage: { reads, writes, messages, size },
+    quota: { bytes, readsPerSecond, writesPerSecond },
+  };
 }
 
 function toToken({ tokenId, label, createdMs, ...token }: wire.Token): TokenEntry {
   const kind = tokenKindByNumber[token.kind];
   if (kind === undefined) throw new Error(`an unknown kind of token: ${token.kind}`);
   const database = kind === 'admin' ? undefined : token.database;
-  return { id: tokenId, kind, database, label, createdMs: requireCount(createdMs) };
+  const { prefixes, expiresMs } = token;
+  const isScoped = prefixes.length > 0 || expiresMs > 0;
+  return {
+    id: tokenId,
+    kind,
+    database,
+    label,
+    createdMs: requireCount(createdMs),
+    ...(isScoped && { scope: { prefixes, expiresMs } }),
+  };
 }

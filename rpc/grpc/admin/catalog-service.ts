@@ -2,7 +2,7 @@
  * The Admin service's database and token calls. Changes are ordinary writes, so any node accepts them; lists are strong
  * reads. The client chooses the ids, which makes retries safe.
  */
-import { createHash } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import type { ClusterId, MonotonicMs } from '../../../base/brand.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { assertNever, InvariantError, invariant } from '../../../base/invariant.ts';
@@ -10,11 +10,14 @@ import type { Random } from '../../../base/random.ts';
 import { defaultDatabaseName, isUuid } from '../../../storage/index.ts';
 import type { CatalogReads, ClientCommand } from '../../../storage/index.ts';
 import { defaultDatabaseId, formatUuid } from '../../../api/model/index.ts';
+import type { Quota, Usage } from '../../../api/model/index.ts';
 import { LocalReads, type Gateway } from '../../../service/index.ts';
 import {
   decodeCreateToken,
   decodeLoadDatabase,
+  decodeQuota,
   decodeReplaceDatabase,
+  encodeUsage,
   requireDatabaseName,
   requireTokenId,
   requireUuid,
@@ -39,7 +42,22 @@ export type CatalogServiceDeps = {
   readonly random: Random;
   readonly clusterId: ClusterId;
   readonly catalog: () => CatalogReads;
+  /** Absent: listings have no usage. */
+  readonly usage?: DatabaseUsage;
 };
+
+/** What this node knows of each database, by its number. */
+type DatabaseUsage = {
+  usageOf(database: number): Usage;
+  quotaOf(database: number): Quota;
+  /** Resolves when the sizes that have changed are measured, or after `waitMs`. */
+  refresh(databases: readonly number[], waitMs: number): Promise<void>;
+};
+
+/** A listing then has the previous size of a database that takes longer to measure. */
+const measureMsMax = 2000;
+/** Nothing is counted before it. */
+const usageClusterVersion = 3;
 
 /** All calls reject with a `KvorumError`. */
 export class CatalogService {
@@ -148,26 +166,72 @@ export class CatalogService {
     };
   }
 
+  setQuota(request: wire.SetQuotaRequest): Action<Promise<wire.ISetQuotaResponse>> {
+    const id = requireUuid(request.databaseId);
+    const quota = decodeQuota(request);
+    const isDefault = id === this.#defaultId;
+    return {
+      describe: () => ({ name: isDefault ? defaultDatabaseName : this.#nameOf(id), id, ...quota }),
+      run: async (deadline) => {
+        const database = isDefault
+          ? 0
+          : await this.#read(deadline, (catalog) => catalog.findById(id)?.number);
+        if (database !== undefined) {
+          const { outcome } = await this.#write({ kind: 'setQuota', database, quota }, deadline);
+          if (outcome === 'done') return {};
+        }
+        throw new DatabaseNotFoundError(`there is no database with the id ${id}`);
+      },
+    };
+  }
+
   async listDatabases(
-    { after }: wire.ListDatabasesRequest,
+    { after, withUsage }: wire.ListDatabasesRequest,
     deadline: MonotonicMs,
   ): Promise<wire.IListDatabasesResponse> {
-    return await this.#read(deadline, (catalog) => {
-      const found = catalog
-        .databasesAfter(after, catalogPageMax + 1)
-        .map(({ name, id, createdAt }) => ({ name, databaseId: id, createdMs: createdAt }));
-      const own = { name: defaultDatabaseName, databaseId: this.#defaultId, createdMs: 0 };
-      const all = own.name > after ? [...found, own] : found;
-      all.sort((left, right) => (left.name < right.name ? -1 : 1));
-      return { databases: all.slice(0, catalogPageMax), more: all.length > catalogPageMax };
-    });
+    const { gateway, clock } = this.#deps;
+    const own = { number: 0, name: defaultDatabaseName, id: this.#defaultId, createdAt: 0 };
+    const found = await this.#read(deadline, (catalog) =>
+      catalog.databasesAfter(after, catalogPageMax + 1),
+    );
+    const all = own.name > after ? [...found, own] : [...found];
+    all.sort((left, right) => (left.name < right.name ? -1 : 1));
+    const page = all.slice(0, catalogPageMax);
+    const hasUsage = withUsage && gateway.state.clusterVersion >= usageClusterVersion;
+    const usage = hasUsage ? this.#deps.usage : undefined;
+    await usage?.refresh(
+      page.map(({ number }) => number),
+      Math.min(measureMsMax, (deadline - clock.monotonic()) / 2),
+    );
+    const databases = page.map(({ number, name, id, createdAt }) => ({
+      name,
+      databaseId: id,
+      createdMs: createdAt,
+      usage: usage && encodeUsage(usage.usageOf(number)),
+      quota: usage?.quotaOf(number),
+    }));
+    return { databases, more: all.length > catalogPageMax };
   }
 
   createToken(request: wire.CreateTokenRequest): Action<Promise<wire.ICreateTokenResponse>> {
+    requireValid(
+      request.prefixes.length === 0 && request.expiresMs === 0,
+      'Prefixes and an expiry need the method CreateScopedToken: in CreateToken, an older node would ignore them.',
+    );
+    return this.createScopedToken(request);
+  }
+
+  createScopedToken(request: wire.CreateTokenRequest): Action<Promise<wire.ICreateTokenResponse>> {
     const token = decodeCreateToken(request);
-    const { id, tokenKind: kind, database = defaultDatabaseName, label } = token;
+    const { id, tokenKind: kind, database = defaultDatabaseName, label, scope } = token;
     return {
-      describe: () => ({ id, kind, database: kind === 'admin' ? undefined : database, label }),
+      describe: () => ({
+        id,
+        kind,
+        database: kind === 'admin' ? undefined : database,
+        label,
+        ...(scope && { prefixCount: scope.prefixes.length, expiresMs: scope.expiresMs }),
+      }),
       run: async (deadline) => ({ tokenId: await this.ensureToken(token, deadline) }),
     };
   }
@@ -176,10 +240,13 @@ export class CatalogService {
    * Creates the token unless it exists. Returns the id under which it is stored, which may differ from the request's.
    */
   async ensureToken(request: TokenRequest, deadline: MonotonicMs): Promise<string> {
-    const { id, hash, tokenKind, label } = request;
+    const { id, hash, tokenKind, label, scope } = request;
     const database = await this.#numberOf(request.database, deadline);
     const command = { kind: 'createToken', id, hash, tokenKind, database, label } as const;
-    const { outcome, ...stored } = await this.#write(command, deadline);
+    // A secret, so it is not drawn from the injected `Random`.
+    const salt = scope?.prefixes.length ? { salt: randomBytes(16).toString('hex') } : undefined;
+    const scoped = scope === undefined ? command : { ...command, scope, ...salt };
+    const { outcome, ...stored } = await this.#write(scoped, deadline);
     switch (outcome) {
       case 'done':
         return stored.id;
@@ -192,9 +259,10 @@ export class CatalogService {
         throw new AlreadyExistsError(
           stored.id === id
             ? `there is another token with the id ${id}`
-            : `the same token exists with the id ${stored.id}, for another database or of another kind; revoke it first`,
+            : `the same token exists with the id ${stored.id}, for another database, or of another kind or scope; revoke it first`,
         );
       case 'notFound':
+        requireValid(stored.id !== id, "The token's expiry is in the past by the cluster's clock.");
         throw noDatabase(request.database ?? '');
       case 'limit':
         throw new CatalogFullError('the maximum number of tokens is reached; revoke some first');
@@ -235,13 +303,15 @@ export class CatalogService {
     return await this.#read(deadline, (catalog) => {
       const nameOf = (database: number): string =>
         database === 0 ? defaultDatabaseName : (catalog.find(database)?.name ?? '');
-      const found = catalog.tokensAfter(after, catalogPageMax + 1);
+      const now = Math.max(this.#deps.clock.wall(), this.#deps.gateway.state.now);
+      const found = catalog.tokensAfter(after, catalogPageMax + 1, now);
       const tokens = found.slice(0, catalogPageMax).map((token) => ({
         tokenId: token.id,
         kind: numberByTokenKind[token.tokenKind],
         database: token.tokenKind === 'admin' ? '' : nameOf(token.database),
         label: token.label,
         createdMs: token.createdAt,
+        ...token.scope,
       }));
       return { tokens, more: found.length > catalogPageMax };
     });

@@ -29,6 +29,17 @@ function member(number: number, change: Partial<MemberStatus> = {}): MemberStatu
   };
 }
 
+function databaseOf(number: number) {
+  const size = { entries: number, bytes: 10 * number, measuredMs: 1 };
+  return {
+    name: `db${number}`,
+    usage: { reads: 1000 - number, writes: 2, messages: 3, size },
+    quota: { bytes: number === 1 ? 40 : 0, readsPerSecond: 0, writesPerSecond: 0 },
+    rateLimited: 0,
+    streams: 0,
+  };
+}
+
 function sampleWith(status: Partial<NodeStatus> = {}): NodeSample {
   const depth = { database: 'shop', topic: 'mail', messages: 3, deadLetters: 1, ageMs: 1500 };
   const requests = new RequestMeter(new ManualClock());
@@ -47,6 +58,7 @@ function sampleWith(status: Partial<NodeStatus> = {}): NodeSample {
     logBytes: 1,
     streams: { watches: 0, changeFeeds: 0, consumers: 0, claims: 0 },
     queues: { depths: [depth], isTruncated: false },
+    databases: [databaseOf(1)],
     backupSavedAtMs: undefined,
     warnings: [{ code: 'GRPC_PORT_OPEN', message: '' }],
     certificates: [{ setting: 'tls-cert', expiresAtMs: 2000 }],
@@ -81,6 +93,22 @@ test('a histogram is exposed in seconds, with cumulative buckets that include th
     expect(series['h_sum']).toBeCloseTo(durations.reduce((sum, ms) => sum + ms, 0) / 1000);
   });
   await fc.assert(property, { seed: 1, numRuns: 30 });
+});
+
+test('each metric of the databases names only the 100 with its highest values', async () => {
+  const databases = Array.from({ length: 300 }, (_, at) => databaseOf(at + 1));
+  const { text } = await loadPrometheusFormat()(collectMetrics({ ...sampleWith(), databases }));
+  const series = seriesOf(text);
+  const namesOf = (metric: string) => Object.keys(series).filter((it) => it.startsWith(metric));
+  expect(namesOf('kvorum_database_size_bytes')).toHaveLength(100);
+  expect(namesOf('kvorum_database_quota_ratio')).toHaveLength(1);
+  expect(series).toMatchObject({
+    kvorum_databases: 300,
+    'kvorum_database_size_bytes{database="db300"}': 3000,
+    'kvorum_database_reads_total{database="db1"}': 999,
+    'kvorum_database_quota_ratio{database="db1"}': 0.25,
+  });
+  expect(series['kvorum_database_size_bytes{database="db1"}']).toBeUndefined();
 });
 
 test('a label stays text', async () => {
@@ -138,7 +166,7 @@ test('a lag that is unknown has no series, instead of one as large as the commit
   const zero = asLogIndex(0);
   const members = [member(1), member(2, { matchIndex: zero, silentMs: undefined })];
   const series = await seriesWith({ members, appliedIndex: zero, logBaseIndex: asLogIndex(9) });
-  expect(Object.keys(series).filter((name) => name.includes('_entries'))).toEqual([]);
+  expect(Object.keys(series).filter((name) => /raft.*_entries/.test(name))).toEqual([]);
 });
 
 test('the event loop delay is the time by which a timer is late', async () => {

@@ -135,6 +135,7 @@ export class FakeGateway implements Gateway {
 }
 
 class FakeState implements KvReads {
+  readonly now = 0;
   readonly clusterVersion = 2;
   readonly mustAwaitReclaim = () => false;
   readonly hasDeadlines = false;

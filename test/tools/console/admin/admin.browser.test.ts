@@ -1,4 +1,5 @@
 /** The Queues, Databases and Backups pages, on one real node. The last test locks it with an admin token. */
+import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -151,6 +152,35 @@ test('creates and drops a database, and creates and revokes tokens', async () =>
   await fill('Type shop to confirm', 'shop');
   await press('Drop database');
   await page.getByRole('link', { name: 'shop' }).waitFor({ state: 'detached' });
+});
+
+test('shows usage, limits a database, and creates a token for one prefix', async () => {
+  const { backend, page, press, fill } = await open('/databases');
+  await backend.cluster().catalog.createDatabase({ name: 'blog', id: randomUUID() });
+  await using blog = await openKv({ endpoints, database: 'blog' });
+  await blog.set(['posts', 1], new Uint8Array(4096));
+  const row = page.getByRole('table', { name: 'Databases' }).getByRole('row', { name: 'blog' });
+  await row.getByText(/4\.\d+ KiB/).waitFor();
+  await press('Limits of blog');
+  await fill('Size in MiB', '0.001');
+  await expectAccessible(page);
+  await press('Save');
+  await row.getByText('Full').waitFor();
+  await expect(blog.set(['posts', 2], 1)).rejects.toMatchObject({ code: 'QUOTA_EXCEEDED' });
+
+  await press('New token');
+  await page.getByRole('dialog').getByLabel('Database').selectOption('blog');
+  await fill('Key prefixes', ' posts/ \n\n');
+  await fill('Expires in hours', '1');
+  await expectAccessible(page);
+  await press('Create');
+  const token = (await page.getByRole('dialog').locator('code').textContent()) ?? '';
+  await press('Done');
+  await page.getByRole('cell', { name: 'posts/', exact: true }).waitFor();
+  await expectAccessible(page);
+  await using narrow = await openKv({ endpoints, token });
+  expect((await narrow.get(['posts', 1])).value).toHaveLength(4096);
+  await expect(narrow.get(['drafts', 1])).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
 });
 
 test('a read-only token changes nothing, although the cluster has no admin token', async () => {

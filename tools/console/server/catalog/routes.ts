@@ -2,19 +2,31 @@
 import { createHash, randomBytes, randomUUID } from 'node:crypto';
 import { Hono } from 'hono';
 import * as v from 'valibot';
-import type { CatalogClient } from '../../../../client/core/index.ts';
+import type { CatalogClient, TokenEntry } from '../../../../client/core/index.ts';
 import type { Backend } from '../backend.ts';
+import { pathOf, readPrefix } from '../data/keys.ts';
 import { ApiError } from '../errors.ts';
 import { readBody } from '../input.ts';
 import { refuseReadOnly } from '../read-only.ts';
-import type { Catalog, CreatedToken, TokenRequest } from './types.ts';
+import type { Catalog, CreatedToken, TokenInfo, TokenRequest } from './types.ts';
 
 const trimmed = v.pipe(v.string(), v.trim());
 const nameBody = v.object({ name: trimmed });
 const idBody = v.object({ id: v.string() });
+const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+const quotaBody = v.object({
+  id: v.string(),
+  quota: v.object({ bytes: count, readsPerSecond: count, writesPerSecond: count }),
+});
 const tokenBody = v.variant('kind', [
   v.object({ kind: v.literal('admin'), label: trimmed }),
-  v.object({ kind: v.picklist(['full', 'readOnly']), database: trimmed, label: trimmed }),
+  v.object({
+    kind: v.picklist(['full', 'readOnly']),
+    database: trimmed,
+    label: trimmed,
+    prefixes: v.exactOptional(v.array(trimmed)),
+    expireInMs: v.exactOptional(count),
+  }),
 ]);
 
 export function catalogRoutes(backend: Backend): Hono {
@@ -22,8 +34,11 @@ export function catalogRoutes(backend: Backend): Hono {
   return new Hono()
     .use(refuseReadOnly(backend))
     .get('/', async (c) => {
-      const [databases, tokens] = await Promise.all([catalog().databases(), catalog().tokens()]);
-      return c.json<Catalog>({ databases, tokens });
+      const [databases, tokens] = await Promise.all([
+        catalog().databases({ withUsage: true }),
+        catalog().tokens(),
+      ]);
+      return c.json<Catalog>({ databases, tokens: tokens.map(describeToken) });
     })
     .post('/databases', async (c) => {
       const { name } = await readBody(c, nameBody);
@@ -35,8 +50,13 @@ export function catalogRoutes(backend: Backend): Hono {
       await catalog().dropDatabase((await readBody(c, idBody)).id);
       return c.json({});
     })
+    .post('/quota', async (c) => {
+      const { id, quota } = await readBody(c, quotaBody);
+      await catalog().setQuota(id, quota);
+      return c.json({});
+    })
     .post('/tokens', async (c) =>
-      c.json(await createToken(catalog(), await readBody(c, tokenBody))),
+      c.json(await createToken(catalog(), await readBody(c, tokenBody), backend.clock.wall())),
     )
     .delete('/tokens', async (c) => {
       await revokeToken(catalog(), (await readBody(c, idBody)).id);
@@ -44,10 +64,21 @@ export function catalogRoutes(backend: Backend): Hono {
     });
 }
 
+function describeToken({ scope, ...token }: TokenEntry): TokenInfo {
+  return {
+    ...token,
+    prefixes: scope?.prefixes.map(pathOf) ?? [],
+    expiresMs: scope?.expiresMs ?? 0,
+  };
+}
+
 async function createToken(
   catalog: CatalogClient,
-  { kind, database, label }: TokenRequest,
+  { kind, database, label, prefixes = [], expireInMs = 0 }: TokenRequest,
+  nowMs: number,
 ): Promise<CreatedToken> {
+  const expiresMs = expireInMs === 0 ? 0 : Math.ceil(nowMs + expireInMs);
+  const isScoped = prefixes.length > 0 || expiresMs > 0;
   const token = randomBytes(32).toString('base64url');
   const id = await catalog.createToken({
     id: randomBytes(8).toString('hex'),
@@ -55,6 +86,7 @@ async function createToken(
     tokenKind: kind,
     database,
     label,
+    scope: isScoped ? { prefixes: prefixes.map(readPrefix), expiresMs } : undefined,
   });
   return { id, token };
 }

@@ -2,9 +2,11 @@
  *   GET    /api/catalog             -> Catalog
  *   POST   /api/catalog/databases   { name }
  *   DELETE /api/catalog/databases   { id }
+ *   POST   /api/catalog/quota       { id, quota: Quota }
  *   POST   /api/catalog/tokens      TokenRequest -> CreatedToken
  *   DELETE /api/catalog/tokens      { id }
  */
+import type { Quota, Usage } from '../../../../api/model/index.ts';
 
 export type Catalog = {
   readonly databases: readonly DatabaseInfo[];
@@ -16,6 +18,9 @@ export type DatabaseInfo = {
   readonly name: string;
   readonly id: string;
   readonly createdMs: number;
+  /** These two are absent before cluster version 3. */
+  readonly usage?: Usage;
+  readonly quota?: Quota;
 };
 
 export type TokenKind = 'admin' | 'full' | 'readOnly';
@@ -27,9 +32,17 @@ export type TokenInfo = {
   readonly database?: string | undefined;
   readonly label: string;
   readonly createdMs: number;
+  /** Keys in path form; none for the whole database. */
+  readonly prefixes: readonly string[];
+  /** 0 for never. */
+  readonly expiresMs: number;
 };
 
-export type TokenRequest = Pick<TokenInfo, 'kind' | 'database' | 'label'>;
+export type TokenRequest = Pick<TokenInfo, 'kind' | 'database' | 'label'> & {
+  readonly prefixes?: readonly string[];
+  /** 0 for never. */
+  readonly expireInMs?: number;
+};
 
 /** The cluster stores only a hash, so this is the one time that `token` is known. */
 export type CreatedToken = { readonly id: string; readonly token: string };

@@ -33,6 +33,7 @@ const phrases: Readonly<Record<string, string>> = {
   'node.rebuild': 'begin began to rebuild a state that diverged[ at entry $index]',
   'database.create': 'create created the database[ $name]',
   'database.drop': 'drop dropped the database[ $name]',
+  'database.quota': 'change changed the limits of the database[ $name]',
   'database.replace':
     'replace replaced the database[ $name][ with $copyName][, keeping its data as $keptName]',
   'database.restore': 'restore restored a database',

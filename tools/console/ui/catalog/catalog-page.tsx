@@ -5,10 +5,11 @@ import { Link } from 'wouter';
 import type { Catalog, DatabaseInfo, TokenInfo } from '../../server/catalog/types.ts';
 import { withQuery } from '../api/index.ts';
 import { Badge, Button, Card, EmptyState, formatDateTime, Loaded } from '../components/index.ts';
-import { Notice, PageHeader, Table } from '../components/index.ts';
+import { formatBytes, formatCount, Notice, PageHeader, Table } from '../components/index.ts';
 import type { Column } from '../components/index.ts';
 import { Visible } from '../data/text.tsx';
 import { DropDatabaseDialog, NewDatabaseDialog } from './database-dialogs.tsx';
+import { QuotaDialog } from './quota-dialog.tsx';
 import { accessNames, NewTokenDialog, RevokeTokenDialog } from './token-dialogs.tsx';
 import { useCatalog } from './use-catalog.ts';
 
@@ -16,6 +17,7 @@ type Task =
   | { readonly kind: 'new database' }
   | { readonly kind: 'new token'; readonly catalog: Catalog }
   | { readonly kind: 'drop'; readonly database: DatabaseInfo; readonly tokenCount: number }
+  | { readonly kind: 'quota'; readonly database: DatabaseInfo }
   | { readonly kind: 'revoke'; readonly token: TokenInfo };
 
 type Props = { catalog: Catalog; onTask: (task: Task) => void };
@@ -45,6 +47,7 @@ export function CatalogPage(): ReactNode {
       </Loaded>
       {task?.kind === 'new database' && <NewDatabaseDialog onClose={onClose} />}
       {task?.kind === 'drop' && <DropDatabaseDialog {...task} onClose={onClose} />}
+      {task?.kind === 'quota' && <QuotaDialog {...task} onClose={onClose} />}
       {task?.kind === 'new token' && <NewTokenDialog {...task} onClose={onClose} />}
       {task?.kind === 'revoke' && <RevokeTokenDialog {...task} onClose={onClose} />}
     </>
@@ -55,10 +58,29 @@ const createdColumn: Column<{ createdMs: number }> = {
   header: 'Created',
   render: ({ createdMs }) => (createdMs === 0 ? '–' : formatDateTime(createdMs)),
 };
-const idColumn: Column<{ id: string }> = {
-  header: 'Id',
-  render: ({ id }) => <code className="muted">{id}</code>,
-};
+
+function countColumn(
+  header: string,
+  read: (usage: NonNullable<DatabaseInfo['usage']>) => number | undefined,
+): Column<DatabaseInfo> {
+  const render = ({ usage }: DatabaseInfo): string => {
+    const count = usage && read(usage);
+    return count === undefined ? '–' : formatCount(count);
+  };
+  return { header, numeric: true, render };
+}
+
+function Size({ database: { usage, quota } }: { database: DatabaseInfo }): ReactNode {
+  const size = usage?.size;
+  const bytesMax = quota?.bytes ?? 0;
+  return (
+    <span title={size ? `As of ${formatDateTime(size.measuredMs)}` : 'Not measured yet'}>
+      {size && bytesMax > 0 && size.bytes >= bytesMax && <Badge tone="danger">Full</Badge>}{' '}
+      {size ? formatBytes(size.bytes) : '–'}
+      {bytesMax > 0 && <span className="muted"> of {formatBytes(bytesMax)}</span>}
+    </span>
+  );
+}
 
 function Databases({ catalog: { databases, tokens }, onTask }: Props): ReactNode {
   const tokenCountOf = ({ name }: DatabaseInfo): number =>
@@ -66,27 +88,48 @@ function Databases({ catalog: { databases, tokens }, onTask }: Props): ReactNode
   const columns: Column<DatabaseInfo>[] = [
     {
       header: 'Name',
-      render: ({ name }) => <Link href={withQuery('/data', { db: name })}>{name}</Link>,
+      render: ({ name, id }) => (
+        <Link href={withQuery('/data', { db: name })} title={`Id ${id}`}>
+          {name}
+        </Link>
+      ),
     },
-    idColumn,
     createdColumn,
+    countColumn('Entries', ({ size }) => size?.entries),
+    { header: 'Size', numeric: true, render: (database) => <Size database={database} /> },
+    countColumn('Reads', ({ reads }) => reads),
+    countColumn('Writes', ({ writes }) => writes),
+    countColumn('Messages', ({ messages }) => messages),
     { header: 'Tokens', numeric: true, render: tokenCountOf },
     {
       header: 'Actions',
       hideHeader: true,
       numeric: true,
-      render: (database) =>
-        database.name !== 'default' && (
-          <Button
-            small
-            variant="ghost"
-            icon="trash"
-            aria-label={`Drop ${database.name}`}
-            onClick={() => onTask({ kind: 'drop', database, tokenCount: tokenCountOf(database) })}
-          >
-            Drop
-          </Button>
-        ),
+      render: (database) => (
+        <>
+          {database.quota && (
+            <Button
+              small
+              variant="ghost"
+              aria-label={`Limits of ${database.name}`}
+              onClick={() => onTask({ kind: 'quota', database })}
+            >
+              Limits
+            </Button>
+          )}
+          {database.name !== 'default' && (
+            <Button
+              small
+              variant="ghost"
+              icon="trash"
+              aria-label={`Drop ${database.name}`}
+              onClick={() => onTask({ kind: 'drop', database, tokenCount: tokenCountOf(database) })}
+            >
+              Drop
+            </Button>
+          )}
+        </>
+      ),
     },
   ];
   const create = (
@@ -114,8 +157,25 @@ function Tokens({ catalog, onTask }: Props): ReactNode {
       header: 'Database',
       render: ({ database }) => database ?? <span className="muted">all</span>,
     },
-    idColumn,
+    {
+      header: 'Keys',
+      render: ({ prefixes }) =>
+        prefixes.length === 0 ? (
+          <span className="muted">all</span>
+        ) : (
+          prefixes.map((prefix) => (
+            <div key={prefix}>
+              <code>{prefix}/</code>
+            </div>
+          ))
+        ),
+    },
+    { header: 'Id', render: ({ id }) => <code className="muted">{id}</code> },
     createdColumn,
+    {
+      header: 'Expires',
+      render: ({ expiresMs }) => (expiresMs === 0 ? '–' : formatDateTime(expiresMs)),
+    },
     {
       header: 'Actions',
       hideHeader: true,

@@ -16,9 +16,17 @@ export function NewTokenDialog({ catalog, onClose }: NewProps): ReactNode {
   const [label, setLabel] = useState('');
   const [kind, setKind] = useState<TokenKind>('full');
   const [database, setDatabase] = useState('default');
+  const [prefixes, setPrefixes] = useState('');
+  const [hours, setHours] = useState('');
   const create = useMutation({
     mutationFn: async () =>
-      await api.post<CreatedToken>('/catalog/tokens', { kind, database, label }),
+      await api.post<CreatedToken>('/catalog/tokens', {
+        kind,
+        database,
+        label,
+        prefixes: prefixes.split('\n').filter((line) => line.trim() !== ''),
+        expireInMs: Math.round(Number(hours) * 3_600_000),
+      }),
     onSettled: useCatalogRefresh(),
     gcTime: 0,
   });
@@ -61,6 +69,35 @@ export function NewTokenDialog({ catalog, onClose }: NewProps): ReactNode {
             </select>
           )}
         </Field>
+      )}
+      {kind !== 'admin' && (
+        <>
+          <Field
+            label="Key prefixes"
+            hint="One on each line, such as users/ada. With any, the token cannot use queues."
+          >
+            {(control) => (
+              <textarea
+                {...control}
+                rows={2}
+                placeholder="All keys"
+                spellCheck={false}
+                autoCapitalize="off"
+                value={prefixes}
+                onChange={(event) => setPrefixes(event.target.value)}
+              />
+            )}
+          </Field>
+          <TextField
+            label="Expires in hours"
+            type="number"
+            min={0.01}
+            step="any"
+            placeholder="Never"
+            value={hours}
+            onChange={setHours}
+          />
+        </>
       )}
       {isFirstAdmin && (
         <Notice tone="warning" title="This is the first admin token.">
