@@ -59,9 +59,9 @@ export class DeletedRanges {
     return from(slot + 1) - from(slot);
   }
 
-  /** The slot's clients should wait with further deletions. The other half of the limit is for those already proposed. */
+  /** The slot's clients should wait with further deletions. The other half of its share is for those already proposed. */
   isBehind(slot: number): boolean {
-    return !isWithinShare(tombstonesMax / 2, this.countOf(slot) + 1, this.#tombstones.length + 1);
+    return !this.canAdd(this.countOf(slot) / 2 + 1, slot);
   }
 
   /** A new tombstone may split an older one, so each range needs two places. With `slot`, the limit is shared fairly. */
