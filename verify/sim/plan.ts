@@ -4,6 +4,7 @@ import { defaultCoreConfig } from '../../raft/index.ts';
 import type { CompactionConfig, CoreConfig } from '../../raft/index.ts';
 import type { NodeProcessOptions } from './node/node-process.ts';
 import { between, chance, pick, streamOf } from './seeded-random.ts';
+import { usesQuotas } from './usage/quota-user.ts';
 import { drawBackupLimits } from './workload/backup-operator.ts';
 import type { SessionWriterOptions } from './workload/session-writer.ts';
 import type { Geography } from './world/geography.ts';
@@ -111,6 +112,7 @@ export function drawPlan(seed: number): Plan {
       checkpointIntervalMs: pick(random, [50, 300, 1000]),
       raftTransport: chance(random, 0.65) ? ('datagrams' as const) : ('streams' as const),
       isEngineBarrierOn: true,
+      hasTenants: usesQuotas(seed),
       backup: drawBackupLimits(seed),
       // Short enough that spares also replace some voters that are only away.
       replaceDeadAfterMs: chance(healing, 0.5) ? pick(healing, [2000, 5000]) : undefined,
@@ -129,13 +131,9 @@ export function drawPlan(seed: number): Plan {
     node: seed > 50 && seed % 8 === 3 ? withLogSkips(plan.node, seed) : plan.node,
     // Large enough to be stored raw from cluster version 2 on.
     valueBytes: chance(streamOf(seed, 'raw values'), 0.1) ? 2100 : plan.valueBytes,
-    upgradeAtMs: pick(upgrade, [
-      0,
-      0,
-      between(upgrade, 0, 5000),
-      between(upgrade, 0, 30_000),
-      Infinity,
-    ]),
+    upgradeAtMs: usesQuotas(seed)
+      ? 0
+      : pick(upgrade, [0, 0, between(upgrade, 0, 5000), between(upgrade, 0, 30_000), Infinity]),
     sessionOfClient: Array.from({ length: plan.clientCount }, (_, position) =>
       chance(random, sessionShare) ? position % sessionCount : undefined,
     ),

@@ -278,6 +278,8 @@ class Run implements NodeProbe {
         if (isNew) this.#memberships.onCommitted(entry.index, membership);
       }
     });
+    const machine = this.#cluster.processOn(host.number)?.stateMachine;
+    if (machine !== undefined) this.#oracle.usage.check(host.name, machine);
   }
 
   onDelivered(host: Host, delivery: Delivery, lastApplied: number): void {

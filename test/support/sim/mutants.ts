@@ -5,6 +5,7 @@
 import type { SimMutant } from './apply-mutant.ts';
 import { backupMutants } from './backup-mutants.ts';
 import { counterMutants } from './counter-mutants.ts';
+import { usageMutants } from './usage-mutants.ts';
 import { grayMutants } from './gray-mutants.ts';
 import { indexMutants } from './index-mutants.ts';
 import { rangeAndBlobMutants } from './range-and-blob-mutants.ts';
@@ -642,5 +643,6 @@ export const simMutants: readonly SimMutant[] = [
   ...backupMutants,
   ...grayMutants,
   ...counterMutants,
+  ...usageMutants,
   ...indexMutants,
 ];

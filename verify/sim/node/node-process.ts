@@ -30,7 +30,7 @@ import {
   ScheduleService,
 } from '../../../rpc/index.ts';
 import type { BackupLimits, RequestGateway } from '../../../service/index.ts';
-import type { KvStateMachine, PeerStarts } from '../../../storage/index.ts';
+import type { ClientCommand, KvStateMachine, PeerStarts } from '../../../storage/index.ts';
 import { SimEngine } from '../disk/sim-engine.ts';
 import { chance, pick } from '../seeded-random.ts';
 import type { BackupStore } from '../world/backup-store.ts';
@@ -61,6 +61,8 @@ const noStats = {
 };
 
 export type NodeProcessOptions = {
+  /** Nodes report their reads, and keep databases from slowing each other, as real ones do. */
+  readonly hasTenants?: boolean;
   readonly core: CoreConfig;
   readonly compaction: CompactionConfig;
   readonly backup: BackupLimits;
@@ -265,6 +267,11 @@ export class NodeProcess {
     return encodeResponse(route, await invoke(route, request, deadline, access));
   }
 
+  /** Proposes a command as a front end does. */
+  async write(command: ClientCommand, deadline: MonotonicMs): Promise<void> {
+    await this.#parts.gateway.write(command, { deadline });
+  }
+
   /** Damages one record that has a checksum, and starts a scrub. Returns false if there is none. */
   rotRecord(random: Random): boolean {
     const { engine } = this.#dataDir.generations;
@@ -364,8 +371,8 @@ function settingsOf(options: NodeProcessOptions, deps: NodeProcessDeps): NodeSet
       return deps.maxClusterVersion();
     },
     limits: {
-      readReportMs: 0,
-      isolatesDatabases: false,
+      readReportMs: options.hasTenants === true ? 500 : 0,
+      isolatesDatabases: options.hasTenants === true,
       core,
       compaction,
       logSkip: options.logSkip,

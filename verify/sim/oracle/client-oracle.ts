@@ -40,6 +40,7 @@ import {
 } from './result-text.ts';
 import { IndexHistory } from '../indexes/index-history.ts';
 import { ScheduleChecker } from '../schedules/schedule-checker.ts';
+import { UsageChecker } from '../usage/usage-checker.ts';
 import { SessionModel } from './model/session-model.ts';
 import { TokenModel } from './model/token-model.ts';
 import { VersionGate } from './version-gate.ts';
@@ -67,6 +68,7 @@ export class ClientOracle {
   readonly queues: QueueChecker;
   readonly schedules: ScheduleChecker;
   readonly indexes: IndexHistory;
+  readonly usage: UsageChecker;
   readonly #gate: VersionGate;
   readonly #findings: Findings;
   readonly #writes = new Map<number, WriteRecord>();
@@ -89,6 +91,7 @@ export class ClientOracle {
     this.queues = new QueueChecker(findings);
     this.schedules = new ScheduleChecker(findings);
     this.indexes = new IndexHistory(this.model, findings);
+    this.usage = new UsageChecker({ model: this.model, catalog: this.catalog, findings });
     this.#gate = new VersionGate(findings);
     this.#now = now;
     this.#committedIndex = committedIndex;
@@ -160,6 +163,7 @@ export class ClientOracle {
     this.model.advance(entry);
     const at = { index: entry.index, term: entry.term, now: this.model.now };
     this.schedules.onApplied(command, at, this.#gate.version);
+    this.usage.onApplied(logged, at, this.#gate.version);
     if (command?.kind === 'expireEntries') this.#checkExpired(where, entry, { command, result });
     const ofSession = this.sessions.apply(entry, command);
     const verdict = this.model.idempotency.apply(logged, at, result) ?? ofSession;
@@ -231,9 +235,11 @@ export class ClientOracle {
     }
     const failedChecks = this.model.failedChecks(executed);
     const hasStaleAck = this.queues.hasStaleAcknowledgement(executed, at, seen);
-    const tried = this.model.apply(entry.index, hasStaleAck ? undefined : executed);
+    const full = this.usage.findRefusal(executed, applied.result);
+    const tried = this.model.apply(entry.index, hasStaleAck ? undefined : executed, full);
     const outcome: CommitOutcome = tried ?? { kind: 'conflict', failedChecks, missingEntries: [] };
     if (outcome.kind === 'committed') this.queues.model.commit(executed, at);
+    this.usage.onExecuted(executed, outcome);
     const expected = describeOutcome(outcome);
     this.#findings.require(
       isOutcome(applied.result, outcome),

@@ -22,6 +22,7 @@ import { QueueUsers } from './queue-users.ts';
 import { drawRangeUsers } from './range-users.ts';
 import type { RangeUsers } from './range-users.ts';
 import { ScheduleUser } from '../schedules/schedule-user.ts';
+import { QuotaUser, usesQuotas } from '../usage/quota-user.ts';
 import { SessionWriter } from './session-writer.ts';
 import { SlowReader } from './slow-reader.ts';
 import { TokenAdmin } from './token-admin.ts';
@@ -85,6 +86,7 @@ export class Users {
       ...(isFull && isWorkloadEnabled(seed, 'counters')
         ? [new CounterWriter(streamOf(seed, 'counter writer'), deps)]
         : []),
+      ...(isFull && usesQuotas(seed) ? [new QuotaUser(seed, deps)] : []),
       ...[this.#chaser, this.#indexUsers].filter((user) => user !== undefined),
     ];
     this.watchers = [

@@ -76,10 +76,17 @@ export class KvModel {
     }
   }
 
-  /** Applies the next entry, with its atomic command if it has one. */
-  apply(index: number, command: AtomicCommand | undefined): CommitOutcome | undefined {
+  /** Applies the next entry, with its atomic command if it has one. `full` is the code that refuses sets. */
+  apply(
+    index: number,
+    command: AtomicCommand | undefined,
+    full?: string,
+  ): CommitOutcome | undefined {
     this.#lastIndex = index;
     if (command === undefined) return undefined;
+    const isSetting = command.mutations.some(({ kind }) => kind === 'set');
+    if (full !== undefined && isSetting && command.isPartial !== true)
+      return { kind: 'rejected', code: full };
     const checked = command.checks.map(({ key }) =>
       this.indexes.findByKey(modelKey(command.database, textOf(key))),
     );
@@ -88,7 +95,8 @@ export class KvModel {
     const failedChecks = this.failedChecks(command);
     if (failedChecks.length > 0) return { kind: 'conflict', failedChecks, missingEntries: [] };
     const { areSeparate, isPartial } = command;
-    const refusals = areSeparate === true || isPartial === true ? this.#findRefusals(command) : [];
+    const refusals =
+      areSeparate === true || isPartial === true ? this.#findRefusals(command, full) : [];
     if (refusals.length > 0 && isPartial !== true)
       return { kind: 'rejected', code: refusals[0]?.code };
     const refused = new Set(refusals.map(({ position }) => position));
@@ -105,11 +113,12 @@ export class KvModel {
   }
 
   /** Tries the sets and deletes one by one, without applying them. */
-  #findRefusals({ database, mutations }: AtomicCommand): readonly Refused[] {
+  #findRefusals({ database, mutations }: AtomicCommand, full?: string): readonly Refused[] {
     const accepted = new Map<string, ModelValue | undefined>();
     return mutations.flatMap((mutation, position) => {
       const key = modelKey(database, textOf(mutation.key));
       const value = mutation.kind === 'set' ? modelValue(mutation.value) : undefined;
+      if (full !== undefined && value !== undefined) return [{ position, code: full }];
       const code = this.#findRefusal(new Map([[key, value]]), accepted);
       if (code !== undefined) return [{ position, code }];
       accepted.set(key, value);

@@ -1,0 +1,90 @@
+/** Fills and empties a database of its own, sets and lifts its limit, and reports reads. The oracle checks the log. */
+import { encodeKey, type Mutation } from '../../../api/model/index.ts';
+import type { Random } from '../../../base/random.ts';
+import type { ClientCommand } from '../../../storage/index.ts';
+import type { Cluster } from '../cluster.ts';
+import type { ClientOracle } from '../oracle/client-oracle.ts';
+import { chance, exponential, pick, streamOf } from '../seeded-random.ts';
+import { callOnce, ignoreCallError } from '../workload/single-call.ts';
+
+const id = '00000000-0000-4000-9000-000000000001';
+/** Several, so that writes go on while one waits for a node that is cut off. */
+const callers = 3;
+/** The mean time between the calls of each. */
+const restMs = 100;
+const keys = ['a', 'b', 'c', 'd', 'e', 'f'].map((name) => encodeKey([name]));
+
+type Deps = { readonly cluster: Cluster; readonly oracle: ClientOracle };
+
+/** Other mutants name none of these seeds. */
+export function usesQuotas(seed: number): boolean {
+  return seed > 50 && seed % 10 === 0;
+}
+
+export class QuotaUser {
+  readonly #random: Random;
+  readonly #deps: Deps;
+  #isStopped = false;
+  isIdle = true;
+
+  constructor(seed: number, deps: Deps) {
+    this.#random = streamOf(seed, 'quota user');
+    this.#deps = deps;
+  }
+
+  start(): void {
+    this.isIdle = false;
+    void Promise.all(Array.from({ length: callers }, async () => await this.#run())).then(() => {
+      this.isIdle = true;
+    });
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  async #run(): Promise<void> {
+    const { cluster } = this.#deps;
+    while (!this.#isStopped) {
+      const command = this.#draw();
+      await callOnce(pick(this.#random, cluster.hosts), cluster, async (node, deadline) => {
+        await node.write(command, deadline);
+        return new Uint8Array();
+      }).catch(ignoreCallError);
+      await cluster.scheduler.sleep(exponential(this.#random, restMs));
+    }
+  }
+
+  #draw(): ClientCommand {
+    const random = this.#random;
+    const database = this.#deps.oracle.catalog.numberOf(id);
+    if (database === undefined) return { kind: 'createDatabase', id, name: 'limited' };
+    if (chance(random, 0.1))
+      return {
+        kind: 'setQuota',
+        database,
+        quota: { bytes: pick(random, [0, 100, 300, 300, 600, 2400]) },
+      };
+    if (chance(random, 0.1)) {
+      const reads = [0, database, 9999].map((each) => ({
+        database: each,
+        count: pick(random, [1, 7]),
+      }));
+      return { kind: 'addReads', reads };
+    }
+    const chosen = keys.filter(() => chance(random, 0.3));
+    const mutations = (chosen.length > 0 ? chosen : [pick(random, keys)]).map((key) =>
+      this.#mutation(key),
+    );
+    const write = { kind: 'atomic', database, checks: [], mutations } as const;
+    if (mutations.length === 1 || chance(random, 0.5)) return write;
+    return { ...write, areSeparate: true, isPartial: chance(random, 0.5) || undefined };
+  }
+
+  #mutation(key: Uint8Array): Mutation {
+    if (chance(this.#random, 0.35)) return { kind: 'delete', key };
+    // The last length is stored raw.
+    const bytes = new Uint8Array(pick(this.#random, [0, 20, 50, 50, 100, 100, 2100]));
+    return { kind: 'set', key, value: { encoding: 'bytes', bytes } };
+  }
+}
