@@ -197,7 +197,10 @@ export class AppliedState {
       <T>(empty: T) =>
       (error: unknown): T => {
         if (options.isSalvaged !== true || !(error instanceof CorruptionError)) throw error;
-        deps.logger.warn({ err: error }, 'salvaging: ignored a damaged journal or session');
+        deps.logger.warn(
+          { err: error },
+          'salvaging: ignored a damaged journal, session or usage record',
+        );
         return empty;
       };
     const journal = await ApplyJournal.open(engine, mark.index).catch(
@@ -231,7 +234,9 @@ export class AppliedState {
       views,
       deletedRanges: await DeletedRanges.read(engine),
       indexes: await Indexes.read(engine),
-      usage: await Ledger.read(engine, catalog, version.current),
+      usage: await Ledger.read(engine, catalog, version.current).catch(
+        salvageWith(new Ledger(catalog)),
+      ),
       expiringCount: readCount(engine, metaExpiringKey, 'entries that expire'),
       idempotencyCount: readCount(engine, metaIdempotencyKey, 'idempotency keys'),
       blobCount: readCount(engine, metaBlobsKey, 'blobs'),
@@ -353,13 +358,10 @@ export class AppliedState {
     this.lastWrites.onApplied(command, index, this.#writes.keys, this.find);
   }
 
-  /** Puts the changed accounts into the memtable, as if the last entry had written them. */
+  /** Puts the changed accounts into the memtable, as if the last entry had written them. No cache has them. */
   #storeUsage(): void {
     this.#writes.clear();
-    for (const [key, record] of this.executor.usage.takeRecords()) {
-      this.#writes.add(key, record);
-      this.#rows.invalidate(key);
-    }
+    for (const [key, record] of this.executor.usage.takeRecords()) this.#writes.add(key, record);
     this.#memtables[0].put(this.#writes, this.#applied.index);
   }
 

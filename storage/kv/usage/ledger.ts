@@ -53,7 +53,7 @@ export class Ledger implements UsageReads {
   /** What the current entry has changed. */
   readonly #changed: Account[] = [];
 
-  private constructor(catalog: Catalog) {
+  constructor(catalog: Catalog) {
     this.#catalog = catalog;
   }
 

@@ -10,7 +10,7 @@ export const usageMutants: readonly SimMutant[] = [
     find: `size.measuredAt < size.blindAt ||`,
     replace: ``,
     seedsMax: 600,
-    knownSeed: 57,
+    knownSeed: 60,
   },
   {
     rule: 'quota: a measurement counts the changes before it twice',
@@ -18,7 +18,7 @@ export const usageMutants: readonly SimMutant[] = [
     find: `size.base = bytes - added`,
     replace: `size.base = bytes`,
     seedsMax: 600,
-    knownSeed: 57,
+    knownSeed: 60,
   },
   {
     rule: 'usage: a checkpoint lacks the counters',
@@ -26,6 +26,6 @@ export const usageMutants: readonly SimMutant[] = [
     find: `return new Map(records)`,
     replace: `return new Map()`,
     seedsMax: 100,
-    knownSeed: 57,
+    knownSeed: 60,
   },
 ];

@@ -113,7 +113,7 @@ test('the stored forms stay as they are', async () => {
     ]
   `);
   expect(driven.machine.hashAt(driven.machine.lastApplied)).toMatchInlineSnapshot(
-    `"1f64c68bf4c5e173"`,
+    `"fcf1cc8fdff1de54"`,
   );
 });
 

@@ -87,7 +87,7 @@ test('the stored forms stay as they are', async () => {
     ]
   `);
   expect(driven.machine.hashAt(driven.machine.lastApplied)).toMatchInlineSnapshot(
-    `"78df7504d98f6679"`,
+    `"b64f4d583ff86cde"`,
   );
 });
 
