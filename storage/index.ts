@@ -195,3 +195,4 @@ export {
 } from './set-aside.ts';
 export { UsageMeter } from './kv/usage/usage-meter.ts';
 export { readCountsMax } from './kv/model/usage-command.ts';
+export { usageClusterVersion } from './kv/usage/ledger.ts';

@@ -57,6 +57,8 @@ export function startAccess(
         return { ...known, reads: known.reads + parts.unreportedReads(database) };
       },
       quotaOf: (database) => parts.stores.stateMachine.usage.quotaOf(database),
+      awaitsFirstSize: (database) =>
+        parts.stores.stateMachine.usage.trackedSizeOf(database)?.measuredAt === 0,
       refresh: async (databases, waitMs) => await parts.usage.refresh(databases, waitMs),
     },
   });

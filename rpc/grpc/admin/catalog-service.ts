@@ -3,11 +3,12 @@
  * reads. The client chooses the ids, which makes retries safe.
  */
 import { createHash, randomBytes } from 'node:crypto';
+import { asLogIndex, asMonotonicMs } from '../../../base/brand.ts';
 import type { ClusterId, MonotonicMs } from '../../../base/brand.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { assertNever, InvariantError, invariant } from '../../../base/invariant.ts';
 import type { Random } from '../../../base/random.ts';
-import { defaultDatabaseName, isUuid } from '../../../storage/index.ts';
+import { defaultDatabaseName, isUuid, usageClusterVersion } from '../../../storage/index.ts';
 import type { CatalogReads, ClientCommand } from '../../../storage/index.ts';
 import { defaultDatabaseId, formatUuid } from '../../../api/model/index.ts';
 import type { Quota, Usage } from '../../../api/model/index.ts';
@@ -50,14 +51,14 @@ export type CatalogServiceDeps = {
 type DatabaseUsage = {
   usageOf(database: number): Usage;
   quotaOf(database: number): Quota;
+  /** True if it has a limit on size, which the leader has yet to measure. */
+  awaitsFirstSize(database: number): boolean;
   /** Resolves when the sizes that have changed are measured, or after `waitMs`. */
   refresh(databases: readonly number[], waitMs: number): Promise<void>;
 };
 
-/** A listing then has the previous size of a database that takes longer to measure. */
+/** The longest that a call waits for a measurement. A listing then has the previous size. */
 const measureMsMax = 2000;
-/** Nothing is counted before it. */
-const usageClusterVersion = 3;
 
 /** All calls reject with a `KvorumError`. */
 export class CatalogService {
@@ -178,18 +179,33 @@ export class CatalogService {
           : await this.#read(deadline, (catalog) => catalog.findById(id)?.number);
         if (database !== undefined) {
           const { outcome } = await this.#write({ kind: 'setQuota', database, quota }, deadline);
-          if (outcome === 'done') return {};
+          if (outcome === 'done') return await this.#whenEnforced(database, deadline);
         }
         throw new DatabaseNotFoundError(`there is no database with the id ${id}`);
       },
     };
   }
 
+  /** A new limit on size holds only once the leader has measured the database. The command is applied, so this never fails. */
+  async #whenEnforced(database: number, deadline: MonotonicMs): Promise<wire.ISetQuotaResponse> {
+    const { gateway, clock, usage } = this.#deps;
+    const until = { deadline: asMonotonicMs(clock.monotonic() + this.#measureMs(deadline)) };
+    while (usage?.awaitsFirstSize(database) === true && clock.monotonic() < until.deadline) {
+      const next = asLogIndex(gateway.state.appliedIndex + 1);
+      if (!(await gateway.whenApplied(next, until).catch(() => false))) break;
+    }
+    return {};
+  }
+
+  #measureMs(deadline: MonotonicMs): number {
+    return Math.min(measureMsMax, (deadline - this.#deps.clock.monotonic()) / 2);
+  }
+
   async listDatabases(
     { after, withUsage }: wire.ListDatabasesRequest,
     deadline: MonotonicMs,
   ): Promise<wire.IListDatabasesResponse> {
-    const { gateway, clock } = this.#deps;
+    const { gateway } = this.#deps;
     const own = { number: 0, name: defaultDatabaseName, id: this.#defaultId, createdAt: 0 };
     const found = await this.#read(deadline, (catalog) =>
       catalog.databasesAfter(after, catalogPageMax + 1),
@@ -201,7 +217,7 @@ export class CatalogService {
     const usage = hasUsage ? this.#deps.usage : undefined;
     await usage?.refresh(
       page.map(({ number }) => number),
-      Math.min(measureMsMax, (deadline - clock.monotonic()) / 2),
+      this.#measureMs(deadline),
     );
     const databases = page.map(({ number, name, id, createdAt }) => ({
       name,

@@ -52,6 +52,7 @@ test('db list shows what each database has used', async () => {
   await using kv = await createAndOpen('shop');
   for (const id of [1, 2, 3, 3]) await kv.set(['carts', id], new Uint8Array(1000));
   await kv.enqueue('mail');
+  // `openKv` has made one read too.
   await kv.getMany([
     ['carts', 1],
     ['carts', 9],
@@ -61,9 +62,9 @@ test('db list shows what each database has used', async () => {
     .poll(async () => await json('db list'))
     .toMatchObject([
       { name: 'default', usage: { entries: 0, bytes: 0, reads: 0, writes: 0 }, quota: none },
-      { name: 'shop', usage: { entries: 3, reads: 2, writes: 4, messages: 1 }, quota: none },
+      { name: 'shop', usage: { entries: 3, reads: 3, writes: 4, messages: 1 }, quota: none },
     ]);
-  expect((await kvorum('db list')).stdout).toMatch(/^shop .* 3 +3\.\d KiB +2 +4 +1 +–$/m);
+  expect((await kvorum('db list')).stdout).toMatch(/^shop .* 3 +3\.\d KiB +3 +4 +1 +–$/m);
 });
 
 test('db quota changes only the limits that it names, and they survive a restart', async () => {
