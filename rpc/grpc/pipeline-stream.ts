@@ -43,7 +43,7 @@ import type { RequestMeter } from '../request-meter.ts';
 /** Added to each request's size when a slice is measured, since even an empty request takes time. */
 const requestCostBytes = 32;
 /** The slice of a heavy database, whose neighbors wait for it in each turn of the event loop. */
-const heavySliceMs = 0.5;
+const heavySliceMs = 1;
 /** The owner of the requests of streams whose database is not known. */
 const noDatabase = -1;
 /** The limit on unread rejections for a client without a valid token. */

@@ -7,7 +7,7 @@
  *
  * The window follows the commit latency, as in LEDBAT (RFC 6817): it grows while commits take little longer than the
  * fastest recent one, and shrinks otherwise. So it limits the queue that others wait in, and a long round trip alone
- * does not make it small.
+ * does not make it small. If even the smallest window makes commits slow, the database rests between them.
  */
 import { OverloadedError } from '../../api/index.ts';
 import type { RateLimitedError } from '../../api/index.ts';
@@ -16,12 +16,14 @@ import { FairShare } from '../../base/fair-share.ts';
 import type { ClientCommand } from '../../storage/index.ts';
 import { storedBytes } from '../kv/write-costs.ts';
 import type { KvReads } from '../ports/gateway.ts';
-import type { Activity } from './activity.ts';
+import { restMsOf, type Activity } from './activity.ts';
 import { RateLimit } from './rate-limit.ts';
 import { WaitingLines } from './waiting-lines.ts';
 
 /** The unit of a write's size is a mutation, a message, or this many bytes. */
 const bytesPerUnit = 1024;
+/** What a log entry costs besides its contents. */
+const unitsPerEntry = 4;
 /** A unit costs about as much as this many reads. */
 const workPerUnit = 8;
 /** With the quarter that is kept for others, this is below the Raft core's 64 MiB. */
@@ -31,8 +33,6 @@ const windowMin = 32;
 const slackMs = 2;
 /** The fastest commit is remembered for one to two such periods. */
 const fastestPeriodMs = 30_000;
-/** If even the smallest window makes commits slow, the database rests for the excess, up to this long. */
-const restMsMax = 50;
 
 /** A write that the gate has weighed. */
 export type GatedWrite = {
@@ -74,11 +74,13 @@ export class WriteGate {
 
   /** Returns undefined for what never waits: acknowledgements, sessions, administration, and repeats of applied writes. */
   weigh(command: ClientCommand): GatedWrite | undefined {
+    if (command.kind === 'settleMessages')
+      this.#deps.activity.add(command.database, workPerUnit * unitsPerEntry);
     if (command.kind !== 'atomic' && command.kind !== 'writeBlob') return undefined;
     const count =
       command.kind === 'atomic' ? command.mutations.length + (command.enqueues?.length ?? 0) : 0;
-    const units = count + Math.floor(storedBytes(command) / bytesPerUnit);
-    if (units === 0) return undefined;
+    if (command.kind === 'atomic' && count === 0) return undefined;
+    const units = unitsPerEntry + count + Math.floor(storedBytes(command) / bytesPerUnit);
     const { database } = command;
     const key = command.kind === 'atomic' ? command.idempotency?.key : undefined;
     const isRepeat =
@@ -177,7 +179,6 @@ export class WriteGate {
     // Over one round trip, the window grows by a quarter or shrinks by half.
     const change = excessMs > 0 ? -units / 2 : units / 4;
     this.#window = Math.min(Math.max(this.#window + change, windowMin), unitsInFlightMax);
-    if (excessMs > 0 && this.#window === windowMin)
-      this.#restEndsAt = now + Math.min(excessMs, restMsMax);
+    if (excessMs > 0 && this.#window === windowMin) this.#restEndsAt = now + restMsOf(excessMs);
   }
 }

@@ -89,3 +89,17 @@ test.each([
   await clock.run();
   expect(reading.map(({ scan }) => scan)).toEqual(order);
 });
+
+test('a heavy database rests after a slow read', async () => {
+  const clock = new ManualClock();
+  const reading: Reading[] = [];
+  const view = new ScanScheduler(clock, () => true).wrap(viewOf(reading));
+  for (let scan = 0; scan < 2; scan += 1) void view.scan(range).next(limit);
+  await clock.advance(12);
+  reading[0]?.end();
+  await clock.run();
+  await clock.advance(29);
+  expect(reading).toHaveLength(1);
+  await clock.advance(1);
+  expect(reading).toHaveLength(2);
+});

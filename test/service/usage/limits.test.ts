@@ -95,7 +95,7 @@ test('a flush lets the waiting writes in before it returns, in order', () => {
 
 test("a database with its share of the uncommitted bytes waits, and another's write does not", async () => {
   const { clock, gate, write } = open(0);
-  const large = sets(2, 1, 1023 * 1024);
+  const large = sets(2, 1, 1019 * 1024);
   const writes = Array.from({ length: 49 }, async () => await write(large, 100));
   const [own, other] = [gate.weigh(sets(2)), gate.weigh(sets(3))];
   expect([own && gate.tryEnter(own), other && gate.tryEnter(other)]).toEqual([false, true]);
@@ -124,21 +124,22 @@ test.each([
     queued -= 1;
     gate.leave(gated, true);
   };
+  activity.add(2, 20_000);
   if (hasNeighbor) activity.add(3, 1);
-  await countCalls(clock, 100, 800, call);
+  await countCalls(clock, 100, 600, call);
   expect(peak).toBeGreaterThanOrEqual(peakMin);
   expect(peak).toBeLessThanOrEqual(peakMax);
 });
 
 test('a database is heavy only beside a far lighter one that was active lately', async () => {
   const { clock, activity } = open(0);
-  activity.add(1, 1000);
-  activity.add(2, 300);
+  activity.add(1, 30_000);
+  activity.add(2, 15_000);
   expect([activity.isHeavy(1), activity.isHeavy(2)]).toEqual([false, false]);
   activity.add(3, 1);
   expect([1, 2, 3].map((database) => activity.isHeavy(database))).toEqual([true, true, false]);
   await clock.advance(2000);
-  activity.add(1, 1000);
+  activity.add(1, 30_000);
   expect(activity.isHeavy(1)).toBe(false);
 });
 
