@@ -42,6 +42,10 @@ await runScenario('bench', {
     'latency of deleting a prefix, and its cost to other clients',
     () => import('./bench/scenarios/delete-range.ts'),
   ],
+  tenants: [
+    "a quiet database's latency while another floods the cluster",
+    () => import('./bench/scenarios/tenants.ts'),
+  ],
   indexes: [
     'builds, gets and updates of indexes, against keys kept by hand',
     () => import('./bench/scenarios/indexes.ts'),
