@@ -3,7 +3,7 @@
 /** An owner yields to the next after this part of a run. Less would break up items that share work. */
 const partOfRun = 1 / 4;
 /** A request of another owner needs several turns of the event loop, and waits for a run in each. */
-const heavyCost = 8;
+export const heavyCost = 8;
 
 export class Turns<Item> {
   /** The next owner comes first. Has no empty queues, except during `run`. */

@@ -149,7 +149,8 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
       this.destroy();
       return;
     }
-    this.#owner.scheduler.onRequest();
+    const { scheduler, gate } = this.#owner;
+    scheduler.onRequest(scheduler.costOf(gate?.ownerOf(this.socket)));
     const deps = { connection: this, owner: this.#owner };
     const exchange = new Http1Exchange(head, contentLength, deps);
     this.#exchanges.push(exchange);

@@ -17,6 +17,8 @@ type Anonymous = {
 };
 
 export class ConnectionGate {
+  /** True for an owner that should make way for others; see `ReadScheduler.costOf`. */
+  readonly isHeavy: ((owner: number) => boolean) | undefined;
   readonly #connectionsMax: number;
   readonly #time: SweepTime;
   readonly #sockets = new Set<Socket>();
@@ -25,7 +27,8 @@ export class ConnectionGate {
   readonly #shares: FairShare;
   readonly #owners = new WeakMap<Socket, number>();
 
-  constructor(connectionsMax: number, clock: Clock) {
+  constructor(connectionsMax: number, clock: Clock, isHeavy?: (owner: number) => boolean) {
+    this.isHeavy = isHeavy;
     this.#connectionsMax = connectionsMax;
     this.#shares = new FairShare(limitWithin(connectionsMax));
     this.#time = new SweepTime(clock);
