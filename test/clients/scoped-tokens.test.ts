@@ -13,7 +13,8 @@ let [url, endpoint, token] = ['', '', ''];
 
 async function kvorum(line: string): Promise<string> {
   const args = [program, ...line.split(' '), '--timeout=30s', `--endpoint=${endpoint}`];
-  return (await run(process.execPath, args)).stdout.trim();
+  const { stdout } = await run(process.execPath, args);
+  return String(stdout).trim();
 }
 
 beforeAll(async () => {
@@ -51,14 +52,14 @@ test('unmodified Deno', async () => {
     environment,
   });
   const refusal: unknown = expect.stringContaining("token's prefixes");
-  expect(JSON.parse(stdout)).toEqual(['deno', 'deno', 1, refusal, refusal]);
+  expect(JSON.parse(String(stdout))).toEqual(['deno', 'deno', 1, refusal, refusal]);
 });
 
 test.each(['main', 'web'])('the %s client', async (name) => {
   const web = (await import(join(root, 'dist/web/index.js'))) as typeof Web;
   const kv = await (name === 'web'
     ? web.openKv({ endpoints: url, token })
-    : openKv({ endpoints: endpoint, token }));
+    : openKv({ endpoints: [endpoint], token }));
   const key = ['users', 'ada', name];
   const watch = kv.watch([key]).getReader();
   await watch.read();
@@ -80,7 +81,7 @@ test.each(['main', 'web'])('the %s client', async (name) => {
 });
 
 test('a watch ends when an index of other entries takes the name of its key (Y-10)', async () => {
-  const kv = await openKv({ endpoints: endpoint, token });
+  const kv = await openKv({ endpoints: [endpoint], token });
   await kv.set(['users', 'ada', 'early'], { title: 'early' });
   const watch = kv
     .watch([

@@ -33,6 +33,7 @@ const key = (path: string): Uint8Array => encodeKey(path.split('/'));
 const [own, other] = [key('users/ada/x'), key('users/adam/x')];
 const value = { data: Uint8Array.of(1), encoding: 3 };
 const set = (at: Uint8Array): wire.IMutation => ({ kind: 1, key: at, value });
+const onBug = (error: unknown): never => expect.unreachable(String(error));
 const lifeMs = 60_000;
 
 /** `code` is undefined while the call is open. */
@@ -42,7 +43,6 @@ async function setUp() {
   const node = await startKvNode();
   await raiseVersion(node, 3);
   const { clock, gateway, machine, run } = node;
-  const onBug = (error: unknown): never => expect.unreachable(String(error));
   const streams = new NodeStreams({
     clock,
     gateway,
@@ -149,7 +149,7 @@ async function setUp() {
       headers,
       identity: token === 'ada' ? identity : {},
     });
-    const admitted = routes.admit?.(sent);
+    const admitted = routes.admit(sent);
     return typeof admitted === 'object' ? admitted : await run(routes.handler(sent));
   };
   const http = async (...args: Parameters<typeof open>) => await run(collect(await open(...args)));
@@ -296,12 +296,8 @@ describe('prefixes', () => {
 
   test('gRPC with JSON, and the JSON API', async () => {
     const { call, http } = await setUp();
-    expect((await call('ada', JsonKV.Get as never, { keys: ['users/ada'] } as never)).code).toBe(
-      OK,
-    );
-    expect((await call('ada', JsonKV.Get as never, { keys: ['users/adam'] } as never)).code).toBe(
-      denied,
-    );
+    expect((await call('ada', JsonKV.Get as never, { keys: ['users/ada'] })).code).toBe(OK);
+    expect((await call('ada', JsonKV.Get as never, { keys: ['users/adam'] })).code).toBe(denied);
     const statusOf = async (verb: string, path: string) =>
       (await http('ada', verb, `/v2/json/${path}`, Buffer.from(verb === 'PUT' ? '1' : ''))).status;
     expect([

@@ -127,9 +127,11 @@ export function encodeToken(token: Token): RecordText {
 
 /** Ignores the order of the prefixes. */
 export function isSameScope(left: TokenScope | undefined, right: TokenScope | undefined): boolean {
-  const textOf = (scope: TokenScope | undefined): string | undefined =>
-    scope && [scope.expiresMs, ...prefixTexts(scope).toSorted()].join(' ');
-  return textOf(left) === textOf(right);
+  return textOfScope(left) === textOfScope(right);
+}
+
+function textOfScope(scope: TokenScope | undefined): string | undefined {
+  return scope && [scope.expiresMs, ...prefixTexts(scope).toSorted()].join(' ');
 }
 
 function prefixTexts({ prefixes }: TokenScope): readonly string[] {

@@ -6,9 +6,14 @@ import { SealedIds } from '../../../service/admin/sealed-ids.ts';
 
 /** Few parts, many of which begin like another. */
 const parts: readonly KeyPart[] = [
-  ...['', 'a', 'ab', 'a\0', 'a\0b', '\0'],
+  ...'|a|ab|a\0|a\0b|\0'.split('|'),
   ...[[], [0], [0, 255], [255]].map((bytes) => Uint8Array.from(bytes)),
-  ...[0, 1, 0n, 255n, 65_535n, true],
+  0,
+  1,
+  0n,
+  255n,
+  65_535n,
+  true,
 ];
 const part = fc.constantFrom(...parts);
 const prefixOf = fc.array(part, { minLength: 1, maxLength: 2 });
