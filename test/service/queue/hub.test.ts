@@ -273,8 +273,8 @@ test.each([
 });
 
 test('a database that has all the extensions it may leaves room for another', async () => {
-  const extend = async (database: number) =>
-    await hub.extend(database, deliveries, asMonotonicMs(clock.monotonic() + 1000));
+  const deadline = asMonotonicMs(clock.monotonic() + 1000);
+  const extend = async (database: number) => await hub.extend(database, deliveries, deadline);
   for (let count = 0; count < 10_000; count += 1) void extend(0);
   await expect(extend(0)).rejects.toThrow('this database is at its share');
   const other = extend(1);
