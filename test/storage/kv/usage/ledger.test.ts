@@ -1,5 +1,5 @@
 import { serialize } from 'node:v8';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { encodeKey, type Enqueue, type Mutation } from '../../../../api/model/index.ts';
 import { asWallMs } from '../../../../base/brand.ts';
