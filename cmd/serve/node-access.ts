@@ -117,12 +117,16 @@ export function startAccess(
     catalog,
     warnings,
     audit: new CallAudit({ log: parts.audit, access, catalog: reads }),
-    gate: makeGate(clock, logger),
+    gate: makeGate(clock, logger, (database) => gateway.isHeavy(database)),
     onBodyDropped: makeDroppedBodyHandler({ gateway, clock, access }),
   };
 }
 
-function makeGate(clock: Clock, logger: Logger): ConnectionGate {
+function makeGate(
+  clock: Clock,
+  logger: Logger,
+  isHeavy: (database: number) => boolean,
+): ConnectionGate {
   const descriptorLimit = readDescriptorLimit();
   const clientConnectionsMax = clientConnectionsWithin(descriptorLimit);
   if (clientConnectionsMax < connectionsMax) {
@@ -131,5 +135,5 @@ function makeGate(clock: Clock, logger: Logger): ConnectionGate {
       'the limit on open files bounds the number of client connections; raise it with ulimit -n or LimitNOFILE',
     );
   }
-  return new ConnectionGate(clientConnectionsMax, clock);
+  return new ConnectionGate(clientConnectionsMax, clock, isHeavy);
 }

@@ -249,6 +249,20 @@ tests:
           - { labels: '{alertname="KvorumDiskFillsUp"}', value: 1 }
           - { labels: '{alertname="KvorumDiskFull"}', value: 1 }
 
+  - name: a database grows to its limit on size
+    interval: 1m
+    input_series:
+      - series: kvorum_database_quota_ratio{job="kvorum", instance="n1", database="shop"}
+        values: 0.5x10 0.95x10
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="KvorumDatabaseNearQuota"}', value: 1 }
+
   - name: the event loop is late for one second a minute, then for thirty
     interval: 1m
     input_series:

@@ -171,6 +171,15 @@ groups:
           summary: 'At this rate the disk of {{ $labels.instance }} is full within a day.'
           runbook: docs/operations/runbook.md#the-disk-is-full
 
+      - alert: KvorumDatabaseNearQuota
+        expr: max by (job, database) (kvorum_database_quota_ratio) > 0.9
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The database {{ $labels.database }} is near its limit on size.'
+          runbook: docs/operations/runbook.md#a-database-is-near-its-quota
+
       - alert: KvorumEventLoopBlocked
         expr: rate(kvorum_event_loop_delay_seconds_sum[5m]) > 0.25
         for: 10m
