@@ -628,7 +628,7 @@ export const simMutants: readonly SimMutant[] = [
     find: `stored.find(retiredTokenKey(id)) !== undefined`,
     replace: `false`,
     seedsMax: 20,
-    knownSeed: 5,
+    knownSeed: 8,
   },
   {
     rule: 'I-19: a node whose disk was rolled back is admitted',

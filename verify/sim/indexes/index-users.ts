@@ -129,7 +129,7 @@ export class IndexUsers implements User {
   async #manage(): Promise<void> {
     const random = this.#random;
     const { model, catalog } = this.#deps.oracle;
-    const database = chance(random, 0.2) ? pick(random, catalog.numbers) : 0;
+    const database = chance(random, 0.2) ? pick(random, catalog.sharedNumbers) : 0;
     if (database !== 0) {
       // Its owner replaces and drops the database, which must leave no pointer behind.
       const request = { name: 'by_count', prefix: encodeKey(['x']), fields: ['.'] };

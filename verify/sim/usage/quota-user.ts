@@ -4,10 +4,10 @@ import type { Random } from '../../../base/random.ts';
 import type { ClientCommand } from '../../../storage/index.ts';
 import type { Cluster } from '../cluster.ts';
 import type { ClientOracle } from '../oracle/client-oracle.ts';
+import { limitedDatabaseId as id } from '../oracle/model/catalog-model.ts';
 import { chance, exponential, pick, streamOf } from '../seeded-random.ts';
 import { callOnce, ignoreCallError } from '../workload/single-call.ts';
 
-const id = '00000000-0000-4000-9000-000000000001';
 /** Several, so that writes go on while one waits for a node that is cut off. */
 const callers = 3;
 /** The mean time between the calls of each. */

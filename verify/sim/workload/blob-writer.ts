@@ -58,7 +58,7 @@ export class BlobWriter {
   async #run(): Promise<void> {
     const { cluster, catalog, random } = this.#deps;
     while (!this.#isStopped) {
-      const database = chance(random, 0.5) ? 0 : pick(random, catalog.numbers);
+      const database = chance(random, 0.5) ? 0 : pick(random, catalog.sharedNumbers);
       await this.#upload(database).catch(ignoreCallError);
       await cluster.scheduler.sleep(between(random, 0, pauseMsMax));
     }

@@ -8,13 +8,14 @@ import { ManualClock } from '../../../support/manual-clock.ts';
 import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';
 import { atomic, bytesValue, setOf } from '../../../support/storage/kv-fixture.ts';
 
+const onFatal = (error: unknown) => expect.unreachable(String(error));
+
 /** Each step of a scan takes `stepMs`. */
 async function open({ isOnDemand = false, stepMs = 0 } = {}) {
   const driven = await DrivenMachine.open();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 3 });
   driven.apply({ kind: 'createDatabase', id: '11111111-1111-4111-8111-111111111111', name: 'a' });
   const clock = new ManualClock();
-  const onFatal = (error: unknown) => expect.unreachable(String(error));
   const deps = { clock, logger: silentLogger, scheduler: new Scheduler({ clock, onFatal }) };
   const openView = driven.machine.openSizeView.bind(driven.machine);
   const steps = vi.spyOn(driven.machine, 'openSizeView').mockImplementation(() => {

@@ -7,6 +7,8 @@ import type { Command } from '../../../../storage/index.ts';
 import type { LoadCommand, Replacement } from '../../../../api/model/index.ts';
 
 export const loadIdleMs = 60_000;
+/** The only database that gets a limit on its size. */
+export const limitedDatabaseId = '00000000-0000-4000-9000-000000000001';
 
 type Load = { readonly beganAt: number; nextStep: number; activeAt: number };
 type Database = { readonly id: string; isDropped: boolean; load?: Load | undefined };
@@ -132,6 +134,11 @@ export class CatalogModel {
   /** The default database and all that are not deleted yet. */
   get numbers(): readonly number[] {
     return [0, ...this.#databases.keys()];
+  }
+
+  /** Those that any workload may write to. The model of the limit knows only the sizes of plain entries. */
+  get sharedNumbers(): readonly number[] {
+    return this.numbers.filter((number) => number !== this.numberOf(limitedDatabaseId));
   }
 
   /** The number of databases that are dropped but not deleted yet. */
