@@ -67,7 +67,8 @@ export class Activity {
   #advance(): void {
     const now = this.#clock.monotonic();
     if (now < this.#periodEndsAt) return;
-    this.#previous = now < this.#periodEndsAt + periodMs ? this.#current : new Map();
+    this.#previous =
+      now < this.#periodEndsAt + periodMs ? this.#current : new Map<number, number>();
     this.#current = new Map();
     this.#periodEndsAt = now + periodMs;
     for (const database of this.#heavy) {

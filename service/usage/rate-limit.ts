@@ -26,11 +26,11 @@ export class RateLimit {
     this.#perSecondOf = perSecondOf;
   }
 
-  /** Returns the milliseconds until there is a token. */
-  delayMs(database: number): number {
+  /** Returns the milliseconds until there is a token, if others first take `ahead`. */
+  delayMs(database: number, ahead = 0): number {
     const perSecond = this.#perSecondOf(database);
     if (perSecond === 0) return 0;
-    const { tokens } = this.#fill(database, perSecond);
+    const tokens = this.#fill(database, perSecond).tokens - ahead;
     return tokens >= 1 ? 0 : Math.ceil((1000 * (1 - tokens)) / perSecond);
   }
 

@@ -22,7 +22,7 @@ export class ReadMeter implements ClientReads {
     const perSecondOf = (database: number): number => state.quotaOf(database).readsPerSecond;
     this.rate = new RateLimit(clock, 'reads per second on each node', perSecondOf);
     this.#activity = activity;
-    this.#lines = new WaitingLines(clock);
+    this.#lines = new WaitingLines(clock, this.rate);
   }
 
   admit(database: number, count: number, deadline: number): Promise<void> | undefined {
@@ -54,6 +54,7 @@ export class ReadMeter implements ClientReads {
     const { rate } = this;
     return new Promise((resolve, reject) => {
       this.#lines.add(database, deadline, {
+        count,
         delayMs: () => rate.delayMs(database),
         start: () => {
           rate.take(database, count);

@@ -1,6 +1,7 @@
 /** Requests that wait briefly for their database's turn: one FIFO line for each database. */
 import type { Clock, Timer } from '../../base/clock.ts';
 import { FairShare } from '../../base/fair-share.ts';
+import type { RateLimit } from './rate-limit.ts';
 
 /** Shorter than a client's attempt, whose deadline a forwarded write does not carry. */
 const waitMsMax = 1500;
@@ -8,6 +9,8 @@ const waitMsMax = 1500;
 const waitersMax = 4096;
 
 export type Waiter = {
+  /** The tokens that it will take. */
+  readonly count: number;
   /** Returns 0 if the request may start now, or else when to ask again. Infinity waits for `wake`. */
   readonly delayMs: () => number;
   /** Exactly one of these two is called, perhaps before `add` returns. */
@@ -16,14 +19,16 @@ export type Waiter = {
 };
 
 /** Never empty. The map holds each waiter's timeout. */
-type Line = { readonly waiters: Map<Waiter, Timer>; timer: Timer | undefined };
+type Line = { readonly waiters: Map<Waiter, Timer>; count: number; timer: Timer | undefined };
 
 export class WaitingLines {
   readonly #clock: Clock;
+  readonly #rate: RateLimit;
   readonly #lines = new Map<number, Line>();
   readonly #share = new FairShare(waitersMax);
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, rate: RateLimit) {
+    this.#rate = rate;
     this.#clock = clock;
   }
 
@@ -34,11 +39,17 @@ export class WaitingLines {
   add(database: number, deadline: number, waiter: Waiter): void {
     // The other half of the time is for the request itself.
     const waitMs = Math.min(waitMsMax, (deadline - this.#clock.monotonic()) / 2);
-    if (waitMs <= 0 || !this.#share.hasRoom(database)) {
+    const line: Line = this.#lines.get(database) ?? {
+      waiters: new Map(),
+      count: 0,
+      timer: undefined,
+    };
+    // A hopeless wait could outlast the deadline of a forwarded write, whose outcome would then be unknown.
+    if (waitMs <= this.#rate.delayMs(database, line.count) || !this.#share.hasRoom(database)) {
       waiter.refuse();
       return;
     }
-    const line: Line = this.#lines.get(database) ?? { waiters: new Map(), timer: undefined };
+    line.count += waiter.count;
     this.#lines.set(database, line);
     this.#share.add(database, 1);
     const timeout = this.#clock.after(waitMs, () => {
@@ -83,6 +94,7 @@ export class WaitingLines {
   #remove(database: number, line: Line, waiter: Waiter): void {
     line.waiters.get(waiter)?.cancel();
     line.waiters.delete(waiter);
+    line.count -= waiter.count;
     this.#share.add(database, -1);
     if (line.waiters.size > 0) return;
     line.timer?.cancel();

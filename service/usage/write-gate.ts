@@ -69,7 +69,7 @@ export class WriteGate {
     const perSecondOf = (database: number): number => state.quotaOf(database).writesPerSecond;
     this.#deps = deps;
     this.rate = new RateLimit(clock, 'writes per second', perSecondOf);
-    this.#lines = new WaitingLines(clock);
+    this.#lines = new WaitingLines(clock, this.rate);
   }
 
   /** Returns undefined for what never waits: acknowledgements, sessions, administration, and repeats of applied writes. */
@@ -103,16 +103,18 @@ export class WriteGate {
     deadline: number,
     settle: (refusal?: RateLimitedError | OverloadedError) => void,
   ): void {
-    const { database } = write;
+    const { database, count } = write;
     this.#lines.add(database, deadline, {
+      count,
       delayMs: () => this.#delayMs(write),
       start: () => {
         this.#enter(write);
         settle();
       },
       refuse: () => {
-        // A token that has just come is for the head of the line.
-        const isOverRate = this.rate.isLimited(database) && !this.#isCrowded(write);
+        const isOverRate =
+          this.rate.delayMs(database) > 0 ||
+          (this.rate.isLimited(database) && !this.#isCrowded(write));
         settle(
           isOverRate
             ? this.rate.refuse(database)

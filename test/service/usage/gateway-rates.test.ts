@@ -23,12 +23,11 @@ async function startLimited() {
 }
 
 test('local and forwarded writes share one rate, and administration goes on', async () => {
-  const { gateway, clock, raft, run } = await startLimited();
+  const { gateway, raft, run } = await startLimited();
   const forward = () => gateway.proposeForwarded(raft.status().term, encodeCommand(sets(100)));
   expect(await run(forward())).toMatchObject({ kind: 'result' });
   const local = gateway.write(sets(2), times).catch((error: unknown) => error);
   const forwarded = forward();
-  await clock.advance(1500);
   expect(await local).toBeInstanceOf(RateLimitedError);
   expect(await forwarded).toMatchObject({ kind: 'refused', code: 'RATE_LIMITED' });
   expect(gateway.refusedCount(0)).toBe(2);
@@ -38,7 +37,7 @@ test('local and forwarded writes share one rate, and administration goes on', as
 
 test("a forwarded write that waits for the rate is in the log before the log's end is reported", async () => {
   const { gateway, raft, run, machine } = await startLimited();
-  await run(gateway.write(sets(100), times));
+  await run(gateway.write(sets(15), times));
   const before = machine.lastApplied;
   void gateway.proposeForwarded(raft.status().term, encodeCommand(sets(1)));
   expect(await run(gateway.logEnd())).toMatchObject({ index: before + 1 });
@@ -53,7 +52,6 @@ test("a client's read is counted once it is served, and an internal one never", 
   await run(read({ database: 0, count: 100 }));
   await run(read());
   const refused = read({ database: 0, count: 1 }).catch((error: unknown) => error);
-  await clock.advance(1500);
   expect(await refused).toBeInstanceOf(RateLimitedError);
   expect([...gateway.reads.unreported]).toEqual([[0, 101]]);
 });

@@ -74,23 +74,22 @@ test('a large write passes, and later ones pay for it, except those that never w
   expect(gate.weigh(keyed(2))).toBeDefined();
   expect(gate.weigh({ ...sets(1, 0), acknowledgements: [Uint8Array.of(1)] })).toBeUndefined();
   expect(gate.weigh({ kind: 'openSession', ttlMs: 1, database: 1 })).toBeUndefined();
-  await clock.advance(1500);
   expect(await later).toBeInstanceOf(RateLimitedError);
   expect(await later).toHaveProperty('message', expect.stringContaining('100 writes per second'));
   expect([gate.rate.refusedCount(1), gate.rate.refusedCount(2)]).toEqual([1, 0]);
-  expect(gate.rate.delayMs(1)).toBe(7510);
+  expect(gate.rate.delayMs(1)).toBe(9010);
 });
 
 test('a flush lets the waiting writes in before it returns, in order', () => {
-  const { gate } = open(1);
+  const { gate } = open(10);
   const entered: number[] = [];
-  for (const count of [1, 2, 3]) {
+  for (const count of [10, 2, 3]) {
     const gated = gate.weigh(sets(1, count));
     if (gated) gate.wait(gated, Infinity, () => entered.push(count));
   }
-  expect(entered).toEqual([1]);
+  expect(entered).toEqual([10]);
   gate.flush();
-  expect(entered).toEqual([1, 2, 3]);
+  expect(entered).toEqual([10, 2, 3]);
 });
 
 test("a database with its share of the uncommitted bytes waits, and another's write does not", async () => {
@@ -152,6 +151,13 @@ test('a read waits for a token within half its time, and other databases do not'
   await clock.advance(300);
   expect(await hasty).toBeInstanceOf(RateLimitedError);
   expect(await patient).toBe('admitted');
+});
+
+test('a request is refused at once if those ahead of it take the tokens of its whole wait', async () => {
+  const { reads } = open(10);
+  reads.add(1, 10);
+  void reads.admit(1, 20, Infinity);
+  await expect(reads.admit(1, 1, Infinity)).rejects.toThrow('10 reads per second');
 });
 
 test('a debt lasts a minute at most, and ends with the limit', () => {

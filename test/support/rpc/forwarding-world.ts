@@ -129,7 +129,8 @@ function resultOf({ kind, command }: Entry): Applied {
 function makeGateway(node: Partial<GatewayNode>, deps: Partial<GatewayDeps>): RequestGateway {
   const all = { isRemoved: () => false, ...deps } as GatewayDeps;
   const gateway = new RequestGateway({ nodeId: follower, incarnation: 1 }, all);
-  gateway.attach({ isFenced: false, fullDisks: [], ...node } as GatewayNode);
+  const leadership = () => ({ role: 'leader' });
+  gateway.attach({ isFenced: false, fullDisks: [], leadership, ...node } as GatewayNode);
   return gateway;
 }
 
