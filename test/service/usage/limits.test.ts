@@ -63,7 +63,7 @@ test("writers get a second's burst, then the rate, and none is refused", async (
 });
 
 test('a large write passes, and later ones pay for it, except those that never wait', async () => {
-  const { clock, gate, write } = open(100);
+  const { gate, write } = open(100);
   void write(sets(1, 1000));
   const later = write(sets(1)).catch((error: unknown) => error);
   const keyed = (key: number) => ({

@@ -129,8 +129,12 @@ function resultOf({ kind, command }: Entry): Applied {
 function makeGateway(node: Partial<GatewayNode>, deps: Partial<GatewayDeps>): RequestGateway {
   const all = { isRemoved: () => false, ...deps } as GatewayDeps;
   const gateway = new RequestGateway({ nodeId: follower, incarnation: 1 }, all);
-  const leadership = () => ({ role: 'leader' });
-  gateway.attach({ isFenced: false, fullDisks: [], leadership, ...node } as GatewayNode);
+  gateway.attach({
+    isFenced: false,
+    fullDisks: [],
+    leadership: () => ({ role: 'leader' }),
+    ...node,
+  } as GatewayNode);
   return gateway;
 }
 
