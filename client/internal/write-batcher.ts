@@ -156,8 +156,9 @@ function withoutOvertaken(
 /** Returns the error that the commit would have had outside a batch. */
 function toError({ code, message }: Refusal): Error {
   if (code === 'OVERLOADED') return notApplied(code, message);
-  if (code !== 'UNIQUE_VIOLATION') return new TypeError(message);
-  const grpcCode = grpcCodes.ALREADY_EXISTS;
+  if (code !== 'UNIQUE_VIOLATION' && code !== 'QUOTA_EXCEEDED') return new TypeError(message);
+  const grpcCode =
+    code === 'QUOTA_EXCEEDED' ? grpcCodes.RESOURCE_EXHAUSTED : grpcCodes.ALREADY_EXISTS;
   return new KvorumCallError(message, {
     code,
     grpcCode,

@@ -13,7 +13,7 @@ import { OverloadedError } from '../../api/index.ts';
 import type { RateLimitedError } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import { FairShare } from '../../base/fair-share.ts';
-import type { ClientCommand } from '../../storage/index.ts';
+import type { AtomicCommand, ClientCommand } from '../../storage/index.ts';
 import { storedBytes } from '../kv/write-costs.ts';
 import type { KvReads } from '../ports/gateway.ts';
 import { restMsOf, type Activity } from './activity.ts';
@@ -37,7 +37,7 @@ const fastestPeriodMs = 30_000;
 /** A write that the gate has weighed. */
 export type GatedWrite = {
   readonly database: number;
-  /** Mutations and messages. */
+  /** What it costs of `Quota.writesPerSecond`. */
   readonly count: number;
   readonly units: number;
   enteredAt: number;
@@ -76,11 +76,8 @@ export class WriteGate {
   weigh(command: ClientCommand): GatedWrite | undefined {
     if (command.kind === 'settleMessages')
       this.#deps.activity.add(command.database, workPerUnit * unitsPerEntry);
-    if (command.kind !== 'atomic' && command.kind !== 'writeBlob') return undefined;
-    const count =
-      command.kind === 'atomic' ? command.mutations.length + (command.enqueues?.length ?? 0) : 0;
-    if (command.kind === 'atomic' && count === 0) return undefined;
-    const units = unitsPerEntry + count + Math.floor(storedBytes(command) / bytesPerUnit);
+    if (!isGated(command)) return undefined;
+    const { count, units } = command.kind === 'atomic' ? weighCommit(command) : weighOther(command);
     const { database } = command;
     const key = command.kind === 'atomic' ? command.idempotency?.key : undefined;
     const isRepeat =
@@ -183,4 +180,37 @@ export class WriteGate {
     this.#window = Math.min(Math.max(this.#window + change, windowMin), unitsInFlightMax);
     if (excessMs > 0 && this.#window === windowMin) this.#restEndsAt = now + restMsOf(excessMs);
   }
+}
+
+type GatedCommand = Extract<
+  ClientCommand,
+  { kind: 'atomic' | 'beginBlob' | 'writeBlob' | 'setSchedule' }
+>;
+type Weight = Pick<GatedWrite, 'count' | 'units'>;
+
+function isGated(command: ClientCommand): command is GatedCommand {
+  if (command.kind !== 'atomic')
+    return (
+      command.kind === 'beginBlob' || command.kind === 'writeBlob' || command.kind === 'setSchedule'
+    );
+  const { checks, mutations, enqueues, acknowledgements } = command;
+  return (
+    acknowledgements === undefined || checks.length + mutations.length + (enqueues?.length ?? 0) > 0
+  );
+}
+
+/** A commit without mutations is a log entry too, and its checks and deleted keys are bytes in it. */
+function weighCommit(command: AtomicCommand): Weight {
+  const { checks, mutations, enqueues } = command;
+  const count = Math.max(1, mutations.length + (enqueues?.length ?? 0));
+  let bytes = storedBytes(command);
+  for (const { key } of checks) bytes += key.length;
+  for (const mutation of mutations) if (!('value' in mutation)) bytes += mutation.key.length;
+  return { count, units: unitsPerEntry + count + checks.length + Math.floor(bytes / bytesPerUnit) };
+}
+
+function weighOther(command: Exclude<GatedCommand, AtomicCommand>): Weight {
+  const bytes = command.kind === 'setSchedule' ? command.payload.length : storedBytes(command);
+  const count = command.kind === 'writeBlob' ? 0 : 1;
+  return { count, units: unitsPerEntry + Math.floor(bytes / bytesPerUnit) };
 }

@@ -60,7 +60,8 @@ export class DeletedRanges {
   }
 
   /** The slot's clients should wait with further deletions. The other half of its share is for those already proposed. */
-  isBehind(slot: number): boolean {
+  isBehind(slot: number | undefined): boolean {
+    if (slot === undefined) return this.#tombstones.length >= tombstonesMax / 2;
     return !this.canAdd(this.countOf(slot) / 2 + 1, slot);
   }
 

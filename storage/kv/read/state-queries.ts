@@ -28,6 +28,7 @@ import { findSnapshotMarker } from '../snapshot/snapshot-marker.ts';
 import type { Touches } from '../touches/touches.ts';
 import { touchesOf } from '../touches/entry-touches.ts';
 import type { UsageReads } from '../usage/ledger.ts';
+import { usageClusterVersion } from '../usage/ledger.ts';
 
 /** An uploaded blob, and the entry that owns it. */
 export type StoredBlob = {
@@ -120,7 +121,9 @@ export abstract class StateQueries {
 
   /** If true, the database's further range deletions should wait. */
   mustAwaitReclaim(database: number): boolean {
-    return this.state.executor.deletedRanges.isBehind(this.catalog.slots.of(database));
+    const isShared = this.state.clusterVersion >= usageClusterVersion;
+    const slot = isShared ? this.catalog.slots.of(database) : undefined;
+    return this.state.executor.deletedRanges.isBehind(slot);
   }
 
   /** Do not retain the result: installing a snapshot replaces it. */

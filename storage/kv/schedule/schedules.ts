@@ -74,8 +74,8 @@ export function enqueueTicks(
     return { result: { kind: 'queueTimersEnded', count: 0 }, writes: noWrites };
   const writes = replace(key, old, { ...old, fromMs: command.nextMs });
   const database = catalog.slots.ownerOf(slot);
-  // The ticks are skipped, since a timer that stayed due would hold up those of other databases.
-  if (state.findSizeRefusal(database)?.code === 'QUOTA_EXCEEDED')
+  // A timer that stayed due would hold up those of other databases, so ticks that could pile up are skipped.
+  if (!old.skipIfQueued && state.findSizeRefusal(database)?.code === 'QUOTA_EXCEEDED')
     return { result: { kind: 'queueTimersEnded', count: 1 }, writes };
   const commit = new QueueCommit({ versionstamp: versionstampAt(index), now }, find, writes);
   const { name, payload, topic, backoffMs, skipIfQueued } = old;

@@ -6,6 +6,7 @@
  * Apply cannot scan, so a limited size is the leader's measurement plus the changes since. Below half of the limit,
  * writes are added blind, without a lookup of what they replace. From there on the changes are exact, and at three
  * quarters the leader measures a size that has blind parts. So a quarter of the limit is written between two scans.
+ * Overwrites alone never get that far, so the leader also measures such a size from half on, when it has time.
  */
 import type { Quota, Refusal } from '../../../api/model/index.ts';
 import type { Engine } from '../../engine/engine.ts';
@@ -41,6 +42,8 @@ export interface UsageReads {
   trackedSizeOf(database: number): Readonly<TrackedSize> | undefined;
   /** Returns the databases whose size the leader must measure. */
   findUnmeasured(): readonly number[];
+  /** Returns a database that pays for lookups on an estimate, which a measurement may show to be far too high. */
+  findOverestimated(): number | undefined;
 }
 
 export class Ledger implements UsageReads {
@@ -93,6 +96,19 @@ export class Ledger implements UsageReads {
       if (isDue && this.#catalog.isLive(database)) databases.push(database);
     }
     return databases;
+  }
+
+  findOverestimated(): number | undefined {
+    let oldest: { readonly database?: number; readonly measuredAt: number } = {
+      measuredAt: Infinity,
+    };
+    for (const { database, quota, size } of this.#limited.values()) {
+      if (size === undefined || size.measuredAt >= Math.min(size.blindAt, oldest.measuredAt))
+        continue;
+      if (size.base + size.added >= exactFrom * quota.bytes && this.#catalog.isLive(database))
+        oldest = { database, measuredAt: size.measuredAt };
+    }
+    return oldest.database;
   }
 
   /** Returns why the database may store no more, if so. `isShrinking` says whether deleted data is still counted. */

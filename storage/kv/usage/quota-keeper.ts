@@ -13,6 +13,9 @@ const damagePauseMs = 10_000;
 /** Scans take turns, so that a large database does not hold up the others. Each pins a view. */
 const scansMax = 4;
 const proposalsMax = 64;
+/** A scan that no write waits for begins only when all scans so far have taken this share of the time. */
+const unhurriedShare = 0.01;
+const unhurriedGapMs = 1000;
 
 type Measuring = SizeView & {
   readonly database: number;
@@ -31,6 +34,7 @@ export class QuotaKeeper {
   readonly #scans: Measuring[] = [];
   readonly #proposed = new Set<number>();
   #dueCount = 0;
+  #unhurriedAt = 0;
   #isStopped = false;
 
   constructor(machine: KvStateMachine, deps: QuotaKeeperDeps) {
@@ -65,8 +69,14 @@ export class QuotaKeeper {
     const measuring = this.#scans.shift();
     if (term === undefined || measuring === undefined) return { done: 0, idleMs: intervalMs };
     const { database, scan, view, added } = measuring;
+    const { clock } = this.#deps;
+    const startedAt = clock.monotonic();
     try {
-      if (!(await scan.step(measuring))) {
+      const isDone = await scan.step(measuring);
+      this.#unhurriedAt =
+        Math.max(this.#unhurriedAt, startedAt + unhurriedGapMs) +
+        (clock.monotonic() - startedAt) / unhurriedShare;
+      if (!isDone) {
         this.#scans.push(measuring);
         return { done: 1 };
       }
@@ -90,7 +100,10 @@ export class QuotaKeeper {
     const { usage, catalog } = this.#machine;
     const due = usage.findUnmeasured();
     this.#dueCount = due.length;
-    for (const database of due) {
+    const hasTime =
+      due.length + this.#scans.length === 0 && this.#deps.clock.monotonic() >= this.#unhurriedAt;
+    const spare = hasTime ? usage.findOverestimated() : undefined;
+    for (const database of spare === undefined ? due : [spare]) {
       if (this.#scans.length >= scansMax || this.#proposed.size >= proposalsMax) return;
       if (this.#proposed.has(database) || this.#scans.some((each) => each.database === database))
         continue;

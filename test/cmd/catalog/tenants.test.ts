@@ -86,6 +86,14 @@ test('at its limit a database refuses sets, and takes them again after a delete'
   const refused = await kvorum('kv set a 1 --db full');
   expect(refused.stderr).toMatch(/limit/);
   expect(refused.code).toBe(8);
+  const batched = await Promise.allSettled([
+    kv.set([1], 1),
+    kv.set([2], 2),
+    kv.delete([3]),
+    kv.set([4], 4),
+  ]);
+  const full = { reason: { code: 'QUOTA_EXCEEDED' } };
+  expect(batched).toMatchObject([full, full, { status: 'fulfilled' }, full]);
   expect((await kvorum('kv get large --db full')).code).toBe(0);
   expect((await kvorum('kv delete large --db full')).code).toBe(0);
   expect((await kvorum('kv set a 1 --db full')).code).toBe(0);

@@ -55,3 +55,11 @@ test("a client's read is counted once it is served, and an internal one never", 
   expect(await refused).toBeInstanceOf(RateLimitedError);
   expect([...gateway.reads.unreported]).toEqual([[0, 101]]);
 });
+
+test('commits without mutations use up the rate too', async () => {
+  const { gateway, run } = await startLimited();
+  await run(gateway.write(sets(100), times));
+  const checks = [{ key: Uint8Array.of(2, 97, 0), versionstamp: undefined }];
+  for (const command of [atomic({ checks }), atomic({})])
+    await expect(gateway.write(command, times)).rejects.toBeInstanceOf(RateLimitedError);
+});

@@ -251,6 +251,16 @@ test('a full database refuses whatever stores more, until something is deleted',
   expect(driven.commit(set(3, 1))).toMatchObject(committed);
 });
 
+test('a full database still gets the ticks of a schedule that cannot pile up', async () => {
+  const { driven, limit, measure, tick } = await open();
+  driven.apply({ kind: 'setSchedule', database: 0, ...schedule, skipIfQueued: true });
+  limit(1);
+  await measure();
+  await tick();
+  await tick();
+  expect(driven.machine.usage.countsOf(0).messages).toBe(1);
+});
+
 test('a refusal that rests on an estimate may be retried, also with the same key or number', async () => {
   const { driven, limit, measure } = await open();
   driven.apply({ kind: 'openSession', ttlMs: 60_000 });

@@ -116,3 +116,26 @@ test('the leader measures a new limit exactly, despite writes and checkpoints du
   expect(usage.findUnmeasured()).toEqual([]);
   expect(base + added).toBe(10 * usage.countsOf(0).writes);
 });
+
+test('the leader corrects a size that overwrites have raised to half of the limit', async () => {
+  const { driven, clock, deps } = await open();
+  driven.apply({ kind: 'setQuota', database: 0, quota: { bytes: 10_000 } });
+  const keeper = new QuotaKeeper(driven.machine, {
+    ...deps,
+    leaderTerm: () => term,
+    propose: (_term, command, settle) => {
+      driven.apply(decodeCommand(command));
+      settle();
+    },
+  });
+  const tracked = () => {
+    const { base = 0, added = 0 } = driven.machine.usage.trackedSizeOf(0) ?? {};
+    return base + added;
+  };
+  await clock.advance(150);
+  for (let count = 0; count < 1000; count += 1) driven.commit(setOf([1], bytesValue(1)));
+  expect(tracked()).toBe(5000);
+  await clock.advance(2000);
+  await keeper.stop();
+  expect(tracked()).toBe(10);
+});
