@@ -194,5 +194,4 @@ export {
   setAsideMax,
 } from './set-aside.ts';
 export { UsageMeter } from './kv/usage/usage-meter.ts';
-export { readCountsMax } from './kv/model/usage-command.ts';
 export { usageClusterVersion } from './kv/usage/ledger.ts';

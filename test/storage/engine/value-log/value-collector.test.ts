@@ -149,7 +149,7 @@ test('a scan of heads reads little, and reports a damaged head even after its va
   flipBits(firstFile, 10);
   await world.log.collect(1);
   disk.readBytes = 0;
-  expect(await heads('d1')).toEqual(
+  expect((await heads('d1')).map(([key, head]) => [key, head])).toEqual(
     ['d1', 'd10'].map((key) => [key, model.get(key)?.slice(0, 42)]),
   );
   expect(world.engine.getHead('d1')).toBe(model.get('d1')?.slice(0, 42));

@@ -40,7 +40,8 @@ async function applyAll(version: number, commits: readonly Command[]) {
   const machine = await openMachine(new MemoryEngine(), immediateClock);
   const commands = [{ kind: 'raiseClusterVersion', term: asTerm(1), version } as const, ...commits];
   const results = machine.apply(commands.map((command, at) => entryOf(at + 1, command)));
-  return { results, hash: machine.hashAt(asLogIndex(commands.length)) };
+  const entries = Array.from({ length: 60 }, (_, key) => machine.get(0, encodeKey([key])));
+  return { results, entries, hash: machine.hashAt(asLogIndex(commands.length)) };
 }
 
 /** Changes no effect, but needs the general path. */
@@ -49,7 +50,7 @@ function withRepeatedSet(commit: AtomicCommand): AtomicCommand {
 }
 
 test.each([1, 2, 3])(
-  'has the results and state hash of the general path in version %i',
+  'has the effects of the general path in version %i',
   async (version) => {
     const commits = drawCommits(version, version > 1);
     const general = commits.map(withRepeatedSet);
@@ -57,7 +58,9 @@ test.each([1, 2, 3])(
     const fast = await applyAll(version, commits);
     expect(fast.hash).toHaveLength(16);
     expect(fast.results.map(({ result }) => result?.kind)).toContain('conflict');
-    expect(fast).toEqual(await applyAll(version, general));
+    // From version 3 the hash has the count of mutations, which the repeated set raises.
+    const hash = version < 3 ? {} : { hash: fast.hash };
+    expect(fast).toEqual({ ...(await applyAll(version, general)), ...hash });
   },
 );
 
