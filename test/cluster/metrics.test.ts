@@ -73,6 +73,7 @@ describe.skipIf(lacksPrometheus)('with Prometheus', () => {
     const { endpoint } = await cluster.waitForLeader();
     const target = [`--endpoint=https://${endpoint}`, `--tls-ca=${certificateFile}`];
     await run(process.execPath, [program, 'backup', 'start', join(directory, 'backup'), ...target]);
+    await run(process.execPath, [program, 'db', 'quota', 'default', '--size=1GiB', ...target]);
   }
 
   async function api<T>(path: string): Promise<T> {
