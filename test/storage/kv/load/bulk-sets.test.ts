@@ -49,20 +49,17 @@ function withRepeatedSet(commit: AtomicCommand): AtomicCommand {
   return { ...commit, mutations: [...commit.mutations, ...commit.mutations.slice(1, 2)] };
 }
 
-test.each([1, 2, 3])(
-  'has the effects of the general path in version %i',
-  async (version) => {
-    const commits = drawCommits(version, version > 1);
-    const general = commits.map(withRepeatedSet);
-    expect([commits, general].map((each) => each.filter(isBulkOfSets).length)).toEqual([60, 0]);
-    const fast = await applyAll(version, commits);
-    expect(fast.hash).toHaveLength(16);
-    expect(fast.results.map(({ result }) => result?.kind)).toContain('conflict');
-    // From version 3 the hash has the count of mutations, which the repeated set raises.
-    const hash = version < 3 ? {} : { hash: fast.hash };
-    expect(fast).toEqual({ ...(await applyAll(version, general)), ...hash });
-  },
-);
+test.each([1, 2, 3])('has the effects of the general path in version %i', async (version) => {
+  const commits = drawCommits(version, version > 1);
+  const general = commits.map(withRepeatedSet);
+  expect([commits, general].map((each) => each.filter(isBulkOfSets).length)).toEqual([60, 0]);
+  const fast = await applyAll(version, commits);
+  expect(fast.hash).toHaveLength(16);
+  expect(fast.results.map(({ result }) => result?.kind)).toContain('conflict');
+  // From version 3 the hash has the count of mutations, which the repeated set raises.
+  const hash = version < 3 ? {} : { hash: fast.hash };
+  expect(fast).toEqual({ ...(await applyAll(version, general)), ...hash });
+});
 
 test('any other mutation needs the general path', () => {
   const commits = drawCommits(1, true);
