@@ -34,7 +34,8 @@ export async function setQuota(
   name: string,
   raw: QuotaOptions,
 ): Promise<ExitCode> {
-  const { client, output, onSending } = context;
+  const { client, output, clock, onSending } = context;
+  const startedMs = Math.floor(clock.wall());
   const { size, reads, writes } = valuesOf({
     size: parseLimit(raw.size, parseSize),
     reads: parseLimit(raw.reads?.replace(perSecond, ''), parseInteger),
@@ -52,7 +53,9 @@ export async function setQuota(
   const database = requireDatabase(await client.catalog.databases({ withUsage: true }), name);
   await printDatabases(context, [database], toJson(database));
   const bytesMax = database.quota?.bytes ?? 0;
-  if (bytesMax > 0 && (database.usage?.size?.bytes ?? 0) >= bytesMax)
+  const { bytes = 0, measuredMs = 0 } = database.usage?.size ?? {};
+  // Deletes may have made room since an earlier measurement.
+  if (bytesMax > 0 && bytes >= bytesMax && measuredMs >= startedMs)
     output.note(`${name} has reached its limit on size, so writes that store more are refused`);
   return exitCodes.done;
 }

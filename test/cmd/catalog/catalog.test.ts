@@ -77,6 +77,17 @@ shop     ${uuidOf(1)}  2023-11-14T22:13:20Z
     expect(raw.io.stdout).toBe('default\nshop\n');
   });
 
+  test('does not call a database full by a size that may be outdated', async () => {
+    const run = new Run();
+    const size = { entries: 1, bytes: 200, measuredMs: immediateClock.wall() - 1 };
+    const usage = { reads: 0, writes: 0, messages: 0, size };
+    const quota = { bytes: 100, readsPerSecond: 0, writesPerSecond: 0 };
+    run.client.databaseList = [{ name: 'shop', id: uuidOf(1), createdMs: 1, usage, quota }];
+    expect(await run.program('db quota shop')).toBe(exitCodes.done);
+    expect(run.io.stdout).toContain('200 B');
+    expect(run.io.stderr).not.toContain('has reached its limit');
+  });
+
   test('previews a drop, and drops a database only after confirmation', async () => {
     const dry = new Run();
     expect(await dry.program('db drop shop --dry-run')).toBe(exitCodes.done);

@@ -82,7 +82,10 @@ test('db quota changes only the limits that it names, and they survive a restart
 test('at its limit a database refuses sets, and takes them again after a delete', async () => {
   await using kv = await createAndOpen('full');
   await kv.set(['large'], new Uint8Array(20_000));
-  expect((await kvorum('db quota full --size 10KiB')).stderr).toContain('has reached its limit');
+  await json('db quota full --size 10KiB');
+  await expect
+    .poll(async () => (await kvorum('db quota full')).stderr)
+    .toContain('has reached its limit');
   const refused = await kvorum('kv set a 1 --db full');
   expect(refused.stderr).toMatch(/limit/);
   expect(refused.code).toBe(8);
